@@ -1,16 +1,16 @@
-# What every run needs: the history of its clients, and the judge of it.
+# The history of clients, its reader and its judge: all of them must be fast.
 brokersim_library(brokersim_judge brokersim::judge
     SOURCES names.cpp history.cpp finding.cpp pairing.cpp judge.cpp judge_tables.cpp
             judge_brackets.cpp judge_messages.cpp judge_offsets.cpp judge_order.cpp
             judge_producers.cpp judge_watermarks.cpp judge_nodes.cpp judge_notes.cpp
-            judge_accounting.cpp judge_unknown.cpp trust.cpp doubled_key.cpp doubt.cpp
-            equal_payloads.cpp check_counts.cpp
+            judge_accounting.cpp judge_unknown.cpp trust.cpp doubt.cpp
+            equal_payloads.cpp check_counts.cpp flat_json.cpp history_read.cpp
+            history_read_header.cpp history_read_world.cpp
     LINK broker::base brokersim::files fmt::fmt)
 brokersim_library(brokersim_reports brokersim::reports NOT_IN_RUNS
     SOURCES
         # These read or write JSON with a library whose headers take long to compile.
-        bundle.cpp csv_forms.cpp escape.cpp history_read.cpp history_read_header.cpp
-        history_read_world.cpp json_fields.cpp results.cpp surfaces.cpp
+        bundle.cpp csv_forms.cpp escape.cpp results.cpp surfaces.cpp
         campaign_page.cpp check.cpp check_text.cpp csv_answers.cpp csv_cells.cpp csv_check.cpp
         csv_columns.cpp csv_doubts.cpp csv_headings.cpp csv_history.cpp csv_lists.cpp
         csv_matcher.cpp csv_readings.cpp csv_table.cpp diagnosis.cpp explain.cpp futures.cpp

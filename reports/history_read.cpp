@@ -1,7 +1,5 @@
 // Reads brokersim-history/1 line by line, and the ops of clients.
-#include "files/file_kind.h"
 #include "files/json_text.h"
-#include "reports/doubled_key.h"
 #include "reports/history_reader.h"
 #include "reports/pairing.h"
 
@@ -13,9 +11,9 @@ using namespace json_fields;
 
 namespace {
 
-Choice optional_choice(const Json& parent, const char* name) {
-    const Json* found = member(parent, name);
-    if (found == nullptr || found->is_null()) {
+Choice optional_choice(const Json& parent, const JsonKey& name) {
+    const Json* found = given(parent, name);
+    if (found == nullptr) {
         return Choice::unset;
     }
     return boolean(*found, name) ? Choice::yes : Choice::no;
@@ -32,7 +30,7 @@ tl::expected<History, ReadError> HistoryReader::read(TextInput& in) {
     while (std::getline(in, line)) {
         ++line_;
         std::size_t const begin = line.find_first_not_of(" \t");
-        if (begin == std::string::npos || line.compare(begin, 2, "//") == 0) {
+        if (begin == std::string::npos || std::string_view{line}.substr(begin).starts_with("//")) {
             continue;
         }
         if (!has_header_ && line[begin] == '[') {
@@ -40,7 +38,7 @@ tl::expected<History, ReadError> HistoryReader::read(TextInput& in) {
                              "'line' must be an object: a history has one a line, not one array "
                              "(`jq -c '.[]'` makes lines)");
         }
-        bool const last = in.peek() == std::istream::traits_type::eof();
+        bool const last = in.rdbuf()->sgetc() == std::istream::traits_type::eof();
         if (auto error = read_line(line, last ? Place::last_line : Place::inside)) {
             return tl::unexpected{*error};
         }
@@ -84,11 +82,13 @@ tl::expected<History, ReadError> HistoryReader::read(TextInput& in) {
                 file_, changed)}};
     }
     Pairing pairing;
-    if (equal_payloads_ != nullptr && pair_sends(history_, pairing)) {
+    auto flaw = pair_sends(history_, pairing);
+    if (flaw && equal_payloads_ != nullptr) {
         *equal_payloads_ = tell_apart(history_);
         pairing = {};
+        flaw = pair_sends(history_, pairing);
     }
-    if (auto const flaw = pair_sends(history_, pairing)) {
+    if (flaw) {
         return malformed(lines_of_ops_[flaw->op], flaw->text);
     }
     return std::move(history_);
@@ -102,28 +102,21 @@ tl::unexpected<ReadError> HistoryReader::malformed(std::uint32_t line,
 
 std::optional<ReadError> HistoryReader::read_line(const std::string& line, Place place) {
     try {
-        auto const read = parse_json(line);
-        if (!read && read.error().is_cut && place == Place::last_line && has_header_) {
-            cut_ = fmt::format("{}:{}: the last line is cut off", file_, line_);
+        const Json* const read = document_.parse(line);
+        if (read == nullptr) {
+            on_syntax_error(line, place);
             return std::nullopt;
-        }
-        if (!read) {
-            const JsonMistake& wrong = read.error();
-            return malformed(line_, fmt::format("not JSON: {}{}{}", wrong.message,
-                                                wrong.help.empty() ? "" : ": ", wrong.help))
-                .value();
         }
         const Json& json = *read;
         object(json, "line");
-        if (auto const key = doubled_key(line, json)) {
+        if (auto const key = document_.duplicate_key()) {
             refuse("'{}' stands twice in one object", *key);
         }
-        if (has_header_ && member(json, "format") != nullptr &&
-            member(json, "process") == nullptr) {
+        if (has_header_ && json.find("format") != nullptr && json.find("process") == nullptr) {
             refuse("a second header: several histories are joined here. Check each one alone");
         }
         if (!has_header_) {
-            read_header(json);
+            read_header(json, line);
             has_header_ = true;
         } else {
             lines_of_ops_.push_back(line_);
@@ -131,8 +124,6 @@ std::optional<ReadError> HistoryReader::read_line(const std::string& line, Place
         }
     } catch (const LineError& error) {
         return malformed(line_, error.text).value();
-    } catch (const Json::exception& error) {
-        return malformed(line_, fmt::format("not JSON: {}", error.what())).value();
     }
     if (transactional_) {
         return ReadError{ReadError::Kind::transactional,
@@ -141,21 +132,33 @@ std::optional<ReadError> HistoryReader::read_line(const std::string& line, Place
     return std::nullopt;
 }
 
+void HistoryReader::on_syntax_error(const std::string& line, Place place) {
+    auto const read = parse_json(line);
+    if (read) {
+        refuse("values are nested deeper than {} levels", FlatJson::depth_max);
+    }
+    const JsonMistake& wrong = read.error();
+    if (!wrong.is_cut || place != Place::last_line || !has_header_) {
+        refuse("not JSON: {}{}{}", wrong.message, wrong.help.empty() ? "" : ": ", wrong.help);
+    }
+    cut_ = fmt::format("{}:{}: the last line is cut off", file_, line_);
+}
+
 void HistoryReader::read_op(const Json& json) {
     const Json& process = required(json, "process");
-    if (!process.is_string() && !is_whole(process)) {
+    if (!process.is_string() && !process.is_integer()) {
         refuse("'process' must be an integer or a string");
     }
     type_ = parse_type(required(json, "type"));
-    const std::string& f = text(required(json, "f"), "f");
+    std::string_view const f = text(required(json, "f"), "f");
     time_ = optional_integer(json, "time");
-    if (const Json* pos = member(json, "pos"); pos != nullptr && !pos->is_null()) {
+    if (const Json* pos = given(json, "pos")) {
         auto const expected = static_cast<std::int64_t>(lines_of_ops_.size() - 1);
         if (integer(*pos, "pos") != expected) {
             refuse("'pos' must be {}, the number of this op", expected);
         }
     }
-    process_ = process.is_string() ? history_.names.process(process.get_ref<std::string const&>())
+    process_ = process.is_string() ? history_.names.process(process.text())
                                    : history_.names.process(integer(process, "process"));
     if (process_ == Names::sim) {
         read_sim_op(json, f);
@@ -167,7 +170,7 @@ void HistoryReader::read_op(const Json& json) {
 }
 
 OpType HistoryReader::parse_type(const Json& json) {
-    const std::string& word = text(json, "type");
+    std::string_view const word = text(json, "type");
     if (word == "invoke") {
         return OpType::invoke;
     }
@@ -191,7 +194,7 @@ ValueId HistoryReader::value(const Json& json) {
     if (!json.is_string()) {
         return history_.names.value(value_number(json));
     }
-    const std::string& text = json.get_ref<std::string const&>();
+    std::string_view const text = json.text();
     std::int64_t number = 0;
     auto const [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
     bool const same = error == std::errc{} && end == text.data() + text.size() &&
@@ -201,7 +204,7 @@ ValueId HistoryReader::value(const Json& json) {
 }
 
 std::int64_t HistoryReader::value_number(const Json& json) {
-    if (!is_whole(json)) {
+    if (!json.is_integer()) {
         refuse("'value' must be an integer or a string");
     }
     return integer(json, "value");
@@ -211,7 +214,7 @@ bool HistoryReader::is_drained(KeyId key) const {
     return key < drained_.size() && drained_[key];
 }
 
-void HistoryReader::read_client_op(const Json& json, const std::string& f) {
+void HistoryReader::read_client_op(const Json& json, std::string_view f) {
     auto const kind = find_kind(client_kinds, f);
     if (!kind) {
         refuse(
@@ -229,17 +232,18 @@ void HistoryReader::read_client_op(const Json& json, const std::string& f) {
 }
 
 void HistoryReader::read_send(const Json& json) {
-    std::vector<SendMop> mops;
-    std::vector<std::pair<std::uint32_t, const std::string*>> record_keys;
+    std::vector<SendMop>& mops = mops_;
+    mops.clear();
+    std::vector<std::pair<std::uint32_t, std::string_view>> record_keys;
     for (const Json& mop : list(required(json, "mops"), "mops")) {
         if (text(required(object(mop, "mop"), "f"), "f") != "send") {
             refuse("a mop of a send must have the f \"send\"");
         }
         SendMop const read{key(required(mop, "key")), value(required(mop, "value")),
                            optional_integer(mop, "offset")};
-        if (const Json* found = member(mop, "record_key"); found != nullptr && !found->is_null()) {
+        if (const Json* found = given(mop, "record_key")) {
             record_keys.emplace_back(static_cast<std::uint32_t>(mops.size()),
-                                     &text(*found, "record_key"));
+                                     text(*found, "record_key"));
         }
         mops.push_back(read);
     }
@@ -252,7 +256,7 @@ void HistoryReader::read_send(const Json& json) {
     fields.sequence = optional_integer(json, "seq");
     fields.attempts = optional_count(json, "attempts");
     fields.max_copies = optional_count(json, "max_copies");
-    if (const Json* acks = member(json, "acks"); acks != nullptr && !acks->is_null()) {
+    if (const Json* acks = given(json, "acks")) {
         fields.acks = parse_acks(*acks);
     }
     fields.idempotent = optional_choice(json, "idempotent");
@@ -268,13 +272,13 @@ void HistoryReader::read_send(const Json& json) {
         history_.send_done(time_, process_, type_, mops, fields);
     }
     for (const auto& [number, record_key] : record_keys) {
-        history_.name_record_key(number, *record_key);
+        history_.name_record_key(number, record_key);
     }
 }
 
-std::uint32_t HistoryReader::optional_count(const Json& json, const char* name) {
-    const Json* found = member(json, name);
-    if (found == nullptr || found->is_null()) {
+std::uint32_t HistoryReader::optional_count(const Json& json, const JsonKey& name) {
+    const Json* found = given(json, name);
+    if (found == nullptr) {
         return 0;
     }
     return static_cast<std::uint32_t>(integer_within(*found, name, 1, 1'000'000'000));
@@ -282,7 +286,8 @@ std::uint32_t HistoryReader::optional_count(const Json& json, const char* name) 
 
 std::vector<Record> HistoryReader::records(const Json& json) {
     std::vector<Record> read;
-    for (const Json& pair : list(json, "records")) {
+    read.reserve(list(json, "records").size());
+    for (const Json& pair : json) {
         if (!pair.is_array() || pair.size() != 2) {
             refuse("a record must be [offset, value]");
         }
@@ -291,10 +296,10 @@ std::vector<Record> HistoryReader::records(const Json& json) {
     return read;
 }
 
-std::vector<std::int64_t> HistoryReader::offsets(const Json& parent, const char* name) {
+std::vector<std::int64_t> HistoryReader::offsets(const Json& parent, const JsonKey& name) {
     std::vector<std::int64_t> read;
-    const Json* found = member(parent, name);
-    if (found != nullptr && !found->is_null()) {
+    const Json* found = given(parent, name);
+    if (found != nullptr) {
         for (const Json& offset : list(*found, name)) {
             read.push_back(integer(offset, name));
         }
@@ -315,15 +320,15 @@ void HistoryReader::read_poll(const Json& json) {
 
 void HistoryReader::read_poll_mop(const Json& mop, std::uint32_t number) {
     std::vector<std::pair<KeyId, Part>> parts;
-    auto const each = [&](const char* name, auto use) {
-        const Json* found = member(mop, name);
-        if (found == nullptr || found->is_null()) {
+    auto const each = [&](const JsonKey& name, auto use) {
+        const Json* found = given(mop, name);
+        if (found == nullptr) {
             return false;
         }
-        for (const auto& [text, json] : object(*found, name).items()) {
-            KeyId const id = history_.names.key(text);
+        for (const Json& json : object(*found, name)) {
+            KeyId const id = history_.names.key(json.key());
             if (is_drained(id)) {
-                refuse("key {} is read after its drain, which must be the last read", text);
+                refuse("key {} is read after its drain, which must be the last read", json.key());
             }
             auto part = std::find_if(parts.begin(), parts.end(),
                                      [&](const auto& other) { return other.first == id; });
@@ -368,12 +373,11 @@ void HistoryReader::read_assign(const Json& json, OpKind kind) {
     for (const Json& name : list(required(json, "keys"), "keys")) {
         keys.push_back(key(name));
     }
-    const Json* seek = member(json, "seek");
-    bool const seeks = seek != nullptr && !seek->is_null();
+    bool const seeks = given(json, "seek") != nullptr;
     history_.assign(time_, process_, type_, keys, seeks ? Choice::yes : Choice::no, kind);
 }
 
-void HistoryReader::read_drain(const Json& json, const std::string& f) {
+void HistoryReader::read_drain(const Json& json, std::string_view f) {
     if (f != "drain" || type_ != OpType::ok) {
         refuse("process \"drain\" has only ops of f \"drain\" and type \"ok\"");
     }
@@ -386,7 +390,7 @@ void HistoryReader::read_drain(const Json& json, const std::string& f) {
     auto const read = records(required(json, "records"));
     auto const control = offsets(json, "control");
     auto const corrupt = offsets(json, "corrupt");
-    const Json* source = member(json, "source");
+    const Json* source = json.find("source");
     bool const oracle = source != nullptr && text(*source, "source") == "oracle";
     history_.drain(time_, {.key = drained,
                            .start = integer(required(json, "start"), "start"),

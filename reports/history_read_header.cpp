@@ -1,5 +1,6 @@
 // Reads the first line of a history: its format, and the settings of the producers and the topic.
 #include "files/file_kind.h"
+#include "files/json_text.h"
 #include "reports/history_reader.h"
 
 namespace brokersim::reports {
@@ -65,9 +66,10 @@ bool is_config_key(std::string_view key) {
 
 /// Refuses settings beside `config`, where they would have no effect.
 void refuse_misplaced(const Json& header, const Json& config) {
-    for (const auto& [key, value] : header.items()) {
+    for (const Json& member : header) {
+        std::string_view const key = member.key();
         for (std::string_view const known : config_keys) {
-            if (letters_of(key) == letters_of(known) && !config.contains(known)) {
+            if (letters_of(key) == letters_of(known) && config.find(JsonKey{known}) == nullptr) {
                 refuse("'{}' stands beside 'config': write '{}' into 'config'", key, known);
             }
         }
@@ -76,7 +78,8 @@ void refuse_misplaced(const Json& header, const Json& config) {
 
 /// Refuses keys that are most likely misspelled. Other unknown keys may be of other programs.
 void refuse_misspelled(const Json& json) {
-    for (const auto& [key, value] : json.items()) {
+    for (const Json& member : json) {
+        std::string_view const key = member.key();
         std::string_view const meant = is_config_key(key) ? "" : meant_key(key);
         if (!meant.empty()) {
             refuse("unknown key '{}' in 'config': write '{}', or remove it", key, meant);
@@ -87,7 +90,7 @@ void refuse_misspelled(const Json& json) {
 }  // namespace
 
 Acks HistoryReader::parse_acks(const Json& json) {
-    const std::string& word = text(json, "acks");
+    std::string_view const word = text(json, "acks");
     if (word == "all") {
         return Acks::all;
     }
@@ -100,22 +103,25 @@ Acks HistoryReader::parse_acks(const Json& json) {
     refuse("'acks' must be \"all\", \"1\" or \"0\"");
 }
 
-void HistoryReader::read_header(const Json& json) {
-    if (const Json* format = member(json, "format");
-        format == nullptr || *format != "brokersim-history/1") {
-        std::string_view const other = describe(kind_of(json.dump()));
+void HistoryReader::read_header(const Json& json, std::string_view line) {
+    if (const Json* format = json.find("format");
+        format == nullptr || !format->is_string() || format->text() != "brokersim-history/1") {
+        std::string_view const other = describe(kind_of(parse_json(line).value().dump()));
         refuse("the first line must have the format \"brokersim-history/1\"{}{}",
                other.empty() ? "" : "; this is ", other);
     }
-    if (const Json* ops = member(json, "ops")) {
+    if (const Json* ops = json.find("ops")) {
         ops_promised_ = integer_within(*ops, "ops", 0, number_max);
     }
     Header& header = history_.header;
     for (const auto& [name, place] :
-         {std::pair{"name", &header.name}, std::pair{"seed", &header.seed},
-          std::pair{"scenario", &header.scenario}, std::pair{"recorder", &header.recorder}}) {
-        if (const Json* found = member(json, name)) {
-            *place = found->is_string() ? found->get<std::string>() : found->dump();
+         {std::pair{JsonKey{"name"}, &header.name}, std::pair{JsonKey{"seed"}, &header.seed},
+          std::pair{JsonKey{"scenario"}, &header.scenario},
+          std::pair{JsonKey{"recorder"}, &header.recorder}}) {
+        if (const Json* found = json.find(name)) {
+            *place = found->is_string()
+                         ? std::string{found->text()}
+                         : parse_json(line).value().at(std::string{name.text}).dump();
         }
     }
     const Json& config = object(required(json, "config"), "config");
@@ -128,21 +134,22 @@ void HistoryReader::read_config(const Json& json) {
     Config& config = history_.config;
     config.acks = parse_acks(required(json, "acks"));
     config.idempotent = boolean(required(json, "idempotent"), "idempotent");
-    for (const auto& [name, place] :
-         {std::pair{"contiguous", &config.contiguous}, std::pair{"realtime", &config.realtime},
-          std::pair{"retention", &config.retention}, std::pair{"compacted", &config.compacted},
-          std::pair{"transactional", &transactional_}}) {
-        if (const Json* found = member(json, name)) {
+    for (const auto& [name, place] : {std::pair{JsonKey{"contiguous"}, &config.contiguous},
+                                      std::pair{JsonKey{"realtime"}, &config.realtime},
+                                      std::pair{JsonKey{"retention"}, &config.retention},
+                                      std::pair{JsonKey{"compacted"}, &config.compacted},
+                                      std::pair{JsonKey{"transactional"}, &transactional_}}) {
+        if (const Json* found = json.find(name)) {
             *place = boolean(*found, name);
         }
     }
-    if (const Json* found = member(json, "as_written"); found && equal_payloads_ != nullptr) {
+    if (const Json* found = json.find("as_written"); found && equal_payloads_ != nullptr) {
         equal_payloads_->as_written = boolean(*found, "as_written");
     }
     read_unknown(json);
     constexpr std::int64_t bound = 1'000'000'000;
     struct Number {
-        const char* name;
+        JsonKey name;
         std::int64_t* place;
         std::int64_t low;
     };
@@ -150,19 +157,19 @@ void HistoryReader::read_config(const Json& json) {
                                  Number{"required_acks", &config.required_acks, 0},
                                  Number{"network_dup", &config.network_dup, 0},
                                  Number{"reader_stops_at", &config.reader_stops_at, 0}}) {
-        if (const Json* found = member(json, number.name)) {
+        if (const Json* found = json.find(number.name)) {
             *number.place = integer_within(*found, number.name, number.low, bound);
         }
     }
-    if (const Json* found = member(json, "durable")) {
-        const std::string& word = text(*found, "durable");
+    if (const Json* found = json.find("durable")) {
+        std::string_view const word = text(*found, "durable");
         if (word != "flushed" && word != "leo") {
             refuse("'durable' must be \"flushed\" or \"leo\"");
         }
         config.durable = word == "leo" ? DurableEnd::leo : DurableEnd::flushed;
     }
-    if (const Json* found = member(json, "durability")) {
-        const std::string& word = text(*found, "durability");
+    if (const Json* found = json.find("durability")) {
+        std::string_view const word = text(*found, "durability");
         auto const at = std::find(durability_words.begin(), durability_words.end(), word);
         if (at == durability_words.end()) {
             refuse("'durability' must be \"fsync\", \"write_cache\" or \"none\"");
@@ -173,16 +180,16 @@ void HistoryReader::read_config(const Json& json) {
 
 void HistoryReader::read_unknown(const Json& json) {
     Unknown& unknown = history_.config.unknown;
-    if (member(json, "contiguous") != nullptr) {
+    if (json.find("contiguous") != nullptr) {
         unknown.control = Choice::no;
     }
-    const Json* found = member(json, "unknown");
+    const Json* found = json.find("unknown");
     if (found == nullptr) {
         return;
     }
     unknown = {Choice::no, Choice::no, Choice::no};
     for (const Json& item : list(*found, "unknown")) {
-        const std::string& word = text(item, "unknown");
+        std::string_view const word = text(item, "unknown");
         if (word != "retries" && word != "rebalances" && word != "control") {
             refuse("'unknown' lists \"retries\", \"rebalances\" or \"control\"");
         }

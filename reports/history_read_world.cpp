@@ -23,11 +23,11 @@ std::uint32_t HistoryReader::node(const Json& json) const {
 }
 
 Disk HistoryReader::disk(const Json& json) {
-    const Json* found = member(json, "disk");
-    if (found == nullptr || found->is_null()) {
+    const Json* found = given(json, "disk");
+    if (found == nullptr) {
         return Disk::kept;
     }
-    const std::string& word = text(*found, "disk");
+    std::string_view const word = text(*found, "disk");
     if (word == "kept") {
         return Disk::kept;
     }
@@ -44,11 +44,11 @@ Disk HistoryReader::disk(const Json& json) {
 }
 
 KeyId HistoryReader::optional_key(const Json& json) {
-    const Json* found = member(json, "key");
-    return found == nullptr || found->is_null() ? no_key : key(*found);
+    const Json* found = given(json, "key");
+    return found == nullptr ? no_key : key(*found);
 }
 
-void HistoryReader::read_sim_op(const Json& json, const std::string& f) {
+void HistoryReader::read_sim_op(const Json& json, std::string_view f) {
     OpKind const kind = find_kind(sim_kinds, f).value_or(OpKind::ignored);
     if (kind != OpKind::ignored && type_ != OpType::info) {
         refuse("ops of process \"sim\" have the type \"info\"");
@@ -82,7 +82,7 @@ void HistoryReader::read_sim_op(const Json& json, const std::string& f) {
             read_replica(json);
             break;
         case OpKind::budget_exceeded: {
-            const Json* reason = member(json, "reason");
+            const Json* reason = json.find("reason");
             history_.budget_exceeded(time_, optional_key(json),
                                      reason == nullptr ? "" : text(*reason, "reason"));
             break;
@@ -106,9 +106,9 @@ void HistoryReader::read_sim_op(const Json& json, const std::string& f) {
 }
 
 void HistoryReader::read_end(const Json& json) {
-    const Json* name = member(json, "key");
-    const Json* end = member(json, "end");
-    if (name == nullptr || !name->is_string() || end == nullptr || !is_whole(*end)) {
+    const Json* name = json.find("key");
+    const Json* end = json.find("end");
+    if (name == nullptr || !name->is_string() || end == nullptr || !end->is_integer()) {
         history_.ignored(time_, "end");
         return;
     }
@@ -120,10 +120,10 @@ void HistoryReader::read_end(const Json& json) {
 
 std::vector<std::uint32_t> HistoryReader::nodes(const Json& json) {
     std::vector<std::uint32_t> read;
-    const Json* found = member(json, "nodes");
+    const Json* found = json.find("nodes");
     if (found != nullptr && found->is_array()) {
         for (const Json& node : *found) {
-            if (is_whole(node)) {
+            if (node.is_integer()) {
                 read.push_back(
                     static_cast<std::uint32_t>(integer_within(node, "nodes", 0, 1'000'000'000)));
             }

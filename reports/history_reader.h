@@ -1,6 +1,6 @@
-// The reader of brokersim-history/1. history_read.cpp has the lines, the header and the ops of
-// clients, history_read_world.cpp the ops about the cluster. Only these two include this header, so
-// that nlohmann/json and its exceptions stay inside them.
+// The reader of brokersim-history/1. history_read.cpp has the lines and the ops of clients,
+// history_read_header.cpp the header, history_read_world.cpp the ops about the cluster. Only these
+// include this header, so that LineError stays inside them.
 #pragma once
 
 #include "files/text_input.h"
@@ -42,7 +42,9 @@ private:
     tl::unexpected<ReadError> malformed(std::uint32_t line, std::string_view what) const;
     enum class Place : std::uint8_t { inside, last_line };
     std::optional<ReadError> read_line(const std::string& line, Place place);
-    void read_header(const json_fields::Json& json);
+    /// Refuses the line, unless it is the last one and only cut off.
+    void on_syntax_error(const std::string& line, Place place);
+    void read_header(const json_fields::Json& json, std::string_view line);
     void read_config(const json_fields::Json& json);
     void read_unknown(const json_fields::Json& json);
     void read_op(const json_fields::Json& json);
@@ -55,11 +57,11 @@ private:
     }
 
     [[nodiscard]] bool is_drained(KeyId key) const;
-    void read_client_op(const json_fields::Json& json, const std::string& f);
+    void read_client_op(const json_fields::Json& json, std::string_view f);
     void read_send(const json_fields::Json& json);
-    static std::uint32_t optional_count(const json_fields::Json& json, const char* name);
+    static std::uint32_t optional_count(const json_fields::Json& json, const JsonKey& name);
     std::vector<Record> records(const json_fields::Json& json);
-    static std::vector<std::int64_t> offsets(const json_fields::Json& parent, const char* name);
+    static std::vector<std::int64_t> offsets(const json_fields::Json& parent, const JsonKey& name);
 
     /// What one mop contains about one key, until all its objects have been read.
     struct Part {
@@ -73,11 +75,11 @@ private:
     void read_poll(const json_fields::Json& json);
     void read_poll_mop(const json_fields::Json& mop, std::uint32_t number);
     void read_assign(const json_fields::Json& json, OpKind kind);
-    void read_drain(const json_fields::Json& json, const std::string& f);
+    void read_drain(const json_fields::Json& json, std::string_view f);
     std::uint32_t node(const json_fields::Json& json) const;
     static Disk disk(const json_fields::Json& json);
     KeyId optional_key(const json_fields::Json& json);
-    void read_sim_op(const json_fields::Json& json, const std::string& f);
+    void read_sim_op(const json_fields::Json& json, std::string_view f);
 
     /// An `end` op of another form is some other observation, not a mistake.
     void read_end(const json_fields::Json& json);
@@ -95,6 +97,8 @@ private:
     bool has_header_ = false;
     bool transactional_ = false;
     // State of the op being read.
+    FlatJson document_;
+    std::vector<SendMop> mops_;
     OpType type_ = OpType::info;
     ProcessId process_ = 0;
     std::int64_t time_ = absent;

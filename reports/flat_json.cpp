@@ -1,0 +1,238 @@
+// Recursive descent over a padded copy of the text. The padding stops every loop.
+#include "reports/flat_json.h"
+
+#include "files/json_text.h"
+
+#include <bit>
+#include <cmath>
+#include <cstring>
+
+namespace brokersim::reports {
+namespace {
+
+constexpr std::size_t word_bytes = sizeof(std::uint64_t);
+
+std::uint64_t word_at(const char* at) {
+    static_assert(std::endian::native == std::endian::little);
+    std::uint64_t word = 0;
+    std::memcpy(&word, at, word_bytes);
+    return word;
+}
+
+/// The first quote, backslash, control character or non-ASCII byte; tests a word at a time.
+inline const char* skip_plain_characters(const char* at) {
+    constexpr std::uint64_t each = 0x0101010101010101ULL;
+    for (;; at += word_bytes) {
+        // A subtraction sets the top bit of a byte that is too small. Borrows disturb only the
+        // bytes behind the first such byte.
+        std::uint64_t const word = word_at(at);
+        std::uint64_t const marks = word | (word - each * 0x20U) | ((word ^ each * 0x22U) - each) |
+                                    ((word ^ each * 0x5cU) - each);
+        if (std::uint64_t const found = marks & each * 0x80U; found != 0) {
+            return at + std::countr_zero(found) / 8;
+        }
+    }
+}
+
+/// Stops at a comment that does not end, which no caller accepts.
+const char* skip_blanks_and_comments(const char* at) {
+    for (;;) {
+        at += std::strspn(at, " \t\r\n");
+        if (at[0] == '/' && at[1] == '/') {
+            at += std::strcspn(at, "\r\n");
+            continue;
+        }
+        const char* const end = at[0] == '/' && at[1] == '*' ? std::strstr(at + 2, "*/") : nullptr;
+        if (end == nullptr) {
+            return at;
+        }
+        at = end + 2;
+    }
+}
+
+inline const char* next_token(const char* at) {
+    at += *at == ' ' ? 1 : 0;
+    return *at > ' ' && *at != '/' ? at : skip_blanks_and_comments(at);
+}
+
+/// Whether the next token is `mark`. Moves to that token in any case.
+inline bool is_next(const char*& at, char mark) {
+    if (*at != mark) {
+        at = next_token(at);
+    }
+    return *at == mark;
+}
+
+}  // namespace
+
+inline JsonValue& FlatJson::add() {
+    if (values_.data() + used_ == std::to_address(values_.end())) {
+        values_.emplace_back();
+    }
+    JsonValue& value = values_[used_++];
+    value.span_ = 1;
+    return value;
+}
+
+inline const char* FlatJson::parse_string(const char* at, std::string_view& text) {
+    const char* const end = skip_plain_characters(at + 1);
+    if (*end != '"') {
+        return parse_escaped_string(at, text);
+    }
+    text = std::string_view{at + 1, end};
+    return end + 1;
+}
+
+const char* FlatJson::parse_escaped_string(const char* at, std::string_view& text) {
+    const char* end = at + 1;
+    while (*end != '"' && *end != '\0') {
+        end += *end == '\\' ? 2 : 1;
+    }
+    auto const parsed = parse_json({at, end + 1});
+    if (!parsed) {
+        return nullptr;
+    }
+    std::string& kept = unescaped_.emplace_back(parsed->get_ref<const std::string&>());
+    kept.append(word_bytes, '\0');
+    text = std::string_view{kept}.substr(0, kept.size() - word_bytes);
+    return end + 1;
+}
+
+inline const char* FlatJson::parse_integer(const char* at, JsonValue& value) {
+    constexpr std::ptrdiff_t digits_max = 19;  // fit into 64 bits
+    const char* const first = *at == '-' ? at + 1 : at;
+    const char* end = first;
+    std::uint64_t number = 0;
+    for (; *end >= '0' && *end <= '9'; ++end) {
+        number = number * 10 + static_cast<std::uint64_t>(*end - '0');
+    }
+    if (end == first || end - first > (*first == '0' ? 1 : digits_max) || number > INT64_MAX ||
+        *end == '.' || *end == 'e' || *end == 'E') {
+        return parse_other_scalar(at, value);
+    }
+    value.type_ = JsonValue::Type::integer;
+    value.bits_ = first == at ? number : 0 - number;
+    return end;
+}
+
+const char* FlatJson::parse_other_scalar(const char* at, JsonValue& value) {
+    using Type = JsonValue::Type;
+    for (std::string_view const word : {"null", "true", "false"}) {
+        if (std::string_view{at, word.size()} == word) {
+            value.type_ = *at == 'n' ? Type::null : Type::boolean;
+            value.bits_ = *at == 't' ? 1 : 0;
+            return at + word.size();
+        }
+    }
+    const char* const end = at + std::strspn(at, "+-.0123456789eE");
+    auto const parsed = parse_json({at, end});
+    if (!parsed) {
+        return nullptr;
+    }
+    constexpr double exact = 0x1p53;  // up to here, each integer has its own double
+    auto const real = parsed->get<double>();
+    value.type_ = Type::integer;
+    if (parsed->is_number_unsigned()) {
+        value.bits_ = std::min<std::uint64_t>(parsed->get<std::uint64_t>(), INT64_MAX);
+    } else if (parsed->is_number_integer() ||
+               (std::trunc(real) == real && std::abs(real) <= exact)) {
+        value.bits_ = static_cast<std::uint64_t>(parsed->get<std::int64_t>());
+    } else {
+        value.type_ = Type::fraction;
+    }
+    return end;
+}
+
+[[gnu::always_inline]] inline const char* FlatJson::parse_value(const char* at, JsonValue& value,
+                                                                unsigned depth) {
+    if (is_next(at, '"')) {
+        std::string_view text;
+        at = parse_string(at, text);
+        value.type_ = JsonValue::Type::string;
+        value.text_ = text.data();
+        value.bits_ = text.size();
+        return at;
+    }
+    if (*at != '[' && *at != '{') {
+        return parse_integer(at, value);
+    }
+    if (depth == depth_max) {
+        return nullptr;
+    }
+    value.type_ = *at == '[' ? JsonValue::Type::array : JsonValue::Type::object;
+    value.bits_ = 0;
+    return *at == '[' ? parse_array(at + 1, depth + 1) : parse_object(at + 1, depth + 1);
+}
+
+const char* FlatJson::parse_array(const char* at, unsigned depth) {
+    if (is_next(at, ']')) {
+        return at + 1;
+    }
+    std::size_t const self = used_ - 1;
+    for (std::uint64_t size = 1;; ++size, ++at) {
+        at = parse_value(at, add(), depth);
+        if (at == nullptr) {
+            return nullptr;
+        }
+        if (!is_next(at, ',')) {
+            values_[self].bits_ = size;
+            values_[self].span_ = static_cast<std::uint32_t>(used_ - self);
+            return *at == ']' ? at + 1 : nullptr;
+        }
+    }
+}
+
+const char* FlatJson::parse_object(const char* at, unsigned depth) {
+    if (is_next(at, '}')) {
+        return at + 1;
+    }
+    std::size_t const self = used_ - 1;
+    std::uint64_t filter = 0;
+    auto const so_far = [&]() -> const JsonValue& {
+        values_[self].bits_ = filter;
+        values_[self].span_ = static_cast<std::uint32_t>(used_ - self);
+        return values_[self];
+    };
+    for (;; ++at) {
+        std::string_view text;
+        at = is_next(at, '"') ? parse_string(at, text) : nullptr;
+        if (at == nullptr || !is_next(at, ':')) {
+            return nullptr;
+        }
+        std::size_t const bits = 8 * std::min(text.size(), JsonKey::prefix_bytes);
+        // NOLINTNEXTLINE(bugprone-suspicious-stringview-data-usage): padded, and masked to its size
+        JsonKey const key{text, word_at(text.data()) & ((std::uint64_t{1} << bits) - 1)};
+        if ((filter & key.bit()) != 0 && !duplicate_key_ && so_far().find(key) != nullptr) {
+            duplicate_key_ = text;
+        }
+        filter |= key.bit();
+        JsonValue& member = add();
+        member.key_ = key;
+        at = parse_value(at + 1, member, depth);
+        if (at == nullptr) {
+            return nullptr;
+        }
+        if (!is_next(at, ',')) {
+            so_far();
+            return *at == '}' ? at + 1 : nullptr;
+        }
+    }
+}
+
+const JsonValue* FlatJson::parse(std::string_view text) {
+    constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";
+    if (text.starts_with(byte_order_mark)) {
+        text.remove_prefix(byte_order_mark.size());
+    }
+    text_.resize(std::max(text_.size(), text.size() + word_bytes));
+    char* const end = std::copy(text.begin(), text.end(), text_.data());
+    std::fill_n(end, word_bytes, '\0');
+    unescaped_.clear();
+    duplicate_key_.reset();
+    used_ = 0;
+    const char* const at = parse_value(text_.data(), add(), 0);
+    bool const whole = at == end || (at != nullptr && next_token(at) == end);
+    return whole ? values_.data() : nullptr;
+}
+
+}  // namespace brokersim::reports
