@@ -37,6 +37,9 @@ FaultEngine::FaultEngine(std::vector<Element> plan, const FaultLimits& limits, s
             element.lasts = timed ? std::min(element.age, element.trigger.at) : element.age;
             element.trigger.at = timed ? element.trigger.at - *element.lasts : element.trigger.at;
         }
+        if (element.trigger.kind == Trigger::Kind::when) {
+            listeners_.push_back(static_cast<std::uint32_t>(states_.size()));
+        }
         states_.emplace_back(std::move(element), seed);
     }
 }
@@ -54,7 +57,7 @@ void FaultEngine::begin(Time now) {
 
 void FaultEngine::end(const std::vector<bool>& behind) {
     running_ = false;
-    armed_ = 0;
+    std::erase_if(watchers_, [this](std::uint32_t i) { return states_[i].armed; });
     for (std::uint32_t i = 0; i < states_.size(); ++i) {
         ElementState& state = states_[i];
         if (state.active) {
@@ -104,7 +107,7 @@ void FaultEngine::on_fire(std::uint32_t element) {
         for (std::uint32_t host = 0; host < reach_.cluster.brokers(); ++host) {
             state.io_before.push_back(io_count(state, host));
         }
-        ++armed_;
+        add_watcher(element);
         for (std::uint32_t host = 0; host < reach_.cluster.brokers(); ++host) {
             look(host);
         }
@@ -128,11 +131,16 @@ bool FaultEngine::is_reached(const ElementState& state, std::uint32_t host) cons
     return reach_.cluster.in_flight(host, trigger_of.on);
 }
 
+void FaultEngine::add_watcher(std::uint32_t element) {
+    watchers_.insert(std::upper_bound(watchers_.begin(), watchers_.end(), element), element);
+}
+
 void FaultEngine::look(std::uint32_t host) {
-    if (!looks()) {
-        return;
-    }
-    for (std::uint32_t i = 0; i < states_.size(); ++i) {
+    // A fault that acts may add and remove watchers, so no iterator outlives its turn.
+    std::uint32_t i = 0;
+    for (auto next = watchers_.begin(); next != watchers_.end();
+         next = std::upper_bound(watchers_.begin(), watchers_.end(), i)) {
+        i = *next;
         ElementState& state = states_[i];
         if (state.active && state.fault->watches_steps()) {
             FaultScene scene = scene_of(i);
@@ -154,7 +162,7 @@ void FaultEngine::look(std::uint32_t host) {
             state.hosts = {host};
         }
         state.armed = false;
-        --armed_;
+        std::erase(watchers_, i);
         trigger(i);
     }
 }
@@ -164,12 +172,12 @@ void FaultEngine::on_event(std::string_view event, std::uint32_t host, std::uint
     if (!running_) {
         return;
     }
-    for (std::uint32_t i = 0; i < states_.size(); ++i) {
+    for (std::uint32_t const i : listeners_) {
         ElementState& state = states_[i];
         const Trigger& trigger_of = state.element.trigger;
-        if (trigger_of.kind != Trigger::Kind::when || state.done || state.active ||
-            state.seen >= trigger_of.nth || trigger_of.event != event ||
-            trigger_of.partition != partition || (!trigger_of.of.empty() && trigger_of.of != of)) {
+        if (state.done || state.active || state.seen >= trigger_of.nth ||
+            trigger_of.event != event || trigger_of.partition != partition ||
+            (!trigger_of.of.empty() && trigger_of.of != of)) {
             continue;
         }
         Time const now = reach_.scheduler.now();
@@ -314,12 +322,14 @@ void FaultEngine::fire(std::uint32_t element) {
         state.fate = ElementFate::fired;
     }
     state.chances_before = chances_now(element);
-    watching_ += state.fault->watches_steps() ? 1U : 0U;
+    if (state.fault->watches_steps()) {
+        add_watcher(element);
+    }
     std::uint32_t const host = state.hosts.empty() ? 0 : state.hosts.front();
     on_event("fault_started", host, 1, state.element.id);
     if (!state.fault->lasting()) {
         state.had_chance = state.fault->had_chance(state.element, 0);
-        watching_ -= state.fault->watches_steps() ? 1U : 0U;
+        std::erase(watchers_, element);
         state.active = false;
         state.done = true;
     } else if (state.element.lasts) {
@@ -357,7 +367,7 @@ void FaultEngine::finish(std::uint32_t element, Told told) {
         return;
     }
     state.had_chance = state.fault->had_chance(state.element, chances);
-    watching_ -= state.fault->watches_steps() ? 1U : 0U;
+    std::erase(watchers_, element);
     state.active = false;
     state.done = true;
     on_event("fault_ended", state.hosts.empty() ? 0 : state.hosts.front(), 1, state.element.id);

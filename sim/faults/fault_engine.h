@@ -76,7 +76,7 @@ public:
     /// After every event of a host: armed elements check whether their work is in flight, and
     /// faults that watch a host are notified.
     void look(std::uint32_t host);
-    [[nodiscard]] bool looks() const { return armed_ > 0 || watching_ > 0; }
+    [[nodiscard]] bool looks() const { return !watchers_.empty(); }
     /// A host went down: a pause of it is over.
     void on_host_down(std::uint32_t down);
     /// A broker became the leader of a partition: a leadership transfer to it has taken effect.
@@ -94,6 +94,7 @@ public:
     }
 
 private:
+    void add_watcher(std::uint32_t element);
     void trigger(std::uint32_t element);
     void fire(std::uint32_t element);
     enum class Told : std::uint8_t { yes, no };
@@ -120,8 +121,9 @@ private:
     std::vector<ElementState> states_;
     Time began_;
     bool running_ = false;
-    std::uint32_t armed_ = 0;
-    std::uint32_t watching_ = 0;  // active faults that watch every step
+    // Ascending indexes into states_: a plan has thousands of elements, and a step concerns few.
+    std::vector<std::uint32_t> watchers_;   // armed elements, and faults that watch every step
+    std::vector<std::uint32_t> listeners_;  // elements that a named event triggers
 };
 
 }  // namespace brokersim

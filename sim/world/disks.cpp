@@ -94,6 +94,7 @@ CopiesView Disks::copies_of(std::uint32_t target, PartitionId partition, DamageC
         for (const std::vector<broker::Member>* const voters :
              {&configuration.voters, &configuration.outgoing}) {
             std::vector<std::uint32_t> set;
+            set.reserve(voters->size());
             for (const broker::Member& voter : *voters) {
                 std::uint32_t const index = voter.id.value() - 1;
                 // A replaced disk leaves a voter behind that never answers: is_sound() says so.

@@ -25,11 +25,19 @@ Standstill::Standstill(const Setting& setting, const Cluster& cluster, const Los
       core_{core},
       faults_{faults},
       excuses_(setting.topics.partitions().size()),
-      deadlocks_(setting.topics.partitions().size()) {}
+      deadlocks_(setting.topics.partitions().size()) {
+    for (std::size_t i = 0; i < setting.config.plan.size(); ++i) {
+        FaultKind const kind = setting.config.plan[i].kind;
+        if (is_damage(kind) || is_disk_error(kind) || kind == FaultKind::force_reconfigure) {
+            damaging_.push_back(i);
+        }
+    }
+}
 
 std::string Standstill::damage_of(const Host& host) const {
     std::string names;
-    for (const ElementState& state : faults_.elements()) {
+    for (std::size_t const i : damaging_) {
+        const ElementState& state = faults_.elements()[i];
         FaultKind const kind = state.element.kind;
         bool const acted = state.fate == ElementFate::effective || state.fate == ElementFate::fired;
         bool const struck =

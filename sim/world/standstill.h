@@ -51,6 +51,7 @@ private:
     const FaultEngine& faults_;
     std::vector<std::string> excuses_;    // by partition
     std::vector<std::string> deadlocks_;  // by partition
+    std::vector<std::size_t> damaging_;   // the elements of the plan that may damage a disk
 };
 
 }  // namespace brokersim
