@@ -27,12 +27,13 @@ void FileBytes::write(std::uint64_t offset, ByteSpan data) {
     if (written.capacity() < end) {
         // Growing by a factor of two would copy a log several times while it is written.
         constexpr std::uint64_t growth = 4;
-        written.reserve(std::clamp(size, end, end * growth));
+        written.reserve(size < end ? std::max(end, 2 * written.size())
+                                   : std::min(size, end * growth));
     }
-    if (written.size() < end) {
-        written.resize(end);
-    }
-    std::copy(data.begin(), data.end(), written.begin() + static_cast<std::ptrdiff_t>(offset));
+    written.resize(std::max(written.size(), offset));
+    std::size_t const replaced = std::min(data.size(), written.size() - offset);
+    std::copy_n(data.begin(), replaced, written.begin() + static_cast<std::ptrdiff_t>(offset));
+    broker::append(written, data.subspan(replaced));
     size = std::max(size, end);
 }
 
@@ -44,7 +45,9 @@ void FileBytes::resize(std::uint64_t new_size) {
 }
 
 Bytes FileBytes::whole() const {
-    Bytes content = written;
+    Bytes content;
+    content.reserve(size);
+    content = written;
     content.resize(size);
     return content;
 }
@@ -64,9 +67,10 @@ Bytes FileImage::content() const {
 }
 
 bool same_bytes(ByteSpan a, std::uint64_t a_size, ByteSpan b, std::uint64_t b_size) {
+    // Logs grow, so two versions of a file usually differ at the end.
     std::size_t const both = std::min(a.size(), b.size());
-    return a_size == b_size && equal(a.data(), b.data(), both) && is_zero(a.subspan(both)) &&
-           is_zero(b.subspan(both));
+    return a_size == b_size && is_zero(a.subspan(both)) && is_zero(b.subspan(both)) &&
+           equal(a.data(), b.data(), both);
 }
 
 bool operator==(const FileImage& a, const FileImage& b) {

@@ -82,7 +82,9 @@ DiskImage DiskFiles::image() const {
 
 bool DiskFiles::is_like(const DiskImage& image) const {
     const Directory::Names& names = directory_.durable();
-    return std::equal(names.begin(), names.end(), image.begin(), image.end(),
+    // The newest segments come last, and differ most often.
+    return names.size() == image.size() &&
+           std::equal(names.rbegin(), names.rend(), image.rbegin(),
                       [this](const auto& name, const FileImage& other) {
                           const FileBytes& durable = contents_.at(name.second).durable;
                           return name.first == other.name &&

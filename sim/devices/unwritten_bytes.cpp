@@ -52,12 +52,23 @@ void PowerLoss::show_old_blocks(const FileContents& contents, DiskFile& file,
     report.old_blocks = true;
     std::uint64_t at = file.durable.size;
     file.durable.written.resize(end);  // zeros up to the size that it had
-    for (; at < end; ++at) {
+    std::byte* const bytes = file.durable.written.data();
+    if (way == 1) {
+        ByteSpan const shown = other.subspan(std::min(other.size(), at + spec_.sector));
+        std::byte* const rest =
+            std::copy_n(shown.begin(), std::min(shown.size(), end - at), bytes + at);
+        std::fill(rest, bytes + end, std::byte{0});
+        return;
+    }
+    while (at < end) {
         std::uint64_t const word = broker::mix64(old_blocks ^ (at / 8));
-        std::uint64_t const from = at + spec_.sector;
-        file.durable.written[at] = from < other.size() ? other[from]
-                                   : way == 1          ? std::byte{0}
-                                              : static_cast<std::byte>(word >> (8 * (at % 8)));
+        if (at % 8 == 0 && at + 8 <= end) {
+            broker::store_le(bytes + at, word);
+            at += 8;
+        } else {
+            bytes[at] = static_cast<std::byte>(word >> (8 * (at % 8)));
+            ++at;
+        }
     }
 }
 

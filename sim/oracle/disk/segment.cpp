@@ -92,9 +92,12 @@ std::uint64_t Segment::parse(std::uint64_t offset, ByteSpan data, bool durable) 
         std::erase_if(durable ? durable_in_part_ : written_in_part_, [&](const Fragment& part) {
             return part.offset < at && start < part.offset + part.bytes.size();
         });
-        auto const place = std::lower_bound(
-            frames.begin(), frames.end(), start,
-            [](const Frame& frame, std::uint64_t wanted) { return frame.offset < wanted; });
+        bool const is_last = frames.empty() || frames.back().offset < start;
+        auto const place = is_last ? frames.end()
+                                   : std::lower_bound(frames.begin(), frames.end(), start,
+                                                      [](const Frame& frame, std::uint64_t wanted) {
+                                                          return frame.offset < wanted;
+                                                      });
         if (place != frames.end() && place->offset == start) {
             place->durable = place->durable || durable;
             continue;
