@@ -11,7 +11,7 @@ constexpr std::int32_t stands = -1'000'000;
 
 /// nanoseconds * ppm / 10^6, rounded towards zero, without overflow for any run.
 std::int64_t gained(std::int64_t nanoseconds, std::int64_t ppm) {
-    return nanoseconds / million * ppm + nanoseconds % million * ppm / million;
+    return ppm == 0 ? 0 : nanoseconds / million * ppm + nanoseconds % million * ppm / million;
 }
 
 }  // namespace
@@ -41,6 +41,9 @@ Time HostClock::wall_at(Time now) const {
 }
 
 broker::Instant HostClock::at(Time now) const {
+    if (changes_.empty()) {
+        return broker::Instant{monotonic_.at(now), wall_.at(now)};
+    }
     bool const still = std::any_of(changes_.begin(), changes_.end(),
                                    [](const ClockChange& change) { return change.wall_stands; });
     return broker::Instant{monotonic_.at(now), still ? stood_at_ : wall_at(now)};
@@ -49,6 +52,9 @@ broker::Instant HostClock::at(Time now) const {
 Time HostClock::when(Time monotonic) const {
     if (monotonic == Time::never() || monotonic_.ppm <= stands) {
         return Time::never();
+    }
+    if (monotonic_.ppm == 0) {
+        return monotonic_.from + (monotonic - monotonic_.value);
     }
     std::int64_t const rate = million + monotonic_.ppm;
     std::int64_t const wanted = (monotonic - monotonic_.value).nanoseconds();

@@ -54,7 +54,7 @@ public:
     void take_other_ties(std::uint64_t seed) { ties_ = broker::mix64(seed); }
 
     [[nodiscard]] Time now() const { return now_; }
-    [[nodiscard]] bool empty() const { return heap_.empty(); }
+    [[nodiscard]] bool empty() const { return soon_.empty() && heap_.empty(); }
     [[nodiscard]] std::uint64_t events() const { return events_; }
 
     /// Schedules `work` at `at` (not before now).
@@ -70,9 +70,13 @@ public:
 
     /// The next work; moves time to it. Requires !empty().
     Work pop() {
-        std::pop_heap(heap_.begin(), heap_.end(), Later{});
-        Item const item = heap_.back();
-        heap_.pop_back();
+        bool const from_heap = heap_is_next();
+        if (from_heap) {
+            std::pop_heap(heap_.begin(), heap_.end(), Later{});
+        }
+        std::vector<Item>& queue = from_heap ? heap_ : soon_;
+        Item const item = queue.back();
+        queue.pop_back();
         now_ = item.at;
         ++events_;
         return item.work;
@@ -80,12 +84,14 @@ public:
     /// Moves time on without an event, as in a live run. Not beyond next_time().
     void pass_to(Time now) { now_ = std::max(now_, now); }
     [[nodiscard]] Time next_time() const {
-        return heap_.empty() ? Time::never() : heap_.front().at;
+        return empty() ? Time::never() : (heap_is_next() ? heap_.front() : soon_.back()).at;
     }
 
 private:
     static constexpr unsigned sequence_bits = 40;
     static constexpr unsigned tie_shift = sequence_bits;  // 24 bits are left
+    static constexpr Duration soon_within{20'000'000};
+    static constexpr std::size_t soon_max = 24;
 
     struct Item {
         Time at;
@@ -100,11 +106,27 @@ private:
 
     void insert(Time at, std::uint64_t tie, const Work& work) {
         ++sequence_;
-        heap_.push_back(Item{std::max(at, now_), tie | sequence_, work});
-        std::push_heap(heap_.begin(), heap_.end(), Later{});
+        Item const item{std::max(at, now_), tie | sequence_, work};
+        if (item.at - now_ > soon_within || soon_.size() == soon_max) {
+            heap_.push_back(item);
+            std::push_heap(heap_.begin(), heap_.end(), Later{});
+            return;
+        }
+        soon_.push_back(item);
+        auto place = soon_.end() - 1;
+        for (; place != soon_.begin() && Later{}(item, place[-1]); --place) {
+            *place = place[-1];
+        }
+        *place = item;
+    }
+    [[nodiscard]] bool heap_is_next() const {
+        return soon_.empty() || (!heap_.empty() && Later{}(soon_.back(), heap_.front()));
     }
 
     std::uint64_t ties_;  // decides them
+    // Most events are due within milliseconds, but the queue is full of timeouts and faults that
+    // are not. A short sorted list lets the former bypass the heap; the order is the same.
+    std::vector<Item> soon_;  // the earliest is last
     std::vector<Item> heap_;
     std::uint64_t sequence_ = 0;  // < 2^40 in any run
     std::uint64_t events_ = 0;

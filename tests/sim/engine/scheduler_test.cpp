@@ -4,6 +4,7 @@
 #include <catch2/catch.hpp>
 
 #include <algorithm>
+#include <set>
 
 namespace brokersim {
 namespace {
@@ -36,6 +37,25 @@ TEST_CASE("scheduler: work comes in order of time, and time moves with it", "[si
     CHECK(scheduler.empty());
     CHECK(scheduler.next_time() == Time::never());
     CHECK(scheduler.events() == 3);
+}
+
+TEST_CASE("scheduler: near and distant work share one order", "[sim]") {
+    Scheduler scheduler{1};
+    std::set<std::pair<Time, std::uint32_t>> expected;
+    for (std::uint32_t i = 0; i < 5000 || !expected.empty(); ++i) {
+        std::uint64_t const drawn = broker::mix64(i);
+        if (i < 5000 && (expected.empty() || drawn % 7 < 4)) {
+            Time const at =
+                scheduler.now() + Duration{1'000'000} * static_cast<std::int64_t>(drawn % 50);
+            scheduler.push_in_order(at, Work{WorkKind::phase, i, 0, 0});
+            expected.emplace(at, i);
+        } else {
+            REQUIRE(scheduler.next_time() == expected.begin()->first);
+            REQUIRE(scheduler.pop().target == expected.begin()->second);
+            expected.erase(expected.begin());
+        }
+    }
+    CHECK(scheduler.empty());
 }
 
 TEST_CASE("scheduler: the seed decides the order within an instant", "[sim]") {
