@@ -61,10 +61,13 @@ void store_be(std::byte* data, T value) {
     store_le(data, detail::swap_bytes(value));
 }
 
-template <std::integral T>
-void append_le(Bytes& target, T value) {
-    std::byte raw[sizeof(T)];
+/// Appends the values in their order; one call for all is faster than one for each.
+template <std::integral T, std::integral... More>
+void append_le(Bytes& target, T value, More... more) {
+    std::byte raw[(sizeof(T) + ... + sizeof(More))];
     store_le(raw, value);
+    [[maybe_unused]] std::byte* at = raw + sizeof(T);
+    ((store_le(at, more), at += sizeof(More)), ...);
     target.insert(target.end(), raw, raw + sizeof raw);
 }
 template <std::integral T>

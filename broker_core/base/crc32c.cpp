@@ -61,7 +61,7 @@ constexpr Shift make_shift() {
 
 constexpr Shift shift_by_lane = make_shift();
 
-std::uint64_t over_a_lane(std::uint64_t state) {
+[[gnu::always_inline]] inline std::uint64_t over_a_lane(std::uint64_t state) {
     return shift_by_lane[0][state & 0xffU] ^ shift_by_lane[1][state >> 8U & 0xffU] ^
            shift_by_lane[2][state >> 16U & 0xffU] ^ shift_by_lane[3][state >> 24U & 0xffU];
 }
@@ -73,6 +73,7 @@ __attribute__((target("sse4.2"))) std::uint32_t crc32c_sse42(ByteSpan data, std:
     for (; left >= 3 * lane_bytes; left -= 3 * lane_bytes, at += 3 * lane_bytes) {
         std::uint64_t second = 0;
         std::uint64_t third = 0;
+#pragma GCC unroll 16
         for (std::size_t i = 0; i < lane_bytes; i += 8) {
             crc = __builtin_ia32_crc32di(crc, load_le<std::uint64_t>(at + i));
             second = __builtin_ia32_crc32di(second, load_le<std::uint64_t>(at + lane_bytes + i));
@@ -84,6 +85,11 @@ __attribute__((target("sse4.2"))) std::uint32_t crc32c_sse42(ByteSpan data, std:
         crc = __builtin_ia32_crc32di(crc, load_le<std::uint64_t>(at));
     }
     auto crc32 = static_cast<std::uint32_t>(crc);
+    if (left >= 4) {
+        crc32 = __builtin_ia32_crc32si(crc32, load_le<std::uint32_t>(at));
+        left -= 4;
+        at += 4;
+    }
     for (; left > 0; --left, ++at) {
         crc32 = __builtin_ia32_crc32qi(crc32, static_cast<unsigned char>(*at));
     }
@@ -113,8 +119,7 @@ std::uint32_t crc32c_portable(ByteSpan data, std::uint32_t seed) {
 std::uint32_t crc32c(ByteSpan data, std::uint32_t seed) {
 #if defined(__x86_64__)
     // The only machine-dependent choice here; both versions return identical results.
-    static const bool has_sse42 = __builtin_cpu_supports("sse4.2") != 0;
-    if (has_sse42) {
+    if (__builtin_cpu_supports("sse4.2") != 0) {
         return crc32c_sse42(data, seed);
     }
 #endif

@@ -9,6 +9,7 @@
 #include "broker_core/base/probes.h"
 #include "broker_core/base/tuning.h"
 #include "broker_core/broker/connections.h"
+#include "broker_core/broker/deadlines.h"
 #include "broker_core/broker/fact.h"
 #include "broker_core/broker/leader_notice.h"
 #include "broker_core/broker/metrics.h"
@@ -444,7 +445,7 @@ private:
     NodeMetrics past_;                  // counters of destroyed replicas
     std::vector<PartitionId> touched_;  // in this step and not yet finished, without duplicates
     std::vector<PartitionId> stepped_;
-    std::vector<Time> deadlines_;  // of each replica, by partition; only touched ones change theirs
+    Deadlines deadlines_;  // only touched replicas change theirs
     Connections connections_;
     std::vector<ParkedFetch> parked_;
     std::vector<WaitingProduce> waiting_;  // in order of arrival

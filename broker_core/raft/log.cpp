@@ -32,9 +32,10 @@ Log::Log(std::vector<Entry> entries, Snapshot snapshot, EntryHeads heads)
 const Entry& Log::at(LogIndex index) const {
     CHECK(index > start());
     CHECK(index <= last_index());
-    if (index > shed_) {
-        return entries_[position(index)];
-    }
+    return index > shed_ ? entries_[position(index)] : unpack(index);
+}
+
+const Entry& Log::unpack(LogIndex index) const {
     EntryHead const head = heads_.at(head_position(index));
     unpacked_.term = head.term;
     unpacked_.control = head.control;

@@ -119,6 +119,7 @@ private:
     [[nodiscard]] std::size_t head_position(LogIndex index) const {
         return index.value() - start().value() - 1;
     }
+    [[nodiscard]] const Entry& unpack(LogIndex index) const;
     /// Packs the oldest complete entry.
     void shed_next(std::size_t head_bytes);
 

@@ -32,6 +32,9 @@ std::string read_mark_name(PartitionId partition) {
 }
 
 std::optional<SegmentId> parse_index_name(std::string_view name, PartitionId partition) {
+    if (!name.ends_with(".index")) {
+        return std::nullopt;
+    }
     std::string const prefix = fmt::format("p{}-", partition.value());
     constexpr std::size_t digits = 16;
     if (!name.starts_with(prefix) || name.substr(prefix.size()).size() <= digits ||
