@@ -5,7 +5,7 @@ target_link_libraries(brokersim_bench PRIVATE brokersim::command)
 # Speed must not leak away unnoticed. Debug builds and other compilers need other counts.
 find_program(VALGRIND valgrind)
 if(VALGRIND AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_FLAGS MATCHES "-O2")
-    add_test(NAME "bench: a standard run takes no more instructions than accepted"
+    add_test(NAME "bench: a standard run and check take no more instructions than accepted"
         COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/instructions.py
                 $<TARGET_FILE:brokersim>)
 endif()

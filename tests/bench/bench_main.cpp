@@ -215,7 +215,7 @@ void bench_outside() {
     double const took = cpu_seconds() - began;
     if (history) {
         print("read_history", "on", "operations/s",
-              static_cast<double>(history->ops().size()) / took, 0);
+              static_cast<double>(history->ops().size()) / took, 5e6);
     }
 }
 

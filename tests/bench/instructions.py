@@ -1,8 +1,10 @@
-"""Instructions of a standard run, which no other work on the machine changes.
+"""Counts instructions, which no other work on the machine changes.
 
-  instructions.py BROKERSIM [--accept]
+  instructions.py BROKERSIM [--accept] [--growth]
 
-Prints a JSON line, and fails if a run takes 5 % more than accepted. --accept stores the figure.
+Prints a JSON line for a standard run and one for `check`, and fails if either takes 5 % more than
+accepted. --accept stores the figures. --growth also counts runs that are larger in one dimension,
+and fails if one of them grows faster than its limit.
 """
 
 import collections
@@ -23,7 +25,7 @@ FEW, MANY = 1, 4  # seeds: the difference is free of the start of the program
 PARTS = (("broker_core/", "broker"), ("sim/devices/", "devices"), ("sim/engine/", "devices"),
          ("sim/oracle/", "invariants"), ("sim/world/", "world"), ("sim/faults/", "world"),
          ("sim/clients/", "clients"), ("reports/", "judge"), ("malloc", "allocation"),
-         ("/c++/", "C++ library"), ("string/", "copying"))
+         ("block_cache", "allocation"), ("/c++/", "C++ library"), ("string/", "copying"))
 
 
 def part_of(path):
@@ -51,37 +53,96 @@ def costs(profile):
     return sums
 
 
-def measure(brokersim, seeds):
+def measure(brokersim, *arguments, text=""):
+    """Instructions by part, and the JSON lines that the command printed."""
     with tempfile.TemporaryDirectory() as folder:
         profile = pathlib.Path(folder, "profile")
         ended = subprocess.run(
-            ["valgrind", "--tool=callgrind", f"--callgrind-out-file={profile}", brokersim, "run",
-             "standard", "--seed", "7", "--seeds", str(seeds), "--json"],
-            cwd=TOP, capture_output=True, text=True, check=True)
-        lines = [json.loads(line) for line in ended.stdout.splitlines()]
-        events = sum(line["events"] for line in lines if line["type"] == "seed")
-        return costs(profile.read_text()), events
+            ["valgrind", "--tool=callgrind", f"--callgrind-out-file={profile}", brokersim,
+             *map(str, arguments), "--json"],
+            cwd=TOP, input=text, capture_output=True, text=True, check=True)
+        return costs(profile.read_text()), [json.loads(line) for line in ended.stdout.splitlines()]
+
+
+def events_of(lines):
+    return sum(line["events"] for line in lines if line["type"] == "seed")
+
+
+def standard_run(brokersim):
+    few, first = measure(brokersim, "run", "standard", "--seed", 7, "--seeds", FEW)
+    many, lines = measure(brokersim, "run", "standard", "--seed", 7, "--seeds", MANY)
+    runs, total = MANY - FEW, many.total() - few.total()
+    return {"name": "standard run", "million_instructions": round(total / runs / 1e6, 1),
+            "per_event": round(total / (events_of(lines) - events_of(first))),
+            "parts": {part: round((many[part] - few[part]) / runs / 1e6, 1)
+                      for part in sorted(many)}}
+
+
+def history(messages):
+    """Each message is sent, acknowledged and drained, as a recorder in Python writes it."""
+    records = [[offset, f"0f3a91bc/1/{offset}"] for offset in range(messages)]
+    lines = [{"format": "brokersim-history/1", "config": {"acks": "all", "idempotent": False}}]
+    for offset, value in records:
+        for kind, more in (("invoke", {}), ("ok", {"offset": offset})):
+            lines.append({"process": 1, "type": kind, "f": "send",
+                          "mops": [{"f": "send", "key": "t/0", "value": value, **more}]})
+    lines.append({"process": "drain", "type": "ok", "f": "drain", "key": "t/0", "start": 0,
+                  "hw": messages, "records": records})
+    return "".join(json.dumps(line) + "\n" for line in lines)
+
+
+def checked_history(brokersim):
+    messages = 20_000
+    few, many = (measure(brokersim, "check", "-", text=history(count))[0].total()
+                 for count in (1, 1 + messages))
+    return {"name": "check", "instructions_per_message": round((many - few) / messages)}
+
+
+def sized_run(brokersim, seconds=5, messages=500, topics=1, brokers=3):
+    """Instructions of a run without faults, less the start of the program."""
+    scenario = {
+        "format": 1, "name": "growth", "why": "Measures how the cost of a run grows.",
+        "cluster": {"brokers": brokers, "topics": [
+            {"name": f"t{i}", "partitions": 16, "replication_factor": 3} for i in range(topics)]},
+        "workload": {"messages": messages, "rate": f"{messages // seconds}/s"},
+        "run": {"virtual_time": f"{seconds}s", "wall_limit": "10m"},
+        "expect": {"holds": ["safety", "liveness"]}}
+    with tempfile.TemporaryDirectory() as folder:
+        path = pathlib.Path(folder, "growth.json")
+        path.write_text(json.dumps(scenario))
+        return (measure(brokersim, "run", path, "--seed", 7)[0].total()
+                - measure(brokersim, "scenario", "check", path)[0].total())
+
+
+def growth_is_bounded(brokersim):
+    base, bounded = sized_run(brokersim), True
+    for name, size, limit in (("10 times the virtual time", {"seconds": 50}, 11),
+                              ("10 times the messages", {"messages": 5000}, 11),
+                              ("10 times the partitions", {"topics": 10}, 11),
+                              ("9 brokers instead of 3", {"brokers": 9}, 4)):
+        times = round(sized_run(brokersim, **size) / base, 1)
+        print(json.dumps({"name": name, "times_the_instructions": times, "limit": limit}))
+        bounded = bounded and times <= limit
+    return bounded
 
 
 def main():
     brokersim, *flags = sys.argv[1:]
-    few, events_before = measure(brokersim, FEW)
-    many, events = measure(brokersim, MANY)
-    runs = MANY - FEW
-    parts = {part: round((many[part] - few[part]) / runs / 1e6, 1) for part in sorted(many)}
-    total = round((many.total() - few.total()) / runs / 1e6, 1)
-    print(json.dumps({"name": "standard run", "million_instructions": total, "per_event":
-                      round((many.total() - few.total()) / (events - events_before)),
-                      "parts": parts}))
-    if "--accept" in flags:
-        ACCEPTED.write_text(json.dumps({"million_instructions": total}) + "\n")
-        return 0
-    accepted = json.loads(ACCEPTED.read_text())["million_instructions"]
-    if total <= accepted * LIMIT:
-        return 0
-    print(f"a standard run takes {total} million instructions, and {accepted} are accepted; "
-          "find out why, or accept it: ./dev bench --accept", file=sys.stderr)
-    return 1
+    accepted, passed = json.loads(ACCEPTED.read_text()), True
+    if "--growth" in flags and not growth_is_bounded(brokersim):
+        print("the cost of a run grows faster than its limit", file=sys.stderr)
+        passed = False
+    for key, figures in (("instructions_per_message", checked_history(brokersim)),
+                         ("million_instructions", standard_run(brokersim))):
+        print(json.dumps(figures))
+        if "--accept" in flags:
+            accepted[key] = figures[key]
+            ACCEPTED.write_text(json.dumps(accepted) + "\n")
+        elif figures[key] > accepted[key] * LIMIT:
+            print(f"{figures['name']}: {figures[key]} {key.replace('_', ' ')}, and {accepted[key]} "
+                  "are accepted; find out why, or accept it: ./dev bench --accept", file=sys.stderr)
+            passed = False
+    return 0 if passed else 1
 
 
 if __name__ == "__main__":

@@ -215,23 +215,15 @@ class Histories(unittest.TestCase):
         self.assertEqual(code, 125)
         self.assertIn("a second header", said)
 
-    def test_speed(self):
-        """100,000 messages take less than a second of the processor."""
+    def test_long(self):
+        """100,000 messages pass, and one lost among them shows. tests/bench limits the cost."""
         log = Log()
-        run = "0f3a91bc"
         for i in range(100_000):
-            log.send(f"{run}/1/{i}")
+            log.send(f"0f3a91bc/1/{i}")
         log.drain()
-        with tempfile.NamedTemporaryFile("w", suffix=".jsonl") as file:
-            file.writelines(json.dumps(line) + "\n" for line in log.lines)
-            file.flush()
-            before = os.times()
-            code, said = check(file.name)
-            after = os.times()
-        self.assertEqual(code, 0, said[-500:])
-        used = after.children_user - before.children_user
-        print(f"100,000 messages: {used:.2f} s")
-        self.assertLess(used, 3)  # other tests run beside this one
+        self.assertEqual(log.check()[0], 0)
+        del log.lines[-1]["records"][54_321]
+        self.assertEqual(log.codes()["LOST_ACKED"], 1)
 
 
 class Lists(unittest.TestCase):
