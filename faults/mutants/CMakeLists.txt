@@ -48,6 +48,7 @@ set(mutant_names
     heartbeat-commit-unclamped
     idle-epoch-forgotten
     idle-producer-forgotten
+    idle-tail-stays
     install-confirmed-unsynced
     install-keeps-conflicting-tail
     joint-quorum-of-union

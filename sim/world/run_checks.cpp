@@ -26,6 +26,7 @@ RunChecks::RunChecks(const RunConfig& config, const broker::Topics& topics,
                config.tuning.raft.commit_before_own_sync},
       returns_{{topics, truth_, losses_, logs_, violations_}, config.tuning},
       successors_{{topics, truth_, losses_, logs_, violations_}, config.tuning},
+      tails_{{topics, truth_, losses_, logs_, violations_}, config.tuning},
       leaders_{{topics, truth_, losses_, logs_, violations_}, config.tuning},
       sends_{{topics, truth_, losses_, logs_, violations_, &recorder.times()}, config.tuning},
       owed_{network, topics, violations_},
@@ -49,6 +50,7 @@ void RunChecks::on_down(std::uint32_t node) {
     sends_.on_down(node);
     beliefs_.on_down(node);
     returns_.on_down(node);
+    tails_.on_down(node);
     leaders_.on_down(node);
     held_.on_down(node);
 }
@@ -77,6 +79,7 @@ std::vector<PartitionId> RunChecks::on_step(std::uint32_t node, const broker::No
         check_beliefs(node, state, step.event);
         returns_.on_step(node, state, step.clock.monotonic);
         successors_.on_step(node, state, step.clock.monotonic);
+        tails_.on_step(node, state, step.clock.monotonic);
     }
     return cuts;
 }

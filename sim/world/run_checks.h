@@ -9,6 +9,7 @@
 #include "sim/oracle/disk_truth.h"
 #include "sim/oracle/invariants/beliefs.h"
 #include "sim/oracle/invariants/held_requests.h"
+#include "sim/oracle/invariants/idle_tails.h"
 #include "sim/oracle/invariants/leader_checks.h"
 #include "sim/oracle/invariants/leader_returns.h"
 #include "sim/oracle/invariants/owed_answers.h"
@@ -108,6 +109,7 @@ private:
     Beliefs beliefs_;
     LeaderReturns returns_;
     Successors successors_;
+    IdleTails tails_;
     LeaderChecks leaders_;
     SendInvariants sends_;
     OwedAnswers owed_;

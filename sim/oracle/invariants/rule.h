@@ -206,6 +206,8 @@
 //     After the faults, a broker holds no more than a few segments of disk space that it allocated
 //     and does not use, nor more than a few segments that a snapshot has replaced. It keeps no more
 //     payloads in memory than broker.hot_buffer_bytes.
+//     idle_tails.h: at all times, a replica whose records are all deleted removes them from its log
+//     within a bound, also without further writes.
 // L9  sim/world/catch_up_rule.h
 //     A follower that is back stores what had been committed within a bound, also while clients
 //     write.

@@ -1,0 +1,56 @@
+// Measures how long each replica holds deleted records and no others.
+#include "sim/oracle/invariants/idle_tails.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+namespace brokersim {
+
+void IdleTails::on_step(std::uint32_t node, const broker::Node& state, Time now) {
+    for (PartitionId const partition : state.stepped()) {
+        const broker::Replica* const replica = state.replica(partition);
+        if (replica == nullptr || !has_removable_tail(node, *replica)) {
+            if (!tails_.empty()) {
+                tails_.erase({node, partition});
+            }
+            continue;
+        }
+        LogIndex const last = replica->raft().log().last_index();
+        Tail& tail = tails_[{node, partition}];
+        if (tail.last != last) {
+            tail = {last, now};
+        }
+        violations_.checked(Rule::l8);
+        if (now - tail.since > bound_) {
+            violations_.add("L8.deleted", node, [&] {
+                return fmt::format(
+                    "n{} keeps the records of {} in its log, {} ms after the last one was deleted",
+                    node, topics_.label(partition), (now - tail.since).nanoseconds() / 1'000'000);
+            });
+            tail.since = now;
+        }
+    }
+}
+
+void IdleTails::on_down(std::uint32_t node) {
+    std::erase_if(tails_, [node](const auto& each) { return each.first.first == node; });
+}
+
+bool IdleTails::has_removable_tail(std::uint32_t node, const broker::Replica& replica) const {
+    if (replica.log_start() == broker::Offset{} || !replica.serving() || replica.deleted()) {
+        return false;
+    }
+    const broker::raft::Raft& raft = replica.raft();
+    LogIndex const last = raft.log().last_index();
+    const EntryInfo* const entry = logs_.memory(node, replica.partition()).at(last);
+    if (entry == nullptr || entry->log_start < entry->end_offset ||
+        replica.offsets().end_of(raft.log().start()).value() == entry->end_offset) {
+        return false;
+    }
+    // A snapshot replaces only durable, committed entries that no follower is about to need.
+    return std::min({raft.compactable(), raft.stable(), replica.wal().flushed()}) == last &&
+           !replica.wal().compacting();
+}
+
+}  // namespace brokersim

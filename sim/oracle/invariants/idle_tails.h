@@ -1,0 +1,40 @@
+// IdleTails: deleted records leave the log of a partition without writes. Checks L8.deleted.
+//
+// A broker keeps a tail of deleted entries for slow followers, and compacts only when enough of
+// them have accumulated. In an idle partition none accumulate, so the broker must compact anyway:
+// otherwise the last deleted records stay on its disk forever.
+#pragma once
+
+#include "broker_core/broker/node.h"
+#include "sim/oracle/invariants/checker.h"
+
+#include <cstdint>
+#include <map>
+#include <utility>
+
+namespace brokersim {
+
+class IdleTails : Checker {
+public:
+    IdleTails(const Evidence& evidence, const broker::Tuning& tuning)
+        : Checker{evidence}, bound_{tuning.raft.election_timeout * bound_timeouts} {}
+
+    /// The node (from 1) made a step. now: by its own clock.
+    void on_step(std::uint32_t node, const broker::Node& state, Time now);
+    void on_down(std::uint32_t node);
+
+private:
+    static constexpr std::int64_t bound_timeouts = 20;  // the broker waits for 16
+
+    struct Tail {
+        LogIndex last;
+        Time since;
+    };
+
+    [[nodiscard]] bool has_removable_tail(std::uint32_t node, const broker::Replica& replica) const;
+
+    Duration bound_;
+    std::map<std::pair<std::uint32_t, PartitionId>, Tail> tails_;
+};
+
+}  // namespace brokersim
