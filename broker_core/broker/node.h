@@ -213,6 +213,8 @@ private:
     [[nodiscard]] Duration timeout_of(const protocol::ProduceRequest& produce) const;
     void serve_waiting(Instant now);
     // fetch.cpp
+    /// Fences a request that names another leader epoch than the current one (KIP-320).
+    static protocol::KafkaError epoch_error(std::int32_t asked, Term current);
     void on_fetch(Time now, ConnectionId connection, const protocol::RequestFrame& request);
     /// Answers the fetch if possible; returns whether it did. last: do not wait for more records.
     bool serve_fetch(Time now, ParkedFetch& fetch, const protocol::FetchRequest& request,

@@ -48,7 +48,7 @@ struct OfferedApi {
 inline constexpr std::array offered_apis{
     OfferedApi{ApiKey::produce, 0, 7, "Produce"},
     OfferedApi{ApiKey::fetch, 4, 11, "Fetch"},
-    OfferedApi{ApiKey::list_offsets, 1, 2, "ListOffsets"},
+    OfferedApi{ApiKey::list_offsets, 1, 4, "ListOffsets"},
     OfferedApi{ApiKey::metadata, 0, 4, "Metadata"},
     OfferedApi{ApiKey::offset_commit, 2, 6, "OffsetCommit"},
     OfferedApi{ApiKey::offset_fetch, 1, 5, "OffsetFetch"},

@@ -12,6 +12,9 @@ static void layout(Codec& codec, typename Codec::template Ref<ListOffsetsRequest
     }
     array_of_topics(codec, request.topics, [&](auto& partition) {
         codec.field(partition.index);
+        if (version >= 4) {
+            codec.field(partition.current_leader_epoch);
+        }
         codec.field(partition.timestamp_ms);
     });
 }
@@ -27,6 +30,9 @@ static void layout(Codec& codec, typename Codec::template Ref<ListOffsetsRespons
         codec.field(partition.error);
         codec.field(partition.timestamp_ms);
         codec.field(partition.offset);
+        if (version >= 4) {
+            codec.field(partition.leader_epoch);
+        }
     });
 }
 

@@ -1,6 +1,7 @@
-// ListOffsets (key 2, versions 1 and 2): the first and last offset of a log, and offsets by time.
+// ListOffsets (key 2, versions 1 to 4): the first and last offset of a log, and offsets by time.
 //
-// Source: Kafka protocol guide, "ListOffsets API"; KIP-79 (v1), KIP-98 (v2 isolation level).
+// Source: Kafka protocol guide, "ListOffsets API"; KIP-79 (v1), KIP-98 (v2 isolation level),
+// KIP-320 (v4 leader epochs).
 #pragma once
 
 #include "broker_core/base/bytes.h"
@@ -20,6 +21,7 @@ inline constexpr std::int64_t timestamp_earliest = -2;  // the log start
 struct ListOffsetsPartition {
     std::int32_t index = 0;
     std::int64_t timestamp_ms = timestamp_latest;
+    std::int32_t current_leader_epoch = -1;  // from v4; -1: not checked
 
     friend bool operator==(const ListOffsetsPartition&, const ListOffsetsPartition&) = default;
 };
@@ -41,6 +43,7 @@ struct ListOffsetsPartitionResponse {
     KafkaError error = KafkaError::none;
     std::int64_t timestamp_ms = -1;  // of the record found by time, else -1
     Offset offset{-1};               // -1: no record is that recent, or an error
+    std::int32_t leader_epoch = -1;  // from v4: of that record; at the end, of the leader
 
     friend bool operator==(const ListOffsetsPartitionResponse&,
                            const ListOffsetsPartitionResponse&) = default;

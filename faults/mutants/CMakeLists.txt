@@ -71,6 +71,7 @@ set(mutant_names
     no-final-group-on-shutdown
     offset-reserved-late
     old-append-survives-its-term
+    old-offset-in-new-epoch
     old-records-wait-for-size
     old-term-committed-by-count
     one-refusal-refuses-the-rest

@@ -60,7 +60,8 @@ void Prober::work() {
             !reach(*broker)) {
             continue;
         }
-        RequestTag const tag = offset_tag(next_correlation(), i, draw_question(i));
+        RequestTag tag = offset_tag(next_correlation(), i, draw_question(i));
+        tag.version = 4;  // its answers name the leader epoch of the offset
         partition.asked = true;
         partition.next_at = now() + interval_;
         send(*broker, tag, config_.request_timeout, offset_request(tag, topics_));

@@ -65,6 +65,7 @@ void OffsetLookups::on_answer(const RequestTag& tag,
             by_then = right_answer(partition, tag.timestamp_ms, index, compacted->end_offset);
         }
         if (!by_then || *by_then == given) {
+            check_epoch(tag, part, node, leader, first, first_term);
             return;
         }
         right = *by_then;
@@ -75,6 +76,37 @@ void OffsetLookups::on_answer(const RequestTag& tag,
             "right is {} (timestamp {})",
             node, topics_.label(partition), tag.timestamp_ms, given.offset, given.timestamp_ms,
             right.offset, right.timestamp_ms);
+    });
+}
+
+void OffsetLookups::check_epoch(const RequestTag& tag,
+                                const protocol::ListOffsetsPartitionResponse& part,
+                                std::uint32_t node, const broker::Replica& leader,
+                                LogIndex first_commit, Term first_term) {
+    if (tag.version < 4) {
+        return;
+    }
+    const InfoLog& committed = logs_.committed(leader.partition());
+    LogIndex const index = committed.index_of(part.offset.value());
+    const EntryInfo* const batch = committed.at(index);
+    Term const named{static_cast<std::uint64_t>(part.leader_epoch)};
+    bool const is_of_batch =
+        tag.timestamp_ms != protocol::timestamp_latest && batch != nullptr && named == batch->term;
+    // The start of an empty log is its end, too.
+    bool const may_be_end = tag.timestamp_ms == protocol::timestamp_latest ||
+                            (tag.timestamp_ms == protocol::timestamp_earliest &&
+                             (batch == nullptr || index > first_commit));
+    bool const is_of_leader = may_be_end && first_term <= named && named <= leader.raft().term();
+    if (part.offset < broker::Offset{} ? part.leader_epoch == -1 : is_of_batch || is_of_leader) {
+        return;
+    }
+    violations_.add("B17.epoch", node, [&] {
+        return fmt::format(
+            "n{} in epoch {} names epoch {} for offset {} of {}, {}", node,
+            leader.raft().term().value(), part.leader_epoch, part.offset.value(),
+            topics_.label(leader.partition()),
+            batch == nullptr ? "which holds no record"
+                             : fmt::format("which was appended in epoch {}", batch->term.value()));
     });
 }
 

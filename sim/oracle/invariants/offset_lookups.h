@@ -45,6 +45,11 @@ private:
         std::int64_t latest_ms = 0;
     };
 
+    /// The offset of the answer is right; so must its leader epoch be. first_commit, first_term:
+    /// the earliest state in which the leader may have answered.
+    void check_epoch(const RequestTag& tag,
+                     const broker::protocol::ListOffsetsPartitionResponse& part, std::uint32_t node,
+                     const broker::Replica& leader, LogIndex first_commit, Term first_term);
     /// The right answer by the committed log up to `commit`, if the records begin at `start`.
     /// nullopt: there is a batch of unknown timestamps on the way to it.
     [[nodiscard]] std::optional<Answer> right_answer(PartitionId partition,

@@ -166,6 +166,7 @@
 //     record at or after a time with its timestamp: by the committed log as the leader knew it at
 //     some moment between request and answer, and with all that clients had been told before the
 //     request, where B6 demands that. Whether a batch is compressed makes no difference (KIP-79).
+//     The answer names the leader epoch of that record; at the end, the leader's own (KIP-320).
 // B18 LongPoll: long_polls.h
 //     A fetch waits at the broker until records for it are committed, as many bytes as it asks for,
 //     and then no longer. Without them it is answered when its time is over, not before and not

@@ -423,4 +423,30 @@ TEST_CASE("connections: a body cut short closes the connection, and its earlier 
     CHECK(bench.node().admitted_bytes() == 0);
 }
 
+TEST_CASE("offsets: version 4 names the epoch of an offset, and fences other epochs", "[broker]") {
+    ClusterBench bench{3};
+    bench.elect(1);
+    bench.produce(test::batch_of(2));
+    bench.settle();
+    REQUIRE(bench.take_produced().offset == 0);
+    bench.step(1, AdminRequested{1, PartitionId{0}, TransferLeadership{BrokerId{2}}});
+    bench.settle();
+    REQUIRE(bench.replica(2).raft().term() == Term{2});
+    auto const ask = [&](std::int64_t timestamp, std::int32_t epoch = -1) {
+        protocol::ListOffsetsRequest message;
+        protocol::ListOffsetsTopic& topic = message.topics.add();
+        topic.name = "orders";
+        topic.partitions.push_back({0, timestamp, epoch});
+        bench.request(2, 1, message, 4);
+        test::Sent const sent = bench.take(2);
+        return decoded(sent, 4, protocol::decode_list_offsets_response).topics[0].partitions[0];
+    };
+
+    CHECK(ask(protocol::timestamp_earliest).leader_epoch == 1);
+    CHECK(ask(protocol::timestamp_latest, 2).leader_epoch == 2);
+    CHECK(ask(INT64_MAX).leader_epoch == -1);
+    CHECK(ask(protocol::timestamp_latest, 1).error == KafkaError::fenced_leader_epoch);
+    CHECK(ask(protocol::timestamp_latest, 3).error == KafkaError::unknown_leader_epoch);
+}
+
 }  // namespace broker

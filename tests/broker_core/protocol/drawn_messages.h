@@ -159,24 +159,26 @@ inline void draw(ListOffsetsRequest& message, std::int16_t version) {
     if (version >= 2) {
         message.isolation_level = drawn_isolation();
     }
-    message.topics = drawn_list<ListOffsetsTopic>([](auto& topic) {
+    message.topics = drawn_list<ListOffsetsTopic>([&](auto& topic) {
         topic.name = drawn_name();
-        topic.partitions = drawn_list<ListOffsetsPartition>([](auto& partition) {
+        topic.partitions = drawn_list<ListOffsetsPartition>([&](auto& partition) {
             partition.index = drawn<std::int32_t>();
             partition.timestamp_ms = drawn<std::int64_t>();
+            partition.current_leader_epoch = version >= 4 ? drawn<std::int32_t>() : -1;
         });
     });
 }
 
 inline void draw(ListOffsetsResponse& message, std::int16_t version) {
     message.throttle_time_ms = version >= 2 ? drawn<std::int32_t>() : 0;
-    message.topics = drawn_list<ListOffsetsTopicResponse>([](auto& topic) {
+    message.topics = drawn_list<ListOffsetsTopicResponse>([&](auto& topic) {
         topic.name = drawn_name();
-        topic.partitions = drawn_list<ListOffsetsPartitionResponse>([](auto& partition) {
+        topic.partitions = drawn_list<ListOffsetsPartitionResponse>([&](auto& partition) {
             partition.index = drawn<std::int32_t>();
             partition.error = drawn_error();
             partition.timestamp_ms = drawn<std::int64_t>();
             partition.offset = Offset{drawn<std::int64_t>()};
+            partition.leader_epoch = version >= 4 ? drawn<std::int32_t>() : -1;
         });
     });
 }

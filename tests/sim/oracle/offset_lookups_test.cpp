@@ -47,7 +47,7 @@ struct LookedUp : WatchedCluster {
                  RequestTag tag = {}, std::uint32_t host = 1, bool read_index = false) {
         tag.kind = RequestKind::list_offsets;
         tag.correlation_id = 1;
-        tag.version = 2;
+        tag.version = epoch ? 4 : 2;
         tag.timestamp_ms = asked_ms;
         if (tag.arrival_commit == LogIndex{}) {
             tag.arrival_commit = replica(host).raft().commit();
@@ -55,18 +55,20 @@ struct LookedUp : WatchedCluster {
         protocol::ListOffsetsResponse response;
         protocol::ListOffsetsTopicResponse& topic = response.topics.add();
         topic.name = "orders";
-        topic.partitions.push_back({0, protocol::KafkaError::none, timestamp_ms, Offset{offset}});
+        topic.partitions.push_back(
+            {0, protocol::KafkaError::none, timestamp_ms, Offset{offset}, epoch.value_or(-1)});
         Violations own;
         broker::Tuning tuning;
         tuning.raft.read_index = read_index;
         SendInvariants judge{{topics(), truth, losses, logs, own, &times}, tuning};
-        judge.on_response(host, tag, payload_of(response, 2), node(host));
+        judge.on_response(host, tag, payload_of(response, tag.version), node(host));
         return std::none_of(own.list().begin(), own.list().end(),
                             [](Violation const& one) { return one.id == "B17"; });
     }
 
     RecordTimes times{1};
     LogIndex before_last;
+    std::optional<std::int32_t> epoch;  // that the answers name
 };
 
 }  // namespace
@@ -159,6 +161,20 @@ TEST_CASE("B17: nothing is said of records whose timestamps are unknown", "[sim]
 
     CHECK(cluster.accepts(41, 77, 77));
     CHECK_FALSE(cluster.accepts(31, 77, 77));  // found before that record
+}
+
+TEST_CASE("B17: an offset has the epoch of its record, and the end that of the leader", "[sim]") {
+    LookedUp log;
+    log.restart(1);
+    log.elect(1);
+    REQUIRE(log.replica(1).raft().term() == Term{2});
+    log.epoch = GENERATE(-1, 1, 2, 3);
+
+    CHECK(log.accepts(40, 4, 40) == (log.epoch == 1));
+    CHECK(log.accepts(timestamp_earliest, 0, -1) == (log.epoch == 1));
+    CHECK(log.accepts(timestamp_latest, log.replica(1).high_watermark().value(), -1) ==
+          (log.epoch == 2));
+    CHECK(log.accepts(41, -1, -1) == (log.epoch == -1));
 }
 
 }  // namespace brokersim
