@@ -15,7 +15,7 @@ void Node::on_admin(Instant time, const AdminRequested& request) {
         replica = forced == nullptr ? leading(request.partition)
                                     : replicas_[request.partition.value()].get();
     }
-    Result<void> begun = fail(ErrorCode::not_leader, "node: administration");
+    Result<void> begun = fail(ErrorCode::not_leader, "node: not a running leader");
     if (std::holds_alternative<CreatePartition>(request.what)) {
         if (known && state_ == NodeState::running) {
             begun = create(request.partition);
@@ -41,6 +41,7 @@ void Node::on_admin(Instant time, const AdminRequested& request) {
     Fact fact{begun ? FactKind::admin_accepted : FactKind::admin_refused, request.partition, Term{},
               LogIndex{}, LogIndex{}};
     fact.number = request.number;
+    fact.reason = begun ? nullptr : begun.error().where;
     facts_.push_back(fact);
 }
 

@@ -183,6 +183,9 @@ private:
                 log_.say("leads {} in term {}", topics_.label(fact.partition), fact.term.value());
             } else if (fact.kind == FactKind::stepped_down) {
                 log_.say("no longer leads {}", topics_.label(fact.partition));
+            } else if (fact.kind == FactKind::transfer_failed) {
+                log_.say("could not transfer the leadership of {}: {}",
+                         topics_.label(fact.partition), fact.reason);
             }
         }
     }

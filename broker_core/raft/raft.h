@@ -108,11 +108,13 @@ struct Ready {
     std::optional<LogIndex> commit;  // the new commit index
     bool became_leader = false;
     bool stepped_down = false;
+    const char* transfer_failure = nullptr;  // why a leadership transfer ended without success
     std::vector<ReadReady> reads;
 
     [[nodiscard]] bool empty() const {
         return messages.empty() && !commit && !append_from && !hard_state && !truncate_from &&
-               !install && !became_leader && !stepped_down && wanted.empty() && reads.empty();
+               !install && !became_leader && !stepped_down && wanted.empty() && reads.empty() &&
+               transfer_failure == nullptr;
     }
     void clear() {
         hard_state.reset();
@@ -124,6 +126,7 @@ struct Ready {
         commit.reset();
         became_leader = false;
         stepped_down = false;
+        transfer_failure = nullptr;
         reads.clear();
     }
 };

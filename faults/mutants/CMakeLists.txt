@@ -127,6 +127,7 @@ set(mutant_names
     timestamps-expire-producers
     torn-tail-searched-for-ever
     torn-tail-stops-node
+    transfer-fails-silently
     truncate-on-overlap
     truncate-to-own-watermark
     two-writers-one-batch

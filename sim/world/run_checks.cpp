@@ -25,7 +25,7 @@ RunChecks::RunChecks(const RunConfig& config, const broker::Topics& topics,
       beliefs_{{topics, truth_, losses_, logs_, violations_},
                config.tuning.raft.commit_before_own_sync},
       returns_{{topics, truth_, losses_, logs_, violations_}, config.tuning},
-      successors_{{topics, truth_, losses_, logs_, violations_}, config.tuning},
+      successors_{Evidence{topics, truth_, losses_, logs_, violations_}},
       tails_{{topics, truth_, losses_, logs_, violations_}, config.tuning},
       leaders_{{topics, truth_, losses_, logs_, violations_}, config.tuning},
       sends_{{topics, truth_, losses_, logs_, violations_, &recorder.times()}, config.tuning},
@@ -50,6 +50,7 @@ void RunChecks::on_down(std::uint32_t node) {
     sends_.on_down(node);
     beliefs_.on_down(node);
     returns_.on_down(node);
+    successors_.on_down(node);
     tails_.on_down(node);
     leaders_.on_down(node);
     held_.on_down(node);
@@ -78,7 +79,7 @@ std::vector<PartitionId> RunChecks::on_step(std::uint32_t node, const broker::No
     if (!state.over()) {
         check_beliefs(node, state, step.event);
         returns_.on_step(node, state, step.clock.monotonic);
-        successors_.on_step(node, state, step.clock.monotonic);
+        successors_.on_step(node, state);
         tails_.on_step(node, state, step.clock.monotonic);
     }
     return cuts;

@@ -176,14 +176,15 @@ void Steps::trace_facts(const Host& host) const {
         setting_.trace.fold((static_cast<std::uint64_t>(fact.kind) << 48U) ^
                             (fact.index.value() << 8U) ^ fact.term.value());
         setting_.trace.line([&] {
-            constexpr const char* names[] = {"leader",    "deposed",   "accepted",  "truncated",
-                                             "appended",  "committed", "serving",   "installed",
-                                             "compacted", "log start", "asked for", "refused",
-                                             "fate",      "deleted"};
-            return fmt::format("n{}/{} {} {} term {} index {}..{}", host.number, host.incarnation,
+            constexpr const char* names[] = {
+                "leader",    "deposed", "accepted",  "truncated", "appended",
+                "committed", "serving", "installed", "compacted", "log start",
+                "asked for", "refused", "fate",      "deleted",   "transfer failed"};
+            return fmt::format("n{}/{} {} {} term {} index {}..{}{}", host.number, host.incarnation,
                                setting_.topics.label(fact.partition),
                                names[static_cast<std::size_t>(fact.kind)], fact.term.value(),
-                               fact.index.value(), fact.last.value());
+                               fact.index.value(), fact.last.value(),
+                               fact.reason == nullptr ? "" : fmt::format(": {}", fact.reason));
         });
     }
 }

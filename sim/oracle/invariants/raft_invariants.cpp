@@ -107,6 +107,7 @@ void RaftInvariants::on_fact(std::uint32_t node, const broker::Node& broker,
             break;
         case broker::FactKind::admin_accepted:
         case broker::FactKind::admin_refused:
+        case broker::FactKind::transfer_failed:
         case broker::FactKind::fate:
         case broker::FactKind::deleted:
             break;

@@ -1,31 +1,58 @@
-// Looks at each transfer in the step that begins it.
+// Looks at each transfer in the steps that begin and end it.
 #include "sim/oracle/invariants/successors.h"
 
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <utility>
 
 namespace brokersim {
 
 using broker::raft::Leader;
 
-void Successors::on_step(std::uint32_t node, const broker::Node& state, Time now) {
+void Successors::on_step(std::uint32_t node, const broker::Node& state) {
     for (PartitionId const partition : state.stepped()) {
         const broker::Replica* const replica = state.replica(partition);
         const auto* const leader = replica == nullptr || !replica->leads()
                                        ? nullptr
                                        : std::get_if<Leader>(&replica->raft().role());
-        if (leader == nullptr || !leader->transfer ||
-            leader->transfer->deadline != now + transfer_timeout_) {
+        if (leader == nullptr) {
             continue;
         }
-        // Several steps may have the same time. In other states an administrator may have chosen
-        // the successor.
-        Time& begun = begun_[{node, partition}];
-        if (std::exchange(begun, now) != now && state.state() == broker::NodeState::handover) {
-            check(node, *replica, *leader);
+        Term const term = replica->raft().term();
+        if (auto const open = open_.find({node, partition}); open != open_.end()) {
+            if (open->second.term == term) {
+                if (leader->transfer && leader->transfer->deadline == open->second.deadline) {
+                    continue;
+                }
+                check_reported(node, state, partition);
+            }
+            open_.erase(open);
         }
+        if (leader->transfer) {
+            open_[{node, partition}] = Transfer{term, leader->transfer->deadline};
+            // In other states an administrator may have chosen the successor.
+            if (state.state() == broker::NodeState::handover) {
+                check(node, *replica, *leader);
+            }
+        }
+    }
+}
+
+void Successors::on_down(std::uint32_t node) {
+    std::erase_if(open_, [node](const auto& each) { return each.first.first == node; });
+}
+
+void Successors::check_reported(std::uint32_t node, const broker::Node& state,
+                                PartitionId partition) {
+    violations_.checked(Rule::r26);
+    if (std::none_of(state.facts().begin(), state.facts().end(), [&](const broker::Fact& fact) {
+            return fact.kind == broker::FactKind::transfer_failed && fact.partition == partition &&
+                   fact.reason != nullptr;
+        })) {
+        violations_.add("R26.silent", node, [&] {
+            return fmt::format("n{} abandons the transfer of {} and reports no reason", node,
+                               topics_.label(partition));
+        });
     }
 }
 

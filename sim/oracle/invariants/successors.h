@@ -1,8 +1,8 @@
-// Successors: to whom a broker hands its leaderships when it stops. Checks R26.successor.
+// Successors: the leadership transfers of a broker. Checks R26.successor and R26.silent.
 //
 // A transfer ends when the successor has the whole log, and clients wait until then. So a leader
 // that chooses for itself takes a follower that has it already, if there is one that it hears and
-// whose disk has free space.
+// whose disk has free space. A leader that abandons a transfer reports the reason.
 #pragma once
 
 #include "broker_core/broker/node.h"
@@ -16,18 +16,23 @@ namespace brokersim {
 
 class Successors : Checker {
 public:
-    Successors(const Evidence& evidence, const broker::Tuning& tuning)
-        : Checker{evidence}, transfer_timeout_{tuning.raft.transfer_timeout} {}
+    explicit Successors(const Evidence& evidence) : Checker{evidence} {}
 
-    /// The node (from 1) made a step. now: by its own clock.
-    void on_step(std::uint32_t node, const broker::Node& state, Time now);
+    /// The node (from 1) made a step.
+    void on_step(std::uint32_t node, const broker::Node& state);
+    void on_down(std::uint32_t node);
 
 private:
+    struct Transfer {
+        Term term;
+        Time deadline;
+    };
+
+    void check_reported(std::uint32_t node, const broker::Node& state, PartitionId partition);
     void check(std::uint32_t node, const broker::Replica& replica,
                const broker::raft::Leader& leader);
 
-    Duration transfer_timeout_;
-    std::map<std::pair<std::uint32_t, PartitionId>, Time> begun_;  // the last transfer
+    std::map<std::pair<std::uint32_t, PartitionId>, Transfer> open_;
 };
 
 }  // namespace brokersim

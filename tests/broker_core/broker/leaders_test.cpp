@@ -188,4 +188,35 @@ TEST_CASE("leaders: a notice of unknown partitions or another cluster changes no
     CHECK(ask(bench, 3).error == KafkaError::leader_not_available);
 }
 
+TEST_CASE("leaders: a transfer that is refused or abandoned names its reason", "[broker]") {
+    ClusterBench bench{3};
+    bench.elect(1);
+    bench.cut(2);
+    bool const lags = GENERATE(false, true);
+    if (lags) {
+        bench.produce(test::batch_of(1));
+        bench.settle();
+    }
+    auto const reason = [&](FactKind kind) {
+        const std::vector<Fact>& facts = bench.node().facts();
+        auto const at = std::find_if(facts.begin(), facts.end(),
+                                     [&](const Fact& fact) { return fact.kind == kind; });
+        return std::string{at == facts.end() ? "" : at->reason};
+    };
+    auto const refusal = [&](std::uint32_t to) {
+        bench.step(1, AdminRequested{1, orders, TransferLeadership{BrokerId{to}}});
+        return reason(FactKind::admin_refused);
+    };
+
+    CHECK(refusal(9).ends_with("not a voter"));
+    CHECK(refusal(2).empty());
+    CHECK(refusal(3).ends_with("in progress"));
+    for (int tick = 0; tick < 100 && bench.replica().raft().transferring(); ++tick) {
+        bench.settle();
+        bench.tick(1);
+    }
+    CHECK(reason(FactKind::transfer_failed)
+              .ends_with(lags ? "catch up in time" : "election in time"));
+}
+
 }  // namespace broker
