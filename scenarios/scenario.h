@@ -99,13 +99,16 @@ enum class ProducerFlavour : std::uint8_t {
     bump,        // then raises its epoch, as Kafka clients do since 2.5
 };
 
-/// What the clock of a producer shows, which stamps its records. Only `now` is right.
+/// What the clock of a producer shows, which stamps its records.
 enum class Timestamps : std::uint8_t {
     now,           // the true time in milliseconds, as Kafka's format has it
     seconds,       // the true time in another unit
     microseconds,  // likewise
     ahead,         // two days ahead
     past,          // ten years ago; negative, as the clock of a run begins at 0
+    skewed,        // 1.5 s ahead: about as long as the timeouts and limits of a run
+    days_ahead,    // thirty days ahead: more milliseconds than a signed 32-bit integer holds
+    log_append,    // the true time, in batches marked LogAppendTime: records share the latest
 };
 
 /// The codec of a producer's batches, in the order of their numbers in Kafka's record format.

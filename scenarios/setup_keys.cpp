@@ -153,8 +153,10 @@ constexpr Row table[] = {
         .of("default naive_bump bump").or_else("default").drawn(),
     key("workload", "timestamps", word,
         "what a producer stamps its records with: the time, the time in a wrong unit, a clock that "
-        "is two days ahead, or one that is ten years behind")
-        .of("now seconds microseconds ahead past").or_else("now").drawn(),
+        "is 1.5 s (skewed), two days (ahead) or thirty days (days_ahead) ahead or ten years behind "
+        "(past), or one log-append time per batch, as a mirror of another cluster sends it")
+        .of("now seconds microseconds ahead past skewed days_ahead log_append")
+        .or_else("now").drawn(),
     key("workload", "record_age", duration,
         "how much older than its batch a record is, drawn per record: its timestamp is earlier")
         .range(0, hour).or_else("0s").drawn(),

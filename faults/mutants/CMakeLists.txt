@@ -13,6 +13,7 @@ set(mutant_names
     admission-leaks
     age-of-the-first-record
     append-behind-torn-tail
+    append-time-ignored
     big-batch-never-fetched
     boot-trusts-the-cache
     cache-believed-twice

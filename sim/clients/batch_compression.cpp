@@ -224,7 +224,9 @@ void compress_batch(Bytes& batch, Codec codec) {
     std::byte* const header = batch.data();
     broker::store_be(header + batch_layout::length_at,
                      static_cast<std::int32_t>(batch.size() - batch_length_overhead_bytes));
-    broker::store_be(header + batch_layout::attributes_at, static_cast<std::uint16_t>(codec));
+    auto const attributes = broker::load_be<std::uint16_t>(header + batch_layout::attributes_at);
+    broker::store_be(header + batch_layout::attributes_at,
+                     static_cast<std::uint16_t>(attributes | static_cast<std::uint16_t>(codec)));
     broker::store_be(header + batch_layout::crc_at,
                      broker::crc32c(ByteSpan{batch}.subspan(batch_layout::attributes_at)));
 }

@@ -34,7 +34,10 @@ void Producer::encode_batch(std::uint32_t partition, Batch& batch) {
     }
     batch.records.clear();
     RecordTimes::Batch times;
-    partition_ns::RecordBatchBuilder builder{batch.records, identity};
+    bool const has_append_time = producer_.timestamps == Timestamps::log_append;
+    partition_ns::RecordBatchBuilder builder{
+        batch.records, identity,
+        has_append_time ? partition_ns::attribute_append_time : std::uint16_t{0}};
     broker::Bytes value;
     for (std::uint32_t const sequence : batch.sequences) {
         value.clear();
@@ -55,6 +58,10 @@ void Producer::encode_batch(std::uint32_t partition, Batch& batch) {
     }
     batch.crc = partition_ns::RecordBatchView{batch.records}.crc();
     if (times_.is_kept()) {
+        if (has_append_time) {  // it overrides the timestamps inside the records
+            std::int64_t const latest_ms = *std::max_element(times.begin(), times.end());
+            times.assign(times.size(), latest_ms);
+        }
         times_.add(partition, batch.crc, std::move(times));
     }
 }

@@ -14,6 +14,7 @@ constexpr std::int64_t shown_ms(Timestamps clock, Time now) {
     std::int64_t const now_ms = now.nanoseconds() / 1'000'000;
     switch (clock) {
         case Timestamps::now:
+        case Timestamps::log_append:
             return now_ms;
         case Timestamps::seconds:
             return now_ms / 1'000;
@@ -21,6 +22,10 @@ constexpr std::int64_t shown_ms(Timestamps clock, Time now) {
             return now_ms * 1'000;
         case Timestamps::ahead:
             return now_ms + 2 * day_ms;
+        case Timestamps::skewed:
+            return now_ms + 1'500;
+        case Timestamps::days_ahead:
+            return now_ms + 30 * day_ms;
         case Timestamps::past:
             return now_ms - 3'650 * day_ms;
     }

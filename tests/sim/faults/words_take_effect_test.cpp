@@ -183,7 +183,8 @@ TEST_CASE("words: retention by time uses the timestamps of producers", "[sim]") 
     };
     for (Row const row :
          {Row{"now", false, true}, Row{"seconds", false, true}, Row{"microseconds", false, false},
-          Row{"ahead", false, false}, Row{"past", true, true}}) {
+          Row{"ahead", false, false}, Row{"past", true, true}, Row{"skewed", false, true},
+          Row{"days_ahead", false, false}, Row{"log_append", false, true}}) {
         for (bool const later : {false, true}) {
             std::string const offset = later ? "10m" : "0s";
             Scenario const scenario = scenario_with(
