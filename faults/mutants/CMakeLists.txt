@@ -143,6 +143,7 @@ set(mutant_names
     vote-reply-before-sync
     votes-while-damaged
     watermark-stored-not-maxed
+    window-counts-no-bytes
     wiped-voter-accepted
     write-error-ignored
     write-skipped-promise-kept)

@@ -15,6 +15,7 @@ MessageRules::MessageRules(const Evidence& evidence, const broker::Tuning& tunin
     : Checker{evidence},
       members_{topics_},
       appends_{evidence, tuning},
+      bytes_{evidence, tuning},
       elections_(topics_.partitions().size()) {}
 
 std::optional<PartitionId> datagram_partition(ByteSpan datagram) {
@@ -104,6 +105,7 @@ void MessageRules::on_datagram(std::uint32_t node, ByteSpan datagram, Time now) 
             break;
         case MessageKind::append:
             appends_.on_append(partition, message, now);
+            bytes_.on_sent(partition, received_);
             break;
         case MessageKind::heartbeat_reply: {
             // By it, leaders decide what no power loss can undo.
@@ -117,6 +119,7 @@ void MessageRules::on_datagram(std::uint32_t node, ByteSpan datagram, Time now) 
         }
         case MessageKind::snapshot:
             appends_.on_snapshot(partition, message);
+            bytes_.on_sent(partition, received_);
             break;
         case MessageKind::pre_vote_reply:
         case MessageKind::heartbeat:

@@ -4,6 +4,7 @@
 
 #include "broker_core/broker/replica.h"
 #include "broker_core/raft/message.h"
+#include "sim/oracle/invariants/append_bytes.h"
 #include "sim/oracle/invariants/checker.h"
 #include "sim/oracle/invariants/memberships.h"
 #include "sim/oracle/invariants/repeated_appends.h"
@@ -25,6 +26,10 @@ public:
 
     /// A datagram leaves `node` (from 1). now: by its monotonic clock.
     void on_datagram(std::uint32_t node, ByteSpan datagram, Time now);
+    /// A leader has received this message.
+    void on_reply(PartitionId partition, const broker::raft::Message& reply) {
+        bytes_.on_reply(partition, reply);
+    }
     /// The leader `node` has handled this reply to one of its appends.
     void on_append_reply(PartitionId partition, const broker::raft::Message& reply, Time now) {
         appends_.on_reply(partition, reply, now);
@@ -67,6 +72,7 @@ private:
 
     Memberships members_;
     RepeatedAppends appends_;
+    AppendBytes bytes_;
     broker::raft::Received received_;
     std::vector<Elections> elections_;  // by partition
 };

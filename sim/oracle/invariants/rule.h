@@ -197,7 +197,7 @@
 //     At all times elections, snapshots and events have causes, and stay below a bound. The run
 //     ends within its event budget, and each step of a broker within the run's limit of time.
 //     repeated_appends.h: a leader sends entries again only if rejections last, and old ones not
-//     one by one.
+//     one by one. append_bytes.h: each reply of a follower permits one window of bytes.
 // L6  sim/oracle/progress_watch.h, sim/world/progress_rule.cpp
 //     During the faults, a healthy majority of a partition's voters keeps committing.
 // L7  sim/oracle/stall_watch.h, sim/world/stall_rule.cpp

@@ -346,4 +346,41 @@ TEST_CASE("R26: a leader without the votes of a quorum", "[sim]") {
     CHECK(cluster.fired("R26"));
 }
 
+TEST_CASE("L5: each reply permits one window of bytes, in messages of bounded size", "[sim]") {
+    WatchedCluster cluster{3, 0, 3};
+    broker::Tuning tuning;
+    tuning.raft.max_inflight_bytes = 250;
+    tuning.raft.max_append_bytes = 150;
+    tuning.raft.snapshot_chunk = 99;
+    AppendBytes rule{cluster.evidence(), tuning};
+    Bytes const payload(100);
+    broker::raft::Received sent;
+    sent.message = Message{
+        .kind = MessageKind::append, .from = BrokerId{1}, .to = BrokerId{2}, .term = Term{1}};
+    auto const send = [&](std::size_t entries) {
+        sent.entries.assign(entries, {Term{1}, false, payload});
+        rule.on_sent(PartitionId{0}, sent);
+    };
+    send(2);
+    send(2);
+    rule.on_reply(
+        PartitionId{0},
+        Message{.kind = MessageKind::heartbeat_reply, .from = BrokerId{2}, .to = BrokerId{1}});
+    send(2);
+    CHECK(cluster.fired_all().empty());
+
+    SECTION("beyond the window") {
+        send(1);
+        send(1);
+    }
+    SECTION("a large append") {
+        send(3);
+    }
+    SECTION("a large chunk") {
+        sent.chunk = payload;
+        send(0);
+    }
+    CHECK(cluster.fired("L5"));
+}
+
 }  // namespace brokersim
