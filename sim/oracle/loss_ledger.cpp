@@ -158,4 +158,10 @@ void LossLedger::replacing(std::uint32_t node) {
     }
 }
 
+bool LossLedger::lost_any(PartitionId partition) const {
+    return std::any_of(nodes_.begin(), nodes_.end(), [&](const Node& node) {
+        return !node.replicas[partition.value()].excuses.empty();
+    });
+}
+
 }  // namespace brokersim

@@ -93,6 +93,8 @@ public:
     /// that excuses leaders.
     [[nodiscard]] bool may_lack(PartitionId partition, LogIndex index, std::uint64_t chain,
                                 Term leader) const;
+    /// Whether any node lost an entry of the partition for a reason that excuses leaders.
+    [[nodiscard]] bool lost_any(PartitionId partition) const;
     /// How many stored entries the node's last power loss, or a failed sync since, took for a
     /// reason that excuses leaders.
     [[nodiscard]] std::uint64_t lost_last(std::uint32_t node, PartitionId partition) const {

@@ -68,7 +68,8 @@ bool Standstill::excuse_deadlocks() {
     for (std::uint32_t const partition : lives_.existing_partitions()) {
         PartitionId const id{partition};
         std::string& deadlock = deadlocks_[partition];
-        if (!deadlock.empty() || is_excused(id) || cluster_.leader_of(partition) ||
+        bool const reverted = losses_.silently_exceeded() || losses_.lost_any(id);
+        if (!reverted || !deadlock.empty() || is_excused(id) || cluster_.leader_of(partition) ||
             core_.can_elect(id)) {
             continue;
         }
