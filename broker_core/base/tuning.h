@@ -95,7 +95,17 @@ struct BrokerTuning {
     // A leader hands over to the preferred replica once that one has been in sync, with free space,
     // without a break for this long; 0: leaderships stay where they are.
     Duration preferred_leader_after{};
+    // The memory that all replicas of the broker share. If set, it decides hot_buffer_bytes,
+    // whenever their number changes.
+    std::uint64_t shared_memory_bytes = 0;
+    std::uint64_t replica_bytes = 0;  // that each of them needs besides its payloads
 };
+
+/// The payload bytes that each of `replicas` >= 1 may keep of shared_memory_bytes.
+constexpr std::uint64_t hot_buffer_share(const BrokerTuning& tuning, std::uint64_t replicas) {
+    std::uint64_t const share = tuning.shared_memory_bytes / replicas;
+    return share > tuning.replica_bytes ? share - tuning.replica_bytes : 0;
+}
 
 struct Tuning {
     WalTuning wal;

@@ -382,6 +382,8 @@ private:
     /// Restores the result of earlier creations and deletions from the files on the disk: created
     /// partitions get a replica again, deleted ones get none.
     void restore_partitions();
+    /// Divides shared_memory_bytes among the present replicas.
+    void share_memory();
     /// Creates a replica with an empty log, unless there is one. Errors: invalid if other brokers
     /// hold the partition or it was deleted; and those of Replica::boot().
     Result<void> create(PartitionId partition);

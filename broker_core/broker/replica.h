@@ -74,6 +74,12 @@ public:
     void join(Time now, Offset base_offset, Acks acks, const wal::ProducePart& part, Time deadline);
     /// Closes the open group of the log and requests its sync.
     void flush() { wal_.flush(); }
+    /// The node has changed hot_buffer_bytes; the replica's next step drops the excess.
+    void on_memory_shared() {
+        if (raft_) {
+            raft_->limit_payloads(env_.tuning.broker.hot_buffer_bytes);
+        }
+    }
     /// Deletes the oldest records beyond the retention limits of the topic or of the tuning. Leader
     /// only.
     void enforce_retention(Instant now, const TopicConfig& topic);

@@ -66,8 +66,9 @@ Tuning fitted_tuning(const DaemonConfig& config) {
     tuning.wal.segment_bytes = config.segment_bytes.value_or(fitted_segment(config));
     std::uint64_t const memory = std::max(config.memory_bytes, memory_needed(config));
     tuning.broker.admission_bytes = for_requests(memory) / 2;
-    tuning.broker.hot_buffer_bytes =
-        (memory - for_requests(memory) - process_bytes) / partitions_held(config) - partition_bytes;
+    tuning.broker.shared_memory_bytes = memory - for_requests(memory) - process_bytes;
+    tuning.broker.replica_bytes = partition_bytes;
+    tuning.broker.hot_buffer_bytes = hot_buffer_share(tuning.broker, partitions_held(config));
     bool const by_time =
         tuning.broker.retention_time != Duration{} ||
         std::any_of(config.topics.begin(), config.topics.end(),

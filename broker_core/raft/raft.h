@@ -237,6 +237,7 @@ public:
     /// Drops payloads beyond the limit of Config::payloads. Only committed entries up to `stored`
     /// are affected, since those can be read back from the disk.
     void shed(LogIndex stored) { log_.shed(std::min(commit_, stored), config_.payloads); }
+    void limit_payloads(std::uint64_t bytes) { config_.payloads.whole_bytes = bytes; }
     /// Passes the entries read for a ReadBack: those from its `first` on, or none if the log no
     /// longer has them. Every ReadBack must be answered; the leader ignores a result that it no
     /// longer needs.

@@ -170,4 +170,23 @@ TEST_CASE("topics: a broker that missed a deletion receives it, and late message
     CHECK(bench.node(1).replica(orders) == nullptr);
 }
 
+TEST_CASE("existence: a new replica takes its memory from the others", "[broker]") {
+    Tuning tuning = test::immediate_groups();
+    tuning.broker.shared_memory_bytes = 5000;
+    tuning.broker.replica_bytes = 1000;
+    test::ClusterBench bench{1, tuning};
+    bench.elect(1);
+    auto const kept_after = [&](int batches) {
+        for (int i = 0; i < batches; ++i) {
+            bench.produce(test::batch_of(1));
+            bench.settle();
+        }
+        return bench.replica().raft().log().whole_bytes();
+    };
+
+    CHECK(kept_after(80) == Approx(3950).margin(50));
+    bench.step(1, AdminRequested{1, PartitionId{1}, CreatePartition{}});
+    CHECK(kept_after(1) == Approx(1450).margin(50));
+}
+
 }  // namespace broker
