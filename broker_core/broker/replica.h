@@ -168,6 +168,8 @@ public:
     [[nodiscard]] bool watermark_known() const { return raft_ && raft_->leads_with_own_commit(); }
     /// The first readable record. Clients may see it only if watermark_known().
     [[nodiscard]] Offset log_start() const { return log_start_; }
+    /// Of the committed batches from log_start() on: retention by size decides by it.
+    [[nodiscard]] std::uint64_t retained_bytes() const { return retained_bytes_; }
     [[nodiscard]] bool has_waiters() const { return !waiters_.empty(); }
 
 private:

@@ -113,6 +113,7 @@ set(mutant_names
     shutdown-writes-twice
     silent-follower-in-sync
     single-step-by-a-fresh-leader
+    size-survives-snapshot
     snapshot-never-catches-up
     snapshot-refuses-wrapped-batch
     snapshot-stamped-current-term

@@ -148,7 +148,7 @@ void RetentionRules::check_acted(std::uint32_t node, const broker::Replica& repl
     LogIndex const first = committed.index_of(start);
     LogIndex const needed = first == LogIndex{} ? last.next() : first;
     Limits const limits = limits_of(partition);
-    if (!replica.leads() || (limits.bytes == 0 && limits.time == Duration{})) {
+    if (limits.bytes == 0 && limits.time == Duration{}) {
         return;
     }
     std::uint64_t bytes = 0;
@@ -160,10 +160,17 @@ void RetentionRules::check_acted(std::uint32_t node, const broker::Replica& repl
         bytes += entry.batch_bytes;
         largest = std::max<std::uint64_t>(largest, entry.batch_bytes);
     }
+    // Any replica may lead next, and then deletes by its own count.
+    if (!has_lost && replica.log_start().value() == start && replica.retained_bytes() != bytes) {
+        violations_.add("B11.size", node, [&] {
+            return fmt::format("n{} counts {} bytes of records in {}, and holds {}", node,
+                               replica.retained_bytes(), topics_.label(partition), bytes);
+        });
+    }
     // As in Kafka, a segment's worth may stay beyond the limit.
     bool const too_much = limits.bytes != 0 && bytes > limits.bytes + segment_bytes_ + 2 * largest;
     bool const too_old = oldest != nullptr && is_old(*oldest, limits.time, wall - patience_);
-    if (too_much || too_old) {
+    if (replica.leads() && (too_much || too_old)) {
         violations_.add("B11.kept", node, [&] {
             return fmt::format(
                 "n{} leads {} and keeps {} bytes of records, of {}, the first batch {} ms old, of "

@@ -142,7 +142,7 @@
 //     to the last batch, and a limit by age only what is older, by the clock of the leader. Once
 //     the faults are over, both have acted. The start that clients are shown is at most the
 //     committed end, and never falls from one request to a later one, by the same measure as B6. No
-//     batch that ends before it is served.
+//     batch that ends before it is served. Every replica counts the retained bytes exactly.
 // B12 Bytes: send_invariants.h
 //     Batches are served whole, each with the term that it was appended in.
 // B13 OneResponse: send_invariants.h
