@@ -100,6 +100,7 @@ set(mutant_names
     rejection-repeats-window
     removed-leader-stays
     removed-voter-campaigns
+    removed-voter-never-runs
     replay-keeps-cut-suffix
     request-never-expires
     responses-in-completion-order

@@ -108,6 +108,9 @@ void Beliefs::check_role(std::uint32_t node, const broker::Replica& replica, See
     }
     seen.role = now;
     broker::BrokerId const led_by = raft.leader();
+    if (led_by == broker::BrokerId{} && raft.next_deadline() == Time::never()) {
+        check_passive(node, replica);
+    }
     broker::BrokerId const vote = raft.hard_state().vote;
     if (seen.term != raft.term()) {
         seen.term = raft.term();
@@ -129,6 +132,26 @@ void Beliefs::check_role(std::uint32_t node, const broker::Replica& replica, See
     }
     seen.leader = led_by == broker::BrokerId{} ? seen.leader : led_by;
     seen.vote = vote == broker::BrokerId{} ? seen.vote : vote;
+}
+
+void Beliefs::check_passive(std::uint32_t node, const broker::Replica& replica) {
+    const raft::Raft& raft = replica.raft();
+    broker::Member const self{broker::BrokerId{node}, truth_.disk_of(node)};
+    const InfoLog& memory = logs_.memory(node, replica.partition());
+    LogIndex const changed = memory.configuration_index(memory.last_index());
+    // Until its removal is permanent, a voter may hold the only log that can win (thesis 4.2.2).
+    const raft::Configuration* const former =
+        changed > raft.anchor() ? memory.configuration_at(changed.previous()) : nullptr;
+    bool const is_needed =
+        raft.configuration().is_voter(self) || (former != nullptr && former->is_voter(self));
+    violations_.checked(Rule::r26);
+    if (is_needed && raft.can_vote()) {
+        violations_.add("R26.passive", node, [&] {
+            return fmt::format(
+                "n{} knows no leader of {} and will never campaign, though it may still be a voter",
+                node, topics_.label(replica.partition()));
+        });
+    }
 }
 
 void Beliefs::check_stable(std::uint32_t node, const broker::Replica& replica, Seen& seen) {

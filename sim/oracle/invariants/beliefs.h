@@ -48,6 +48,8 @@ private:
 
     void check_order(std::uint32_t node, const broker::Replica& replica);
     void check_role(std::uint32_t node, const broker::Replica& replica, Seen& seen);
+    /// A follower without an election timer must be one that no quorum can need as its leader.
+    void check_passive(std::uint32_t node, const broker::Replica& replica);
     void check_stable(std::uint32_t node, const broker::Replica& replica, Seen& seen);
     /// Returns whether a match moved.
     bool check_matches(std::uint32_t node, const broker::Replica& replica, Seen& seen);

@@ -98,7 +98,8 @@
 //     leaves out steps down, and so does one that no quorum has answered for an election timeout
 //     (thesis 6.2). One that cannot transfer its leadership as asked refuses. One that stops
 //     transfers it to a voter with its whole log, if it hears one. A node that knows its removal to
-//     be permanent does not campaign. A leader that abandons a transfer reports the reason.
+//     be permanent does not campaign; until then it does. A leader that abandons a transfer reports
+//     the reason.
 //
 // The broker, as its clients see it.
 //
