@@ -22,6 +22,7 @@ set(mutant_names
     commit-needs-half
     commit-waits-for-everybody
     compaction-removes-live-segment
+    compacts-under-transfer
     compressed-batch-unopened
     confirmed-probe-counts-late
     conflict-replaces-one-entry

@@ -29,6 +29,8 @@ void LeaderChecks::on_facts(std::uint32_t node, const broker::Node& state,
             messages_.on_leader(node, *replica, members.named(fact.partition, self));
         } else if (fact.kind == broker::FactKind::appended) {
             in_sync_.on_appended(node, *replica, now);
+        } else if (fact.kind == broker::FactKind::compacted) {
+            transfers_.on_compacted(node, *replica, now);
         }
     }
 }
@@ -47,6 +49,7 @@ void LeaderChecks::on_delivered(std::uint32_t node, const broker::Replica& leade
         return;
     }
     contact_.on_answer(node, leader, from);
+    transfers_.on_reply(leader, reply, now);
     in_sync_.on_reply(node, leader, reply, now);
     if (reply.kind == broker::raft::MessageKind::append_reply) {
         messages_.on_append_reply(leader.partition(), reply, now);

@@ -4,6 +4,7 @@
 //   confirmations.h   what followers confirm: R20
 //   quorum_contact.h  whether they answer: R26
 //   in_sync_rule.h    replicas in sync, for clients and for batches that it accepts: B19
+//   snapshot_transfers.h  the progress of snapshots: L9
 #pragma once
 
 #include "broker_core/broker/node.h"
@@ -12,6 +13,7 @@
 #include "sim/oracle/invariants/membership_rules.h"
 #include "sim/oracle/invariants/message_rules.h"
 #include "sim/oracle/invariants/quorum_contact.h"
+#include "sim/oracle/invariants/snapshot_transfers.h"
 
 #include <cstdint>
 
@@ -24,7 +26,8 @@ public:
           confirmations_{evidence, tuning},
           contact_{evidence},
           in_sync_{evidence, tuning},
-          messages_{evidence, tuning} {}
+          messages_{evidence, tuning},
+          transfers_{evidence, tuning} {}
 
     // Nodes are numbered from 1; times are by the monotonic clock of the node.
     /// A datagram leaves the node.
@@ -60,6 +63,7 @@ private:
     QuorumContact contact_;
     InSyncRule in_sync_;
     MessageRules messages_;
+    SnapshotTransfers transfers_;
     broker::raft::Received received_;
 };
 

@@ -212,7 +212,7 @@
 //     within a bound, also without further writes.
 // L9  sim/world/catch_up_rule.h
 //     A follower that is back stores what had been committed within a bound, also while clients
-//     write.
+//     write. snapshot_transfers.h: a leader does not restart a transfer that makes progress.
 // L10 leader_returns.h
 //     With broker.preferred_leader_after, a leader begins to hand over to the preferred replica
 //     within a bound, once that one could lead.

@@ -1,0 +1,41 @@
+// SnapshotTransfers: a leader finishes a transfer that makes progress. Checks L9.restart.
+//
+// A compaction replaces the snapshot that a follower is receiving, so the transfer starts over.
+// Under steady writes it may never end, but the time bound of L9 shows that only in long calm
+// phases. This rule sees the first restart. A leader may abandon a follower that has stalled, and
+// may compact at any time if its disk is full.
+#pragma once
+
+#include "broker_core/broker/replica.h"
+#include "sim/oracle/invariants/checker.h"
+
+#include <cstdint>
+#include <map>
+#include <tuple>
+
+namespace brokersim {
+
+class SnapshotTransfers : Checker {
+public:
+    SnapshotTransfers(const Evidence& evidence, const broker::Tuning& tuning)
+        : Checker{evidence}, heartbeat_{tuning.raft.heartbeat} {}
+
+    // Times are by the monotonic clock of the leader.
+    /// The leader has handled a reply of its own term.
+    void on_reply(const broker::Replica& leader, const broker::raft::Message& reply, Time now);
+    void on_compacted(std::uint32_t node, const broker::Replica& leader, Time now);
+
+private:
+    /// The last reply in which the follower had more of a snapshot than before.
+    struct Advance {
+        LogIndex snapshot;
+        std::uint64_t bytes = 0;
+        Time at;
+        std::uint32_t heartbeats = 0;  // that the follower has answered since
+    };
+
+    Duration heartbeat_;
+    std::map<std::tuple<PartitionId, Term, broker::Member>, Advance> advances_;
+};
+
+}  // namespace brokersim
