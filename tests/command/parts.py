@@ -141,8 +141,13 @@ def test_four_machines():
 def test_job_schedulers():
     """The part that each scheduler's variables say, as its documents define them."""
     kubernetes = {"JOB_COMPLETION_INDEX": "2"}
-    slurm = {"SLURM_ARRAY_TASK_ID": "9", "SLURM_ARRAY_TASK_MIN": "5", "SLURM_ARRAY_TASK_MAX": "11",
-             "SLURM_ARRAY_TASK_STEP": "2", "SLURM_ARRAY_TASK_COUNT": "4"}
+
+    def array(*values):
+        return {f"SLURM_ARRAY_TASK_{name}": str(value)
+                for name, value in zip(("ID", "MIN", "MAX", "STEP", "COUNT"), values)}
+
+    # What Slurm 22.05 sets for --array=5-11:2, --array=5,9,11 and --array=5.
+    slurm, listed, single = array(9, 5, 11, 2, 4), array(9, 5, 11, 1, 3), array(5, 5, 5, 1, 1)
     engine = {"SGE_TASK_ID": "14", "SGE_TASK_FIRST": "10", "SGE_TASK_LAST": "16",
               "SGE_TASK_STEPSIZE": "2"}
     batch = {"AWS_BATCH_JOB_ARRAY_INDEX": "2", "AWS_BATCH_JOB_ARRAY_SIZE": "4"}
@@ -152,9 +157,8 @@ def test_job_schedulers():
     everything = "the whole campaign"
     for variables, words, code, says in (
             (slurm, (), 0, "part 3 of 4"),
-            (slurm | {"SLURM_ARRAY_TASK_COUNT": "3"}, (), 2, "cannot be known"),
-            ({"SLURM_ARRAY_TASK_ID": "5", "SLURM_ARRAY_TASK_MIN": "5",
-              "SLURM_ARRAY_TASK_COUNT": "1"}, (), 0, everything),
+            (listed, (), 2, "cannot be known"), (single, (), 0, everything),
+            (single, ("--shard", "5/16"), 0, "part 5 of 16"),
             (slurm, ("--shard-count", 8), 2, "cannot be known"),
             (slurm, ("--shard", "08/09"), 0, "part 8 of 9"),
             (engine, (), 0, "part 3 of 4"), (batch, (), 0, "part 3 of 4"),

@@ -107,13 +107,16 @@ def test_kubernetes():
 
 
 def test_slurm():
-    """A stand-in for sbatch runs what it is given at once, as the tasks of an array."""
+    """A stand-in for sbatch runs what it is given at once, as the tasks of an array, with the
+    variables that Slurm 22.05 sets for them."""
     program(TREE / "bin/sbatch", """#!/bin/sh
 for word; do case $word in --array=*) parts=${word#--array=1-} ;; esac; last=$word; done
 if [ -z "${parts:-}" ]; then exec sh -c "$last"; fi
 echo 31
+export SLURM_ARRAY_JOB_ID=31 SLURM_ARRAY_TASK_COUNT=$parts
+export SLURM_ARRAY_TASK_MIN=1 SLURM_ARRAY_TASK_MAX=$parts SLURM_ARRAY_TASK_STEP=1
 for task in $(seq "$parts"); do
-    SLURM_ARRAY_JOB_ID=31 SLURM_ARRAY_TASK_ID=$task bash "$last" >&2
+    SLURM_ARRAY_TASK_ID=$task bash "$last" >&2
 done
 """)
     done = shell(str(READY / "slurm.sh"), PARTS="3", BUDGET="1h", BROKERSIM="brokersim")
