@@ -17,7 +17,7 @@ import xml.etree.ElementTree as xml
 from pathlib import Path
 
 from support import (EXE, ROOT, SEEDS, SMALL, WORK, campaign, expect, main, merged, pasted, run,
-                     stuck_scenario, summary, whole)
+                     stuck_scenario, summary, wait_for_a_chunk, whole)
 
 
 def test_kill_and_resume():
@@ -425,9 +425,7 @@ def test_interrupt():
     out = WORK / "stopped"
     process = subprocess.Popen([EXE, "campaign", *SMALL, "--no-canaries", "--budget", "5m", "--out",
                                 str(out)], cwd=ROOT, stderr=subprocess.PIPE, text=True)
-    while process.poll() is None and not any('"type":"chunk"' in path.read_text()
-                                             for path in out.glob("shard-*.jsonl")):
-        time.sleep(0.05)
+    wait_for_a_chunk(process, out)
     process.send_signal(signal.SIGINT)
     error = process.communicate(timeout=60)[1]
     expect("Ctrl-C finishes, reports and exits 130",
@@ -442,15 +440,18 @@ def test_interrupt():
 
 def test_state_on_demand():
     """SIGUSR1 asks a quiet campaign for a line; it goes on."""
-    process = subprocess.Popen([EXE, "campaign", *SMALL, "--no-canaries", "-q", "--budget", "2s",
+    process = subprocess.Popen([EXE, "campaign", *SMALL, "--no-canaries", "-q", "--budget", "5m",
                                 "--out", str(WORK / "asked")], cwd=ROOT, stderr=subprocess.PIPE,
                                text=True)
     while not (WORK / "asked/status.json").exists() and process.poll() is None:
         time.sleep(0.02)
     process.send_signal(signal.SIGUSR1)
-    error = process.communicate(timeout=60)[1]
-    expect("SIGUSR1 asks for the state", process.returncode == 0 and
-           error.count(" virtual h/s") == 1, error)
+    answered = any(" virtual h/s" in line for line in process.stderr)
+    wait_for_a_chunk(process, WORK / "asked")
+    process.send_signal(signal.SIGINT)
+    rest = process.stderr.read()
+    expect("SIGUSR1 asks for the state, once", answered and " virtual h/s" not in rest, rest)
+    expect("and the campaign goes on until Ctrl-C", process.wait() == 130, rest)
 
 
 def test_plan():

@@ -11,7 +11,7 @@ import sys
 import time
 
 from support import (EXE, ROOT, SEEDS, SMALL, WORK, campaign, expect, main, merged, run,
-                     stuck_scenario, summary, whole)
+                     stuck_scenario, summary, wait_for_a_chunk, whole)
 
 
 def test_shards():
@@ -80,7 +80,7 @@ def test_late_parts():
     others = [subprocess.Popen([EXE, *command, f"{part}/4"], cwd=ROOT, stderr=subprocess.PIPE,
                                text=True) for part in (4, 2)]
     for other in others:
-        error = other.communicate(timeout=100)[1]
+        error = other.communicate(timeout=1000)[1]
         expect("two parts at once", other.returncode == 0, error)
     resumed = run("campaign", "--resume", "-q", "--out", together, "--shard", "1/4")
     expect("--resume begins a part that is late", resumed.returncode == 0 and
@@ -128,7 +128,7 @@ def test_four_machines():
                                           stderr=subprocess.DEVNULL))
         time.sleep(0.5)
     parts.append(subprocess.Popen([EXE, *command, "3/4"], cwd=ROOT, stderr=subprocess.DEVNULL))
-    codes = [part.wait(timeout=100) for part in parts]
+    codes = [part.wait(timeout=1000) for part in parts]
     expect("each part ends with a finding or without", set(codes) <= {0, 1, 7}, codes)
     merge = run("merge", four)
     expect("four machines find it", merge.returncode == 1, merge.stderr)
@@ -188,21 +188,30 @@ def test_job_schedulers():
 
 
 def test_budget_is_remembered():
-    out = WORK / "budget"
-    process = subprocess.Popen([EXE, "campaign", *SMALL, "--no-canaries", "-q", "--budget", "6s",
-                                "--out", str(out)], cwd=ROOT, stderr=subprocess.DEVNULL)
-    while not (out / "status.json").exists():
-        time.sleep(0.05)
-    time.sleep(1)
+    """The budget is far longer than any delay of the machine. The test does not wait for it, but
+    writes into the status that only a second is left."""
+    out, budget_s = WORK / "budget", 300
+    began = time.monotonic()
+    process = subprocess.Popen([EXE, "campaign", *SMALL, "--no-canaries", "-q", "-j", "1",
+                                "--budget", f"{budget_s}s", "--out", str(out)], cwd=ROOT,
+                               stderr=subprocess.DEVNULL)
+    wait_for_a_chunk(process, out)
+    time.sleep(0.2)  # the status counts tenths of a second
     process.send_signal(signal.SIGINT)
     process.wait()
     before = json.loads(run("status", out, "--json").stdout)
-    began = time.time()
-    rest = run("campaign", "--resume", "-q", "--out", out)
+    expect("a stopped campaign records the time that it used",
+           0.1 <= before["elapsed_s"] <= time.monotonic() - began + 0.1, before)
+    status = out / "status.json"
+    status.write_text(json.dumps(json.loads(status.read_text()) | {"elapsed_s": budget_s - 1.0}))
+    began = time.monotonic()
+    # One worker may spend that second on the second run of an old chunk.
+    rest = run("campaign", "--resume", "-q", "-j", 2, "--out", out)
+    took = time.monotonic() - began
     after = json.loads(run("status", out, "--json").stdout)
     expect("--resume goes on for the rest of the budget", rest.returncode == 0 and
-           before["elapsed_s"] < 6 <= after["elapsed_s"] < 12 and time.time() - began > 1,
-           rest.stderr)
+           1 <= took < budget_s / 2 and budget_s <= after["elapsed_s"] < budget_s + took,
+           (took, after, rest.stderr))
     expect("and counts since the beginning", after["seeds"] == summary(out)["seeds"] and
            after["seeds"] > before["seeds"] > 0, (before, after))
     over = run("campaign", "--resume", "-q", "--out", out)

@@ -90,6 +90,17 @@ def merged(folder):
     return (Path(folder) / "merged.jsonl").read_text()
 
 
+def wait_for_a_chunk(process, folder):
+    """Waits until a campaign has written one more chunk, or has ended."""
+    def chunks():
+        return sum(path.read_bytes().count(b'"type":"chunk"')
+                   for path in folder.glob("shard-*.jsonl"))
+
+    before = chunks()
+    while process.poll() is None and chunks() == before:
+        time.sleep(0.02)
+
+
 @functools.cache
 def whole():
     """A campaign that nothing disturbed, and the seconds it took."""
