@@ -526,6 +526,31 @@ def test_campaign_over_plants():
     expect("nothing is left out of the product list by mistake", found["findings"] == [])
 
 
+def test_planted_bugs_apart():
+    """A planted bug is no finding in the status, and keeps only what a replay needs."""
+    out, plant = WORK / "apart", "write-skipped-promise-kept:"
+    done = run("campaign", "incident-a-inline-wal-skipped", stuck_scenario(), "--seeds", 1,
+               "--seed", 5, "-q", "--out", out)
+    expect("the finding makes the campaign red", done.returncode == 1, done.stderr)
+    (finding,), (planted,) = summary(out)["findings"], summary(out)["planted"]
+    for when in ("at first", "after --resume"):
+        if when != "at first":
+            run("campaign", "--resume", "-q", "--out", out)
+        status = json.loads(run("status", out, "--json").stdout)
+        expect(f"status --json keeps them apart {when}", status["failed"] == 1 and
+               status["findings"] == {finding["signature"]: 1} and
+               status["planted"] == {planted["signature"]: 1}, status)
+        shown = run("status", out).stdout
+        expect(f"status names the finding and counts the planted bug {when}", plant not in shown and
+               finding["signature"] in shown and "planted bugs: 1 " in shown, shown)
+    small, full = (out / row["shortest"][0]["bundle"] for row in (planted, finding))
+    sizes = {path: path.stat().st_size for path in small.parent.rglob("*") if path.is_file()}
+    expect("the bundle of a planted bug is small", 0 < sum(sizes.values()) < 20_000, sizes)
+    again = run("replay", small)
+    expect("and replays", again.returncode == 1 and "identical" in again.stderr, again.stderr)
+    expect("the bundle of a finding keeps its report", (full / "report.html").exists())
+
+
 def test_hostile_names():
     """Folders and scenario texts of any kind reach every report as text and nothing else."""
     folder = WORK / "it's <b>\"hostile\" & $(touch pwned) `x` ::error::"
@@ -559,4 +584,4 @@ main([test_kill_and_resume, test_truncated_results, test_damaged_results,
       test_seeds_are_the_products, test_few_seeds, test_disk_full, test_idle_faults, test_interrupt,
       test_state_on_demand, test_plan,
       test_budget_and_bad_input, test_hostile_names],
-     [test_campaign_over_plants, test_hang])
+     [test_campaign_over_plants, test_planted_bugs_apart, test_hang])
