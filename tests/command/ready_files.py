@@ -36,7 +36,7 @@ def program(path, text):
 
 
 def make_tree():
-    if not TREE.exists():
+    if not (TREE / "dev").exists():
         program(TREE / "dev", SHORT + f'shift\nexec "{EXE}" "$@"\n')
         program(TREE / "bin/brokersim", SHORT + f'exec "{EXE}" "$@"\n')
         (TREE / "scenarios").symlink_to(Path(ROOT, "scenarios"))
