@@ -421,6 +421,49 @@ def test_idle_faults():
         r"fault it \(promote\) never took effect: \w+", alone.stderr), alone.stderr)
 
 
+def quiet_scenario(name, **keys):
+    """Three brokers that have nothing to do after ten messages."""
+    path = WORK / f"{name}.json"
+    path.write_text(json.dumps({
+        "format": 1, "name": name, "why": "A test.", "extends": "base-three-brokers",
+        "workload": {"messages": 10}, "run": {"virtual_time": "2s"}, **keys}))
+    return path
+
+
+def test_reasons_of_idle_faults():
+    """The damage budget refuses a second wipe while the pause prevents the repair of the first.
+    A slow disk changes nothing while no broker writes."""
+    for script, reason in (
+            ([{"id": "apart", "at": "900ms", "do": "pause", "target": "n3", "for": "1100ms"},
+              {"id": "first", "at": "1s", "do": "wipe", "target": "n2"},
+              {"id": "it", "at": "1500ms", "do": "wipe", "target": "n1"}],
+             r"\(wipe\) was refused: .*2 of 3 voters would be damaged"),
+            ([{"id": "it", "at": "1500ms", "do": "slow_disk", "target": "n1", "for": "1ms"}],
+             r"\(slow_disk\) never took effect: .*nothing in flight")):
+        path = quiet_scenario("idle-fault", faults={"script": script})
+        done = run("run", path, "--seed", 1, "--out", WORK / "last")
+        expect(f"{script} makes the run void, which says why", done.returncode == 6 and
+               re.search("fault it " + reason, done.stderr), done.stderr)
+
+
+def test_event_limit():
+    """A quiet run that meets max_events is inconclusive, and `scenario check` warns of it."""
+    for length, is_cut_off in (("24h", True), ("2s", False)):
+        path = quiet_scenario("quiet", run={"virtual_time": length, "max_events": 20_000})
+        checked = run("scenario", "check", path)
+        expect(f"SCN110 for {length}: {is_cut_off}", checked.returncode == 0 and
+               ("warning[SCN110]" in checked.stderr) == is_cut_off, checked.stderr)
+        alone = run("run", path, "--seed", 1, "--out", WORK / "last")
+        expect(f"run names the limit for {length}: {is_cut_off}", is_cut_off ==
+               ("cut off after 20000 events (run.max_events" in alone.stderr), alone.stderr)
+        out = WORK / f"quiet-{length}"
+        done = campaign(out, "--seeds", 1, "--seed", 5, scenarios=[path])
+        expect(f"{length} is no finding, and inconclusive: {is_cut_off}",
+               alone.returncode == done.returncode == (6 if is_cut_off else 0) and
+               summary(out)["inconclusive"] == int(is_cut_off) and not summary(out)["findings"],
+               alone.stderr + done.stderr)
+
+
 def test_interrupt():
     out = WORK / "stopped"
     process = subprocess.Popen([EXE, "campaign", *SMALL, "--no-canaries", "--budget", "5m", "--out",
@@ -582,6 +625,6 @@ main([test_kill_and_resume, test_truncated_results, test_damaged_results,
       test_inputs_are_read_first, test_dry_run_is_like_the_run, test_broken_workers,
       test_suspended_campaign, test_two_processes_disagree, test_slow_run,
       test_seeds_are_the_products, test_few_seeds, test_disk_full, test_idle_faults, test_interrupt,
-      test_state_on_demand, test_plan,
+      test_reasons_of_idle_faults, test_event_limit, test_state_on_demand, test_plan,
       test_budget_and_bad_input, test_hostile_names],
      [test_campaign_over_plants, test_planted_bugs_apart, test_hang])
