@@ -76,6 +76,12 @@ std::vector<PartitionId> RunChecks::on_step(std::uint32_t node, const broker::No
         cuts = raft_.take_cuts();
         leaders_.on_facts(node, state, raft_.members(), step.clock.monotonic);
     }
+    // Also in the last step of a process, whose messages still leave.
+    if (const auto* const datagram = std::get_if<broker::DatagramReceived>(&step.event)) {
+        if (std::optional<PartitionId> const partition = datagram_partition(datagram->bytes)) {
+            leaders_.on_heard(*partition, broker::BrokerId{node}, datagram->from);
+        }
+    }
     if (!state.over()) {
         check_beliefs(node, state, step.event);
         returns_.on_step(node, state, step.clock.monotonic);

@@ -21,9 +21,10 @@ public:
 
     /// An append or a chunk of a snapshot leaves its leader.
     void on_sent(PartitionId partition, const broker::raft::Received& sent);
-    /// A message of any kind reaches a leader.
-    void on_reply(PartitionId partition, const broker::raft::Message& reply) {
-        window_of(partition, reply.to, reply.from).bytes = 0;
+    /// A message of any kind has reached a broker. Its role does not matter: a leader may send
+    /// appends and step down in the same step.
+    void on_heard(PartitionId partition, broker::BrokerId receiver, broker::BrokerId sender) {
+        window_of(partition, receiver, sender).bytes = 0;
     }
 
 private:

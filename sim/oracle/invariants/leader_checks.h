@@ -34,6 +34,10 @@ public:
     void on_datagram(std::uint32_t node, ByteSpan datagram, Time now) {
         messages_.on_datagram(node, datagram, now);
     }
+    /// A message about the partition has reached a broker.
+    void on_heard(PartitionId partition, broker::BrokerId receiver, broker::BrokerId sender) {
+        messages_.on_heard(partition, receiver, sender);
+    }
     /// The leader has handled a datagram of its partition.
     void on_delivered(std::uint32_t node, const broker::Replica& leader, ByteSpan datagram,
                       Time now);

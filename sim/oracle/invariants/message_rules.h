@@ -26,9 +26,9 @@ public:
 
     /// A datagram leaves `node` (from 1). now: by its monotonic clock.
     void on_datagram(std::uint32_t node, ByteSpan datagram, Time now);
-    /// A leader has received this message.
-    void on_reply(PartitionId partition, const broker::raft::Message& reply) {
-        bytes_.on_reply(partition, reply);
+    /// A message about the partition has reached a broker.
+    void on_heard(PartitionId partition, broker::BrokerId receiver, broker::BrokerId sender) {
+        bytes_.on_heard(partition, receiver, sender);
     }
     /// The leader `node` has handled this reply to one of its appends.
     void on_append_reply(PartitionId partition, const broker::raft::Message& reply, Time now) {

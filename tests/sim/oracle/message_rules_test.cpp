@@ -363,9 +363,7 @@ TEST_CASE("L5: each reply permits one window of bytes, in messages of bounded si
     };
     send(2);
     send(2);
-    rule.on_reply(
-        PartitionId{0},
-        Message{.kind = MessageKind::heartbeat_reply, .from = BrokerId{2}, .to = BrokerId{1}});
+    rule.on_heard(PartitionId{0}, BrokerId{1}, BrokerId{2});
     send(2);
     CHECK(cluster.fired_all().empty());
 
