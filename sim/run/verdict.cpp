@@ -83,7 +83,7 @@ std::string_view why_idle(const ElementState& state) {
         case ElementFate::no_target:
             return "nothing matched its target at that time";
         case ElementFate::refused:
-            return "the damage budget refused it";
+            return state.refusal;
         case ElementFate::fired:
         case ElementFate::effective:
             break;

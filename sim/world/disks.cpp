@@ -172,8 +172,8 @@ BudgetAnswer Disks::peek_budget(std::uint32_t index, DamageClass damage) const {
         BudgetAnswer answer = within_budget(damage, copies_of(index, info.id, damage));
         if (!answer.allowed) {
             answer.always = answer.always || always;
-            answer.why =
-                fmt::format("{} on n{}: {}", setting_.topics.label(info.id), index + 1, answer.why);
+            answer.why = fmt::format("damage budget of {} on n{}: {}",
+                                     setting_.topics.label(info.id), index + 1, answer.why);
             return answer;
         }
     }

@@ -437,7 +437,7 @@ def test_reasons_of_idle_faults():
             ([{"id": "apart", "at": "900ms", "do": "pause", "target": "n3", "for": "1100ms"},
               {"id": "first", "at": "1s", "do": "wipe", "target": "n2"},
               {"id": "it", "at": "1500ms", "do": "wipe", "target": "n1"}],
-             r"\(wipe\) was refused: .*2 of 3 voters would be damaged"),
+             r"\(wipe\) was refused: damage budget .*2 of 3 voters would be damaged"),
             ([{"id": "it", "at": "1500ms", "do": "slow_disk", "target": "n1", "for": "1ms"}],
              r"\(slow_disk\) never took effect: .*nothing in flight")):
         path = quiet_scenario("idle-fault", faults={"script": script})
