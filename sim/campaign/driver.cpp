@@ -142,6 +142,25 @@ void Driver::on_line(Slot& slot, const std::string& line) {
     }
 }
 
+bool Driver::counts_seeds(const Slot& slot) const {
+    return slot.job && !slot.job->first && !options_.done.contains(slot.chunk.chunk) &&
+           !manifest_.scenarios[slot.job->plan.scenario].is_canary();
+}
+
+void Driver::discard_chunk(const Slot& slot) {
+    if (counts_seeds(slot)) {
+        state_.seeds -= slot.chunk.seeds;
+        state_.virtual_ns -= slot.chunk.virtual_ns;
+    }
+}
+
+void Driver::kill_workers() {
+    for (const std::unique_ptr<Slot>& slot : slots_) {
+        discard_chunk(*slot);
+    }
+    slots_.clear();
+}
+
 void Driver::take(Slot& slot, const reports::SeedResult& seed) {
     slot.chunk.add(seed);
     bool const worth_a_line = seed.verdict != "pass";
@@ -151,8 +170,7 @@ void Driver::take(Slot& slot, const reports::SeedResult& seed) {
     slot.next_k = seed.k + 1;
     slot.begun = false;
     slot.clock.start(slot.process);
-    bool const is_new = !slot.job->first && !options_.done.contains(slot.chunk.chunk);
-    if (is_new && !manifest_.scenarios[slot.job->plan.scenario].is_canary()) {
+    if (counts_seeds(slot)) {
         ++state_.seeds;
         state_.virtual_ns += seed.virtual_ns;
         state_.probes.insert(seed.probes.begin(), seed.probes.end());
@@ -250,6 +268,7 @@ void Driver::on_death(Slot& slot, int status) {
         const reports::CampaignScenario& scenario = manifest_.scenarios[slot.job->plan.scenario];
         std::uint64_t const seed = SeedPlan::seed_of(manifest_.campaign_seed, slot.next_k);
         ++state_.troubles;
+        discard_chunk(slot);
         write(reports::to_json(reports::Trouble{scenario.name, seed, ended.trouble}));
         Job job = std::move(*slot.job);
         slot.job.reset();
@@ -314,7 +333,7 @@ DriverEnd Driver::run(const std::function<void(const DriverState&)>& tell) {
         bool const enough = options_.failures_max > 0 &&
                             state_.failed - options_.before.failed >= options_.failures_max;
         if (enough) {
-            slots_.clear();
+            kill_workers();
             return DriverEnd::failures;
         }
         bool const over_time = stopping_since && now - *stopping_since > grace_ns;
@@ -342,7 +361,7 @@ DriverEnd Driver::run(const std::function<void(const DriverState&)>& tell) {
         }
         tell(state_);
     }
-    slots_.clear();  // kills running workers; their chunks are not recorded
+    kill_workers();
     return disk_full_       ? DriverEnd::disk_full
            : no_process_    ? DriverEnd::no_process
            : stopping_since ? DriverEnd::stopped

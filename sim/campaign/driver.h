@@ -97,6 +97,10 @@ private:
                       const std::string& summary);
     void check_time(Slot& slot);
     void poll_workers();
+    [[nodiscard]] bool counts_seeds(const Slot& slot) const;
+    /// An unfinished chunk is not recorded, so its seeds leave the counters.
+    void discard_chunk(const Slot& slot);
+    void kill_workers();
     [[nodiscard]] bool busy() const;
     void write(const std::string& line);
     [[nodiscard]] std::string executable_for(const reports::CampaignScenario& scenario) const;

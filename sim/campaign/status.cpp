@@ -176,7 +176,7 @@ std::string text_of(const std::string& folder, const std::vector<Json>& parts, c
         text += fmt::format("\"{}\":{}\n", signature, seeds.dump());
     }
     if (std::size_t const planted = sum.value("planted", none).size(); planted > 0) {
-        text += fmt::format("planted bugs: {} signatures\n", planted);
+        text += fmt::format("planted bugs: {} signature{}\n", planted, planted == 1 ? "" : "s");
     }
     for (const Json& part : parts) {
         text += (parts.size() > 1 ? line_of(part) : "") + advice_for(folder, part);

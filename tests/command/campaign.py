@@ -476,7 +476,8 @@ def test_interrupt():
     shown = run("status", out)
     expect("status says that it was stopped", "stopped: signal; to go on:" in shown.stdout,
            shown.stdout)
-    shown = run("status", out)
+    counted = json.loads((out / "status.json").read_text())["seeds"]
+    expect("and counts no seed of an unfinished chunk", counted == summary(out)["seeds"], counted)
     expect("status reads what is there", shown.returncode == 0 and "seeds" in shown.stdout,
            shown.stderr)
 
