@@ -61,6 +61,10 @@ reports::SeedResult result_of(const Scenario& scenario, std::uint64_t k, const R
         bool const at_once =
             !run.violations.empty() && run.violations.front().id == run.violated.front();
         seed.found_ns = at_once ? run.violations.front().time.nanoseconds() : run.virtual_ns;
+        if (at_once && seed.signature.empty()) {  // a measured run gets no diagnosis
+            const Violation& first = run.violations.front();
+            seed.signature = reports::unseen_signature(seed.mutant, first.id, first.detail);
+        }
     }
     seed.wall_ns = run.wall_ns;
     seed.acked = run.judgement.sums.acked;

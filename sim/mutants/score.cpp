@@ -26,13 +26,16 @@ std::string most_frequent(const std::vector<std::string>& values) {
 }
 
 /// The check that fired first. A run with work without end hung; L5 stands for a leader that only
-/// repeats entries too early.
+/// replicates wastefully.
 std::string detector_of(const reports::SeedResult& result) {
     if (result.violated.empty()) {
         return "";
     }
-    bool const hung =
-        result.violated.front() == "L5" && result.signature.find("L5/repeats") == std::string::npos;
+    auto const is = [&](const char* kind) {
+        return result.signature.find(kind) != std::string::npos;
+    };
+    bool const hung = result.violated.front() == "L5" && !is("L5/repeats") && !is("L5/singles") &&
+                      !is("L5/bytes");
     return hung ? "HANG" : result.violated.front();
 }
 
