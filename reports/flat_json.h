@@ -96,7 +96,7 @@ public:
         return *child;
     }
     /// nullptr if there is no such member. Requires an object.
-    [[nodiscard]] const JsonValue* find(const JsonKey& key) const {
+    [[nodiscard, gnu::always_inline]] const JsonValue* find(const JsonKey& key) const {
         if ((bits_ & key.bit()) != 0) {
             for (const JsonValue& member : *this) {
                 if (key == member.key_) {

@@ -30,13 +30,17 @@ template <class... Args>
     refuse("'{}' {}", name, problem);
 }
 
+// Look-ups are inlined, so that the compiler hashes their keys.
+
 /// The member of that name; nullptr if it is missing or null.
-[[nodiscard]] inline const Json* given(const Json& object, const JsonKey& name) {
+[[nodiscard, gnu::always_inline]] inline const Json* given(const Json& object,
+                                                           const JsonKey& name) {
     const Json* found = object.find(name);
     return found == nullptr || found->is_null() ? nullptr : found;
 }
 
-[[nodiscard]] inline const Json& required(const Json& object, const JsonKey& name) {
+[[nodiscard, gnu::always_inline]] inline const Json& required(const Json& object,
+                                                              const JsonKey& name) {
     const Json* found = object.find(name);
     if (found == nullptr) {
         refuse_member(name.text, "is missing");

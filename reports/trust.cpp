@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 #include <tuple>
+#include <utility>
 
 namespace brokersim::reports {
 
@@ -20,10 +21,18 @@ struct Read {
     friend auto operator<=>(const Read&, const Read&) = default;
 };
 
+template <class T>
+void sort_distinct(std::vector<T>& values) {
+    if (!std::is_sorted(values.begin(), values.end())) {
+        std::sort(values.begin(), values.end());
+    }
+    values.erase(std::unique(values.begin(), values.end()), values.end());
+}
+
 class Assessor {
 public:
     Assessor(const History& history, const Judgement& judgement)
-        : history_{history}, judgement_{judgement} {}
+        : history_{history}, judgement_{judgement}, sent_(history.names.value_count()) {}
 
     Trust assess() {
         collect();
@@ -54,8 +63,7 @@ private:
         for (const auto& [key, op] : drained_) {
             collect_records(key, history_.drain_of(*op).records);
         }
-        std::sort(reads_.begin(), reads_.end());
-        reads_.erase(std::unique(reads_.begin(), reads_.end()), reads_.end());
+        sort_distinct(reads_);
     }
 
     void collect_send(const History::Op& op) {
@@ -66,7 +74,7 @@ private:
                 own_runs_.insert(name.run);
                 own_clients_.insert(name.client);
             }
-            sent_.insert(mop.value);
+            sent_[mop.value] = true;
             if (op.type == OpType::ok) {
                 acked_.push_back(mop.value);
             }
@@ -82,7 +90,8 @@ private:
 
     void count_reads() {
         std::map<RunId, std::int64_t> runs;
-        std::set<std::pair<KeyId, ValueId>> distinct;
+        // By value. The reads are sorted by key.
+        std::vector<KeyId> last_read_in(sent_.size(), no_key);
         for (const Read& read : reads_) {
             ++trust_.read;
             MessageName name{};
@@ -90,9 +99,9 @@ private:
             if (named && !own_runs_.contains(name.run)) {
                 ++runs[name.run];
                 ++trust_.foreign;
-            } else if (!sent_.contains(read.value)) {
+            } else if (!sent_[read.value]) {
                 ++trust_.unknown;
-            } else if (distinct.insert({read.key, read.value}).second) {
+            } else if (std::exchange(last_read_in[read.value], read.key) != read.key) {
                 ++trust_.own;
             } else {
                 ++trust_.extra_copies;
@@ -137,18 +146,21 @@ private:
                        ? Bare{several ? name.client : 0, name.sequence, no_value}
                        : Bare{0, 0, value};
         };
-        std::set<Bare> sent;
-        std::set<Bare> received;
+        std::vector<Bare> sent;
+        std::vector<Bare> received;
         for (ValueId const value : acked_) {
-            sent.insert(bare(value));
+            sent.push_back(bare(value));
         }
         for (const Read& read : reads_) {
-            received.insert(bare(read.value));
+            received.push_back(bare(read.value));
         }
+        sort_distinct(sent);
+        sort_distinct(received);
         trust_.bare.sent = static_cast<std::int64_t>(sent.size());
         trust_.bare.received = static_cast<std::int64_t>(received.size());
-        trust_.bare.missing = std::count_if(sent.begin(), sent.end(),
-                                            [&](const Bare& id) { return !received.contains(id); });
+        trust_.bare.missing = std::count_if(sent.begin(), sent.end(), [&](const Bare& id) {
+            return !std::binary_search(received.begin(), received.end(), id);
+        });
         trust_.bare.duplicates = trust_.read - trust_.bare.received;
     }
 
@@ -175,7 +187,7 @@ private:
     Trust trust_;
     std::vector<Read> reads_;
     std::vector<ValueId> acked_;
-    std::set<ValueId> sent_;
+    std::vector<bool> sent_;  // by value
     std::set<RunId> own_runs_;
     std::set<std::uint32_t> own_clients_;
     std::set<KeyId> sent_keys_;
