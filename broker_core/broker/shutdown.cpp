@@ -136,6 +136,14 @@ bool Node::marked() {
 
 void Node::close(bool clean) {
     CHECK(!over());
+    for (const std::unique_ptr<Replica>& replica : replicas_) {
+        if (replica && replica->leads() && replica->raft().transferring()) {
+            facts_.push_back(Fact{.kind = FactKind::transfer_failed,
+                                  .partition = replica->partition(),
+                                  .term = replica->raft().term(),
+                                  .reason = "the broker stopped before the target took over"});
+        }
+    }
     clean_ = clean;
     state_ = NodeState::closed;
     shutdown_deadline_ = Time::never();

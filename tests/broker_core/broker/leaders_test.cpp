@@ -219,4 +219,20 @@ TEST_CASE("leaders: a transfer that is refused or abandoned names its reason", "
               .ends_with(lags ? "catch up in time" : "election in time"));
 }
 
+TEST_CASE("leaders: a broker that stops during a transfer reports it", "[broker]") {
+    Tuning tuning = test::immediate_groups();
+    tuning.broker.shutdown_grace = 10_ms;
+    ClusterBench bench{3, tuning};
+    bench.elect(1);
+    bench.cut(1);
+    bench.step(1, StopRequested{});
+    for (int tick = 0; tick < 100 && !bench.node().over(); ++tick) {
+        bench.settle();
+        bench.tick(1);
+    }
+
+    REQUIRE_FALSE(bench.node().facts().empty());
+    CHECK(bench.node().facts().back().kind == FactKind::transfer_failed);
+}
+
 }  // namespace broker
