@@ -50,6 +50,20 @@ std::string not_built_text(const Manifest& manifest) {
                              installed_files().empty() ? "; --all-canaries builds them" : "");
 }
 
+/// Empty if the results hold a seed of every scenario that must pass.
+std::string without_seeds_text(const Summary& summary) {
+    std::vector<std::string_view> names;
+    for (const CampaignScenario& scenario : summary.manifest.scenarios) {
+        if (!scenario.is_canary() && !summary.scenarios.contains(scenario.name)) {
+            names.push_back(scenario.name);
+        }
+    }
+    return names.empty()
+               ? ""
+               : fmt::format("these results hold no seed of {} of the {} scenarios, such as {}\n",
+                             names.size(), summary.manifest.scenarios.size(), names.front());
+}
+
 /// Empty if every message was sent.
 std::string never_sent_text(const Summary& summary) {
     return summary.never_sent == 0
@@ -134,7 +148,11 @@ std::string summary_markdown(const Summary& summary) {
                 : fmt::format("smallest scenario: {}\n\n", escape_markdown(finding.shrunk)),
             clean_utf8(repro_command(summary.manifest, shortest))));
     }
-    std::string tail = scenario_table(summary) + "## Canaries\n\n";
+    std::string tail = scenario_table(summary);
+    if (std::string const missing = without_seeds_text(summary); !missing.empty()) {
+        tail += escape_markdown(missing) + "\n\n";
+    }
+    tail += "## Canaries\n\n";
     if (!summary.has_planted_bugs()) {
         tail += "none ran, so a pass proves little\n\n";
     }
@@ -333,7 +351,7 @@ std::string closing_text(const Summary& summary, std::string_view folder) {
     if (!summary.has_planted_bugs()) {
         text += "no planted bug ran, so a pass proves little\n";
     }
-    text += not_built_text(summary.manifest);
+    text += not_built_text(summary.manifest) + without_seeds_text(summary);
     if (summary.bugs() < summary.red()) {
         broker::append_text(text, "{} signatures that are not known, probably of {} {}\n",
                             summary.red(), summary.bugs(), summary.bugs() == 1 ? "bug" : "bugs");

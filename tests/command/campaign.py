@@ -464,6 +464,16 @@ def test_event_limit():
                alone.stderr + done.stderr)
 
 
+def test_scenarios_without_seeds():
+    out = WORK / "without-seeds"
+    said = [campaign(out, "--seeds", 4, "--seed", 1, "--shard", shard,
+                     scenarios=["base-one-broker", "base-three-brokers"]).stderr
+            for shard in ("1/2", "2/2")]
+    expect("a summary counts the scenarios that it has no seed of",
+           "no seed of 1 of the 2 scenarios, such as base-" in said[0], said[0])
+    expect("and complete results have none", "no seed of" not in run("merge", out).stderr)
+
+
 def test_interrupt():
     out = WORK / "stopped"
     process = subprocess.Popen([EXE, "campaign", *SMALL, "--no-canaries", "--budget", "5m", "--out",
@@ -627,5 +637,5 @@ main([test_kill_and_resume, test_truncated_results, test_damaged_results,
       test_suspended_campaign, test_two_processes_disagree, test_slow_run,
       test_seeds_are_the_products, test_few_seeds, test_disk_full, test_idle_faults, test_interrupt,
       test_reasons_of_idle_faults, test_event_limit, test_state_on_demand, test_plan,
-      test_budget_and_bad_input, test_hostile_names],
+      test_budget_and_bad_input, test_hostile_names, test_scenarios_without_seeds],
      [test_campaign_over_plants, test_planted_bugs_apart, test_hang])
