@@ -74,8 +74,8 @@ std::string how_to_build_mutants() {
     return installed_files().empty()
                ? "to build them:\n    cmake --build --preset release --target mutants\n"
                : "planted bugs are a package of their own: install brokersim-planted, or from a "
-                 "checkout of the same sources `cmake --install build/release --prefix "
-                 "~/.local --component planted`\n";
+                 "checkout of the same sources `cmake --build --preset release --target mutants && "
+                 "cmake --install build/release --prefix PREFIX --component planted`\n";
 }
 
 bool can_build_mutants() {
