@@ -49,8 +49,11 @@ void collect(const InfoLog& log, SegmentId segment, ByteSpan content, Batches& b
         }
         ByteSpan const payload = content.subspan(at + wal::frame_header_bytes, header->length);
         const EntryInfo* const entry = log.at(header->index);
+        // A misdirected write can leave the intact header of an empty entry of another partition
+        // in front of the batch.
         bool const is_batch = (header->flags & wal::frame_entry) != 0 && entry != nullptr &&
-                              !entry->control && entry->term == header->term;
+                              !entry->control && entry->term == header->term &&
+                              header->length == entry->batch_bytes;
         if (is_batch && RecordBatchView{payload}.crc() == entry->batch_crc) {
             batches[header->index.value() - 1].assign(payload.begin(), payload.end());
         }
