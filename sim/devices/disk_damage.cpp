@@ -47,6 +47,9 @@ void DiskDamage::drop_cached(std::uint32_t inode) {
 
 void DiskDamage::drop_all_cached() {
     std::erase_if(overlays_, [](const Overlay& one) { return one.cached; });
+    for (Overlay& one : overlays_) {
+        one.covered = false;
+    }
 }
 
 void DiskDamage::cached_anew(std::uint32_t inode, std::uint64_t offset, std::uint64_t length) {
@@ -54,6 +57,10 @@ void DiskDamage::cached_anew(std::uint32_t inode, std::uint64_t offset, std::uin
         Range const shared = common(one.offset, one.length, offset, length);
         return one.cached && one.inode == inode && shared.begin < shared.end;
     });
+    for (Overlay& one : overlays_) {
+        Range const shared = common(one.offset, one.length, offset, length);
+        one.covered = one.covered || (!one.once && one.inode == inode && shared.begin < shared.end);
+    }
 }
 
 void DiskDamage::overwritten(std::uint32_t inode, std::uint64_t offset, std::uint64_t length) {
@@ -93,7 +100,7 @@ std::uint64_t DiskDamage::readable(std::uint32_t inode, std::uint64_t offset,
     std::uint64_t end = offset + length;
     for (const Overlay& one : overlays_) {
         Range const shared = common(one.offset, one.length, offset, length);
-        if (one.inode == inode && one.shown.empty() && shared.begin < shared.end) {
+        if (one.inode == inode && !one.covered && one.shown.empty() && shared.begin < shared.end) {
             end = std::min(end, shared.begin);
         }
     }
@@ -103,7 +110,7 @@ std::uint64_t DiskDamage::readable(std::uint32_t inode, std::uint64_t offset,
 void DiskDamage::fail_at(std::uint32_t inode, std::uint64_t offset) {
     for (const Overlay& one : overlays_) {
         bool const there = one.offset <= offset && offset < one.offset + one.length;
-        if (one.inode == inode && one.shown.empty() && there) {
+        if (one.inode == inode && !one.covered && one.shown.empty() && there) {
             count(one.element);
             ++met_;
             ++met_for_good_;
@@ -123,7 +130,7 @@ bool DiskDamage::read(std::uint32_t inode, std::uint64_t offset, Bytes& content)
                                   // would have sufficed
     for (Overlay& one : overlays_) {
         Range const shared = common(one.offset, one.length, offset, content.size());
-        if (one.inode != inode || shared.begin >= shared.end) {
+        if (one.inode != inode || one.covered || shared.begin >= shared.end) {
             continue;
         }
         bool differs = false;
@@ -150,7 +157,7 @@ bool DiskDamage::read(std::uint32_t inode, std::uint64_t offset, Bytes& content)
 
 void DiskDamage::show_all(std::uint32_t inode, Bytes& content) const {
     for (const Overlay& one : overlays_) {
-        if (one.inode != inode || one.once) {
+        if (one.inode != inode || one.covered || one.once) {
             continue;
         }
         Range const shared = common(one.offset, one.length, 0, content.size());
@@ -168,7 +175,7 @@ bool DiskDamage::is_damaged(std::uint32_t inode) const {
 bool DiskDamage::is_damaged(std::uint32_t inode, std::uint64_t begin, std::uint64_t end) const {
     return std::any_of(overlays_.begin(), overlays_.end(), [=](const Overlay& one) {
         bool const touched = one.offset < end && begin < one.offset + one.length;
-        return one.inode == inode && !one.once && touched;
+        return one.inode == inode && !one.once && !one.covered && touched;
     });
 }
 

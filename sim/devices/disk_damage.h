@@ -34,7 +34,8 @@ public:
     void drop_cached(std::uint32_t inode);
     /// The machine lost power, and its page cache with it.
     void drop_all_cached();
-    /// The machine wrote these bytes into its page cache.
+    /// The machine wrote these bytes into its page cache, which covers damage of the media below
+    /// them.
     void cached_anew(std::uint32_t inode, std::uint64_t offset, std::uint64_t length);
     /// A sector that is written anew is good again.
     void overwritten(std::uint32_t inode, std::uint64_t offset, std::uint64_t length);
@@ -72,10 +73,11 @@ private:
         std::uint32_t inode = 0;
         std::uint64_t offset = 0;
         std::uint64_t length = 0;
-        Bytes shown;          // empty: it cannot be read
-        bool once = false;    // a wrong read, not wrong media
-        bool cached = false;  // it happened
-        bool moot = false;    // the bytes below went back: they may be the very ones it shows
+        Bytes shown;           // empty: it cannot be read
+        bool once = false;     // a wrong read, not wrong media
+        bool cached = false;   // it happened
+        bool moot = false;     // the bytes below went back: they may be the very ones it shows
+        bool covered = false;  // by a dirty page, until a sync heals it or a power loss exposes it
     };
     struct Reading {
         std::uint32_t element;

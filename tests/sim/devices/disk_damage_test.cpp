@@ -317,4 +317,24 @@ TEST_CASE("disk: an image has the written data, and counts the zeros after it", 
     }
 }
 
+TEST_CASE("damage: a dirty page covers it until a power loss, and a sync heals it", "[sim]") {
+    TwoFiles at{1};
+    if (GENERATE(false, true)) {
+        at.disk.damage().show(7, at.inode(log_name), 1, bytes_of("XX"));
+    } else {
+        at.disk.damage().hide(7, at.inode(log_name), 0, 4);
+    }
+    at.write(at.log, 0, "bbbb");
+    CHECK(at.read(log_name) == "bbbb");
+    CHECK(at.disk.files().is_damaged());
+
+    bool const synced = GENERATE(false, true);
+    if (synced) {
+        at.sync(at.log);
+    }
+    at.disk.crash_power(SurvivalShape::drop_all);
+    CHECK(at.read(log_name) != "aaaa");
+    CHECK(at.disk.damage().is_damaged(at.inode(log_name), 0, 4) == !synced);
+}
+
 }  // namespace brokersim
