@@ -44,6 +44,9 @@ struct WalTuning {
     // A segment with at least this many bytes gets an index, so that a later start need not read
     // it.
     std::uint64_t index_bytes = 1 << 20;
+    // Indexes also count after a restart of the machine, if the broker had stopped cleanly. Turn it
+    // off for disks that lose synced data with the power.
+    bool trust_clean_stop = true;
 };
 
 struct RaftTuning {

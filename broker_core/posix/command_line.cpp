@@ -164,6 +164,11 @@ void add_data(CLI::App& app, Words& words, DaemonConfig& config) {
     app.add_flag("--accept-loss", config.accept_loss,
                  "where a partition has no other replica: go on with the records before a damage")
         ->group(group);
+    app.add_flag_callback(
+           "--check-after-reboot", [&config] { config.tuning.wal.trust_clean_stop = false; },
+           "after a restart of the machine, read the whole log before serving, also after a clean "
+           "stop: for disks that lose synced data with the power")
+        ->group(group);
     auto const set_durability = [&config](const std::string& mode) {
         static std::map<std::string, Durability> const modes{
             {"fsync", Durability::fsync},

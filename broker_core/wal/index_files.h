@@ -23,8 +23,7 @@ public:
 
     /// The disk has the read mark of this start of the machine.
     void found_mark() { marked_ = true; }
-    /// Writes the mark, unless the disk has it. Requires that the whole log was read since the
-    /// machine started, and that no damage is known.
+    /// Writes the mark, unless the disk has it. Requires that no damage is known.
     void write_mark();
     /// Writes an index, and the mark. The segment must be completely synced.
     void write(SegmentId segment, PagedList<std::byte> content);

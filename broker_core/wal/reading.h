@@ -27,7 +27,7 @@ struct MissingIndex {
 
 /// What a sound log has of segment indexes.
 struct FoundIndexes {
-    bool marked = false;          // they count (ReadMark)
+    bool marked = false;          // the ReadMark is of this start of the machine
     std::set<SegmentId> present;  // segments of which the disk has an index
     std::vector<MissingIndex> missing;
     SegmentId last_unread;  // the newest segment for which an index stands; 0: none
@@ -55,6 +55,7 @@ struct ReadingLimits {
     std::uint64_t newest_bytes;  // of payloads that stay complete
     std::uint64_t index_bytes;   // smaller segments get no index
     std::uint64_t small_bytes;   // a smaller last segment is replaced (recover_log)
+    bool trust_clean_stop;       // see WalTuning
 };
 
 /// Errors: damaged, if the log cannot start (boot.cpp); foreign; io_error.

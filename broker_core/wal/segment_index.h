@@ -6,13 +6,15 @@
 // which covers all frames before it, must be the one in the successor's header.
 //
 // A start does not check the segments that it skips, so an index could hide that the disk lost some
-// of them. Two rules prevent that. Indexes count only if the broker has read the whole log since
-// the machine started (ReadMark): a power loss is when disks lose what they had promised to keep.
-// And the broker reads and checks the skipped entries while it serves (log_check.cpp). If that, or
-// any other read, finds damage, the log removes the mark before it fails, and the next start reads
-// everything.
+// of them. Two rules prevent that. After the machine went down under a running broker, a start
+// reads the whole log: a power loss is when disks lose what they had promised to keep. So indexes
+// count only with a ReadMark that is of this start of the machine, or stands beside a
+// clean-shutdown mark. And the broker reads and checks the skipped entries while it serves
+// (log_check.cpp). If that, or any other read, finds damage, the log removes the ReadMark before it
+// fails, and the next start reads everything.
 //
-// Indexes and mark need no sync of the directory: after a power loss neither counts.
+// Indexes and ReadMark need no sync of the directory: they outlast a power loss only with a
+// clean-shutdown mark, whose sync covers them.
 #pragma once
 
 #include "broker_core/base/paged_list.h"
@@ -62,7 +64,7 @@ PagedList<std::byte> index_of(const SegmentScan& segment, std::uint64_t end, Pag
 /// damaged, incomplete, or of another segment.
 std::optional<SegmentScan> scan_of_index(Bytes file, PartitionId partition, SegmentId segment);
 
-/// "Since this start of the machine the whole log was read": see above. {magic u32, cluster u64,
+/// "In this start of the machine the log had no known damage": see above. {magic u32, cluster u64,
 /// node u32, disk u64, machine start u64, crc u32}, little endian.
 struct ReadMark {
     DiskIdentity identity;

@@ -51,6 +51,8 @@ public:
     }
     void replace_disk(std::uint32_t host, const DiskImage& image, bool new_identity) override;
     void repair(std::uint32_t host) override;
+    /// Whether a power loss may take data that syncs reported durable.
+    [[nodiscard]] bool syncs_may_lie(const DiskTraits& traits) const;
 
 private:
     /// Whether the scenario allows what the budget does not.
@@ -73,8 +75,6 @@ private:
                                      broker::Term term) const;
     /// Whether a disk that silently reverts could take back a committed change of members.
     [[nodiscard]] bool would_revert_members() const;
-    /// Whether a power loss may take data that syncs reported durable.
-    [[nodiscard]] bool syncs_may_lie(const DiskTraits& traits) const;
 
     Setting setting_;
     RunChecks& checks_;

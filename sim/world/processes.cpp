@@ -23,12 +23,13 @@ std::uint64_t cluster_of(std::uint64_t run_id) {
     return broker::mix64(run_id) | 1U;
 }
 
-broker::NodeConfig config_of(const Setting& setting, const Host& host) {
+broker::NodeConfig config_of(const Setting& setting, const Host& host, const Disks& disks) {
     broker::NodeConfig node;
     node.identity = broker::wal::DiskIdentity{broker::ClusterId{cluster_of(setting.config.run_id)},
                                               broker::BrokerId{host.number}, host.disk_uuid};
     node.topics = &setting.topics;
     node.tuning = setting.config.tuning;
+    node.tuning.wal.trust_clean_stop = !disks.syncs_may_lie(host.disk->spec().traits);
     node.seed = broker::fold64(broker::fold64(setting.config.seed, host.number), host.incarnation);
     node.decompressor = &unframed;
     return node;
@@ -73,7 +74,7 @@ bool Processes::start(std::uint32_t index) {
     host.process = Process{};
     host.process.trouble_before = trouble_of(*host.disk);
     host.process.node =
-        std::make_unique<broker::Node>(config_of(setting_, host), *host.disk, host.network);
+        std::make_unique<broker::Node>(config_of(setting_, host, disks_), *host.disk, host.network);
     host.state = HostState::up;
     BootFailure const failure = boot(host, std::exchange(host.stopped_cleanly, false));
     setting_.trace.line([&] {

@@ -106,19 +106,22 @@ def start(brokerd, producer, gigabytes="10", batch="10000"):
                         str(int(float(gigabytes) * 1e9 / size)), "0", str(size),
                         f"batch.num.messages={batch}", "enable.idempotence=false",
                         "message.timeout.ms=0"], stdout=subprocess.DEVNULL, check=True)
-        for number in (signal.SIGTERM, signal.SIGKILL):
-            for cached in (True, False):
-                KCAT.produce(cluster.brokers, "orders", 0, 1000)
-                cluster.end(1, number)
-                if not cached:
-                    forget_cached(cluster.folder / "1")
-                said = cluster.said(1).count("accepts clients")
-                begun = time.monotonic()
-                cluster.start(1)
-                cluster.hear(1, "accepts clients", said + 1)
-                print(f"after {number.name}, {'warm' if cached else 'not in the page cache'}: "
-                      f"serves after {time.monotonic() - begun:.1f} s, {memory_mib(cluster)} MiB, "
-                      f"{processor_seconds(cluster):.1f} s of processor time", flush=True)
+        for number, state in ((signal.SIGTERM, "warm"), (signal.SIGTERM, "not in the page cache"),
+                              (signal.SIGTERM, "and a reboot"), (signal.SIGKILL, "warm"),
+                              (signal.SIGKILL, "not in the page cache")):
+            KCAT.produce(cluster.brokers, "orders", 0, 1000)
+            cluster.end(1, number)
+            if state == "and a reboot":
+                cluster.reboot(1)
+            if state != "warm":
+                forget_cached(cluster.folder / "1")
+            said = cluster.said(1).count("accepts clients")
+            begun = time.monotonic()
+            cluster.start(1)
+            cluster.hear(1, "accepts clients", said + 1)
+            print(f"after {number.name}, {state}: serves after {time.monotonic() - begun:.1f} s, "
+                  f"{memory_mib(cluster)} MiB, {processor_seconds(cluster):.1f} s of processor "
+                  "time", flush=True)
 
 
 def has_leaders(cluster):

@@ -139,6 +139,28 @@ class Costs(Cases):
         (_, end), = client("kcat").offsets(cluster.brokers, "orders").values()
         self.assertEqual(end, count)
 
+    def test_start_after_a_reboot(self):
+        """After a clean stop the broker serves before it has read old files, and checks them."""
+        for flags in ((), ("--check-after-reboot",)):
+            cluster = self.cluster("--topic", "orders:1", "--segment-bytes", "2MiB")
+            producer = programs.SteadyProducer(client("librdkafka"), cluster.brokers, "orders", 1,
+                                               20_000, 1_000_000, 1000)
+            self.assertEqual(producer.end(), 0, producer.summary)
+            self.assertEqual(cluster.end(1), 0)
+            cluster.reboot(1)
+            old = sorted((cluster.folder / "1").glob("p0-*.log"))[3]
+            content = bytearray(old.read_bytes())
+            content[100_000] ^= 1
+            old.write_bytes(content)
+
+            cluster.start(1, *flags)
+            if not flags:
+                cluster.hear(1, "stopped at once: a record in its log is damaged")
+                self.assertNotIn("damaged in file", cluster.said(1))
+                cluster.end(1, signal.SIGKILL)
+                cluster.start(1)
+            cluster.hear(1, f"damaged in file {old.name}")
+
     def test_busy_partitions(self):
         """--memory covers all that a hundred busy partitions take: here its default, 128 MiB."""
         cluster = self.cluster("--topic", "orders:100")

@@ -37,6 +37,15 @@ def wait_for(what, condition, patience=PATIENCE):
     raise AssertionError(f"{what}: not within {patience} s")
 
 
+def crc32c(data):
+    crc = 0xffffffff
+    for byte in data:
+        crc ^= byte
+        for _ in range(8):
+            crc = crc >> 1 ^ (0x82f63b78 if crc & 1 else 0)
+    return crc ^ 0xffffffff
+
+
 class Cluster:
     """Some brokers in a folder that is removed with them."""
 
@@ -85,6 +94,14 @@ class Cluster:
         process = self.processes.pop(broker)
         process.send_signal(number)
         return process.wait(PATIENCE)
+
+    def reboot(self, broker):
+        """Makes the files of a broker that is down look as if its machine had restarted."""
+        marks = list((self.folder / str(broker)).glob("p*.read"))
+        assert marks, "the log has no index yet"
+        for mark in marks:  # its last fields: the start of the machine, and a checksum
+            content = mark.read_bytes()[:-12] + random.randbytes(8)
+            mark.write_bytes(content + crc32c(content).to_bytes(4, "little"))
 
     def said(self, broker):
         return (self.folder / f"{broker}.log").read_text()

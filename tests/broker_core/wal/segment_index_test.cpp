@@ -18,7 +18,7 @@ WalTuning indexed_tuning() {
 
 /// A log with several segments, whose machine knows when it started.
 struct IndexedLog : test::LogBench {
-    IndexedLog() : LogBench{indexed_tuning(), 7} {
+    explicit IndexedLog(const WalTuning& tuning = indexed_tuning()) : LogBench{tuning, 7} {
         log().store(HardState{Term{1}, BrokerId{1}});
         for (std::uint64_t i = 0; i < 100; ++i) {
             append_group(1, 300);
@@ -39,6 +39,13 @@ struct IndexedLog : test::LogBench {
     [[nodiscard]] bool has(std::string const& name) {
         std::vector<std::string> const names = disk.list();
         return std::binary_search(names.begin(), names.end(), name);
+    }
+    void stop_and_reboot() {
+        while (!log().mark_clean()) {
+            REQUIRE_FALSE(disk.pending().empty());
+            settle();
+        }
+        ++disk.machine;
     }
     std::size_t segments_read() {
         return static_cast<std::size_t>(
@@ -94,7 +101,36 @@ TEST_CASE("index: after a clean stop a start reads the last frame only") {
     CHECK(booted.entries.back().shed_bytes > 0);  // its payload was not read
 }
 
-TEST_CASE("index: after the machine started again, every segment is read") {
+TEST_CASE("index: after a clean stop and a reboot, a start reads no old segment") {
+    IndexedLog at;
+    at.stop_and_reboot();
+    CHECK(at.start().entries.size() == 100);
+    CHECK(at.segments_read() <= 2);
+    at.run();
+    CHECK(at.probes.count(Probe::log_read_after_start) == 1);
+
+    ++at.disk.machine;  // no clean stop this time
+    CHECK(at.start().entries.size() == 100);
+    CHECK(at.segments_read() > 5);
+}
+
+TEST_CASE("index: the broker finds what a disk lost in a reboot") {
+    WalTuning tuning = indexed_tuning();
+    tuning.trust_clean_stop = GENERATE(true, false);
+    IndexedLog at{tuning};
+    at.stop_and_reboot();
+    std::fill_n(at.disk.content(segment_name(partition, SegmentId{2})).begin() + 1024, 512,
+                std::byte{});
+
+    if (tuning.trust_clean_stop) {
+        CHECK_FALSE(at.start().report.damaged);
+        at.run();
+        CHECK(at.log().failed());
+    }
+    CHECK(at.start().report.damaged);
+}
+
+TEST_CASE("index: after the machine went down under the broker, every segment is read") {
     IndexedLog at;
     at.disk.machine = 8;
     CHECK(at.start().entries.size() == 100);
