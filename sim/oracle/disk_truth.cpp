@@ -14,12 +14,10 @@ namespace {
 
 /// What is known of the beginning of a file, now that this was written; empty if there is a gap.
 ByteSpan grow_head(broker::Bytes& head, std::uint64_t offset, ByteSpan data) {
-    if (offset == 0) {
-        head.clear();
-    }
-    if (offset != head.size()) {
+    if (offset > head.size()) {
         return {};
     }
+    head.resize(offset);
     broker::append(head, data);
     return head;
 }

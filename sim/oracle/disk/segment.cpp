@@ -12,6 +12,9 @@ namespace brokersim {
 namespace wal = broker::wal;
 
 std::uint64_t Segment::known_at(std::uint64_t offset, bool durable) const {
+    if (offset < wal::segment_header_bytes) {
+        return !durable || header_durable ? wal::segment_header_bytes - offset : 0;
+    }
     if (frames.empty() || frames.back().end <= offset) {
         return 0;
     }
@@ -35,15 +38,22 @@ void Segment::read(std::uint64_t offset, ByteSpan data, bool durable) {
     offset += known;
     data = data.subspan(known);
     std::vector<Fragment>& parts = durable ? durable_in_part_ : written_in_part_;
-    auto const before = std::find_if(parts.begin(), parts.end(), [=](const Fragment& part) {
+    auto before = std::find_if(parts.begin(), parts.end(), [=](const Fragment& part) {
         return part.offset + part.bytes.size() == offset;
     });
+    if (before == parts.end()) {
+        // A write that a full disk rejected may have happened in part, and comes again.
+        before = std::find_if(parts.begin(), parts.end(), [=](const Fragment& part) {
+            return part.offset < offset && offset < part.offset + part.bytes.size();
+        });
+    }
     std::uint64_t whole = 0;
     broker::Bytes joined;
     if (before == parts.end()) {
         whole = parse(offset, data, durable);
     } else {
         joined = std::move(before->bytes);
+        joined.resize(offset - before->offset);
         broker::append(joined, data);
         std::uint64_t const begin = before->offset;
         parts.erase(before);

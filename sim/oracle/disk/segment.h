@@ -58,8 +58,8 @@ private:
         broker::Bytes bytes;
     };
 
-    /// How many bytes from `offset` on, inside a frame, bring nothing new: its padding, or what was
-    /// written or made durable before.
+    /// How many bytes from `offset` on, inside the header or a frame, bring nothing new: padding,
+    /// or what was written or made durable before.
     [[nodiscard]] std::uint64_t known_at(std::uint64_t offset, bool durable) const;
 
     // Bytes behind the last whole frame of writes that were cut short: their rest comes later.

@@ -243,6 +243,29 @@ TEST_CASE("disk truth: a frame that comes in many pieces is found where other by
     CHECK(file.frames[1].index == LogIndex{2});
 }
 
+TEST_CASE("disk truth: a rejected write may have happened in part, and comes again", "[sim]") {
+    constexpr std::uint64_t first = wal::segment_header_bytes;
+    Segment file;
+    file.header.segment = broker::SegmentId{1};
+    wal::FrameHeader header;
+    header.flags = wal::frame_entry;
+    header.index = LogIndex{1};
+    broker::Bytes bytes(first);
+    wal::encode_frame(bytes, header, broker::Bytes(200, std::byte{7}), file.header.segment, first);
+    auto const write = [&](std::size_t begin, std::size_t end) {
+        file.read(begin, broker::ByteSpan{bytes}.subspan(begin, end - begin), false);
+    };
+
+    write(100, first);  // the rest of the header, once more
+    write(first, first + 20);
+    write(first + 20, first + 150);  // rejected
+    write(first + 20, first + 90);
+    CHECK(file.frames.empty());
+    write(first + 90, bytes.size());
+
+    CHECK(file.frames.size() == 1);
+}
+
 TEST_CASE("disk truth: an entry is written with its write and durable with its sync", "[sim]") {
     DiskTruth truth{1, 1};
     ManualDisk disk{1, truth};
