@@ -5,7 +5,7 @@
 //   ext4_ordered   error at once; poisoned      new bytes        synced with file  data before size
 //   xfs            error at once; poisoned      new bytes        synced with file  data before size
 //   ext4_data      ok, error at the NEXT sync   new bytes        synced with file
-//   btrfs          error; all of it is undone   old bytes, size  synced with file
+//   btrfs          error; all of it is undone   old bytes, size  synced with file  copy on write
 //   odirect_dsync  (writes need no sync)                         need sync_dir     no page cache
 //   nopsow         as strict                                     need sync_dir     torn: garbage
 //   liar           as strict                                     need sync_dir     every sync lies
@@ -52,7 +52,8 @@ struct DiskTraits {
     bool write_through = false;     // a write is durable when it completes
     bool atomic_sectors = true;     // a torn write corrupts nothing but its own bytes
     bool syncs_lie = false;
-    std::int64_t slowness = 1;  // operations take this many times as long
+    bool copy_on_write = false;  // a full disk also rejects writes and syncs of allocated space
+    std::int64_t slowness = 1;   // operations take this many times as long
 };
 
 constexpr DiskTraits traits_of(DiskProfile profile) {
@@ -70,6 +71,7 @@ constexpr DiskTraits traits_of(DiskProfile profile) {
             break;
         case DiskProfile::btrfs:
             traits.sync_failure = SyncFailure::rolls_back;
+            traits.copy_on_write = true;
             traits.sync_commits_names = true;
             break;
         case DiskProfile::odirect_dsync:

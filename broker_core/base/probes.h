@@ -56,6 +56,7 @@ namespace broker {
     X(space_back)                /* and all rejected operations have succeeded since */            \
     X(space_refused_append)      /* a follower without space ignored an append */                  \
     X(space_refused_produce)     /* a leader without space rejected a batch */                     \
+    X(space_refused_sync)        /* a sync had no space: its groups are written again */           \
     X(segment_renamed)           /* a new segment got its final name */                            \
     X(directory_synced)          /* its name became durable */                                     \
     X(hard_state_write)          /* a new term or vote was submitted to the disk */                \

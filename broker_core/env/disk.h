@@ -19,8 +19,9 @@
 //    successful sync proves nothing about it (PostgreSQL fsync errors, 2018; ATC'20).
 //  - A full disk rejects with no_space every operation that needs more space: new names, bytes that
 //    no allocate() reserved, and the first sync of such bytes. A copy-on-write file system may also
-//    reject writes of reserved bytes. If a create was rejected, every
-//    later operation on that file is rejected too.
+//    reject writes and syncs of reserved bytes. After a rejected sync, bytes that were not durable
+//    become so only if they are written again. If a create was rejected, every later operation on
+//    that file is rejected too.
 #pragma once
 
 #include "broker_core/base/bytes.h"

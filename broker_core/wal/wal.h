@@ -38,9 +38,9 @@
 // accept (space.cpp). A clean stop gives back what it did not use, and a start what the incarnation
 // before it left.
 //
-// Failure modes: any write or sync error fails the log permanently: failed() stays true, no promise
-// opens any more, and the node must stop. The same applies to a persistent read error. recovery.h
-// decides what remains after a power loss.
+// Failure modes: any other write or sync error fails the log permanently: failed() stays true, no
+// promise opens any more, and the node must stop. The same applies to a persistent read error.
+// recovery.h decides what remains after a power loss.
 #pragma once
 
 #include "broker_core/base/probes.h"
@@ -203,14 +203,16 @@ private:
         Term last_term;
         WalPosition end;
         std::uint32_t frames = 0;
-        std::uint64_t size_bytes = 0;  // of the write; the buffer is released once it completed
+        std::uint64_t size_bytes = 0;  // of the write; `bytes` go once the entries count as stored
         Time opened_at;
         Time written_at;
         bool cut = false;                     // holds a truncation: later groups wait for its sync
         std::uint64_t hard_state_number = 0;  // durable before this group is written
         OpId write;                           // in flight; 0: not submitted, or completed
         bool submitted = false;
-        bool rejected = false;  // the disk had no space for the write
+        bool rejected = false;  // the disk had no space for the write: it is repeated
+        bool dropped = false;   // a sync had no space: the write in flight proves nothing
+        bool repeated = false;  // because of such a sync; the disk is full until one succeeds
         bool written = false;
         bool covered = false;  // by a sync in flight
     };
@@ -289,8 +291,9 @@ private:
     template <class Action>
     void for_new_files(Action action);
     void note_space(DiskOutcome outcome);
-    /// Whether the disk had no space for a write into allocated space.
+    /// Whether the disk had no space for a write into allocated space, or for its sync.
     [[nodiscard]] bool has_rejected_write() const;
+    void on_sync_rejected();
     void retry_rejected_writes();
     void ask_for_space();
     void remove_unfinished_segments();

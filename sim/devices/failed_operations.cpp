@@ -26,6 +26,12 @@ bool needs_space(const DiskFile& file, const DiskOperation& sync) {
 }  // namespace
 
 DiskWork OperationRunner::work_of(const DiskOperation& op) const {
+    if (spec_.traits.copy_on_write && op.kind == Kind::write) {
+        return DiskWork::grow;
+    }
+    if (spec_.traits.copy_on_write && op.kind == Kind::sync && covers_anything(op)) {
+        return DiskWork::sync;
+    }
     switch (op.kind) {
         case Kind::create:
             return DiskWork::create;

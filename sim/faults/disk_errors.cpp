@@ -2,8 +2,8 @@
 // only part of a request and report that, which no broker has to stop for: short_write, short_read.
 //
 // A broker that receives an error stops, because its view of the disk may be wrong. A full disk
-// stops only a broker that reserves no space. The end of the fault stands for an operator: the
-// cause is removed, and brokers that are down start again.
+// stops only a broker that counts entries as stored before their sync. The end of the fault stands
+// for an operator: the cause is removed, and brokers that are down start again.
 #include "sim/devices/disk_errors.h"
 
 #include "sim/devices/virtual_disk.h"

@@ -31,7 +31,7 @@ DiskTruth::DiskTruth(std::uint32_t nodes, std::uint32_t partitions, CommittedLin
     for (std::uint32_t node = 1; node <= nodes; ++node) {
         for (std::uint32_t partition = 0; partition < partitions; ++partition) {
             nodes_[node - 1].replicas.push_back(
-                Replica{DiskLog{PartitionId{partition}, committed_}, {}, 0, {}, {}, {}});
+                Replica{DiskLog{PartitionId{partition}, committed_}, {}, 0, {}, {}, {}, {}});
         }
         identify(node, broker::DiskUuid{node});
     }
@@ -240,12 +240,23 @@ void DiskTruth::reverted(std::uint32_t node, std::uint32_t inode, ByteSpan conte
     DiskLog& log = replica(node, entry.partition).log;
     if (Segment* const segment = log.files().segment_of(inode)) {
         FoldedLog const before = stored_log(node, entry.partition);
+        FoldedLog const written = log.written();
         log.revert(*segment, content);
+        for (LogIndex i = written.last_index(); i > log.written().last_index(); i = i.previous()) {
+            replica(node, entry.partition).unwritten.emplace(i, written.at(i)->chain);
+        }
         losses_->reverted(node, entry.partition, before);
     }
 }
 
+void DiskTruth::forget_unwritten(std::uint32_t node) {
+    for (Replica& replica : nodes_[node - 1].replicas) {
+        replica.unwritten.clear();
+    }
+}
+
 void DiskTruth::power_lost(std::uint32_t node) {
+    forget_unwritten(node);
     ++nodes_[node - 1].setbacks;
     losses_->reverting(node, Setback::power_loss);
     for (Replica& replica : nodes_[node - 1].replicas) {

@@ -22,7 +22,9 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace brokersim {
@@ -63,6 +65,15 @@ public:
     [[nodiscard]] const FoldedLog& written_log(std::uint32_t node, PartitionId partition) const {
         return replica(node, partition).log.written();
     }
+    /// Whether the write of this entry has completed. A sync without space may have undone it: the
+    /// node then repeats the write, and an answer (acks=1) may be on its way meanwhile.
+    [[nodiscard]] bool was_written(std::uint32_t node, PartitionId partition, LogIndex index,
+                                   std::uint64_t chain) const {
+        return written_log(node, partition).holds(index, chain) ||
+               replica(node, partition).unwritten.contains({index, chain});
+    }
+    /// A sync failed for another reason than space: what it undid does not count as written.
+    void forget_unwritten(std::uint32_t node);
     /// The log that counts for a quorum by the durability mode.
     [[nodiscard]] const FoldedLog& stored_log(std::uint32_t node, PartitionId partition) const {
         return durability_ == broker::Durability::fsync ? durable_log(node, partition)
@@ -99,6 +110,7 @@ private:
         Term latest_term;                               // ever stored on this disk
         std::map<broker::DiskUuid, Term> former_terms;  // the same, of disks that are gone
         FoldedLog before_loss;  // stored when power failed, until the survivors are known
+        std::set<std::pair<LogIndex, std::uint64_t>> unwritten;  // by failed syncs; index, chain
     };
     /// What a file is for, found out from its name and its first bytes.
     struct File {

@@ -112,6 +112,9 @@ broker::DiskDone Delivery::complete(Host& host, std::uint32_t slot) {
     }
     if (host.disk->errors().take_rolled_back()) {
         disks_.declare_taken(host);  // what counted as stored without a sync
+        if (done.outcome != broker::DiskOutcome::no_space) {
+            checks_.truth().forget_unwritten(host.number);
+        }
     }
     if (setting_.trace.observer() != nullptr) {
         setting_.trace.observer()->on_disk(host.number, host.incarnation);

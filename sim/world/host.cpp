@@ -14,10 +14,12 @@ DiskTrouble trouble_of(const VirtualDisk& disk) {
             faults.damage.met_for_good()};
 }
 
-bool Host::met_trouble(bool reserves_space) const {
+bool Host::met_trouble(const broker::WalTuning& tuning) const {
     DiskTrouble const now = trouble_of(*disk);
     const DiskTrouble& before = process.trouble_before;
-    bool const no_space = !reserves_space && now.refusals > before.refusals;
+    bool const rejects_syncs = !tuning.preallocate || disk->spec().traits.copy_on_write;
+    bool const no_space = rejects_syncs && tuning.durability != broker::Durability::fsync &&
+                          now.refusals > before.refusals;
     return now.errors > before.errors || no_space || now.damage > before.damage;
 }
 

@@ -196,9 +196,8 @@ struct Host {
         return found != nullptr && found->serving() ? found : nullptr;
     }
     /// Whether the disk failed this process: by an error, by wrong bytes, or for lack of space.
-    /// reserves_space: the broker allocates a segment before it writes there, so that a full disk
-    /// is no reason to stop.
-    [[nodiscard]] bool met_trouble(bool reserves_space) const;
+    /// A full disk counts only if it can reject the sync of entries that count as stored already.
+    [[nodiscard]] bool met_trouble(const broker::WalTuning& tuning) const;
     /// Whether it met damage that the next process will meet, too.
     [[nodiscard]] bool met_permanent_damage() const;
 };

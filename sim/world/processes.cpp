@@ -117,7 +117,7 @@ Processes::BootFailure Processes::boot(Host& host, bool expected_clean) {
 }
 
 bool Processes::has_excuse(const Host& host) const {
-    return host.met_trouble(setting_.config.tuning.wal.preallocate) ||
+    return host.met_trouble(setting_.config.tuning.wal) ||
            checks_.losses().disk(host.number).lost_synced_data;
 }
 

@@ -221,9 +221,10 @@ void SendInvariants::check_ack_one(std::uint32_t node, const RequestTag& tag, st
         });
         return;
     }
-    const FoldedLog& log = acks1_ == broker::Acks1::synced ? truth_.durable_log(node, partition)
-                                                           : truth_.written_log(node, partition);
-    if (!log.holds(index, entry->chain)) {
+    bool const is_kept = acks1_ == broker::Acks1::synced
+                             ? truth_.durable_log(node, partition).holds(index, entry->chain)
+                             : truth_.was_written(node, partition, index, entry->chain);
+    if (!is_kept) {
         violations_.add("R16", node, [&] {
             return fmt::format("n{} acknowledged offset {} of {} (acks=1) before its {} completed",
                                node, offset, topics_.label(partition),

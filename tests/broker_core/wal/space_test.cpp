@@ -119,11 +119,72 @@ TEST_CASE("wal space: a write into allocated space may lack space, too, and is r
     CHECK(bench.restart().entries.size() == 2);
 }
 
+TEST_CASE("wal space: after a sync without space the log writes everything again", "[wal]") {
+    LogBench bench;
+    bench.promise(bench.append_group(), 1);
+    bench.complete(Kind::write);
+    bench.promise(bench.append_group(), 2);  // its write is in flight during the sync
+    bench.complete(Kind::sync, DiskOutcome::no_space);
+    bench.settle();
+    CHECK_FALSE(bench.log().failed());
+    CHECK(bench.log().short_of_space());
+    CHECK(bench.opened().empty());
+
+    for (DiskOutcome const outcome : {DiskOutcome::no_space, DiskOutcome::ok}) {
+        bench.now = bench.now + 100_ms;
+        bench.log().finish_step(bench.now);
+        bench.complete(Kind::sync_dir);
+        REQUIRE(bench.disk.count(Kind::write) == 2);
+        bench.complete(Kind::write);
+        bench.complete(Kind::write);
+        CHECK(bench.log().short_of_space());  // only a sync shows that there is space
+        CHECK(bench.opened().empty());
+        bench.complete(Kind::sync, outcome);
+    }
+    bench.settle();
+
+    CHECK_FALSE(bench.log().short_of_space());
+    CHECK(bench.opened() == Numbers{1, 2});
+    CHECK(bench.restart().entries.size() == 2);
+}
+
+TEST_CASE("wal space: a sync that overlaps one without space proves nothing", "[wal]") {
+    WalTuning tuning = test::manual_groups();
+    tuning.max_inflight_syncs = 2;
+    LogBench bench{tuning};
+    for (std::int64_t const number : {1, 2}) {
+        bench.promise(bench.append_group(), number);
+        bench.complete(Kind::write);
+    }
+
+    bench.complete(Kind::sync, DiskOutcome::no_space);
+    bench.complete(Kind::sync);
+
+    CHECK(bench.opened().empty());
+    CHECK(bench.log().flushed() == LogIndex{});
+}
+
+TEST_CASE("wal space: a sync without space fails a log whose entries count as stored", "[wal]") {
+    WalTuning tuning = test::manual_groups();
+    tuning.durability = Durability::write_cache;
+    LogBench bench{tuning};
+    bench.append_group();
+    bench.complete(Kind::write);
+
+    bench.complete(Kind::sync, DiskOutcome::no_space);
+
+    CHECK(bench.log().failed());
+}
+
 TEST_CASE("wal space: term and vote wait for space in their slot", "[wal]") {
+    Kind const rejected = GENERATE(Kind::write, Kind::sync);
     LogBench bench;
     bench.log().store(HardState{Term{7}, BrokerId{2}});
     bench.promise(Requirement{.hard_state_number = 1}, 1);
-    bench.complete(Kind::write, DiskOutcome::no_space);
+    if (rejected == Kind::sync) {
+        bench.complete(Kind::write);
+    }
+    bench.complete(rejected, DiskOutcome::no_space);
     bench.log().store(HardState{Term{8}, BrokerId{3}});
     bench.promise(Requirement{.hard_state_number = 2}, 2);
     CHECK(bench.disk.pending().empty());
