@@ -93,8 +93,9 @@ enum class ControlKind : std::uint8_t {
     // So much time passed, for the expiry of idempotent producers. Brokers of versions that do not
     // know this kind keep the entry as one without a meaning, so the log format is still the same.
     producer_clock = 4,
-    // From here on offsets count records: control entries occupy none (partition/offsets.h). All
-    // members know this kind. Also the first entry of a leader's term, in place of a no-op.
+    // From here on offsets count records: control entries occupy none (partition/offsets.h). Only
+    // members that know this kind receive it. Also the first entry of a leader's term, in place of
+    // a no-op.
     count_records = 5,
 };
 ControlKind control_kind(ByteSpan payload);

@@ -34,7 +34,10 @@ struct Message {
     bool force = false;           // vote: the leader requested this election (thesis 4.2.3)
     bool full = false;            // heartbeat_reply: the sender's disk has no free space
     bool counts_records = false;  // the sender knows ControlKind::count_records
-    DiskUuid from_disk;           // with `from`, identifies the sending member
+    /// append, snapshot: the offsets of the sender's log count records. A broker of the first
+    /// release would number them differently, so the encoding is one that it rejects.
+    bool needs_counting = false;
+    DiskUuid from_disk;  // with `from`, identifies the sending member
     DiskUuid to_disk;  // with `to`, identifies the receiving member: another disk is another member
     /// vote, pre_vote: the candidate's last entry. append: the entry before the first one sent.
     /// append_reply: the last entry known to match the leader's log; if rejected, the entry that
@@ -65,14 +68,15 @@ struct Received {
 
 /// Appends the message to `target`, with its entries or chunk copied from `log`. If the log has
 /// only the heads of the payloads, the entries are copied from `read_back`. Little endian:
-/// kind u8, flags u8 {reject, force, full, counts_records}, from u32, to u32, from_disk u64,
-/// to_disk u64, term u64, index u64, log_term u64, then by kind
+/// kind u8, flags u8 {reject, force, full, counts_records, needs_counting}, from u32, to u32,
+/// from_disk u64, to_disk u64, term u64, index u64, log_term u64, then by kind
 ///   append: commit u64, count u32, per entry term u64, control u8, length u32, payload
 ///   append_reply: hint u64
 ///   heartbeat: commit u64, round u64
 ///   heartbeat_reply: round u64
 ///   snapshot: offset u64, total u64, count u32, bytes
 ///   snapshot_reply: offset u64
+/// and with needs_counting one more byte, 0.
 void encode(Bytes& target, const Message& message, const Log& log,
             std::span<const Entry> read_back = {});
 /// The number of bytes that encode() appends.

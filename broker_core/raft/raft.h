@@ -303,8 +303,8 @@ public:
     /// The same, but only a voter that reported free space.
     [[nodiscard]] std::optional<BrokerId> successor_with_space() const;
 
-    /// Whether all other members have said that they know ControlKind::count_records, and this node
-    /// may use it.
+    /// Whether this node may append ControlKind::count_records: all other members have said that
+    /// they know it, or the log is empty and none has said the opposite.
     [[nodiscard]] bool may_count_records() const;
 
     /// Sets whether the local disk is full. A full node reports that to its leader, and campaigns
@@ -427,8 +427,12 @@ private:
     bool proposals_unsent_ = false;
     bool full_ = false;
     bool leaving_ = false;
-    std::vector<Member> record_counters_;  // whose last message had Message::counts_records
-    std::uint64_t wanted_ = 0;             // number of the last ReadBack
+    struct Heard {
+        Member member;
+        bool counts_records;  // in its last message
+    };
+    std::vector<Heard> heard_;
+    std::uint64_t wanted_ = 0;  // number of the last ReadBack
     std::vector<LogIndex> match_scratch_;
     Ready ready_;
 

@@ -70,6 +70,21 @@ class Answers(Cases):
         version = client("kafka-python").ask("probe", self.cluster("--topic", "orders").brokers)
         self.assertGreaterEqual([int(part) for part in version.split(".")], [1, 0])
 
+    def test_late_broker(self):
+        """A topic that begins while a broker is down has nothing but records, from offset 0 on."""
+        python = client("kafka-python")
+        cluster = Cluster(BROKERD, 3, ("--topic", "orders:1"))
+        self.addCleanup(cluster.__exit__)
+        for broker in (1, 2):
+            cluster.start(broker, "--new-cluster")
+        for broker in (1, 2):
+            cluster.hear(broker, "accepts clients")
+        brokers = ",".join(cluster.addresses[:2])
+        python.produce(brokers, "orders", 0, 10)
+        self.assertEqual(python.consume(brokers, "orders"), numbers(10))
+        (ends,) = python.offsets(brokers, "orders").values()
+        self.assertEqual(tuple(ends), (0, 10))
+
     def test_leaders(self):
         """Every broker names all leaders and a live controller, also where it has no replica."""
         kcat = client("kcat")

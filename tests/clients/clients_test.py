@@ -40,8 +40,7 @@ class ThreeBrokers(unittest.TestCase):
         offsets = writer.offsets(brokers, name)
         self.assertEqual(offsets, reader.offsets(brokers, name))
         self.assertEqual([low for low, _ in offsets.values()], [0, 0, 0])
-        # A partition whose first leader had not heard from every broker begins at offset 1.
-        self.assertIn(sum(end for _, end in offsets.values()), range(500, 504))
+        self.assertEqual(sum(end for _, end in offsets.values()), 500)
 
     def test_kcat(self):
         self.check_round_trip("kcat")

@@ -9,6 +9,7 @@ import pathlib
 import signal
 import subprocess
 import sys
+import tarfile
 import threading
 import unittest
 
@@ -62,16 +63,19 @@ class Recorder(unittest.TestCase):
         self.assertIn(f"LOST_ACKED 1\n  message {drain['key']} {lost[1]} ", said)
 
     def test_control_records(self):
-        """A leader that has not heard from every broker writes a control record to the log."""
-        for broker in (1, 2):
-            self.cluster.start(broker, "--new-cluster")
-        for broker in (1, 2):
-            self.cluster.hear(broker, "accepts clients")
+        """In a log of the first release, control records take offsets."""
+        self.cluster = Cluster(BROKERD, 1, ("--topic", "orders:2"))
+        self.addCleanup(self.cluster.__exit__)
+        released = pathlib.Path(SOURCE, "tests/released/d0b4304/brokerd-clean.tar.xz")
+        with tarfile.open(released) as archive:
+            archive.extractall(self.cluster.folder)
+        (self.cluster.folder / "clean").rename(self.cluster.folder / "1")
+        self.cluster.form()
         done = self.record(10)
         self.assertEqual(done.returncode, 0, done.stderr.decode()[-1000:])
         lines = self.history.read_text().splitlines()
-        drains = [json.loads(line) for line in lines[-3:]]
-        self.assertTrue(all(each["hw"] == len(each["records"]) + 1 for each in drains), drains)
+        drains = [json.loads(line) for line in lines[-2:]]
+        self.assertTrue(all(each["hw"] > len(each["records"]) for each in drains), drains)
         code, said = self.check(lines)
         self.assertEqual(code, 0, said)
 

@@ -71,6 +71,38 @@ TEST_CASE("count records: elections take no offset, and the last offset is a rec
     CHECK(bench.probe(Probe::offsets_changed) == 0);
 }
 
+TEST_CASE("count records: a new log begins at 0 although a member is silent", "[broker]") {
+    ClusterBench bench{3};
+    bench.cut(3);
+    bench.elect(1);
+    bench.settle();
+
+    bench.produce(batch_of(1));
+    raft::Received received;
+    REQUIRE(bench.datagrams(1) > 0);
+    ByteSpan const append = bench.in_flight(1).front().second;
+    REQUIRE(raft::decode(append.subspan(datagram_header_bytes), received));
+    CHECK(received.message.needs_counting);  // in case the silent one runs the first release
+    bench.settle();
+
+    CHECK(bench.take_produced().offset == 0);
+}
+
+TEST_CASE("count records: a new log does not count them while a member says that it cannot",
+          "[broker]") {
+    ClusterBench bench{3};
+    bench.kill(3);
+    bench.tuning().broker.count_records = false;
+    bench.boot(3);
+    bench.elect(1);
+    bench.settle();
+
+    bench.produce(batch_of(1));
+    bench.settle();
+
+    CHECK(bench.take_produced().offset == 1);
+}
+
 TEST_CASE("count records: an old log keeps its offsets, and changes once all members can",
           "[broker]") {
     OldCluster bench;

@@ -38,6 +38,7 @@ Message drawn_message(Log const& log) {
     message.reject = *rc::gen::arbitrary<bool>();
     message.force = *rc::gen::arbitrary<bool>();
     message.full = *rc::gen::arbitrary<bool>();
+    message.needs_counting = *rc::gen::arbitrary<bool>();
     message.from_disk = DiskUuid{*rc::gen::arbitrary<std::uint64_t>()};
     message.to_disk = DiskUuid{*rc::gen::arbitrary<std::uint64_t>()};
     message.log_term = Term{*rc::gen::arbitrary<std::uint64_t>()};
@@ -109,6 +110,17 @@ TEST_CASE("raft message: the bytes are those of the layout", "[raft]") {
     CHECK(bytes.size() == encoded_bytes(message, log));
 }
 
+TEST_CASE("raft message: a broker that ignores needs_counting rejects the message", "[raft]") {
+    Bytes bytes;
+    encode(bytes, Message{.kind = MessageKind::append, .needs_counting = true}, Log{});
+    Received received;
+    REQUIRE(decode(bytes, received).has_value());
+
+    bytes[1] = std::byte{};  // the flags
+
+    CHECK_FALSE(decode(bytes, received).has_value());
+}
+
 TEST_CASE("raft message: decoding gives back what was encoded", "[raft]") {
     rc::prop("any message", [] {
         Log const log = drawn_log();
@@ -128,6 +140,7 @@ TEST_CASE("raft message: decoding gives back what was encoded", "[raft]") {
         RC_ASSERT(back.reject == message.reject);
         RC_ASSERT(back.force == message.force);
         RC_ASSERT(back.full == message.full);
+        RC_ASSERT(back.needs_counting == message.needs_counting);
         RC_ASSERT(back.from_disk == message.from_disk);
         RC_ASSERT(back.to_disk == message.to_disk);
         RC_ASSERT(back.round == message.round);
