@@ -29,6 +29,7 @@ namespace broker {
     X(produce_validated)         /* P4 its batch is complete and well formed */                    \
     X(produce_timed_out)         /* answered REQUEST_TIMED_OUT; its append continues */            \
     X(dedup_checked)             /* P5 the producer state was consulted */                         \
+    X(batch_behind_refused)      /* an unknown producer must send a refused batch again first */   \
     X(duplicate_answered)        /* a retry was answered with the original offset */               \
     X(duplicate_in_flight)       /* a retry of an uncommitted batch waits for its commit */        \
     X(offset_reserved)           /* P6 a base offset was assigned */                               \

@@ -15,6 +15,7 @@
 #include "broker_core/broker/metrics.h"
 #include "broker_core/broker/outcome.h"
 #include "broker_core/broker/reassignment.h"
+#include "broker_core/broker/refused_batches.h"
 #include "broker_core/broker/replica.h"
 #include "broker_core/broker/sync_notice.h"
 #include "broker_core/broker/tombstone.h"
@@ -197,6 +198,7 @@ private:
     std::optional<Outcome> produce_part(Instant now, PartitionId partition, ByteSpan records,
                                         Replica::Acks acks, const wal::ProducePart& part,
                                         Time deadline);
+    void note_refused(Time now, RefusedBatches::Key key, ByteSpan records);
     /// The first readable record of a partition that is led here; -1: not known yet.
     [[nodiscard]] Offset known_log_start(PartitionId partition) const;
     void acknowledge(const Replica& replica, const wal::Reply& reply);
@@ -451,6 +453,7 @@ private:
     std::vector<PartitionId> stepped_;
     Deadlines deadlines_;  // only touched replicas change theirs
     Connections connections_;
+    RefusedBatches refused_;
     std::vector<ParkedFetch> parked_;
     std::vector<WaitingProduce> waiting_;  // in order of arrival
     std::vector<ParkedRead> parked_reads_;

@@ -25,9 +25,8 @@
 //
 // Expired producers stay in the table while they are few, since many clients cannot go on from the
 // answer that their producer is unknown. Beyond idle_max the table forgets those that were idle for
-// the longest time. Before it has forgotten any, a later sequence of an unknown producer means that
-// an earlier batch is missing, and is refused; Kafka accepts it since 2.5, and then refuses the
-// earlier batch for good. Afterwards it may be a producer that was forgotten, and is accepted.
+// the longest time. An unknown producer may begin at any sequence, as in Kafka since 2.5. A strict
+// table allows that only once it has forgotten a producer: until then an earlier batch is missing.
 // Source: KIP-98, KIP-360; Kafka ProducerStateManager and ProducerAppendInfo.
 #pragma once
 
@@ -137,6 +136,8 @@ struct ProducedRange {
 
 /// The range of a batch of an idempotent producer. Requires: batch.has_producer().
 [[nodiscard]] ProducedRange range_of(RecordBatchView batch);
+/// Whether both are of one producer and epoch, and `earlier` was numbered before `later`.
+[[nodiscard]] bool precedes(const ProducedRange& earlier, const ProducedRange& later);
 
 /// Whether an unknown producer may begin at any sequence, even if none was ever forgotten.
 enum class UnknownProducer : unsigned char { strict, permissive };
@@ -159,6 +160,7 @@ public:
     /// What `range` is against this table. Changes nothing, so that a batch that is refused later
     /// leaves no trace (KAFKA-6683).
     [[nodiscard]] ProducerCheck check(const ProducedRange& range) const;
+    [[nodiscard]] bool knows(ProducerId id) const { return producers_.contains(id); }
 
     /// Folds in one data batch that was appended at `base_offset`: its producer is used now, and
     /// producers that were idle for too long expire. A control batch changes nothing. Whatever the

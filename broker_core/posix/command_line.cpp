@@ -222,6 +222,11 @@ void add_limits(CLI::App& app, DaemonConfig& config) {
                  "not the newest thousand of each partition",
                  [&config](Duration time) { config.tuning.broker.producer_expiry = time; })
         ->group(group);
+    app.add_flag_callback(
+           "--strict-sequences", [&config] { config.tuning.broker.strict_unknown_producer = true; },
+           "an idempotent producer that a partition does not know must begin at sequence 0, unless "
+           "the partition has forgotten producers; Kafka accepts any sequence")
+        ->group(group);
     add_duration(app, "--group-window", Duration{}, 1_s,
                  "how long a sync waits for more records (default 2ms); longer: fewer syncs, later "
                  "answers",

@@ -49,6 +49,7 @@ Tuning machine_tuning() {
     tuning.raft.transfer_timeout = 1'000_ms;
     tuning.raft.snapshot_threshold = 100'000;
     tuning.raft.trailing = 10'000;
+    tuning.broker.strict_unknown_producer = false;
     tuning.broker.preferred_leader_after = 30_s;
     tuning.broker.hot_entry_bytes = 64;  // the entry, and what the allocator adds to its payload
     return tuning;

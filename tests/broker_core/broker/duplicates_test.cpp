@@ -95,6 +95,34 @@ TEST_CASE("produce: a refused sequence is answered with the log start offset", "
     CHECK(bench.take_produced().error == KafkaError::none);
 }
 
+TEST_CASE("produce: an unknown producer may begin anywhere, but not behind a refused batch",
+          "[broker]") {
+    Tuning tuning = test::immediate_groups();
+    tuning.broker.strict_unknown_producer = false;
+    tuning.broker.producer_expiry = 10_s;
+    ClusterBench bench{3, tuning};
+    auto const answer_to = [&](const Bytes& batch) {
+        bench.produce(batch);
+        bench.settle();
+        return bench.take_produced().error;
+    };
+    CHECK(answer_to(batch_of(2, 5, 0)) == KafkaError::not_leader_or_follower);
+    CHECK(answer_to(batch_of(1, 5, 2)) == KafkaError::not_leader_or_follower);
+    bench.elect(1);
+    bench.settle();
+
+    CHECK(answer_to(batch_of(1, 6, 7)) == KafkaError::none);  // another producer
+    CHECK(answer_to(batch_of(1, 5, 2)) == KafkaError::out_of_order_sequence_number);
+    SECTION("the retries are stored in order") {
+        CHECK(answer_to(batch_of(2, 5, 0)) == KafkaError::none);
+        CHECK(answer_to(batch_of(1, 5, 2)) == KafkaError::none);
+    }
+    SECTION("a refusal counts no longer than the state of a producer") {
+        bench.pass(10_s);
+        CHECK(answer_to(batch_of(1, 5, 2)) == KafkaError::none);
+    }
+}
+
 TEST_CASE("produce: producer state survives a restart, and so does the answer to a retry",
           "[broker]") {
     SingleLeader bench;
