@@ -126,13 +126,16 @@ void RunChecks::check_beliefs(std::uint32_t node, const broker::Node& state,
         const broker::Replica* const replica = state.replica(partition);
         if (replica != nullptr && replica->leads() && !ignores(*replica)) {
             leaders_.on_leader_step(node, *replica);
+            if (std::holds_alternative<broker::DeadlineReached>(event)) {
+                leaders_.on_leader_timer(node, *replica, clock_.monotonic);
+            }
         }
     }
 }
 
-void RunChecks::on_datagram(std::uint32_t node, ByteSpan datagram) {
+void RunChecks::on_datagram(std::uint32_t node, broker::BrokerId to, ByteSpan datagram) {
     if (enabled_) {
-        leaders_.on_datagram(node, datagram, clock_.monotonic);
+        leaders_.on_datagram(node, to, datagram, clock_.monotonic);
     }
 }
 

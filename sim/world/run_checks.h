@@ -64,7 +64,7 @@ public:
     void on_request(RequestTag& tag) const { sends_.on_request(tag); }
     /// The rules about requests that wait at brokers; nullptr if the checks are off.
     [[nodiscard]] HeldRequests* held() { return enabled_ ? &held_ : nullptr; }
-    void on_datagram(std::uint32_t node, ByteSpan datagram);
+    void on_datagram(std::uint32_t node, broker::BrokerId to, ByteSpan datagram);
     struct Answer {
         std::int64_t epoch = -1;   // the broker's term of the first partition; -1: unknown
         std::uint32_t stored = 0;  // batches that it reports to a producer as stored

@@ -283,7 +283,7 @@ void Steps::release_effects(Host& host) {
 
 void Steps::send_datagram(const Host& host, Effect& effect) {
     constexpr std::size_t traced_bytes = 64;
-    checks_.on_datagram(host.number, effect.bytes);
+    checks_.on_datagram(host.number, broker::BrokerId{effect.to + 1}, effect.bytes);
     setting_.trace.fold(broker::hash_bytes(
         ByteSpan{effect.bytes}.first(std::min(effect.bytes.size(), traced_bytes))));
     if (setting_.trace.observer() != nullptr) {

@@ -5,6 +5,21 @@
 
 namespace brokersim {
 
+void LeaderChecks::on_datagram(std::uint32_t node, broker::BrokerId to, ByteSpan datagram,
+                               Time now) {
+    using broker::raft::MessageKind;
+    messages_.on_datagram(node, datagram, now);
+    std::optional<PartitionId> const partition = datagram_partition(datagram);
+    if (!partition || datagram.size() == broker::datagram_header_bytes) {
+        return;
+    }
+    heartbeats_.on_sent(node, *partition, to, now);
+    auto const kind = static_cast<MessageKind>(datagram[broker::datagram_header_bytes]);
+    if (kind == MessageKind::append || kind == MessageKind::snapshot) {
+        lagging_.on_served(node, *partition, to);
+    }
+}
+
 void LeaderChecks::before_facts(std::uint32_t node, const broker::Node& state) {
     for (const broker::Fact& fact : state.facts()) {
         if (fact.kind == broker::FactKind::stepped_down) {
@@ -49,6 +64,7 @@ void LeaderChecks::on_delivered(std::uint32_t node, const broker::Replica& leade
     }
     contact_.on_answer(node, leader, from);
     transfers_.on_reply(leader, reply, now);
+    lagging_.on_reply(leader, reply, now);
     in_sync_.on_reply(node, leader, reply, now);
     if (reply.kind == broker::raft::MessageKind::append_reply) {
         messages_.on_append_reply(leader.partition(), reply, now);

@@ -3,13 +3,17 @@
 //   message_rules.h   messages when they leave: R11, R16, R18, R26; L5
 //   confirmations.h   what followers confirm: R20
 //   quorum_contact.h  whether they answer: R26
+//   heartbeats.h      whether it asks them: L9
+//   lagging_followers.h  whether it serves those that lag: L9
 //   in_sync_rule.h    replicas in sync, for clients and for batches that it accepts: B19
 //   snapshot_transfers.h  the progress of snapshots: L9
 #pragma once
 
 #include "broker_core/broker/node.h"
 #include "sim/oracle/invariants/confirmations.h"
+#include "sim/oracle/invariants/heartbeats.h"
 #include "sim/oracle/invariants/in_sync_rule.h"
+#include "sim/oracle/invariants/lagging_followers.h"
 #include "sim/oracle/invariants/membership_rules.h"
 #include "sim/oracle/invariants/message_rules.h"
 #include "sim/oracle/invariants/quorum_contact.h"
@@ -25,15 +29,15 @@ public:
         : truth_{evidence.truth},
           confirmations_{evidence, tuning},
           contact_{evidence},
+          heartbeats_{evidence, tuning},
+          lagging_{evidence, tuning},
           in_sync_{evidence, tuning},
           messages_{evidence, tuning},
           transfers_{evidence, tuning} {}
 
     // Nodes are numbered from 1; times are by the monotonic clock of the node.
     /// A datagram leaves the node.
-    void on_datagram(std::uint32_t node, ByteSpan datagram, Time now) {
-        messages_.on_datagram(node, datagram, now);
-    }
+    void on_datagram(std::uint32_t node, broker::BrokerId to, ByteSpan datagram, Time now);
     /// A message about the partition has reached a broker.
     void on_heard(PartitionId partition, broker::BrokerId receiver, broker::BrokerId sender) {
         messages_.on_heard(partition, receiver, sender);
@@ -44,6 +48,10 @@ public:
     /// The leader has made a step in which its timers may have fired.
     void on_leader_step(std::uint32_t node, const broker::Replica& leader) {
         contact_.on_step(node, leader);
+    }
+    /// The event of that step was its timer.
+    void on_leader_timer(std::uint32_t node, const broker::Replica& leader, Time now) {
+        heartbeats_.on_timer(node, leader, now);
     }
     /// A replica that does not lead has handled a datagram.
     void on_delivered_to_follower(std::uint32_t node, const broker::Replica& replica,
@@ -65,6 +73,8 @@ private:
     const DiskTruth& truth_;
     Confirmations confirmations_;
     QuorumContact contact_;
+    Heartbeats heartbeats_;
+    LaggingFollowers lagging_;
     InSyncRule in_sync_;
     MessageRules messages_;
     SnapshotTransfers transfers_;

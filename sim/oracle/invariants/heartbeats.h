@@ -1,0 +1,44 @@
+// Heartbeats: a leader sends every member a message once per heartbeat interval. Checks L9.silent.
+//
+// Only a reply tells the leader that a follower is back, or that an append was lost. So a member
+// that gets no message cannot catch up, however busy the leader is with the others. Pauses and late
+// timers delay heartbeats legally: the rule looks only at steps in which the leader's timer fired.
+#pragma once
+
+#include "broker_core/broker/node.h"
+#include "sim/oracle/invariants/checker.h"
+
+#include <cstdint>
+#include <vector>
+
+namespace brokersim {
+
+/// Nodes are numbered from 1; times are by the monotonic clock of the leader.
+class Heartbeats : Checker {
+public:
+    Heartbeats(const Evidence& evidence, const broker::Tuning& tuning);
+
+    /// The leader has handled its timer. The messages of that step have not left yet.
+    void on_timer(std::uint32_t node, const broker::Replica& leader, Time now);
+    void on_sent(std::uint32_t node, PartitionId partition, broker::BrokerId to, Time now) {
+        leadership(node, partition).sent_at[to.value() - 1] = now;
+    }
+
+private:
+    struct Leadership {
+        Term term;
+        LogIndex changed;           // the last change of members
+        Time since;                 // both are the same
+        Time timer_at;              // the step that the next one judges
+        std::vector<Time> sent_at;  // by node - 1
+    };
+
+    Leadership& leadership(std::uint32_t node, PartitionId partition) {
+        return leaderships_[partition.value() * topics_.brokers() + node - 1];
+    }
+
+    Duration interval_;
+    std::vector<Leadership> leaderships_;
+};
+
+}  // namespace brokersim

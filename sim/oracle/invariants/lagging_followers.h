@@ -1,0 +1,51 @@
+// LaggingFollowers: a leader serves a follower that lacks entries. Checks L9.starved and L9.gap.
+//
+// The bound of sim/world/catch_up_rule.h needs seconds without faults. These rules count the
+// replies that reach the leader instead, so no fault delays or excuses them:
+//   starved  a follower that lags and answers heartbeats gets entries, a probe or a snapshot
+//   gap      a leader does not go on pipelining behind a gap that the follower keeps reporting
+#pragma once
+
+#include "broker_core/broker/node.h"
+#include "sim/oracle/invariants/checker.h"
+
+#include <cstdint>
+#include <vector>
+
+namespace brokersim {
+
+/// Nodes are numbered from 1; times are by the monotonic clock of the leader.
+class LaggingFollowers : Checker {
+public:
+    LaggingFollowers(const Evidence& evidence, const broker::Tuning& tuning);
+
+    /// The leader has handled a reply of its own term. The messages of that step have not left yet.
+    void on_reply(const broker::Replica& leader, const broker::raft::Message& reply, Time now);
+    /// An append or a chunk of a snapshot leaves.
+    void on_served(std::uint32_t node, PartitionId partition, broker::BrokerId to) {
+        follower(node, partition, to).idle_replies = 0;
+    }
+
+private:
+    struct Follower {
+        Term term;
+        std::uint32_t idle_replies = 0;  // to heartbeats, since the leader served it
+        bool was_full = false;           // its window, at one of these
+        LogIndex gap;                    // the hint of its last rejection
+        Time gap_since = Time::never();
+    };
+
+    Follower& follower(std::uint32_t node, PartitionId partition, broker::BrokerId id) {
+        std::size_t const leader = partition.value() * topics_.brokers() + node - 1;
+        return followers_[leader * topics_.brokers() + id.value() - 1];
+    }
+    void on_heartbeat_reply(const broker::Replica& leader, const broker::raft::Message& reply,
+                            const broker::raft::Progress& progress, Follower& lagging);
+    void on_rejection(const broker::Replica& leader, const broker::raft::Message& reply, Time now,
+                      Follower& lagging);
+
+    broker::RaftTuning tuning_;
+    std::vector<Follower> followers_;
+};
+
+}  // namespace brokersim
