@@ -81,6 +81,7 @@ __attribute__((target("sse4.2"))) std::uint32_t crc32c_sse42(ByteSpan data, std:
         }
         crc = over_a_lane(over_a_lane(crc) ^ second) ^ third;
     }
+#pragma GCC unroll 8
     for (; left >= 8; left -= 8, at += 8) {
         crc = __builtin_ia32_crc32di(crc, load_le<std::uint64_t>(at));
     }

@@ -28,6 +28,7 @@ constexpr std::uint64_t fold64(std::uint64_t state, std::uint64_t word) {
 inline std::uint64_t hash_bytes(ByteSpan bytes, std::uint64_t seed = 0) {
     std::uint64_t state = fold64(seed, bytes.size());
     std::size_t i = 0;
+#pragma GCC unroll 4
     for (; i + 8 <= bytes.size(); i += 8) {
         state = fold64(state, load_le<std::uint64_t>(bytes.data() + i));
     }

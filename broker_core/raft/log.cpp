@@ -11,7 +11,8 @@ Log::Log(std::vector<Entry> entries, Snapshot snapshot, EntryHeads heads)
     : snapshot_{std::move(snapshot)},
       snapshot_bytes_{encode_snapshot(snapshot_)},
       heads_{std::move(heads)},
-      shed_{snapshot_.index + heads_.size()} {
+      shed_{snapshot_.index + heads_.size()},
+      last_{shed_} {
     while (!heads_.empty() && heads_.back().shed_bytes == 0) {  // it is complete
         EntryHead const head = heads_.back();
         whole_bytes_ += head.payload.size();
@@ -32,7 +33,7 @@ Log::Log(std::vector<Entry> entries, Snapshot snapshot, EntryHeads heads)
 const Entry& Log::at(LogIndex index) const {
     CHECK(index > start());
     CHECK(index <= last_index());
-    return index > shed_ ? entries_[position(index)] : unpack(index);
+    return index > shed_ ? whole(index) : unpack(index);
 }
 
 const Entry& Log::unpack(LogIndex index) const {
@@ -75,13 +76,14 @@ void Log::shed_next(std::size_t head_bytes) {
 void Log::truncate(LogIndex first) {
     CHECK(first > start());
     CHECK(first <= last_index());
-    while (!entries_.empty() && last_index() >= first) {
+    for (; last_ > shed_ && last_ >= first; last_ = last_.previous()) {
         whole_bytes_ -= entries_.back().payload.size();
         entries_.pop_back();
     }
     if (shed_ >= first) {
         heads_.truncate(head_position(first));
         shed_ = first.previous();
+        last_ = shed_;
     }
 }
 
@@ -100,6 +102,7 @@ void Log::reset(Snapshot snapshot) {
     heads_.clear();
     entries_.clear();
     shed_ = snapshot.index;
+    last_ = shed_;
     whole_bytes_ = 0;
     snapshot_bytes_ = encode_snapshot(snapshot);
     snapshot_ = std::move(snapshot);

@@ -55,7 +55,7 @@ public:
     /// The last index covered by the snapshot; 0 if there is none.
     [[nodiscard]] LogIndex start() const { return snapshot_.index; }
     [[nodiscard]] LogIndex first_index() const { return start().next(); }
-    [[nodiscard]] LogIndex last_index() const { return shed_ + entries_.size(); }
+    [[nodiscard]] LogIndex last_index() const { return last_; }
     [[nodiscard]] Term last_term() const { return term_at(last_index()); }
     /// The term of the entry at `index`, start() included; 0 for any other index.
     [[nodiscard]] Term term_at(LogIndex index) const {
@@ -63,7 +63,7 @@ public:
             return snapshot_.term;
         }
         if (index > shed_) {
-            return index <= last_index() ? entries_[position(index)].term : Term{};
+            return index <= last_ ? whole(index).term : Term{};
         }
         return index > start() ? heads_.at(head_position(index)).term : Term{};
     }
@@ -94,7 +94,8 @@ public:
     /// their heads.
     void shed(LogIndex last, const PayloadMemory& memory) {
         while (shed_ < last &&
-               (whole_bytes_ + entries_.size() * memory.entry_bytes > memory.whole_bytes ||
+               (whole_bytes_ + (last_.value() - shed_.value()) * memory.entry_bytes >
+                    memory.whole_bytes ||
                 memory.whole_bytes == 0)) {
             shed_next(memory.head_bytes);
         }
@@ -103,6 +104,7 @@ public:
     void append(Entry entry) {
         whole_bytes_ += entry.payload.size();
         entries_.push_back(std::move(entry));
+        ++last_;
     }
     /// Removes every entry from `first` on. Requires first > start().
     void truncate(LogIndex first);
@@ -113,8 +115,9 @@ public:
     void reset(Snapshot snapshot);
 
 private:
-    [[nodiscard]] std::size_t position(LogIndex index) const {
-        return index.value() - shed_.value() - 1;
+    /// Most questions are about the last entry, which a deque finds without a division.
+    [[nodiscard]] const Entry& whole(LogIndex index) const {
+        return index == last_ ? entries_.back() : entries_[index.value() - shed_.value() - 1];
     }
     [[nodiscard]] std::size_t head_position(LogIndex index) const {
         return index.value() - start().value() - 1;
@@ -128,6 +131,7 @@ private:
     EntryHeads heads_;               // of the entries start() + 1 to shed_
     std::deque<Entry> entries_;      // index shed_ + 1 + i is at position i
     LogIndex shed_;                  // Invariant: start() <= shed_ <= last_index().
+    LogIndex last_;                  // Invariant: shed_ + entries_.size().
     std::uint64_t whole_bytes_ = 0;  // Invariant: payload bytes of entries_.
     mutable Entry unpacked_;         // what at() returns of an entry that is not whole
 };

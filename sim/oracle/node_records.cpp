@@ -59,6 +59,11 @@ std::int64_t NodeRecords::shared_end(std::uint32_t leader, PartitionId partition
     // Chains are cumulative: the voter holds a prefix of this log.
     LogIndex held;
     LogIndex missing = log.last_index().next();
+    // It mostly lacks a few entries at the end.
+    for (std::uint64_t back = 1; back < missing.value() && held == LogIndex{}; back *= 2) {
+        LogIndex const tried{missing.value() - back};
+        (holds(leader, partition, voter, tried) ? held : missing) = tried;
+    }
     while (held.next() < missing) {
         LogIndex const middle{(held.value() + missing.value()) / 2};
         (holds(leader, partition, voter, middle) ? held : missing) = middle;

@@ -4,6 +4,7 @@
 // index are equal up to there, and one that lacks an entry lacks every one behind it.
 #pragma once
 
+#include "broker_core/base/bytes.h"
 #include "broker_core/base/ids.h"
 
 #include <cstdint>
@@ -14,6 +15,10 @@ namespace brokersim {
 
 using broker::LogIndex;
 using broker::Term;
+
+/// The oracle hashes each payload on every disk and in every memory, so this takes 16 bytes in a
+/// step, twice as many as hash_bytes().
+std::uint64_t payload_hash_of(broker::ByteSpan payload);
 
 /// Hash of (index, term, kind, payload) of an entry, folded into that of the entry before.
 std::uint64_t chain_next(std::uint64_t previous, LogIndex index, Term term, bool control,

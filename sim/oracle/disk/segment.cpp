@@ -1,7 +1,7 @@
 // From the bytes of a segment file to its frames.
 #include "sim/oracle/disk/segment.h"
 
-#include "broker_core/base/hash.h"
+#include "sim/oracle/disk/folded_log.h"
 
 #include <algorithm>
 #include <optional>
@@ -122,7 +122,7 @@ std::uint64_t Segment::parse(std::uint64_t offset, ByteSpan data, bool durable) 
         frame.truncate = (frame_header->flags & wal::frame_truncate) != 0;
         frame.control = (frame_header->flags & wal::frame_control) != 0;
         frame.payload_hash =
-            broker::hash_bytes(rest.subspan(wal::frame_header_bytes, frame_header->length));
+            payload_hash_of(rest.subspan(wal::frame_header_bytes, frame_header->length));
         frame.durable = durable;
         frames.insert(place, frame);
     }

@@ -1,7 +1,6 @@
 // Chains and offsets of entries.
 #include "sim/oracle/invariants/cluster_log.h"
 
-#include "broker_core/base/hash.h"
 #include "broker_core/broker/partition_state.h"
 #include "broker_core/partition/record_batch.h"
 #include "broker_core/raft/configuration.h"
@@ -61,8 +60,8 @@ void InfoLog::push_entry(const broker::raft::Entry& entry, const Link* on_disk) 
     info.term = entry.term;
     info.control = entry.control;
     if (entry.shed_bytes == 0) {
-        info.chain = chain_next(previous, index, entry.term, entry.control,
-                                broker::hash_bytes(entry.payload));
+        info.chain =
+            chain_next(previous, index, entry.term, entry.control, payload_hash_of(entry.payload));
     } else if (on_disk != nullptr && on_disk->term == entry.term) {
         info.chain = on_disk->chain;
     }

@@ -6,7 +6,6 @@
 // profiles, with groups padded or not, and with short writes and reads.
 #include "sim/oracle/disk_truth.h"
 
-#include "broker_core/base/hash.h"
 #include "broker_core/base/random.h"
 #include "broker_core/wal/wal.h"
 #include "sim/oracle/disk/owed_log.h"
@@ -18,6 +17,7 @@
 #include <algorithm>
 #include <array>
 #include <optional>
+#include <set>
 
 namespace brokersim {
 namespace {
@@ -167,7 +167,7 @@ private:
             std::vector<Link>(committed_.begin(), committed_.begin() + at(booted.base.index)));
         terms_.assign(booted.base.index.value(), booted.base.term);
         for (wal::RecoveredEntry const& entry : booted.entries) {
-            found.append(entry.term, entry.control, broker::hash_bytes(entry.payload));
+            found.append(entry.term, entry.control, payload_hash_of(entry.payload));
             terms_.push_back(entry.term);
         }
         base_ = booted.base.index;
@@ -264,6 +264,22 @@ TEST_CASE("disk truth: a rejected write may have happened in part, and comes aga
     write(first + 90, bytes.size());
 
     CHECK(file.frames.size() == 1);
+}
+
+TEST_CASE("disk truth: every bit and the length of a payload change its hash", "[sim]") {
+    std::set<std::uint64_t> hashes;
+    std::size_t payloads = 0;
+    for (std::size_t size = 0; size <= 100; ++size) {
+        broker::Bytes payload(size);
+        hashes.insert(payload_hash_of(payload));
+        for (std::size_t bit = 0; bit < size * 8; ++bit) {
+            payload[bit / 8] = std::byte{1} << bit % 8;
+            hashes.insert(payload_hash_of(payload));
+            payload[bit / 8] = std::byte{};
+        }
+        payloads += 1 + size * 8;
+    }
+    CHECK(hashes.size() == payloads);
 }
 
 TEST_CASE("disk truth: an entry is written with its write and durable with its sync", "[sim]") {
