@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstring>
@@ -12,7 +13,7 @@
 namespace brokersim {
 namespace {
 
-constexpr std::size_t block_bytes = 1U << 16U;
+constexpr std::size_t block_bytes = TextBuffer::block_bytes;
 constexpr std::string_view gzip_mark = "\x1f\x8b";
 std::unique_ptr<Unpacker> (*make_gunzip)() = nullptr;
 
@@ -85,17 +86,44 @@ TextBuffer::int_type TextBuffer::underflow() {
     return text_.empty() ? traits_type::eof() : traits_type::to_int_type(text_.front());
 }
 
+std::size_t TextBuffer::read_some(char* to, std::size_t most) {
+    if (gptr() == egptr() && needs_no_decoding()) {
+        std::string_view const block = read_from_file(to, most);
+        if (block.find('\r') == std::string_view::npos) {
+            return block.size();
+        }
+        text_.clear();
+        add_lines(block);
+        setg(text_.data(), text_.data(), text_.data() + text_.size());
+    }
+    if (sgetc() == traits_type::eof()) {
+        return 0;
+    }
+    return static_cast<std::size_t>(
+        sgetn(to, std::min(static_cast<std::streamsize>(most), in_avail())));
+}
+
+bool TextBuffer::needs_no_decoding() const {
+    return !ended_ && line_ended_ && !after_return_ && !form_.compressed &&
+           form_.encoding == Encoding::utf8;
+}
+
+std::string_view TextBuffer::read_from_file(char* to, std::size_t most) {
+    std::ptrdiff_t const got = read_(to, most);
+    if (got < 0) {
+        fail(reason_of(errno));
+        return {};
+    }
+    ended_ = got == 0;
+    return {to, static_cast<std::size_t>(got)};
+}
+
 void TextBuffer::read_block() {
     if (block_ == nullptr) {
         block_ = std::make_unique_for_overwrite<char[]>(block_bytes);
     }
-    std::ptrdiff_t const got = read_(block_.get(), block_bytes);
-    if (got < 0) {
-        fail(reason_of(errno));
-        return;
-    }
-    ended_ = got == 0;
-    if (!unpack(std::string_view{block_.get(), static_cast<std::size_t>(got)})) {
+    std::string_view const block = read_from_file(block_.get(), block_bytes);
+    if (!error_.empty() || !unpack(block)) {
         return;
     }
     constexpr std::size_t enough = 512;  // to know what it is

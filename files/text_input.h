@@ -45,7 +45,13 @@ using ReadBytes = std::function<std::ptrdiff_t(char* to, std::size_t most)>;
 /// Decodes while it reads, so that a long history need not fit in memory.
 class TextBuffer final : public std::streambuf {
 public:
+    static constexpr std::size_t block_bytes = 1U << 16U;
+
     explicit TextBuffer(ReadBytes read) : read_{std::move(read)} {}
+
+    /// Reads up to `most` bytes of the text, at least one, to `to`. Returns their number, 0 at the
+    /// end. UTF-8 with line feeds goes there from the file without a copy.
+    std::size_t read_some(char* to, std::size_t most);
 
     /// Why the text ended before its end; empty: it did not.
     [[nodiscard]] const std::string& error() const { return error_; }
@@ -58,6 +64,9 @@ protected:
     int_type underflow() override;
 
 private:
+    [[nodiscard]] bool needs_no_decoding() const;
+    /// Empty at the end, and after an error.
+    std::string_view read_from_file(char* to, std::size_t most);
     void read_block();
     void begin();
     bool unpack(std::string_view packed);
@@ -86,6 +95,7 @@ public:
     /// Decodes `in`, such as standard input.
     explicit TextInput(std::istream& in);
 
+    std::size_t read_some(char* to, std::size_t most) { return buffer_.read_some(to, most); }
     [[nodiscard]] const std::string& error() const { return buffer_.error(); }
     [[nodiscard]] bool is_cut() const { return buffer_.is_cut(); }
     [[nodiscard]] const TextForm& form() const { return buffer_.form(); }

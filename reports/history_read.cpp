@@ -1,5 +1,6 @@
 // Reads brokersim-history/1 line by line, and the ops of clients.
 #include "files/json_text.h"
+#include "files/text_lines.h"
 #include "reports/history_reader.h"
 #include "reports/pairing.h"
 
@@ -26,11 +27,12 @@ constexpr std::array client_kinds{KindName{"send", OpKind::send}, KindName{"poll
 }  // namespace
 
 tl::expected<History, ReadError> HistoryReader::read(TextInput& in) {
-    std::string line;
-    while (std::getline(in, line)) {
+    TextLines lines{in};
+    while (auto const next = lines.next()) {
+        std::string_view const line = *next;
         ++line_;
         std::size_t const begin = line.find_first_not_of(" \t");
-        if (begin == std::string::npos || std::string_view{line}.substr(begin).starts_with("//")) {
+        if (begin == std::string_view::npos || line.substr(begin).starts_with("//")) {
             continue;
         }
         if (!has_header_ && line[begin] == '[') {
@@ -38,8 +40,7 @@ tl::expected<History, ReadError> HistoryReader::read(TextInput& in) {
                              "'line' must be an object: a history has one a line, not one array "
                              "(`jq -c '.[]'` makes lines)");
         }
-        bool const last = in.rdbuf()->sgetc() == std::istream::traits_type::eof();
-        if (auto error = read_line(line, last ? Place::last_line : Place::inside)) {
+        if (auto error = read_line(line, lines.is_last() ? Place::last_line : Place::inside)) {
             return tl::unexpected{*error};
         }
     }
@@ -100,7 +101,7 @@ tl::unexpected<ReadError> HistoryReader::malformed(std::uint32_t line,
         ReadError{ReadError::Kind::malformed, fmt::format("{}:{}: {}", file_, line, what)}};
 }
 
-std::optional<ReadError> HistoryReader::read_line(const std::string& line, Place place) {
+std::optional<ReadError> HistoryReader::read_line(std::string_view line, Place place) {
     try {
         const Json* const read = document_.parse(line);
         if (read == nullptr) {
@@ -132,7 +133,7 @@ std::optional<ReadError> HistoryReader::read_line(const std::string& line, Place
     return std::nullopt;
 }
 
-void HistoryReader::on_syntax_error(const std::string& line, Place place) {
+void HistoryReader::on_syntax_error(std::string_view line, Place place) {
     auto const read = parse_json(line);
     if (read) {
         refuse("values are nested deeper than {} levels", FlatJson::depth_max);

@@ -41,9 +41,9 @@ public:
 private:
     tl::unexpected<ReadError> malformed(std::uint32_t line, std::string_view what) const;
     enum class Place : std::uint8_t { inside, last_line };
-    std::optional<ReadError> read_line(const std::string& line, Place place);
+    std::optional<ReadError> read_line(std::string_view line, Place place);
     /// Refuses the line, unless it is the last one and only cut off.
-    void on_syntax_error(const std::string& line, Place place);
+    void on_syntax_error(std::string_view line, Place place);
     void read_header(const json_fields::Json& json, std::string_view line);
     void read_config(const json_fields::Json& json);
     void read_unknown(const json_fields::Json& json);
