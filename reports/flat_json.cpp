@@ -2,6 +2,7 @@
 #include "reports/flat_json.h"
 
 #include "files/json_text.h"
+#include "reports/decimal.h"
 
 #include <bit>
 #include <cmath>
@@ -99,11 +100,10 @@ const char* FlatJson::parse_escaped_string(const char* at, std::string_view& tex
 }
 
 inline const char* FlatJson::parse_integer(const char* at, JsonValue& value) {
-    constexpr std::ptrdiff_t digits_max = 19;  // fit into 64 bits
     const char* const first = *at == '-' ? at + 1 : at;
     const char* end = first;
     std::uint64_t number = 0;
-    for (; *end >= '0' && *end <= '9'; ++end) {
+    for (; is_digit(*end); ++end) {
         number = number * 10 + static_cast<std::uint64_t>(*end - '0');
     }
     if (end == first || end - first > (*first == '0' ? 1 : digits_max) || number > INT64_MAX ||

@@ -1,10 +1,9 @@
 // Reads brokersim-history/1 line by line, and the ops of clients.
 #include "files/json_text.h"
 #include "files/text_lines.h"
+#include "reports/decimal.h"
 #include "reports/history_reader.h"
 #include "reports/pairing.h"
-
-#include <charconv>
 
 namespace brokersim::reports {
 
@@ -187,21 +186,21 @@ OpType HistoryReader::parse_type(const Json& json) {
     return OpType::info;
 }
 
-/// Many recorders send a number and read it back as text: 5 and "5" are one value.
 ValueId HistoryReader::value(const Json& json) {
     if (json.is_null() && history_.config.compacted) {
         return history_.names.value(deletion_value);
     }
-    if (!json.is_string()) {
-        return history_.names.value(value_number(json));
+    return json.is_string() ? value(json.text()) : history_.names.value(value_number(json));
+}
+
+/// Many recorders send a number and read it back as text: 5 and "5" are one value.
+ValueId HistoryReader::value(std::string_view text) {
+    bool const negative = text.starts_with('-');
+    auto const number = parse_decimal(text.substr(negative ? 1 : 0), number_max);
+    if (!number || (negative && *number == 0)) {
+        return history_.names.value(text);
     }
-    std::string_view const text = json.text();
-    std::int64_t number = 0;
-    auto const [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-    bool const same = error == std::errc{} && end == text.data() + text.size() &&
-                      number >= -number_max && number <= number_max &&
-                      std::to_string(number) == text;
-    return same ? history_.names.value(number) : history_.names.value(text);
+    return history_.names.value(negative ? -*number : *number);
 }
 
 std::int64_t HistoryReader::value_number(const Json& json) {

@@ -51,6 +51,7 @@ private:
     static Acks parse_acks(const json_fields::Json& json);
     static OpType parse_type(const json_fields::Json& json);
     ValueId value(const json_fields::Json& json);
+    ValueId value(std::string_view text);
     static std::int64_t value_number(const json_fields::Json& json);
     KeyId key(const json_fields::Json& json) {
         return history_.names.key(json_fields::text(json, "key"));

@@ -2,81 +2,105 @@
 #include "reports/names.h"
 
 #include "broker_core/base/hash.h"
+#include "reports/decimal.h"
 
 #include <fmt/format.h>
 
-#include <charconv>
-#include <optional>
+#include <array>
+#include <cstring>
 
 namespace brokersim::reports {
 
 namespace {
 
-constexpr TextId empty_slot = std::numeric_limits<TextId>::max();
+constexpr ProcessId no_process = std::numeric_limits<ProcessId>::max();
 
-struct MessageText {
-    std::string_view run;
-    std::uint32_t client;
-    std::int64_t sequence;
-};
-
-/// Parses a decimal number in canonical form only, so that text -> number -> text is exact.
-template <class T>
-std::optional<T> parse_plain(std::string_view text) {
-    T number{};
-    auto const [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-    bool const whole = error == std::errc{} && end == text.data() + text.size();
-    if (!whole || number < T{0} || text[0] == '-' || (text[0] == '0' && text.size() > 1)) {
-        return std::nullopt;
-    }
-    return number;
+template <class Word>
+std::uint64_t load(const char* at) {
+    Word word = 0;
+    std::memcpy(&word, at, sizeof word);
+    return word;
 }
 
-std::optional<MessageText> parse_message(std::string_view text) {
-    auto const first = text.find('/');
-    auto const second = first == std::string_view::npos ? first : text.find('/', first + 1);
-    if (second == std::string_view::npos || first == 0) {
-        return std::nullopt;
+/// Takes a word at a time; the last one overlaps the one before it. No id depends on the result.
+[[gnu::always_inline]] inline std::uint32_t hash_of(std::string_view text) {
+    const char* at = text.data();
+    const char* const end = at + text.size();
+    std::uint64_t state = text.size();
+    std::uint64_t last = 0;
+    if (text.size() >= 8) {
+        for (; end - at > 8; at += 8) {
+            state = broker::fold64(state, load<std::uint64_t>(at));
+        }
+        last = load<std::uint64_t>(end - 8);
+    } else if (text.size() >= 4) {
+        last = (load<std::uint32_t>(at) << 32U) | load<std::uint32_t>(end - 4);
+    } else if (text.size() >= 2) {
+        last = (load<std::uint16_t>(at) << 16U) | load<std::uint16_t>(end - 2);
+    } else if (text.size() == 1) {
+        last = load<std::uint8_t>(at);
     }
-    auto const client = parse_plain<std::uint32_t>(text.substr(first + 1, second - first - 1));
-    auto const sequence = parse_plain<std::int64_t>(text.substr(second + 1));
-    if (!client || !sequence) {
-        return std::nullopt;
+    return static_cast<std::uint32_t>(broker::mix64(state ^ last));
+}
+
+ProcessId& entry_of(std::vector<ProcessId>& ids, std::size_t index) {
+    if (index >= ids.size()) {
+        ids.resize(index + 1, no_process);
     }
-    return MessageText{text.substr(0, first), *client, *sequence};
+    return ids[index];
 }
 
 }  // namespace
 
+[[gnu::always_inline]] inline std::size_t Texts::place_of(std::string_view text,
+                                                          std::uint32_t hash) const {
+    std::size_t const mask = table_.size() - 1;
+    for (std::size_t place = hash & mask;; place = (place + 1) & mask) {
+        Slot const slot = table_[place];
+        if (slot.id == missing || (slot.hash == hash && this->text(slot.id) == text)) {
+            return place;
+        }
+    }
+}
+
+TextId Texts::find(std::string_view text) const {
+    return table_.empty() ? missing : table_[place_of(text, hash_of(text))].id;
+}
+
 TextId Texts::intern(std::string_view text) {
-    if (2 * (begins_.size() + 1) > table_.size()) {
+    if (table_.empty()) {
         grow();
     }
-    std::size_t const mask = table_.size() - 1;
-    std::size_t place = broker::hash_text(text) & mask;
-    while (table_[place] != empty_slot) {
-        if (this->text(table_[place]) == text) {
-            return table_[place];
-        }
-        place = (place + 1) & mask;
-    }
-    auto const id = size();
-    table_[place] = id;
+    std::uint32_t const hash = hash_of(text);
+    std::size_t const place = place_of(text, hash);
+    return table_[place].id != missing ? table_[place].id : add(text, hash, place);
+}
+
+TextId Texts::add(std::string_view text, std::uint32_t hash, std::size_t place) {
+    TextId const id = size();
+    table_[place] = {id, hash};
     arena_.append(text);
     begins_.push_back(arena_.size());
+    if (2 * begins_.size() > table_.size()) {
+        grow();
+    }
     return id;
 }
 
 void Texts::grow() {
-    table_.assign(table_.empty() ? 16 : 2 * table_.size(), empty_slot);
-    std::size_t const mask = table_.size() - 1;
-    for (TextId id = 0; id < size(); ++id) {
-        std::size_t place = broker::hash_text(text(id)) & mask;
-        while (table_[place] != empty_slot) {
+    std::vector<Slot> larger(table_.empty() ? 16 : 2 * table_.size());
+    std::size_t const mask = larger.size() - 1;
+    for (Slot const slot : table_) {
+        if (slot.id == missing) {
+            continue;
+        }
+        std::size_t place = slot.hash & mask;
+        while (larger[place].id != missing) {
             place = (place + 1) & mask;
         }
-        table_[place] = id;
+        larger[place] = slot;
     }
+    table_ = std::move(larger);
 }
 
 Names::Names() {
@@ -86,8 +110,15 @@ Names::Names() {
 }
 
 ValueId Names::value(std::string_view text) {
-    if (auto const message = parse_message(text)) {
-        return value(run(message->run), message->client, message->sequence);
+    std::size_t digits = text.size();  // where those at the end begin
+    while (digits > 0 && is_digit(text[digits - 1])) {
+        --digits;
+    }
+    if (digits > 0 && text[digits - 1] == '/') {
+        auto const sequence = parse_decimal(text.substr(digits), INT64_MAX);
+        if (std::uint32_t const lane = sequence ? lane_of(text.substr(0, digits - 1)) : 0) {
+            return in_lane(lane, *sequence, Kind::message);
+        }
     }
     TextId const id = value_texts_.intern(text);
     if (id == value_of_text_.size()) {
@@ -118,47 +149,74 @@ std::uint32_t Names::lane_of(RunId run, std::uint32_t client) {
     return last_lane_;
 }
 
+std::uint32_t Names::lane_of(std::string_view prefix) {
+    if (TextId const known = prefixes_.find(prefix); known != Texts::missing) {
+        return lane_of_prefix_[known];
+    }
+    std::size_t const slash = prefix.find('/');
+    if (slash == 0 || slash == std::string_view::npos) {
+        return 0;
+    }
+    auto const client = parse_decimal(prefix.substr(slash + 1), UINT32_MAX);
+    if (!client) {
+        return 0;
+    }
+    prefixes_.intern(prefix);
+    return lane_of_prefix_.emplace_back(
+        lane_of(run(prefix.substr(0, slash)), static_cast<std::uint32_t>(*client)));
+}
+
 ValueId Names::in_lane(std::uint32_t lane, std::int64_t number, Kind kind) {
+    const std::vector<ValueId>& ids = lanes_[lane].ids;
+    auto const index = static_cast<std::uint64_t>(number);
+    return index < ids.size() && ids[index] != no_value ? ids[index]
+                                                        : add_to_lane(lane, number, kind);
+}
+
+ValueId Names::add_to_lane(std::uint32_t lane, std::int64_t number, Kind kind) {
     std::vector<ValueId>& ids = lanes_[lane].ids;
+    auto const index = static_cast<std::uint64_t>(number);
+    std::array<std::int64_t, 2> const name{lane, number};
+    std::string_view const bytes{reinterpret_cast<const char*>(name.data()), sizeof name};
     // One new number may at most double the array (or add a first page); numbers further out, or
-    // below zero, go to the ordered map.
-    bool const near = number >= 0 && static_cast<std::uint64_t>(number) < 2 * ids.size() + 256;
-    if (near && static_cast<std::size_t>(number) >= ids.size()) {
-        ids.resize(static_cast<std::size_t>(number) + 1, no_value);
-    }
-    ValueId* found = near ? &ids[static_cast<std::size_t>(number)] : nullptr;
-    if (found != nullptr && *found != no_value) {
-        return *found;
-    }
-    auto const known = far_.empty() ? far_.end() : far_.find({lane, number});
-    ValueId const id = known == far_.end() ? value_count() : known->second;
-    if (known == far_.end()) {
+    // below zero, go to the hash table. The array may reach them later.
+    bool const near = index < 2 * ids.size() + 256;
+    TextId const far = near ? far_.find(bytes) : far_.intern(bytes);
+    bool const is_new = far >= value_of_far_.size();
+    ValueId const id = is_new ? value_count() : value_of_far_[far];
+    if (is_new) {
         values_.push_back({.number = number, .lane = lane, .kind = kind});
     }
-    if (found != nullptr) {
-        *found = id;
-    } else if (known == far_.end()) {
-        far_.emplace(std::pair{lane, number}, id);
+    if (near) {
+        while (ids.size() <= index) {
+            ids.push_back(no_value);
+        }
+        ids[index] = id;
+    } else if (is_new) {
+        value_of_far_.push_back(id);
+    }
+    return id;
+}
+
+ProcessId Names::find_or_add(ProcessId& id, Process process) {
+    if (id == no_process) {
+        id = process_count();
+        processes_.push_back(process);
     }
     return id;
 }
 
 ProcessId Names::process(std::int64_t number) {
-    auto const fresh = process_count();
-    auto const [place, added] = process_ids_.try_emplace({true, number}, fresh);
-    if (added) {
-        processes_.push_back({.number = number, .is_number = true});
-    }
-    return place->second;
+    constexpr std::int64_t small = 1024;
+    ProcessId& id = number >= 0 && number < small
+                        ? entry_of(process_of_small_number_, static_cast<std::size_t>(number))
+                        : process_of_number_.try_emplace(number, no_process).first->second;
+    return find_or_add(id, {.number = number, .is_number = true});
 }
 
 ProcessId Names::process(std::string_view text) {
-    std::int64_t const id = texts_.intern(text);
-    auto const [place, added] = process_ids_.try_emplace({false, id}, process_count());
-    if (added) {
-        processes_.push_back({.number = id, .is_number = false});
-    }
-    return place->second;
+    TextId const id = texts_.intern(text);
+    return find_or_add(entry_of(process_of_text_, id), {.number = id, .is_number = false});
 }
 
 std::string Names::value_text(ValueId value) const {

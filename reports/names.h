@@ -25,24 +25,37 @@ inline constexpr KeyId no_key = std::numeric_limits<KeyId>::max();
 inline constexpr ValueId no_value = std::numeric_limits<ValueId>::max();
 
 /// Maps strings to dense ids in the order of first appearance. Ids stay valid. Uses open addressing
-/// over one array of ids, with all texts in one arena.
+/// over one array of ids and hashes, with all texts in one arena.
 class Texts {
 public:
+    static constexpr TextId missing = std::numeric_limits<TextId>::max();
+
     TextId intern(std::string_view text);
+    /// `missing` if the text was never interned.
+    [[nodiscard]] TextId find(std::string_view text) const;
     /// The view stays valid until the next intern().
     [[nodiscard]] std::string_view text(TextId id) const {
-        return std::string_view{arena_}.substr(begins_[id], begins_[id + 1] - begins_[id]);
+        return {arena_.data() + begins_[id], begins_[id + 1] - begins_[id]};
     }
     [[nodiscard]] std::uint32_t size() const {
         return static_cast<std::uint32_t>(begins_.size() - 1);
     }
 
 private:
+    /// With the hash, neither a collision nor growth touches the texts.
+    struct Slot {
+        TextId id = missing;
+        std::uint32_t hash = 0;
+    };
+
+    /// The slot that has the text, else the empty one where it belongs.
+    [[nodiscard]] std::size_t place_of(std::string_view text, std::uint32_t hash) const;
+    TextId add(std::string_view text, std::uint32_t hash, std::size_t place);
     void grow();
 
     std::string arena_;
     std::vector<std::uint64_t> begins_{0};
-    std::vector<TextId> table_;  // size is 0 or a power of two, at most half full
+    std::vector<Slot> table_;  // size is 0 or a power of two, at most half full
 };
 
 /// The parts of a value RUN/CLIENT/SEQUENCE.
@@ -117,8 +130,12 @@ private:
         bool is_number;
     };
 
+    ProcessId find_or_add(ProcessId& id, Process process);
     std::uint32_t lane_of(RunId run, std::uint32_t client);
+    /// The lane of the texts that begin with this RUN/CLIENT; 0 if it has another form.
+    std::uint32_t lane_of(std::string_view prefix);
     ValueId in_lane(std::uint32_t lane, std::int64_t number, Kind kind);
+    ValueId add_to_lane(std::uint32_t lane, std::int64_t number, Kind kind);
 
     Texts keys_;
     Texts runs_;
@@ -129,9 +146,14 @@ private:
     std::vector<Lane> lanes_;  // lane 0 holds the integers
     std::map<std::pair<RunId, std::uint32_t>, std::uint32_t> lane_ids_;
     std::uint32_t last_lane_ = 0;
-    std::map<std::pair<std::uint32_t, std::int64_t>, ValueId> far_;  // numbers too sparse for `ids`
+    Texts prefixes_;  // RUN/CLIENT
+    std::vector<std::uint32_t> lane_of_prefix_;
+    Texts far_;  // the bytes of lane and number, for numbers too sparse for `ids`
+    std::vector<ValueId> value_of_far_;
     std::vector<Process> processes_;
-    std::map<std::pair<bool, std::int64_t>, ProcessId> process_ids_;
+    std::vector<ProcessId> process_of_text_;          // by TextId
+    std::vector<ProcessId> process_of_small_number_;  // by number
+    std::map<std::int64_t, ProcessId> process_of_number_;
 };
 
 }  // namespace brokersim::reports
