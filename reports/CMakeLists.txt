@@ -5,7 +5,7 @@ brokersim_library(brokersim_judge brokersim::judge
             judge_producers.cpp judge_watermarks.cpp judge_nodes.cpp judge_notes.cpp
             judge_accounting.cpp judge_unknown.cpp trust.cpp doubt.cpp
             equal_payloads.cpp check_counts.cpp flat_json.cpp history_read.cpp
-            history_read_header.cpp history_read_world.cpp
+            history_read_header.cpp history_read_plain.cpp history_read_world.cpp plain_op.cpp
     LINK broker::base brokersim::files fmt::fmt)
 brokersim_library(brokersim_reports brokersim::reports NOT_IN_RUNS
     SOURCES

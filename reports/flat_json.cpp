@@ -2,38 +2,13 @@
 #include "reports/flat_json.h"
 
 #include "files/json_text.h"
-#include "reports/decimal.h"
+#include "reports/json_cursor.h"
 
-#include <bit>
 #include <cmath>
 #include <cstring>
 
 namespace brokersim::reports {
 namespace {
-
-constexpr std::size_t word_bytes = sizeof(std::uint64_t);
-
-std::uint64_t word_at(const char* at) {
-    static_assert(std::endian::native == std::endian::little);
-    std::uint64_t word = 0;
-    std::memcpy(&word, at, word_bytes);
-    return word;
-}
-
-/// The first quote, backslash, control character or non-ASCII byte; tests a word at a time.
-inline const char* skip_plain_characters(const char* at) {
-    constexpr std::uint64_t each = 0x0101010101010101ULL;
-    for (;; at += word_bytes) {
-        // A subtraction sets the top bit of a byte that is too small. Borrows disturb only the
-        // bytes behind the first such byte.
-        std::uint64_t const word = word_at(at);
-        std::uint64_t const marks = word | (word - each * 0x20U) | ((word ^ each * 0x22U) - each) |
-                                    ((word ^ each * 0x5cU) - each);
-        if (std::uint64_t const found = marks & each * 0x80U; found != 0) {
-            return at + std::countr_zero(found) / 8;
-        }
-    }
-}
 
 /// Stops at a comment that does not end, which no caller accepts.
 const char* skip_blanks_and_comments(const char* at) {

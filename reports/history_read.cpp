@@ -25,11 +25,14 @@ constexpr std::array client_kinds{KindName{"send", OpKind::send}, KindName{"poll
 
 }  // namespace
 
-tl::expected<History, ReadError> HistoryReader::read(TextInput& in) {
+tl::expected<History, ReadError> HistoryReader::read(TextInput& in, FastPath fast_path) {
     TextLines lines{in};
     while (auto const next = lines.next()) {
         std::string_view const line = *next;
         ++line_;
+        if (has_header_ && fast_path == FastPath::on && read_plain_op(line)) {
+            continue;
+        }
         std::size_t const begin = line.find_first_not_of(" \t");
         if (begin == std::string_view::npos || line.substr(begin).starts_with("//")) {
             continue;
@@ -210,8 +213,9 @@ std::int64_t HistoryReader::value_number(const Json& json) {
     return integer(json, "value");
 }
 
-bool HistoryReader::is_drained(KeyId key) const {
-    return key < drained_.size() && drained_[key];
+void HistoryReader::mark_drained(KeyId key) {
+    drained_.resize(std::max<std::size_t>(drained_.size(), key + 1U), false);
+    drained_[key] = true;
 }
 
 void HistoryReader::read_client_op(const Json& json, std::string_view f) {
@@ -281,7 +285,7 @@ std::uint32_t HistoryReader::optional_count(const Json& json, const JsonKey& nam
     if (found == nullptr) {
         return 0;
     }
-    return static_cast<std::uint32_t>(integer_within(*found, name, 1, 1'000'000'000));
+    return static_cast<std::uint32_t>(integer_within(*found, name, 1, count_max));
 }
 
 std::vector<Record> HistoryReader::records(const Json& json) {
@@ -385,8 +389,7 @@ void HistoryReader::read_drain(const Json& json, std::string_view f) {
     if (is_drained(drained)) {
         refuse("key {} is drained twice", history_.names.key_text(drained));
     }
-    drained_.resize(std::max<std::size_t>(drained_.size(), drained + 1U), false);
-    drained_[drained] = true;
+    mark_drained(drained);
     auto const read = records(required(json, "records"));
     auto const control = offsets(json, "control");
     auto const corrupt = offsets(json, "corrupt");

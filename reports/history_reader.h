@@ -1,16 +1,19 @@
 // The reader of brokersim-history/1. history_read.cpp has the lines and the ops of clients,
-// history_read_header.cpp the header, history_read_world.cpp the ops about the cluster. Only these
-// include this header, so that LineError stays inside them.
+// history_read_header.cpp the header, history_read_world.cpp the ops about the cluster, and
+// history_read_plain.cpp the fast path. Only these and their test include this header, so that
+// LineError stays inside them.
 #pragma once
 
 #include "files/text_input.h"
 #include "reports/history_json.h"
 #include "reports/json_fields.h"
+#include "reports/plain_op.h"
 
 #include <algorithm>
 #include <array>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -34,7 +37,9 @@ public:
     explicit HistoryReader(std::string_view file, EqualPayloads* equal = nullptr)
         : file_{file}, equal_payloads_{equal} {}
 
-    tl::expected<History, ReadError> read(TextInput& in);
+    /// Both give the same result; the test of the fast path compares them.
+    enum class FastPath : std::uint8_t { on, off };
+    tl::expected<History, ReadError> read(TextInput& in, FastPath fast_path = FastPath::on);
     /// Why the end is missing; empty: it is there.
     [[nodiscard]] const std::string& cut() const { return cut_; }
 
@@ -57,7 +62,19 @@ private:
         return history_.names.key(json_fields::text(json, "key"));
     }
 
-    [[nodiscard]] bool is_drained(KeyId key) const;
+    /// Returns false if the line is for read_line().
+    bool read_plain_op(std::string_view line);
+    bool add_plain_send(const PlainOp& op);
+    bool add_plain_poll(const PlainOp& op);
+    bool add_plain_drain(const PlainOp& op);
+    ValueId value(PlainOp::Name name);
+    /// Valid until the next call.
+    std::span<const Record> records(const PlainOp& op, History::Range range);
+
+    [[nodiscard]] bool is_drained(KeyId key) const {
+        return key < drained_.size() && drained_[key];
+    }
+    void mark_drained(KeyId key);
     void read_client_op(const json_fields::Json& json, std::string_view f);
     void read_send(const json_fields::Json& json);
     static std::uint32_t optional_count(const json_fields::Json& json, const JsonKey& name);
@@ -99,7 +116,9 @@ private:
     bool transactional_ = false;
     // State of the op being read.
     FlatJson document_;
+    PlainOp plain_;
     std::vector<SendMop> mops_;
+    std::vector<Record> records_;
     OpType type_ = OpType::info;
     ProcessId process_ = 0;
     std::int64_t time_ = absent;

@@ -1,0 +1,101 @@
+// Appends a plain op to the history. Names get their ids in the order of the general reader.
+//
+// A check that fails here may leave a part of the op behind. The general reader then refuses the
+// same line, which ends the reading.
+#include "reports/history_reader.h"
+
+namespace brokersim::reports {
+
+bool HistoryReader::read_plain_op(std::string_view line) {
+    const PlainOp& op = plain_;
+    if (!plain_.scan(line) ||
+        (op.pos != absent && op.pos != static_cast<std::int64_t>(lines_of_ops_.size()))) {
+        return false;
+    }
+    process_ = op.process.is_text() ? history_.names.process(op.process.text())
+                                    : history_.names.process(op.process.number());
+    // The general reader interns the same process first, and may accept what `sim` says.
+    if (process_ == Names::sim || (process_ == Names::drain) != (op.kind == OpKind::drain)) {
+        return false;
+    }
+    bool const added = op.kind == OpKind::send   ? add_plain_send(op)
+                       : op.kind == OpKind::poll ? add_plain_poll(op)
+                                                 : add_plain_drain(op);
+    if (added) {
+        lines_of_ops_.push_back(line_);
+    }
+    return added;
+}
+
+ValueId HistoryReader::value(PlainOp::Name name) {
+    return name.is_text() ? value(name.text()) : history_.names.value(name.number());
+}
+
+std::span<const Record> HistoryReader::records(const PlainOp& op, History::Range range) {
+    records_.clear();
+    records_.reserve(range.count);
+    for (const PlainOp::Read& read : std::span{op.reads}.subspan(range.first, range.count)) {
+        records_.push_back({read.offset, value(read.value)});
+    }
+    return records_;
+}
+
+bool HistoryReader::add_plain_send(const PlainOp& op) {
+    mops_.clear();
+    for (const PlainOp::Sent& sent : op.sends) {
+        mops_.push_back({history_.names.key(sent.key), value(sent.value), sent.offset});
+        if (op.fields.batch == Choice::yes && mops_.back().key != mops_.front().key) {
+            return false;
+        }
+    }
+    if (op.type == OpType::invoke) {
+        history_.send_invoke(op.time, process_, mops_, op.fields);
+    } else {
+        history_.send_done(op.time, process_, op.type, mops_, op.fields);
+    }
+    std::uint32_t number = 0;
+    for (const PlainOp::Sent& sent : op.sends) {
+        if (sent.record_key) {
+            history_.name_record_key(number, *sent.record_key);
+        }
+        ++number;
+    }
+    return true;
+}
+
+bool HistoryReader::add_plain_poll(const PlainOp& op) {
+    history_.begin_poll(op.time, process_, op.type);
+    for (const PlainOp::Part& part : op.parts) {
+        KeyId const key = part.key ? history_.names.key(*part.key) : no_key;
+        if (is_drained(key)) {
+            return false;
+        }
+        history_.add_part({.key = key,
+                           .hw = part.hw,
+                           .from = part.from,
+                           .epoch = part.epoch,
+                           .records = records(op, part.records),
+                           .corrupt = {},
+                           .mop = part.mop},
+                          part.has_records);
+    }
+    return true;
+}
+
+bool HistoryReader::add_plain_drain(const PlainOp& op) {
+    KeyId const key = history_.names.key(op.key);
+    if (is_drained(key)) {
+        return false;
+    }
+    mark_drained(key);
+    history_.drain(op.time, {.key = key,
+                             .start = op.start,
+                             .hw = op.hw,
+                             .records = records(op, op.records),
+                             .control = op.control,
+                             .corrupt = {},
+                             .epoch = op.fields.epoch});
+    return true;
+}
+
+}  // namespace brokersim::reports

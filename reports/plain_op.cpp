@@ -1,0 +1,289 @@
+// Scans the members of a plain op. Every function is inlined into scan(), where the cursor stays in
+// a register and every token is a constant.
+#include "reports/plain_op.h"
+
+#include "files/text_lines.h"
+#include "reports/json_cursor.h"
+
+namespace brokersim::reports {
+
+namespace {
+
+static_assert(TextLines::padding_bytes >= JsonToken::bytes_max);
+
+constexpr std::array<std::string_view, 23> member_names{
+    "process", "type",    "f",    "mops",  "time",       "pos",        "key",      "value",
+    "offset",  "records", "hw",   "from",  "epoch",      "record_key", "attempts", "max_copies",
+    "pid",     "seq",     "acks", "batch", "idempotent", "start",      "control"};
+
+struct MemberName {
+    // NOLINTNEXTLINE(google-explicit-constructor): a string literal is a name
+    consteval MemberName(const char* name) {
+        token.append(name).append("\":");
+        for (std::size_t i = 0; member_names.at(i) != name; ++i) {
+            bit <<= 1U;
+        }
+    }
+
+    JsonToken token = "\"";
+    std::uint32_t bit = 1;
+};
+
+/// The members of one object that the scanner has read.
+class Members {
+public:
+    /// Moves to the value if the next member has this name. Gives up if it came before.
+    bool take(JsonCursor& in, const MemberName& name) {
+        if (!in.take(name.token)) {
+            return false;
+        }
+        in.take(' ');
+        in.require(!has(name));
+        seen_ |= name.bit;
+        return true;
+    }
+    [[nodiscard]] bool has(const MemberName& name) const { return (seen_ & name.bit) != 0; }
+
+private:
+    std::uint32_t seen_ = 0;
+};
+
+class PlainScanner {
+public:
+    PlainScanner(std::string_view line, PlainOp& op) : in_{line.data()}, op_{op} {}
+
+    bool scan() {
+        Members members;
+        for (bool more = in_.enter('{', '}'); more; more = in_.next('}')) {
+            in_.require(scan_usual_member(members) || scan_send_field(members) ||
+                        scan_drain_member(members));
+        }
+        return in_.is_at_end() && is_complete(members);
+    }
+
+private:
+    [[nodiscard]] bool is_complete(Members members) const {
+        if (!members.has("process") || !members.has("type") || !members.has("f")) {
+            return false;
+        }
+        if (op_.kind == OpKind::drain) {
+            return op_.type == OpType::ok && members.has("key") && members.has("start") &&
+                   members.has("hw") && members.has("records");
+        }
+        return op_.kind == OpKind::send ? !op_.sends.empty() && op_.parts.empty()
+                                        : op_.sends.empty() && !op_.parts.empty();
+    }
+
+    bool scan_usual_member(Members& members) {
+        if (members.take(in_, "process")) {
+            op_.process = name();
+        } else if (members.take(in_, "type")) {
+            op_.type = type();
+        } else if (members.take(in_, "f")) {
+            op_.kind = kind();
+        } else if (members.take(in_, "mops")) {
+            std::uint32_t number = 0;
+            for (bool more = in_.enter('[', ']'); more; more = in_.next(']')) {
+                scan_mop(number++);
+            }
+        } else if (members.take(in_, "time")) {
+            op_.time = optional_integer();
+        } else if (members.take(in_, "pos")) {
+            op_.pos = optional_integer();
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    bool scan_send_field(Members& members) {
+        SendFields& fields = op_.fields;
+        if (members.take(in_, "attempts")) {
+            fields.attempts = count();
+        } else if (members.take(in_, "pid")) {
+            fields.pid = optional_integer();
+        } else if (members.take(in_, "epoch")) {
+            fields.epoch = optional_integer();
+        } else if (members.take(in_, "seq")) {
+            fields.sequence = optional_integer();
+        } else if (members.take(in_, "acks")) {
+            fields.acks = acks();
+        } else if (members.take(in_, "idempotent")) {
+            fields.idempotent = choice();
+        } else if (members.take(in_, "max_copies")) {
+            fields.max_copies = count();
+        } else if (members.take(in_, "batch")) {
+            fields.batch = choice();
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    bool scan_drain_member(Members& members) {
+        if (members.take(in_, "key")) {
+            op_.key = in_.string();
+        } else if (members.take(in_, "start")) {
+            op_.start = integer();
+        } else if (members.take(in_, "hw")) {
+            op_.hw = integer();
+        } else if (members.take(in_, "records")) {
+            op_.records = records();
+        } else if (members.take(in_, "control")) {
+            for (bool more = in_.enter('[', ']'); more; more = in_.next(']')) {
+                op_.control.push_back(integer());
+            }
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    /// What the scanner has found in a mop so far. Its `f` may come last.
+    struct Mop {
+        std::uint32_t number;
+        std::size_t first_part;
+        std::size_t parts_with_records = 0;
+        bool has_result = false;  // `records` is there and not null
+    };
+
+    void scan_mop(std::uint32_t number) {
+        Members members;
+        OpKind f = OpKind::drain;
+        PlainOp::Sent sent;
+        Mop mop{number, op_.parts.size()};
+        for (bool more = in_.enter('{', '}'); more; more = in_.next('}')) {
+            if (members.take(in_, "f")) {
+                f = kind();
+            } else if (members.take(in_, "key")) {
+                sent.key = in_.string();
+            } else if (members.take(in_, "value")) {
+                sent.value = name();
+            } else if (members.take(in_, "offset")) {
+                sent.offset = optional_integer();
+            } else if (members.take(in_, "records")) {
+                scan_records_by_key(mop);
+            } else if (members.take(in_, "hw")) {
+                scan_by_key(mop, &PlainOp::Part::hw);
+            } else if (members.take(in_, "from")) {
+                scan_by_key(mop, &PlainOp::Part::from);
+            } else if (members.take(in_, "epoch")) {
+                scan_by_key(mop, &PlainOp::Part::epoch);
+            } else if (members.take(in_, "record_key")) {
+                sent.record_key = in_.string();
+            } else {
+                in_.give_up();
+            }
+        }
+        if (f == OpKind::send) {
+            in_.require(members.has("key") && members.has("value"));
+            op_.sends.push_back(sent);
+            return;
+        }
+        in_.require(f == OpKind::poll &&
+                    mop.first_part + mop.parts_with_records == op_.parts.size());
+        if (mop.parts_with_records == 0) {
+            op_.parts.push_back({.mop = number, .has_records = mop.has_result});
+        }
+    }
+
+    /// Parts must be in the order of `records`, which is the one that the general reader gives
+    /// them.
+    void scan_records_by_key(Mop& mop) {
+        mop.has_result = !in_.take("null");
+        for (bool more = mop.has_result && in_.enter('{', '}'); more; more = in_.next('}')) {
+            std::size_t const index = part_of_next_key(mop);
+            in_.require(index == mop.first_part + mop.parts_with_records++);
+            op_.parts[index].records = records();
+        }
+    }
+
+    void scan_by_key(const Mop& mop, std::int64_t PlainOp::Part::* field) {
+        for (bool more = in_.enter('{', '}'); more; more = in_.next('}')) {
+            std::int64_t& number = op_.parts[part_of_next_key(mop)].*field;
+            in_.require(number == absent);
+            number = integer();
+        }
+    }
+
+    /// Reads a key and its colon; finds or adds its part.
+    std::size_t part_of_next_key(const Mop& mop) {
+        std::string_view const key = in_.string();
+        in_.require(in_.take_separator(':'));
+        std::size_t index = mop.first_part;
+        for (; index < op_.parts.size(); ++index) {
+            if (op_.parts[index].key == key) {
+                return index;
+            }
+        }
+        op_.parts.push_back({.key = key, .mop = mop.number, .has_records = true});
+        return index;
+    }
+
+    History::Range records() {
+        History::Range range{static_cast<std::uint32_t>(op_.reads.size()), 0};
+        for (bool more = in_.enter('[', ']'); more; more = in_.next(']')) {
+            in_.require(in_.take('['));
+            std::int64_t const offset = integer();
+            in_.require(in_.take_separator(','));
+            op_.reads.push_back({offset, name()});
+            in_.require(in_.take(']'));
+            ++range.count;
+        }
+        return range;
+    }
+
+    std::int64_t integer() { return in_.integer(number_max); }
+    std::int64_t optional_integer() { return in_.take("null") ? absent : integer(); }
+    PlainOp::Name name() {
+        return in_.is_at_string() ? PlainOp::Name{in_.string()} : PlainOp::Name{integer()};
+    }
+
+    std::uint32_t count() {
+        std::int64_t const number = in_.integer(count_max);
+        in_.require(number >= 1);
+        return static_cast<std::uint32_t>(number);
+    }
+
+    OpType type() {
+        return in_.take(R"("invoke")") ? OpType::invoke
+               : in_.take(R"("ok")")   ? OpType::ok
+               : in_.take(R"("fail")") ? OpType::fail
+                                       : last_choice(R"("info")", OpType::info);
+    }
+    OpKind kind() {
+        return in_.take(R"("send")")   ? OpKind::send
+               : in_.take(R"("poll")") ? OpKind::poll
+                                       : last_choice(R"("drain")", OpKind::drain);
+    }
+    Acks acks() {
+        return in_.take(R"("all")") ? Acks::all
+               : in_.take(R"("1")") ? Acks::one
+                                    : last_choice(R"("0")", Acks::zero);
+    }
+    Choice choice() { return in_.take("true") ? Choice::yes : last_choice("false", Choice::no); }
+
+    template <class Enum>
+    Enum last_choice(const JsonToken& token, Enum meaning) {
+        in_.require(in_.take(token));
+        return meaning;
+    }
+
+    JsonCursor in_;
+    PlainOp& op_;
+};
+
+}  // namespace
+
+[[gnu::flatten]] bool PlainOp::scan(std::string_view line) {
+    time = absent;
+    pos = absent;
+    fields = {};
+    sends.clear();
+    parts.clear();
+    control.clear();
+    reads.clear();
+    return PlainScanner{line, *this}.scan();
+}
+
+}  // namespace brokersim::reports

@@ -1,0 +1,183 @@
+// The fast path of the reader against the general one: the same history, the same ids, or the same
+// error, however a line is spelled.
+#include "reports/plain_op.h"
+
+#include "broker_core/base/random.h"
+#include "files/text_lines.h"
+#include "reports/history_reader.h"
+#include "tests/reports/history_generator.h"
+
+#include <catch2/catch.hpp>
+
+#include <sstream>
+
+namespace brokersim::reports {
+namespace {
+
+const std::string plain_header =
+    R"({"format":"brokersim-history/1","config":{"acks":"all","idempotent":false}})"
+    "\n";
+
+/// Together they have every member that the scanner knows.
+const std::vector<std::string> plain_lines{
+    R"({"process": "p", "type": "invoke", "f": "send", "mops": [{"f": "send", "key": "t/0", )"
+    R"("value": "r/1/0", "offset": null}], "time": 1700000000000000000, "pos": 0})",
+    R"({"process":1,"type":"ok","f":"send","mops":[{"f":"send","key":"t/0","value":-5,"offset":0,)"
+    R"("record_key":"a"},{"f":"send","key":"t/0","value":"6","offset":1}],"attempts":2,"pid":7,)"
+    R"("epoch":0,"seq":10,"acks":"1","idempotent":true,"max_copies":3,"batch":true})",
+    R"({"batch":false,"acks":"0","mops":[{"value":"","key":"","f":"send"}],"f":"send",)"
+    R"("type":"fail","process":-1})",
+    R"({"process":2,"type":"invoke","f":"poll","mops":[{"f":"poll"}]})",
+    R"({"process":2,"type":"info","f":"poll","mops":[{"f":"poll","records":null},)"
+    R"({"f":"poll","records":{}}]})",
+    R"({"process":2,"type":"ok","f":"poll","mops":[{"f":"poll","records":{"t/0":[[0,-5],[1,6]],)"
+    R"("t/1":[]},"hw":{"t/1":0,"t/0":2},"from":{"t/0":0},"epoch":{"t/1":1}}]})",
+    R"({"f": "poll", "mops": [{"hw": {"t/1": 1, "t/0": 1}, "records": {"t/1": [[0, "x"]], )"
+    R"("t/0": [[0, "y"]]}, "f": "poll"}], "process": 3, "type": "ok"})",
+    R"({"process":"drain","type":"ok","f":"drain","key":"t/0","start":0,"hw":4,)"
+    R"("records":[[0,"-5"],[1,"r/1/0"]],"control":[2,3],"epoch":1})"};
+
+bool is_plain(const std::string& line) {
+    std::string const padded = line + std::string(TextLines::padding_bytes, '\n');
+    return PlainOp{}.scan(std::string_view{padded}.substr(0, line.size()));
+}
+
+/// All that a reader found, also what the text of a history does not show.
+std::string outcome_of(const std::string& text, HistoryReader::FastPath fast_path) {
+    std::istringstream file{text};
+    TextInput in{file};
+    HistoryReader reader{"file"};
+    auto const history = reader.read(in, fast_path);
+    if (!history) {
+        return history.error().text;
+    }
+    std::string outcome = reader.cut() + history_text(*history);
+    const Names& names = history->names;
+    for (KeyId key = 0; key < names.key_count(); ++key) {
+        outcome += fmt::format("key {}\n", names.key_text(key));
+    }
+    for (ValueId value = 0; value < names.value_count(); ++value) {
+        outcome += fmt::format("value {}\n", names.value_text(value));
+    }
+    for (const History::Op& op : history->ops()) {
+        outcome += fmt::format("op {} {} {} {}\n", op.process, op.first, op.count, op.details);
+    }
+    return outcome + std::to_string(names.process_count());
+}
+
+void require_same_outcome(const std::string& text) {
+    INFO(text);
+    REQUIRE(outcome_of(text, HistoryReader::FastPath::on) ==
+            outcome_of(text, HistoryReader::FastPath::off));
+}
+
+/// Strings and numbers, and each other character alone.
+std::vector<std::string> tokens_of(const std::string& line) {
+    std::vector<std::string> tokens;
+    for (std::size_t at = 0; at < line.size(); at += tokens.back().size()) {
+        std::size_t const end =
+            line[at] == '"' ? line.find('"', at + 1) + 1 : line.find_first_of("{}[],: ", at);
+        tokens.push_back(line.substr(at, std::max(end, at + 1) - at));
+    }
+    return tokens;
+}
+
+std::string line_of(const std::vector<std::string>& tokens) {
+    return fmt::format("{}", fmt::join(tokens, ""));
+}
+
+std::vector<std::string> odd_tokens() {
+    std::vector<std::string> tokens = tokens_of(
+        R"(-0 00 01 - 1.0 1.5 1e2 1E2 +1 1000000000 1000000001 4611686018427387904 )"
+        R"(4611686018427387905 -4611686018427387904 -4611686018427387905 9223372036854775808 )"
+        R"(-9223372036854775808 18446744073709551617 nul nulll truee "sim" "assign" "source" )"
+        R"("corrupt" "format" "other" "\u0066" "t\/0" "größe" "-0" "007" "all" /**/ // )");
+    tokens.insert(tokens.end(), {"", "\t", "\"", "[]", "{}", "\"\xff\"", "\"\x01\"", R"("\"")",
+                                 std::string(1, '\0')});
+    for (const std::string& line : plain_lines) {
+        auto const own = tokens_of(line);
+        tokens.insert(tokens.end(), own.begin(), own.end());
+    }
+    std::sort(tokens.begin(), tokens.end());
+    tokens.erase(std::unique(tokens.begin(), tokens.end()), tokens.end());
+    return tokens;
+}
+
+}  // namespace
+
+TEST_CASE("plain ops: the scanner takes what recorders usually write", "[reports]") {
+    std::string text = plain_header;
+    for (const std::string& line : plain_lines) {
+        INFO(line);
+        CHECK(is_plain(line));
+        text += line + "\n";
+    }
+    require_same_outcome(text);
+    CHECK(outcome_of(text, HistoryReader::FastPath::on).starts_with(R"({"format")"));
+}
+
+TEST_CASE("plain ops: both paths agree if any token replaces any other", "[reports]") {
+    std::vector<std::string> const others = odd_tokens();
+    for (const std::string& line : plain_lines) {
+        std::vector<std::string> tokens = tokens_of(line);
+        for (std::string& token : tokens) {
+            std::string const original = token;
+            for (const std::string& other : others) {
+                token = other;
+                // The general reader alone gets a line that the scanner declines.
+                if (std::string const edited = line_of(tokens); is_plain(edited)) {
+                    require_same_outcome(plain_header + edited + "\n");
+                }
+            }
+            token = original;
+        }
+    }
+}
+
+TEST_CASE("plain ops: both paths agree on repeated, moved and missing members", "[reports]") {
+    broker::Random random{1, "members", 0};
+    int plain = 0;
+    for (int round = 0; round < 100'000; ++round) {
+        // A piece from one comma to a later one is often a member or an element.
+        auto const comma_in = [&](const std::string& line) {
+            return std::min(line.find(',', random.below(line.size())), line.size() - 1);
+        };
+        std::string line = plain_lines[random.below(plain_lines.size())];
+        std::string const source =
+            random.below(2) == 0 ? line : plain_lines[random.below(plain_lines.size())];
+        std::size_t const from = comma_in(source);
+        std::string const piece = source.substr(from, comma_in(source.substr(from)));
+        if (std::size_t const at = line.find(piece); at != line.npos && random.below(2) == 0) {
+            line.erase(at, piece.size());
+        }
+        if (!line.empty() && random.below(4) != 0) {
+            line.insert(comma_in(line), piece);
+        }
+        if (is_plain(line) && ++plain % 4 == 0) {
+            require_same_outcome(plain_header + line + "\n");
+        }
+    }
+    CHECK(plain > 10'000);
+}
+
+TEST_CASE("plain ops: both paths agree on what earlier lines forbid, and on cut lines",
+          "[reports]") {
+    for (const std::string& first : plain_lines) {
+        for (const std::string& second : plain_lines) {
+            require_same_outcome(plain_header + first + "\n\n// comment\n" + second);
+        }
+        for (std::size_t size = 0; size < first.size(); ++size) {
+            require_same_outcome(plain_header + first.substr(0, size));
+        }
+        require_same_outcome(first + "\n" + plain_header);
+    }
+}
+
+TEST_CASE("plain ops: both paths agree on random histories", "[reports]") {
+    for (std::uint64_t seed = 0; seed < 300; ++seed) {
+        require_same_outcome(tests::wild_history(seed));
+        require_same_outcome(tests::mutated(tests::legal_history(seed), seed, 2));
+    }
+}
+
+}  // namespace brokersim::reports
