@@ -1,6 +1,8 @@
 // Appends ops to the flat arrays of a history.
 #include "reports/history.h"
 
+#include "reports/large_arrays.h"
+
 namespace brokersim::reports {
 
 namespace {
@@ -10,15 +12,17 @@ template <class T>
 History::Range append_range(std::vector<T>& pool, std::span<const T> from) {
     History::Range const range{static_cast<std::uint32_t>(pool.size()),
                                static_cast<std::uint32_t>(from.size())};
-    pool.insert(pool.end(), from.begin(), from.end());
+    make_room(pool, from.size());
+    for (const T& element : from) {  // usually one or none, for which insert() is slower
+        pool.push_back(element);
+    }
     return range;
 }
 
 }  // namespace
 
 History::Op& History::append(OpKind kind, OpType type, std::int64_t time, ProcessId process) {
-    ops_.push_back({.time = time, .process = process, .kind = kind, .type = type});
-    return ops_.back();
+    return push_large(ops_, {.time = time, .process = process, .kind = kind, .type = type});
 }
 
 History::Range History::store(std::span<const Record> records) {
@@ -41,7 +45,7 @@ void History::append_send(OpType type, std::int64_t time, ProcessId process,
     op.count = range.count;
     if (fields != SendFields{}) {
         op.details = static_cast<std::uint32_t>(fields_.size());
-        fields_.push_back(fields);
+        push_large(fields_, fields);
     }
 }
 
@@ -60,14 +64,14 @@ void History::begin_poll(std::int64_t time, ProcessId process, OpType type) {
 }
 
 void History::add_part(const PollPart& part, bool has_records) {
-    parts_.push_back({.hw = part.hw,
-                      .from = part.from,
-                      .epoch = part.epoch,
-                      .key = part.key,
-                      .mop = part.mop,
-                      .records = store(part.records),
-                      .corrupt = store(part.corrupt),
-                      .has_records = has_records});
+    push_large(parts_, {.hw = part.hw,
+                        .from = part.from,
+                        .epoch = part.epoch,
+                        .key = part.key,
+                        .mop = part.mop,
+                        .records = store(part.records),
+                        .corrupt = store(part.corrupt),
+                        .has_records = has_records});
     ++ops_.back().count;
 }
 
@@ -112,7 +116,7 @@ void History::drain(std::int64_t time, const Drain& drain) {
 History::Op& History::append_fact(OpKind kind, std::int64_t time, const Fact& fact) {
     Op& op = append(kind, OpType::info, time, Names::sim);
     op.details = static_cast<std::uint32_t>(facts_.size());
-    facts_.push_back(fact);
+    push_large(facts_, fact);
     return op;
 }
 
@@ -212,10 +216,10 @@ void History::count_only(ValueId value) {
 }
 
 void History::reserve(std::size_t sends, std::size_t records) {
-    ops_.reserve(2 * sends + records / 8);
-    sends_.reserve(2 * sends);
-    fields_.reserve(sends);
-    records_.reserve(records);
+    reserve_large(ops_, 2 * sends + records / 8);
+    reserve_large(sends_, 2 * sends);
+    reserve_large(fields_, sends);
+    reserve_large(records_, records);
 }
 
 void History::clear_ops() {

@@ -3,6 +3,7 @@
 // A check that fails here may leave a part of the op behind. The general reader then refuses the
 // same line, which ends the reading.
 #include "reports/history_reader.h"
+#include "reports/large_arrays.h"
 
 namespace brokersim::reports {
 
@@ -33,9 +34,9 @@ ValueId HistoryReader::value(PlainOp::Name name) {
 
 std::span<const Record> HistoryReader::records(const PlainOp& op, History::Range range) {
     records_.clear();
-    records_.reserve(range.count);
+    make_room(records_, range.count);
     for (const PlainOp::Read& read : std::span{op.reads}.subspan(range.first, range.count)) {
-        records_.push_back({read.offset, value(read.value)});
+        push_large(records_, {read.offset, value(read.value)});
     }
     return records_;
 }
@@ -43,7 +44,7 @@ std::span<const Record> HistoryReader::records(const PlainOp& op, History::Range
 bool HistoryReader::add_plain_send(const PlainOp& op) {
     mops_.clear();
     for (const PlainOp::Sent& sent : op.sends) {
-        mops_.push_back({history_.names.key(sent.key), value(sent.value), sent.offset});
+        push_large(mops_, {history_.names.key(sent.key), value(sent.value), sent.offset});
         if (op.fields.batch == Choice::yes && mops_.back().key != mops_.front().key) {
             return false;
         }

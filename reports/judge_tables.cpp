@@ -2,6 +2,8 @@
 // the drain may make a poll observation void, and both may make an ack void.
 #include "reports/judge_tables.h"
 
+#include "reports/large_arrays.h"
+
 #include <algorithm>
 
 namespace brokersim::reports {
@@ -99,7 +101,7 @@ void Tables::scan_ops() {
                     open_polls[op.process] = position;
                 } else {
                     std::uint32_t& open = open_polls[op.process];
-                    polls.push_back({position, open == none ? position : open});
+                    push_large(polls, {position, open == none ? position : open});
                     open = none;
                     scan_poll(op);
                 }
@@ -199,7 +201,7 @@ void Tables::lay_out_slots() {
         key.first_slot = slot_total_;
         slot_total_ += key.slot_count;
     }
-    sightings.resize(slot_total_);
+    assign_large(sightings, slot_total_, Sighting{});
     extents_ = {};
 }
 

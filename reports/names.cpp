@@ -3,6 +3,7 @@
 
 #include "broker_core/base/hash.h"
 #include "reports/decimal.h"
+#include "reports/large_arrays.h"
 
 #include <fmt/format.h>
 
@@ -79,8 +80,9 @@ TextId Texts::intern(std::string_view text) {
 TextId Texts::add(std::string_view text, std::uint32_t hash, std::size_t place) {
     TextId const id = size();
     table_[place] = {id, hash};
-    arena_.append(text);
-    begins_.push_back(arena_.size());
+    make_room(arena_, text.size());
+    arena_.insert(arena_.end(), text.begin(), text.end());
+    push_large(begins_, arena_.size());
     if (2 * begins_.size() > table_.size()) {
         grow();
     }
@@ -88,7 +90,8 @@ TextId Texts::add(std::string_view text, std::uint32_t hash, std::size_t place) 
 }
 
 void Texts::grow() {
-    std::vector<Slot> larger(table_.empty() ? 16 : 2 * table_.size());
+    std::vector<Slot> larger;
+    assign_large(larger, table_.empty() ? 16 : 2 * table_.size(), Slot{});
     std::size_t const mask = larger.size() - 1;
     for (Slot const slot : table_) {
         if (slot.id == missing) {
@@ -123,7 +126,7 @@ ValueId Names::value(std::string_view text) {
     TextId const id = value_texts_.intern(text);
     if (id == value_of_text_.size()) {
         value_of_text_.push_back(value_count());
-        values_.push_back({.number = id, .lane = 0, .kind = Kind::text});
+        push_large(values_, {.number = id, .lane = 0, .kind = Kind::text});
     }
     return value_of_text_[id];
 }
@@ -185,7 +188,7 @@ ValueId Names::add_to_lane(std::uint32_t lane, std::int64_t number, Kind kind) {
     bool const is_new = far >= value_of_far_.size();
     ValueId const id = is_new ? value_count() : value_of_far_[far];
     if (is_new) {
-        values_.push_back({.number = number, .lane = lane, .kind = kind});
+        push_large(values_, {.number = number, .lane = lane, .kind = kind});
     }
     if (near) {
         while (ids.size() <= index) {

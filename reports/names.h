@@ -53,7 +53,7 @@ private:
     TextId add(std::string_view text, std::uint32_t hash, std::size_t place);
     void grow();
 
-    std::string arena_;
+    std::vector<char> arena_;
     std::vector<std::uint64_t> begins_{0};
     std::vector<Slot> table_;  // size is 0 or a power of two, at most half full
 };

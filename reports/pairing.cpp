@@ -1,6 +1,8 @@
 // Pairs sends in one pass over the ops; a stack per process finds its latest open send.
 #include "reports/pairing.h"
 
+#include "reports/large_arrays.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -14,9 +16,9 @@ class Pairer {
 public:
     Pairer(const History& history, Pairing& pairing) : history_{history}, pairing_{pairing} {
         const auto& ops = history.ops();
-        pairing.message_of_value.assign(history.names.value_count(), none);
-        pairing.sends.reserve(ops.size() / 2);
-        pairing.messages.reserve(ops.size() / 2);
+        assign_large(pairing.message_of_value, history.names.value_count(), none);
+        reserve_large(pairing.sends, ops.size() / 2);
+        reserve_large(pairing.messages, ops.size() / 2);
         open_.resize(history.names.process_count());
         drained_.assign(history.names.key_count(), none);
     }
@@ -83,8 +85,8 @@ private:
             if (head != none) {
                 shared_values_.push_back(index);
             }
-            pairing_.messages.push_back(
-                {.key = mop.key, .value = mop.value, .send = send, .next = head});
+            push_large(pairing_.messages,
+                       {.key = mop.key, .value = mop.value, .send = send, .next = head});
             head = index;
         }
     }

@@ -4,6 +4,7 @@
 
 #include "files/text_lines.h"
 #include "reports/json_cursor.h"
+#include "reports/large_arrays.h"
 
 namespace brokersim::reports {
 
@@ -177,13 +178,13 @@ private:
         }
         if (f == OpKind::send) {
             in_.require(members.has("key") && members.has("value"));
-            op_.sends.push_back(sent);
+            push_large(op_.sends, sent);
             return;
         }
         in_.require(f == OpKind::poll &&
                     mop.first_part + mop.parts_with_records == op_.parts.size());
         if (mop.parts_with_records == 0) {
-            op_.parts.push_back({.mop = number, .has_records = mop.has_result});
+            push_large(op_.parts, {.mop = number, .has_records = mop.has_result});
         }
     }
 
@@ -216,7 +217,7 @@ private:
                 return index;
             }
         }
-        op_.parts.push_back({.key = key, .mop = mop.number, .has_records = true});
+        push_large(op_.parts, {.key = key, .mop = mop.number, .has_records = true});
         return index;
     }
 
@@ -226,7 +227,7 @@ private:
             in_.require(in_.take('['));
             std::int64_t const offset = integer();
             in_.require(in_.take_separator(','));
-            op_.reads.push_back({offset, name()});
+            push_large(op_.reads, {offset, name()});
             in_.require(in_.take(']'));
             ++range.count;
         }

@@ -1,0 +1,17 @@
+// Asks Linux for transparent huge pages, which many systems give only on request.
+#include "reports/large_arrays.h"
+
+#include <memory>
+#include <sys/mman.h>
+
+namespace brokersim::reports {
+
+void prefer_huge_pages(void* block, std::size_t size_bytes) {
+    constexpr std::size_t huge_page_bytes = std::size_t{2} << 20U;
+    if (size_bytes >= 2 * huge_page_bytes) {
+        std::align(huge_page_bytes, huge_page_bytes, block, size_bytes);
+        ::madvise(block, size_bytes - size_bytes % huge_page_bytes, MADV_HUGEPAGE);
+    }
+}
+
+}  // namespace brokersim::reports

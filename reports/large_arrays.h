@@ -1,0 +1,53 @@
+// Growth of the arrays that have an element for each op, message or record.
+//
+// In a long history, page faults and TLB misses take a large part of the time. These functions
+// ask the kernel for huge pages before an array of several MiB is first written.
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <vector>
+
+namespace brokersim::reports {
+
+/// Only a hint, and only for large blocks: a kernel without huge pages ignores it.
+void prefer_huge_pages(void* block, std::size_t size_bytes);
+
+/// As vector::reserve().
+template <class T>
+[[gnu::noinline]] void reserve_large(std::vector<T>& array, std::size_t capacity) {
+    if (capacity <= array.capacity()) {
+        return;
+    }
+    std::vector<T> larger;
+    larger.reserve(capacity);
+    prefer_huge_pages(larger.data(), capacity * sizeof(T));
+    larger.assign(array.begin(), array.end());
+    array.swap(larger);
+}
+
+/// As vector::assign().
+template <class T>
+void assign_large(std::vector<T>& array, std::size_t size, const T& value) {
+    array.clear();
+    reserve_large(array, size);
+    array.resize(size, value);
+}
+
+/// Reserves room for `more` elements, in amortised constant time for each.
+template <class T>
+void make_room(std::vector<T>& array, std::size_t more) {
+    if (array.capacity() - array.size() < more) [[unlikely]] {
+        reserve_large(array, std::max(array.size() + more, 2 * array.capacity()));
+    }
+}
+
+/// As vector::push_back(). Inlined, so that the caller writes the fields of `value` straight into
+/// the array: copying them from the stack in wider words would stall the processor.
+template <class T>
+[[gnu::always_inline]] inline T& push_large(std::vector<T>& array, T value) {
+    make_room(array, 1);
+    return array.emplace_back() = value;
+}
+
+}  // namespace brokersim::reports
