@@ -180,18 +180,6 @@ void History::ignored(std::int64_t time, std::string_view name) {
     append_fact(OpKind::ignored, time, {.text = names.text(name)});
 }
 
-std::span<const SendMop> History::sends(const Op& op) const {
-    return std::span{sends_}.subspan(op.first, op.count);
-}
-
-SendFields History::send_fields(const Op& op) const {
-    return op.details == none ? SendFields{} : fields_[op.details];
-}
-
-std::span<const History::StoredPart> History::parts(const Op& op) const {
-    return std::span{parts_}.subspan(op.first, op.count);
-}
-
 std::span<const std::uint32_t> History::listed(const Op& op) const {
     return std::span{lists_}.subspan(op.first, op.count);
 }

@@ -280,9 +280,15 @@ public:
 
     /// Reading.
     [[nodiscard]] const std::vector<Op>& ops() const { return ops_; }
-    [[nodiscard]] std::span<const SendMop> sends(const Op& op) const;
-    [[nodiscard]] SendFields send_fields(const Op& op) const;
-    [[nodiscard]] std::span<const StoredPart> parts(const Op& op) const;
+    [[nodiscard]] std::span<const SendMop> sends(const Op& op) const {
+        return std::span{sends_}.subspan(op.first, op.count);
+    }
+    [[nodiscard]] SendFields send_fields(const Op& op) const {
+        return op.details == none ? SendFields{} : fields_[op.details];
+    }
+    [[nodiscard]] std::span<const StoredPart> parts(const Op& op) const {
+        return std::span{parts_}.subspan(op.first, op.count);
+    }
     [[nodiscard]] std::span<const std::uint32_t> listed(const Op& op) const;  // keys or nodes
     [[nodiscard]] const StoredDrain& drain_of(const Op& op) const { return drains_[op.details]; }
     [[nodiscard]] const Fact& fact_of(const Op& op) const { return facts_[op.details]; }

@@ -1,5 +1,5 @@
-// The sums, and the identities that must hold between them (A1 to A6). Each side of an identity is
-// counted by its own loop over different data, so that an error in a table shows as an imbalance.
+// The sums, and the identities that must hold between them (A1 to A6). Sends, messages and
+// sightings are counted by a loop each, so that an error in a table shows as an imbalance.
 #include "reports/judge_rules.h"
 
 #include <fmt/format.h>
@@ -17,11 +17,8 @@ public:
     void count() {
         count_ops();
         count_sends();
-        count_statuses();
+        count_messages();
         count_records();
-        count_values();
-        count_copies();
-        count_acked();
     }
 
     [[nodiscard]] std::optional<std::string> imbalance() const {
@@ -57,11 +54,8 @@ private:
     }
 
     void count_ops() {
-        const auto& ops = tables_.history.ops();
-        sums_.ops = static_cast<std::int64_t>(ops.size());
-        for (const History::Op& op : ops) {
-            sums_.ignored += op.kind == OpKind::ignored || op.kind == OpKind::end ? 1 : 0;
-        }
+        sums_.ops = static_cast<std::int64_t>(tables_.history.ops().size());
+        sums_.ignored = tables_.ignored;
         for (const KeyTable& key : tables_.keys) {
             sums_.keys += key.named ? 1 : 0;
             sums_.drained += key.drained() ? 1 : 0;
@@ -73,32 +67,44 @@ private:
             ++sums_.send_ops;
             sums_.attempts += send.attempts;
             sums_.sends += send.message_count;
+            for (std::uint32_t i = 0; send.status == Status::acked && i < send.message_count; ++i) {
+                count_acked(tables_.pairing.messages[send.first_message + i]);
+            }
         }
     }
 
-    void count_statuses() {
+    void count_messages() {
         for (const Message& message : tables_.pairing.messages) {
-            const Send* send = tables_.send_of(message);
-            if (send == nullptr) {
-                continue;
+            if (const Send* send = tables_.send_of(message)) {
+                count_status(*send);
             }
-            switch (send->status) {
-                case Status::acked:
-                    ++sums_.acked;
-                    break;
-                case Status::failed:
-                    ++sums_.failed;
-                    break;
-                case Status::indeterminate:
-                    ++(send->handed ? sums_.handed : sums_.indeterminate);
-                    break;
+            std::int64_t const count = copies(message);
+            if (count > 0) {
+                count_value(message);
             }
+            if (count > 1) {
+                count_copies(message, count);
+            }
+        }
+    }
+
+    void count_status(const Send& send) {
+        switch (send.status) {
+            case Status::acked:
+                ++sums_.acked;
+                break;
+            case Status::failed:
+                ++sums_.failed;
+                break;
+            case Status::indeterminate:
+                ++(send.handed ? sums_.handed : sums_.indeterminate);
+                break;
         }
     }
 
     /// From sightings: every pair once; the first of a message is unique, the rest are extra.
     void count_records() {
-        std::vector<bool> met(tables_.pairing.messages.size(), false);
+        std::vector<std::uint8_t> met(tables_.pairing.messages.size());
         for (const Sighting& sighting : tables_.sightings) {
             if (sighting.message == none) {
                 continue;
@@ -108,8 +114,8 @@ private:
                 continue;
             }
             ++sums_.records;
-            sums_.extra_copies += met[sighting.message] ? 1 : 0;
-            met[sighting.message] = true;
+            sums_.extra_copies += met[sighting.message];
+            met[sighting.message] = 1;
         }
     }
 
@@ -123,29 +129,24 @@ private:
         return count;
     }
 
-    /// From the values read: each is a message of this history, or a phantom.
-    void count_values() {
-        for (const Message& message : tables_.pairing.messages) {
-            if (copies(message) == 0) {
-                continue;
-            }
-            ++sums_.unique;
-            const Send* send = tables_.send_of(message);
-            if (send == nullptr) {
-                ++(was_sent(message.value) ? sums_.misplaced : sums_.phantom);
-                continue;
-            }
-            switch (send->status) {
-                case Status::acked:
-                    ++sums_.acked_found;
-                    break;
-                case Status::failed:
-                    ++sums_.aborted;
-                    break;
-                case Status::indeterminate:
-                    ++sums_.recovered;
-                    break;
-            }
+    /// A value that was read is a message of this history, or a phantom.
+    void count_value(const Message& message) {
+        ++sums_.unique;
+        const Send* send = tables_.send_of(message);
+        if (send == nullptr) {
+            ++(was_sent(message.value) ? sums_.misplaced : sums_.phantom);
+            return;
+        }
+        switch (send->status) {
+            case Status::acked:
+                ++sums_.acked_found;
+                break;
+            case Status::failed:
+                ++sums_.aborted;
+                break;
+            case Status::indeterminate:
+                ++sums_.recovered;
+                break;
         }
     }
 
@@ -157,32 +158,15 @@ private:
         return message != none;
     }
 
-    void count_copies() {
-        for (const Message& message : tables_.pairing.messages) {
-            std::int64_t const count = copies(message);
-            if (count < 2) {
-                continue;
-            }
-            bool const foreign = (message.flags & message_flag::foreign) != 0;
-            std::int64_t const legal =
-                foreign ? 0 : std::min<std::int64_t>(count, tables_.copies_allowed(message)) - 1;
-            sums_.extra_legal += legal;
-            sums_.extra_illegal += count - 1 - legal;
-        }
+    void count_copies(const Message& message, std::int64_t count) {
+        bool const foreign = (message.flags & message_flag::foreign) != 0;
+        std::int64_t const legal =
+            foreign ? 0 : std::min<std::int64_t>(count, tables_.copies_allowed(message)) - 1;
+        sums_.extra_legal += legal;
+        sums_.extra_illegal += count - 1 - legal;
     }
 
-    /// From sends: the outcome of every acked message, from the flags that the rules use.
-    void count_acked() {
-        for (const Send& send : tables_.pairing.sends) {
-            if (send.status != Status::acked) {
-                continue;
-            }
-            for (std::uint32_t i = 0; i < send.message_count; ++i) {
-                count_acked(tables_.pairing.messages[send.first_message + i]);
-            }
-        }
-    }
-
+    /// The outcome of an acked message, from the flags that the rules use.
     void count_acked(const Message& message) {
         std::uint8_t const there =
             tables_.key_of(message).drained() ? message_flag::in_drain : message_flag::visible;

@@ -59,7 +59,7 @@ bool Tables::is_unplaced(const Message& message) const {
 void Tables::place_unseen() {
     std::vector<bool> wanted(keys.size());
     bool any = false;
-    for (const Message& message : pairing.messages) {
+    for (const Message& message : unusual) {
         if (is_unplaced(message)) {
             wanted[message.key] = true;
             any = true;

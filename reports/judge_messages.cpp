@@ -39,7 +39,8 @@ KeyId smallest_sent_key(const Tables& tables, const Message& message) {
 
 /// Rule 1: ACKED, missing (J12), not excused (J6).
 void lost_acked(const Tables& tables, Findings& findings) {
-    for (const Message& message : tables.pairing.messages) {
+    findings.look(Code::lost_acked, tables.ordinary);
+    for (const Message& message : tables.unusual) {
         if (!tables.is_acked(message)) {
             continue;
         }
@@ -54,7 +55,8 @@ void lost_acked(const Tables& tables, Findings& findings) {
 
 /// Rule 2: not foreign and |V| > max (J4).
 void duplicate(const Tables& tables, Findings& findings) {
-    for (const Message& message : tables.pairing.messages) {
+    findings.look(Code::duplicate, tables.ordinary);
+    for (const Message& message : tables.unusual) {
         if (!has(message, message_flag::visible) || has(message, message_flag::foreign)) {
             continue;
         }
@@ -73,7 +75,7 @@ void duplicate(const Tables& tables, Findings& findings) {
 
 /// Rule 3: FAILED and visible.
 void aborted_read(const Tables& tables, Findings& findings) {
-    for (const Message& message : tables.pairing.messages) {
+    for (const Message& message : tables.unusual) {
         if (!tables.is_failed(message)) {
             continue;
         }
@@ -86,7 +88,8 @@ void aborted_read(const Tables& tables, Findings& findings) {
 
 /// Rule 4: visible, sent to no key.
 void phantom(const Tables& tables, Findings& findings) {
-    for (const Message& message : tables.pairing.messages) {
+    findings.look(Code::phantom, tables.ordinary);
+    for (const Message& message : tables.unusual) {
         if (!has(message, message_flag::visible)) {
             continue;
         }
@@ -99,7 +102,8 @@ void phantom(const Tables& tables, Findings& findings) {
 
 /// Rule 5: visible here, sent only to other keys.
 void wrong_partition(const Tables& tables, Findings& findings) {
-    for (const Message& message : tables.pairing.messages) {
+    findings.look(Code::wrong_partition, tables.ordinary);
+    for (const Message& message : tables.unusual) {
         if (!has(message, message_flag::visible)) {
             continue;
         }
@@ -121,7 +125,8 @@ void read_before_send(const Tables& tables, Findings& findings) {
     if (!tables.history.config.realtime) {
         return;
     }
-    for (const Message& message : tables.pairing.messages) {
+    findings.look(Code::read_before_send, tables.ordinary);
+    for (const Message& message : tables.unusual) {
         if (!has(message, message_flag::visible) || has(message, message_flag::foreign) ||
             tables.history.is_counted(message.value)) {
             continue;
@@ -136,7 +141,8 @@ void read_before_send(const Tables& tables, Findings& findings) {
 /// Rule 9: (a, v) in A, V not empty, a not in V; and a copy at a would have been read: max = 1, or
 /// the drain covers a, or readers have overtaken it.
 void ack_offset_mismatch(const Tables& tables, Findings& findings) {
-    for (const Message& message : tables.pairing.messages) {
+    findings.look(Code::ack_offset_mismatch, tables.ordinary);
+    for (const Message& message : tables.unusual) {
         if (!has(message, message_flag::visible) || !tables.is_acked(message) ||
             message.acked == absent || has(message, message_flag::void_ack)) {
             continue;
@@ -165,7 +171,8 @@ void ack_offset_mismatch(const Tables& tables, Findings& findings) {
 
 /// Rule 15: drained; a non-void poll observation (o, v), not foreign, o >= S, v not in the drain.
 void read_then_lost(const Tables& tables, Findings& findings) {
-    for (const Message& message : tables.pairing.messages) {
+    findings.look(Code::read_then_lost, tables.ordinary_drained);
+    for (const Message& message : tables.unusual) {
         const KeyTable& key = tables.key_of(message);
         if (!key.drained() || !has(message, message_flag::visible) ||
             has(message, message_flag::foreign)) {
@@ -248,7 +255,7 @@ bool sent_after_deletion(const Tables& tables, const Send& send, const KeyTable&
 /// Rule 23: ACKED with acks=all, and inv exists and is after a `deleted` of the key. Off for keys
 /// with a budget_exceeded, because a quorum that lost data may restore a topic.
 void acked_after_deletion(const Tables& tables, Findings& findings) {
-    for (const Message& message : tables.pairing.messages) {
+    for (const Message& message : tables.unusual) {
         const KeyTable& key = tables.key_of(message);
         if (key.deleted == none || key.first_budget != none || !tables.is_acked(message)) {
             continue;

@@ -17,7 +17,7 @@ std::vector<Field> named(const Findings& findings, const Message& message) {
 
 /// Not foreign, 1 < |V| <= max.
 void duplicate_allowed(const Tables& tables, Findings& findings) {
-    for (const Message& message : tables.pairing.messages) {
+    for (const Message& message : tables.unusual) {
         if (!marked(message, message_flag::visible) || marked(message, message_flag::foreign) ||
             tables.sightings[message.sightings].next_of_message == none) {
             continue;
@@ -33,7 +33,7 @@ void duplicate_allowed(const Tables& tables, Findings& findings) {
 
 /// INDETERMINATE (also handed), and in the drain if the key is drained, else visible.
 void recovered(const Tables& tables, Findings& findings) {
-    for (const Message& message : tables.pairing.messages) {
+    for (const Message& message : tables.unusual) {
         const Send* send = tables.send_of(message);
         std::uint8_t const there =
             tables.key_of(message).drained() ? message_flag::in_drain : message_flag::visible;
@@ -45,7 +45,7 @@ void recovered(const Tables& tables, Findings& findings) {
 
 /// ACKED, missing and excused; or handed, and not in the drain of a drained key.
 void lost_excused(const Tables& tables, Findings& findings) {
-    for (const Message& message : tables.pairing.messages) {
+    for (const Message& message : tables.unusual) {
         const Send* send = tables.send_of(message);
         bool const excused_loss =
             marked(message, message_flag::missing) && marked(message, message_flag::excused);
@@ -60,7 +60,7 @@ void lost_excused(const Tables& tables, Findings& findings) {
 
 /// ACKED, not missing, V empty, and no reader covered the place where it could be.
 void unseen(const Tables& tables, Findings& findings) {
-    for (const Message& message : tables.pairing.messages) {
+    for (const Message& message : tables.unusual) {
         if (!tables.is_acked(message) ||
             marked(message,
                    message_flag::missing | message_flag::visible | message_flag::removed)) {
@@ -80,7 +80,7 @@ void unseen(const Tables& tables, Findings& findings) {
 
 /// ACKED, and compaction explains that the drain lacks it (J14).
 void removed(const Tables& tables, Findings& findings) {
-    for (const Message& message : tables.pairing.messages) {
+    for (const Message& message : tables.unusual) {
         if (tables.is_acked(message) && marked(message, message_flag::removed)) {
             findings.add(Code::removed, named(findings, message));
         }

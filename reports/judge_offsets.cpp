@@ -22,9 +22,9 @@ void each_slot(const Tables& tables, Visit visit) {
 
 /// Rule 7: some reader listed the offset as corrupt; reported once.
 void corrupt_record(const Tables& tables, Findings& findings) {
-    each_slot(tables, [&](KeyId, const KeyTable&, std::uint32_t) {
-        findings.look(Code::corrupt_record);  // every reader checks the checksum
-    });
+    for (const KeyTable& key : tables.keys) {
+        findings.look(Code::corrupt_record, key.slot_count);  // every reader checks the checksum
+    }
     for (std::uint32_t const slot : tables.corrupt) {
         auto const owner = std::upper_bound(
             tables.keys.begin(), tables.keys.end(), slot,
@@ -136,8 +136,8 @@ void gap_allowed(const Tables& tables, Findings& findings) {
 void read_above_hw(const Tables& tables, Findings& findings) {
     const History& history = tables.history;
     auto const check = [&](KeyId id, History::Range records, std::int64_t hw) {
+        findings.look(Code::read_above_hw, records.count);
         for (const Record& record : history.records(records)) {
-            findings.look(Code::read_above_hw);
             if (record.offset >= hw) {
                 findings.add(
                     Code::read_above_hw,

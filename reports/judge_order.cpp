@@ -51,7 +51,7 @@ void realtime_reorder(const Tables& tables, Findings& findings) {
     if (!tables.history.config.realtime) {
         return;
     }
-    const auto& ops = tables.history.ops();
+    std::span const ops{tables.history.ops()};
     Floors floors{tables.keys.size()};
     auto const on_invocation = [&](const Send& send) {
         for (std::uint32_t i = 0; i < send.message_count; ++i) {
@@ -86,7 +86,7 @@ void realtime_reorder(const Tables& tables, Findings& findings) {
     };
     std::size_t next_poll = 0;
     std::size_t next_send = 0;  // sends are in the order of their first op
-    const auto& sends = tables.pairing.sends;
+    std::span const sends{tables.pairing.sends};
     for (std::uint32_t position = 0; position < ops.size(); ++position) {
         const History::Op& op = ops[position];
         if (op.kind == OpKind::send) {
@@ -163,12 +163,14 @@ private:
 /// it chooses its partitions itself; and if it records what a rebalance assigns, only after that.
 class Memberships {
 public:
-    explicit Memberships(const History& history) {
+    explicit Memberships(const Tables& tables) {
+        const History& history = tables.history;
         if (history.config.unknown.rebalances != Choice::yes) {
             return;
         }
         of_process_.resize(history.names.process_count());
-        for (const History::Op& op : history.ops()) {
+        for (std::uint32_t const position : tables.assigns) {
+            const History::Op& op = history.ops()[position];
             of_process_[op.process].subscribes |= op.kind == OpKind::subscribe;
             of_process_[op.process].assigns |= op.kind == OpKind::assign;
         }
@@ -201,7 +203,7 @@ private:
 class PollWalk {
 public:
     PollWalk(const Tables& tables, Findings& findings)
-        : memberships_{tables.history},
+        : memberships_{tables},
           tables_{tables},
           findings_{findings},
           positions_{tables.history.names.process_count()},
@@ -372,18 +374,12 @@ private:
 };
 
 void walk_polls(const Tables& tables, PollWalk& walk) {
-    std::size_t next_poll = 0;
-    const auto& ops = tables.history.ops();
-    for (std::uint32_t position = 0; position < ops.size(); ++position) {
-        const History::Op& op = ops[position];
-        bool const assigns = op.kind == OpKind::assign || op.kind == OpKind::subscribe;
-        if (assigns && (op.type == OpType::ok || op.type == OpType::info)) {
-            walk.on_assign(op);
-            walk.on_membership(op, position);
-        } else if (next_poll < tables.polls.size() && tables.polls[next_poll].op == position) {
-            walk.on_poll(tables.polls[next_poll++]);
-        }
-    }
+    tables.each_consumer_op([&](const CompletedPoll& poll) { walk.on_poll(poll); },
+                            [&](std::uint32_t position) {
+                                const History::Op& op = tables.history.ops()[position];
+                                walk.on_assign(op);
+                                walk.on_membership(op, position);
+                            });
 }
 
 }  // namespace

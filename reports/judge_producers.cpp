@@ -36,13 +36,10 @@ public:
     /// index in op).
     void by_sequence() {
         for (const Send& send : tables_.pairing.sends) {
-            if (!send.idempotent || send.status == Status::failed) {
+            if (!send.idempotent || !send.has_sequence || send.status == Status::failed) {
                 continue;
             }
             SendFields const fields = tables_.fields_of(send);
-            if (fields.sequence == absent) {
-                continue;
-            }
             bool const has_pid = fields.pid != absent;
             std::int64_t const producer = has_pid ? fields.pid : send.process;
             std::int64_t const epoch = fields.epoch == absent ? 0 : fields.epoch;

@@ -20,7 +20,9 @@ public:
     std::array<std::uint64_t, code_count> looked_at{};
 
     /// Counts that the rule of this code compared something, whatever the result.
-    void look(Code code) { ++looked_at[static_cast<std::size_t>(code)]; }
+    void look(Code code, std::uint64_t times = 1) {
+        looked_at[static_cast<std::size_t>(code)] += times;
+    }
     void add(Code code, std::vector<Field> fields) { list.push_back({code, std::move(fields)}); }
 
     [[nodiscard]] Field key(KeyId key) const { return text("key", names_.key_text(key)); }

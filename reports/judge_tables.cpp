@@ -28,16 +28,12 @@ std::optional<Malformed> Tables::build() {
     extents_.resize(keys.size());
     scan_ops();
     lay_out_slots();
-    mark_excused();
     see_drains();
     see_polls();
     if (history.config.unknown.rebalances == Choice::yes) {
         find_jumps();
     }
-    see_acks();
-    for (Message& message : pairing.messages) {
-        classify(message);
-    }
+    see_messages();
     place_unseen();
     if (history.config.unknown.retries == Choice::yes) {
         find_last_sent();
@@ -79,9 +75,9 @@ void Tables::scan_poll(const History::Op& op) {
     }
 }
 
-void Tables::scan_ops() {
+[[gnu::flatten]] void Tables::scan_ops() {
     std::vector<std::uint32_t> open_polls(history.names.process_count(), none);
-    const auto& ops = history.ops();
+    std::span const ops{history.ops()};
     for (std::uint32_t position = 0; position < ops.size(); ++position) {
         const History::Op& op = ops[position];
         switch (op.kind) {
@@ -122,6 +118,7 @@ void Tables::scan_ops() {
             }
             case OpKind::assign:
             case OpKind::subscribe:
+                assigns.push_back(position);
                 for (KeyId const key : history.listed(op)) {
                     keys[key].named = true;
                 }
@@ -161,11 +158,14 @@ void Tables::scan_ops() {
                 break;
             case OpKind::end:
                 keys[op.key].named = true;
+                ++ignored;
+                break;
+            case OpKind::ignored:
+                ++ignored;
                 break;
             case OpKind::restart:
             case OpKind::partition:
             case OpKind::heal:
-            case OpKind::ignored:
                 break;
         }
     }
@@ -251,33 +251,22 @@ void Tables::gather_sparse() {
     }
 }
 
-std::uint32_t Tables::lower_slot(const KeyTable& key, std::int64_t offset) const {
-    if (key.sparse_first == none) {
-        std::int64_t const place =
-            std::clamp<std::int64_t>(offset, key.base, key.base + key.slot_count) - key.base;
-        return key.first_slot + static_cast<std::uint32_t>(place);
-    }
+std::uint32_t Tables::lower_sparse_slot(const KeyTable& key, std::int64_t offset) const {
     auto const begin = sparse_.begin() + key.sparse_first;
     auto const found = std::lower_bound(begin, begin + key.slot_count, offset);
     return key.first_slot + static_cast<std::uint32_t>(found - begin);
 }
 
-void Tables::mark_excused() {
+void Tables::mark_excused(Message& message) const {
     bool const realtime = history.config.realtime;
-    auto const after = [realtime](std::uint32_t event, const Send& send) {
+    const Send& send = pairing.sends[message.send];
+    auto const after = [&](std::uint32_t event) {
         return event != none && (!realtime || send.invoked == none || event > send.invoked);
     };
-    for (Message& message : pairing.messages) {
-        if (!is_acked(message)) {
-            continue;
-        }
-        const Send& send = pairing.sends[message.send];
-        const KeyTable& key = keys[message.key];
-        bool const lone_copy = send.acks == Acks::one;
-        if (after(key.last_budget, send) ||
-            (lone_copy && (after(last_crash_, send) || after(key.last_leader, send)))) {
-            message.flags |= message_flag::excused;
-        }
+    const KeyTable& key = keys[message.key];
+    bool const lone_copy = send.acks == Acks::one;
+    if (after(key.last_budget) || (lone_copy && (after(last_crash_) || after(key.last_leader)))) {
+        message.flags |= message_flag::excused;
     }
 }
 
@@ -329,7 +318,7 @@ void Tables::mark_corrupt(KeyId key, std::span<const std::int64_t> offsets, std:
     }
 }
 
-void Tables::see_drains() {
+[[gnu::flatten]] void Tables::see_drains() {
     for (KeyId id = 0; id < keys.size(); ++id) {
         const KeyTable& key = keys[id];
         if (!key.drained()) {
@@ -361,7 +350,7 @@ bool Tables::is_void_after_budget(const KeyTable& key, const Message& message,
     return found == none || (sightings[found].flags & sighting::drained) == 0;
 }
 
-void Tables::see_polls() {
+[[gnu::flatten]] void Tables::see_polls() {
     for (const CompletedPoll& poll : polls) {
         const History::Op& op = history.ops()[poll.op];
         for (const History::StoredPart& part : history.parts(op)) {
@@ -392,24 +381,50 @@ void Tables::see_polls() {
     }
 }
 
-void Tables::see_acks() {
-    for (std::uint32_t index = 0; index < pairing.messages.size(); ++index) {
-        Message& message = pairing.messages[index];
-        if (!is_acked(message) || message.acked == absent) {
-            continue;
+/// One pass suffices: no step looks at what the steps did with other messages.
+[[gnu::flatten]] void Tables::see_messages() {
+    std::uint32_t index = 0;
+    for (Message& message : pairing.messages) {
+        if (is_acked(message)) {
+            mark_excused(message);
+            see_ack(index);
         }
-        const KeyTable& key = key_of(message);
-        std::uint32_t const slot = lower_slot(key, message.acked);
-        if ((message.flags & message_flag::excused) != 0) {
-            std::uint8_t const witness = key.drained() ? sighting::drained : sighting::observed;
-            std::uint32_t const found = find(slot, index);
-            if (found == none || (sightings[found].flags & witness) == 0) {
-                message.flags |= message_flag::void_ack;
-                continue;
-            }
+        classify(message);
+        if (is_ordinary(message)) {
+            ++ordinary;
+            ordinary_drained += key_of(message).drained() ? 1U : 0U;
+        } else {
+            unusual.emplace_back(message);
         }
-        see(slot, index, sighting::acked);
+        ++index;
     }
+}
+
+void Tables::see_ack(std::uint32_t index) {
+    Message& message = pairing.messages[index];
+    if (message.acked == absent) {
+        return;
+    }
+    const KeyTable& key = key_of(message);
+    std::uint32_t const slot = lower_slot(key, message.acked);
+    if ((message.flags & message_flag::excused) != 0) {
+        std::uint8_t const witness = key.drained() ? sighting::drained : sighting::observed;
+        std::uint32_t const found = find(slot, index);
+        if (found == none || (sightings[found].flags & witness) == 0) {
+            message.flags |= message_flag::void_ack;
+            return;
+        }
+    }
+    see(slot, index, sighting::acked);
+}
+
+bool Tables::is_ordinary(const Message& message) const {
+    const KeyTable& key = key_of(message);
+    int const expected = message_flag::visible | (key.drained() ? message_flag::in_drain : 0);
+    // An ack that is not void is a sighting, so the only sighting is at the acknowledged offset.
+    return (message.flags & ~message_flag::excused) == expected && is_acked(message) &&
+           message.acked != absent && sightings[message.sightings].next_of_message == none &&
+           key.deleted == none && !history.is_counted(message.value);
 }
 
 void Tables::classify(Message& message) {
@@ -464,18 +479,6 @@ std::vector<std::int64_t> Tables::visible_offsets(const Message& message) const 
     }
     std::sort(offsets.begin(), offsets.end());
     return offsets;
-}
-
-std::int64_t Tables::min_offset(const Message& message, std::uint8_t flags) const {
-    std::int64_t least = absent;
-    for (std::uint32_t index = message.sightings; index != none;
-         index = sightings[index].next_of_message) {
-        if ((sightings[index].flags & flags) != 0) {
-            std::int64_t const offset = offset_of_sighting(index);
-            least = least == absent ? offset : std::min(least, offset);
-        }
-    }
-    return least;
 }
 
 }  // namespace brokersim::reports

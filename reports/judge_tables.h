@@ -9,6 +9,7 @@
 #include "reports/pairing.h"
 
 #include <algorithm>
+#include <functional>
 #include <span>
 #include <utility>
 #include <vector>
@@ -91,8 +92,18 @@ public:
     std::vector<Sighting> sightings;  // the first one of each slot, then the further ones
     std::vector<CompletedPoll> polls;
     std::vector<std::uint32_t> facts;    // positions of hw, leo, crash, budget_exceeded ops
+    std::vector<std::uint32_t> assigns;  // positions of assign and subscribe ops
     std::vector<std::uint32_t> dumps;    // positions of replica ops
     std::vector<std::uint32_t> corrupt;  // slots listed as corrupt, each once
+    std::int64_t ignored = 0;            // ops that no rule uses
+
+    /// Nearly every message is ordinary: ACKED with an offset, read there and nowhere else, in the
+    /// drain if its key has one, with no other flag but `excused`, not counted (J15), and of a key
+    /// that was not deleted. No rule about single messages can report it, so these rules count the
+    /// ordinary messages and visit only the others.
+    std::vector<std::reference_wrapper<Message>> unusual;
+    std::uint64_t ordinary = 0;
+    std::uint64_t ordinary_drained = 0;  // those of drained keys
 
     [[nodiscard]] const KeyTable& key_of(const Message& message) const { return keys[message.key]; }
     [[nodiscard]] const Send* send_of(const Message& message) const {
@@ -105,6 +116,22 @@ public:
     [[nodiscard]] bool is_failed(const Message& message) const {
         const Send* send = send_of(message);
         return send != nullptr && send->status == Status::failed;
+    }
+
+    /// Calls on_poll(CompletedPoll) and, for each assign and subscribe that may have taken place,
+    /// on_assign(position), in the order of the history, up to the last poll.
+    template <class OnPoll, class OnAssign>
+    void each_consumer_op(OnPoll on_poll, OnAssign on_assign) const {
+        auto assign = assigns.begin();
+        for (const CompletedPoll& poll : polls) {
+            for (; assign != assigns.end() && *assign < poll.op; ++assign) {
+                OpType const type = history.ops()[*assign].type;
+                if (type == OpType::ok || type == OpType::info) {
+                    on_assign(*assign);
+                }
+            }
+            on_poll(poll);
+        }
     }
 
     /// The producer's fields from both ops of a send; each field of the completion overrides the
@@ -120,12 +147,29 @@ public:
         return offset_of(keys[pairing.messages[sighting.message].key], slot_of_sighting(index));
     }
     /// The first slot of the key whose offset is >= `offset`, or the end of its slots.
-    [[nodiscard]] std::uint32_t lower_slot(const KeyTable& key, std::int64_t offset) const;
+    [[nodiscard]] std::uint32_t lower_slot(const KeyTable& key, std::int64_t offset) const {
+        if (key.sparse_first != none) {
+            return lower_sparse_slot(key, offset);
+        }
+        std::int64_t const place =
+            std::clamp<std::int64_t>(offset, key.base, key.base + key.slot_count) - key.base;
+        return key.first_slot + static_cast<std::uint32_t>(place);
+    }
 
     /// V of the message, ascending.
     [[nodiscard]] std::vector<std::int64_t> visible_offsets(const Message& message) const;
     /// The lowest offset among sightings with one of `flags`; absent if there is none.
-    [[nodiscard]] std::int64_t min_offset(const Message& message, std::uint8_t flags) const;
+    [[nodiscard]] std::int64_t min_offset(const Message& message, std::uint8_t flags) const {
+        std::int64_t least = absent;
+        for (std::uint32_t index = message.sightings; index != none;
+             index = sightings[index].next_of_message) {
+            if ((sightings[index].flags & flags) != 0) {
+                std::int64_t const offset = offset_of_sighting(index);
+                least = least == absent ? offset : std::min(least, offset);
+            }
+        }
+        return least;
+    }
     /// J10: absent if the message was not read and no ack names an offset.
     [[nodiscard]] std::int64_t low(const Message& message) const {
         return min_offset(message, sighting::observed | sighting::acked);
@@ -170,11 +214,14 @@ private:
     void extend_all(KeyId key, std::span<const std::int64_t> offsets);
     void lay_out_slots();
     void gather_sparse();
-    void mark_excused();
+    [[nodiscard]] std::uint32_t lower_sparse_slot(const KeyTable& key, std::int64_t offset) const;
+    void mark_excused(Message& message) const;
     void see_drains();
     void see_polls();
-    void see_acks();
+    void see_ack(std::uint32_t index);
     void classify(Message& message);
+    [[nodiscard]] bool is_ordinary(const Message& message) const;
+    void see_messages();
     /// Whether the message was acked without an offset and never read, in a log whose start has
     /// moved.
     [[nodiscard]] bool is_unplaced(const Message& message) const;

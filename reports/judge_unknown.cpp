@@ -122,25 +122,19 @@ void Tables::mark_removed() {
 void Tables::find_jumps() {
     jumps_.resize(keys.size());
     std::map<std::pair<ProcessId, KeyId>, std::int64_t> positions;
-    std::size_t next_poll = 0;
-    const auto& ops = history.ops();
-    for (std::uint32_t position = 0; position < ops.size(); ++position) {
-        const History::Op& op = ops[position];
-        bool const assigns = op.kind == OpKind::assign || op.kind == OpKind::subscribe;
-        if (assigns && (op.type == OpType::ok || op.type == OpType::info)) {
-            auto const kept = history.listed(op);
-            std::erase_if(positions, [&](const auto& entry) {
-                return entry.first.first == op.process &&
-                       (op.seek ||
-                        std::find(kept.begin(), kept.end(), entry.first.second) == kept.end());
-            });
-        }
-        if (next_poll == polls.size() || polls[next_poll].op != position) {
-            continue;
-        }
-        ++next_poll;
+    auto const on_assign = [&](std::uint32_t position) {
+        const History::Op& op = history.ops()[position];
+        auto const kept = history.listed(op);
+        std::erase_if(positions, [&](const auto& entry) {
+            return entry.first.first == op.process &&
+                   (op.seek ||
+                    std::find(kept.begin(), kept.end(), entry.first.second) == kept.end());
+        });
+    };
+    auto const on_poll = [&](const CompletedPoll& poll) {
+        const History::Op& op = history.ops()[poll.op];
         if (op.type != OpType::ok) {
-            continue;
+            return;
         }
         for (const History::StoredPart& part : history.parts(op)) {
             // An empty part has no key, and no records.
@@ -153,7 +147,8 @@ void Tables::find_jumps() {
                 at->second = record.offset;
             }
         }
-    }
+    };
+    each_consumer_op(on_poll, on_assign);
     for (auto& jumps : jumps_) {
         std::sort(jumps.begin(), jumps.end());
         std::int64_t reached = absent;

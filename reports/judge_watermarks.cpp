@@ -1,5 +1,6 @@
 // Rules 17 and 18: high watermarks that fell, or that were ahead of what brokers had stored.
 #include "reports/judge_rules.h"
+#include "reports/large_arrays.h"
 #include "reports/node_ends.h"
 
 #include <algorithm>
@@ -39,7 +40,7 @@ public:
                                  [&](const Lane& other) { return other.epoch == epoch; });
         Lane& chosen = lane == lanes_.rend() ? lanes_.emplace_back(Lane{epoch, {}}) : *lane;
         if (chosen.rises.empty() || chosen.rises.back().hw < hw) {
-            chosen.rises.push_back({position, hw});
+            push_large(chosen.rises, {position, hw});
         }
     }
 
@@ -73,8 +74,12 @@ public:
     void run(OnShow on_show, OnFact on_fact) {
         const History& history = tables_.history;
         std::size_t next_poll = 0;
-        for (std::uint32_t position = 0; position < history.ops().size(); ++position) {
-            const History::Op& op = history.ops()[position];
+        std::span const ops{history.ops()};
+        for (std::uint32_t position = 0; position < ops.size(); ++position) {
+            const History::Op& op = ops[position];
+            if (op.kind == OpKind::send) {
+                continue;
+            }
             if (op.kind == OpKind::poll && op.type != OpType::invoke) {
                 std::uint32_t const invoked = tables_.polls[next_poll++].invoked;
                 for (const History::StoredPart& part : history.parts(op)) {

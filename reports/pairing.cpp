@@ -23,8 +23,8 @@ public:
         drained_.assign(history.names.key_count(), none);
     }
 
-    std::optional<Malformed> run() {
-        const auto& ops = history_.ops();
+    [[gnu::flatten]] std::optional<Malformed> run() {
+        std::span const ops{history_.ops()};
         for (std::uint32_t position = 0; position < ops.size(); ++position) {
             if (ops[position].kind == OpKind::drain) {
                 drained_[ops[position].key] = position;
@@ -100,7 +100,7 @@ private:
                 link = &pairing_.messages[*link].next;
             }
             *link = pairing_.messages[index].next;
-            pairing_.messages[index].send = forgotten;
+            pairing_.messages[index].send = none;
         }
     }
 
@@ -157,6 +157,7 @@ private:
         send.idempotent = fields.idempotent == Choice::unset ? config.idempotent
                                                              : fields.idempotent == Choice::yes;
         send.batch = fields.batch == Choice::yes;
+        send.has_sequence = fields.sequence != absent;
         send.attempts = std::max(fields.attempts, 1U);
         send.copies_max = copies_max(fields.max_copies, send);
         if (config.unknown.retries == Choice::yes && !send.idempotent && fields.attempts == 0 &&
@@ -188,6 +189,7 @@ private:
         auto const fill = [](auto& field, auto other, auto unset) {
             field = field == unset ? other : field;
         };
+        fill(fields.sequence, earlier.sequence, absent);
         fill(fields.attempts, earlier.attempts, 0U);
         fill(fields.max_copies, earlier.max_copies, 0U);
         fill(fields.acks, earlier.acks, Acks::unset);
@@ -215,11 +217,11 @@ private:
         }
     }
 
-    std::optional<Malformed> find_double_send() {
+    [[gnu::noinline]] std::optional<Malformed> find_double_send() {
         std::optional<Malformed> flaw;
         for (std::uint32_t const index : shared_values_) {
             const Message& message = pairing_.messages[index];
-            if (message.send == forgotten) {
+            if (message.send == none) {
                 continue;
             }
             for (std::uint32_t other = message.next; other != none;
@@ -236,10 +238,6 @@ private:
                 break;
             }
         }
-        // Replaced messages were kept only while the chains could still change.
-        for (Message& message : pairing_.messages) {
-            message.send = message.send == forgotten ? none : message.send;
-        }
         return flaw;
     }
 
@@ -253,8 +251,6 @@ private:
         auto const mops = history_.sends(history_.ops()[send.invoked]);
         return has_list(send, mops) ? send.invoked : send.last_op();
     }
-
-    static constexpr std::uint32_t forgotten = none - 1;
 
     const History& history_;
     Pairing& pairing_;

@@ -35,9 +35,10 @@ struct Send {
     ProcessId process = 0;
     Status status = Status::indeterminate;
     Acks acks = Acks::all;
-    bool handed = false;
-    bool idempotent = false;
-    bool batch = false;
+    bool handed : 1 = false;
+    bool idempotent : 1 = false;
+    bool batch : 1 = false;
+    bool has_sequence : 1 = false;
 
     /// The op whose mops and fields count: the completion, else the invocation.
     [[nodiscard]] std::uint32_t last_op() const { return completed != none ? completed : invoked; }
