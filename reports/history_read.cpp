@@ -84,12 +84,10 @@ tl::expected<History, ReadError> HistoryReader::read(TextInput& in, FastPath fas
                 "in the first line: then these are different messages",
                 file_, changed)}};
     }
-    Pairing pairing;
-    auto flaw = pair_sends(history_, pairing);
+    auto flaw = find_double_send(history_);
     if (flaw && equal_payloads_ != nullptr) {
         *equal_payloads_ = tell_apart(history_);
-        pairing = {};
-        flaw = pair_sends(history_, pairing);
+        flaw = find_double_send(history_);
     }
     if (flaw) {
         return malformed(lines_of_ops_[flaw->op], flaw->text);

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <utility>
 
 namespace brokersim::reports {
 
@@ -42,7 +43,7 @@ public:
         for (Send& send : pairing_.sends) {
             settle(send);
         }
-        return find_double_send();
+        return first_double_send();
     }
 
 private:
@@ -217,7 +218,7 @@ private:
         }
     }
 
-    [[gnu::noinline]] std::optional<Malformed> find_double_send() {
+    [[gnu::noinline]] std::optional<Malformed> first_double_send() {
         std::optional<Malformed> flaw;
         for (std::uint32_t const index : shared_values_) {
             const Message& message = pairing_.messages[index];
@@ -260,6 +261,39 @@ private:
     std::vector<std::uint32_t> shared_values_;  // messages added to a chain that had one
 };
 
+/// Whether each value is in one op, or in an invocation and a later completion of its process with
+/// an equal list. That completion closes the invocation, unless another one has replaced its
+/// messages: either way one message has the value.
+bool each_value_is_sent_once(const History& history) {
+    constexpr std::uint32_t completed = none - 1;
+    // By value: none, then the position of its invocation, then `completed`.
+    std::vector<std::uint32_t> states(history.names.value_count(), none);
+    std::span const ops{history.ops()};
+    auto const is_same = [](const SendMop& left, const SendMop& right) {
+        return left.key == right.key && left.value == right.value;
+    };
+    for (std::uint32_t position = 0; position < ops.size(); ++position) {
+        const History::Op& op = ops[position];
+        if (op.kind != OpKind::send || op.count == 0) {
+            continue;
+        }
+        auto const mops = history.sends(op);
+        bool const invokes = op.type == OpType::invoke;
+        std::uint32_t const before = states[mops.front().value];
+        if (before != none &&
+            (invokes || before == completed || ops[before].process != op.process ||
+             !std::ranges::equal(history.sends(ops[before]), mops, is_same))) {
+            return false;
+        }
+        for (const SendMop& mop : mops) {
+            if (std::exchange(states[mop.value], invokes ? position : completed) != before) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
 }  // namespace
 
 std::uint32_t Pairing::add_unsent(KeyId key, ValueId value) {
@@ -271,6 +305,11 @@ std::uint32_t Pairing::add_unsent(KeyId key, ValueId value) {
 
 std::optional<Malformed> pair_sends(const History& history, Pairing& pairing) {
     return Pairer{history, pairing}.run();
+}
+
+std::optional<Malformed> find_double_send(const History& history) {
+    Pairing pairing;
+    return each_value_is_sent_once(history) ? std::nullopt : pair_sends(history, pairing);
 }
 
 }  // namespace brokersim::reports

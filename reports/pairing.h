@@ -83,4 +83,8 @@ struct Malformed {
 /// Fills `pairing`; returns an error if the history is malformed.
 [[nodiscard]] std::optional<Malformed> pair_sends(const History& history, Pairing& pairing);
 
+/// The error of pair_sends(), for a caller that needs no pairs. Much faster if each value is in one
+/// send only.
+[[nodiscard]] std::optional<Malformed> find_double_send(const History& history);
+
 }  // namespace brokersim::reports
