@@ -35,8 +35,13 @@ ValueId HistoryReader::value(PlainOp::Name name) {
 std::span<const Record> HistoryReader::records(const PlainOp& op, History::Range range) {
     records_.clear();
     make_room(records_, range.count);
-    for (const PlainOp::Read& read : std::span{op.reads}.subspan(range.first, range.count)) {
-        push_large(records_, {read.offset, value(read.value)});
+    constexpr std::size_t ahead = 16;
+    auto const reads = std::span{op.reads}.subspan(range.first, range.count);
+    for (std::size_t i = 0; i < reads.size(); ++i) {
+        if (i + ahead < reads.size() && reads[i + ahead].value.is_text()) {
+            history_.names.prefetch_value(reads[i + ahead].value.text());
+        }
+        push_large(records_, {reads[i].offset, value(reads[i].value)});
     }
     return records_;
 }

@@ -68,6 +68,12 @@ TextId Texts::find(std::string_view text) const {
     return table_.empty() ? missing : table_[place_of(text, hash_of(text))].id;
 }
 
+void Texts::prefetch(std::string_view text) const {
+    if (!table_.empty()) {
+        __builtin_prefetch(&table_[hash_of(text) & (table_.size() - 1)]);
+    }
+}
+
 TextId Texts::intern(std::string_view text) {
     if (table_.empty()) {
         grow();
@@ -113,14 +119,21 @@ Names::Names() {
 }
 
 ValueId Names::value(std::string_view text) {
+    if (last_prefix_ != Texts::missing && text.starts_with(prefixes_.text(last_prefix_))) {
+        std::size_t const digits = prefixes_.text(last_prefix_).size();
+        if (auto const sequence = parse_decimal(text.substr(digits), INT64_MAX)) {
+            return in_lane(lane_of_prefix_[last_prefix_], *sequence, Kind::message);
+        }
+    }
     std::size_t digits = text.size();  // where those at the end begin
     while (digits > 0 && is_digit(text[digits - 1])) {
         --digits;
     }
     if (digits > 0 && text[digits - 1] == '/') {
         auto const sequence = parse_decimal(text.substr(digits), INT64_MAX);
-        if (std::uint32_t const lane = sequence ? lane_of(text.substr(0, digits - 1)) : 0) {
-            return in_lane(lane, *sequence, Kind::message);
+        last_prefix_ = sequence ? prefix_id(text.substr(0, digits)) : Texts::missing;
+        if (last_prefix_ != Texts::missing) {
+            return in_lane(lane_of_prefix_[last_prefix_], *sequence, Kind::message);
         }
     }
     TextId const id = value_texts_.intern(text);
@@ -152,21 +165,22 @@ std::uint32_t Names::lane_of(RunId run, std::uint32_t client) {
     return last_lane_;
 }
 
-std::uint32_t Names::lane_of(std::string_view prefix) {
+TextId Names::prefix_id(std::string_view prefix) {
     if (TextId const known = prefixes_.find(prefix); known != Texts::missing) {
-        return lane_of_prefix_[known];
+        return known;
     }
-    std::size_t const slash = prefix.find('/');
+    std::string_view const both = prefix.substr(0, prefix.size() - 1);
+    std::size_t const slash = both.find('/');
     if (slash == 0 || slash == std::string_view::npos) {
-        return 0;
+        return Texts::missing;
     }
-    auto const client = parse_decimal(prefix.substr(slash + 1), UINT32_MAX);
+    auto const client = parse_decimal(both.substr(slash + 1), UINT32_MAX);
     if (!client) {
-        return 0;
+        return Texts::missing;
     }
-    prefixes_.intern(prefix);
-    return lane_of_prefix_.emplace_back(
-        lane_of(run(prefix.substr(0, slash)), static_cast<std::uint32_t>(*client)));
+    lane_of_prefix_.push_back(
+        lane_of(run(both.substr(0, slash)), static_cast<std::uint32_t>(*client)));
+    return prefixes_.intern(prefix);
 }
 
 ValueId Names::in_lane(std::uint32_t lane, std::int64_t number, Kind kind) {

@@ -33,6 +33,8 @@ public:
     TextId intern(std::string_view text);
     /// `missing` if the text was never interned.
     [[nodiscard]] TextId find(std::string_view text) const;
+    /// Begins to load the slot of a text that will soon be interned.
+    void prefetch(std::string_view text) const;
     /// The view stays valid until the next intern().
     [[nodiscard]] std::string_view text(TextId id) const {
         return {arena_.data() + begins_[id], begins_[id + 1] - begins_[id]};
@@ -78,6 +80,8 @@ public:
     ProcessId process(std::int64_t number);
     ProcessId process(std::string_view text);
     TextId text(std::string_view text) { return texts_.intern(text); }
+    /// Lets the cache misses of several look-ups overlap: call it some values ahead.
+    void prefetch_value(std::string_view text) const { value_texts_.prefetch(text); }
 
     /// The processes that are not clients.
     static constexpr ProcessId drain = 0;
@@ -132,8 +136,8 @@ private:
 
     ProcessId find_or_add(ProcessId& id, Process process);
     std::uint32_t lane_of(RunId run, std::uint32_t client);
-    /// The lane of the texts that begin with this RUN/CLIENT; 0 if it has another form.
-    std::uint32_t lane_of(std::string_view prefix);
+    /// Finds or adds RUN/CLIENT/ in `prefixes_`; Texts::missing if the text has another form.
+    TextId prefix_id(std::string_view prefix);
     ValueId in_lane(std::uint32_t lane, std::int64_t number, Kind kind);
     ValueId add_to_lane(std::uint32_t lane, std::int64_t number, Kind kind);
 
@@ -146,7 +150,8 @@ private:
     std::vector<Lane> lanes_;  // lane 0 holds the integers
     std::map<std::pair<RunId, std::uint32_t>, std::uint32_t> lane_ids_;
     std::uint32_t last_lane_ = 0;
-    Texts prefixes_;  // RUN/CLIENT
+    Texts prefixes_;  // RUN/CLIENT/
+    TextId last_prefix_ = Texts::missing;
     std::vector<std::uint32_t> lane_of_prefix_;
     Texts far_;  // the bytes of lane and number, for numbers too sparse for `ids`
     std::vector<ValueId> value_of_far_;
