@@ -1,10 +1,13 @@
 // Counts records by run, compares them with the sampled ends, and repeats the naive comparison.
 #include "reports/trust.h"
 
+#include "reports/large_arrays.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 #include <tuple>
 #include <utility>
@@ -32,7 +35,11 @@ void sort_distinct(std::vector<T>& values) {
 class Assessor {
 public:
     Assessor(const History& history, const Judgement& judgement)
-        : history_{history}, judgement_{judgement}, sent_(history.names.value_count()) {}
+        : history_{history},
+          judgement_{judgement},
+          sent_(history.names.value_count()),
+          acked_(history.names.value_count()),
+          used_keys_(history.names.key_count()) {}
 
     Trust assess() {
         collect();
@@ -64,27 +71,38 @@ private:
             collect_records(key, history_.drain_of(*op).records);
         }
         sort_distinct(reads_);
+        collect_senders();
     }
 
     void collect_send(const History::Op& op) {
         for (const SendMop& mop : history_.sends(op)) {
-            sent_keys_.insert(mop.key);
-            MessageName name{};
-            if (history_.names.message_name(mop.value, name)) {
-                own_runs_.insert(name.run);
-                own_clients_.insert(name.client);
-            }
+            used_keys_[mop.key] = true;
             sent_[mop.value] = true;
             if (op.type == OpType::ok) {
-                acked_.push_back(mop.value);
+                acked_[mop.value] = true;
             }
+        }
+    }
+
+    void collect_senders() {
+        std::optional<MessageName> previous;
+        for (ValueId value = 0; value < sent_.size(); ++value) {
+            MessageName name{};
+            if (!sent_[value] || !history_.names.message_name(value, name)) {
+                continue;
+            }
+            if (!previous || previous->run != name.run) {
+                own_runs_.insert(name.run);
+            }
+            several_clients_ |= previous && previous->client != name.client;
+            previous = name;
         }
     }
 
     void collect_records(KeyId key, History::Range range) {
         for (const Record& record : history_.records(range)) {
-            reads_.push_back({key, record.offset, record.value});
-            read_keys_.insert(key);
+            push_large(reads_, {key, record.offset, record.value});
+            used_keys_[key] = true;
         }
     }
 
@@ -95,8 +113,8 @@ private:
         for (const Read& read : reads_) {
             ++trust_.read;
             MessageName name{};
-            bool const named = history_.names.message_name(read.value, name);
-            if (named && !own_runs_.contains(name.run)) {
+            if (!sent_[read.value] && history_.names.message_name(read.value, name) &&
+                !own_runs_.contains(name.run)) {
                 ++runs[name.run];
                 ++trust_.foreign;
             } else if (!sent_[read.value]) {
@@ -136,46 +154,51 @@ private:
     }
 
     void compare_bare_ids() {
-        using Bare = std::tuple<std::uint32_t, std::int64_t, ValueId>;
-        // With one client, ids are the bare sequence numbers; with several, they include the
-        // client.
-        bool const several = own_clients_.size() > 1;
-        auto const bare = [&](ValueId value) {
-            MessageName name{};
-            return history_.names.message_name(value, name)
-                       ? Bare{several ? name.client : 0, name.sequence, no_value}
-                       : Bare{0, 0, value};
+        struct Uses {
+            bool sent = false;
+            bool received = false;
         };
-        std::vector<Bare> sent;
-        std::vector<Bare> received;
-        for (ValueId const value : acked_) {
-            sent.push_back(bare(value));
-        }
+        auto const count = [&](Uses uses) {
+            trust_.bare.sent += uses.sent ? 1 : 0;
+            trust_.bare.received += uses.received ? 1 : 0;
+            trust_.bare.missing += uses.sent && !uses.received ? 1 : 0;
+        };
+        std::vector<bool> received(acked_.size());
         for (const Read& read : reads_) {
-            received.push_back(bare(read.value));
+            received[read.value] = true;
         }
-        sort_distinct(sent);
-        sort_distinct(received);
-        trust_.bare.sent = static_cast<std::int64_t>(sent.size());
-        trust_.bare.received = static_cast<std::int64_t>(received.size());
-        trust_.bare.missing = std::count_if(sent.begin(), sent.end(), [&](const Bare& id) {
-            return !std::binary_search(received.begin(), received.end(), id);
-        });
+        // With one client, ids are the bare sequence numbers; with several, they include the
+        // client. Messages of different runs may share one; any other value is its own id.
+        Names bare;
+        RunId const any_run = bare.run("");
+        std::vector<Uses> shared;  // by id in `bare`
+        for (ValueId value = 0; value < acked_.size(); ++value) {
+            MessageName name{};
+            if (!history_.names.message_name(value, name)) {
+                count({acked_[value], received[value]});
+                continue;
+            }
+            ValueId const id =
+                bare.value(any_run, several_clients_ ? name.client : 0, name.sequence);
+            Uses& uses = id < shared.size() ? shared[id] : shared.emplace_back();
+            uses.sent |= acked_[value];
+            uses.received |= received[value];
+        }
+        std::for_each(shared.begin(), shared.end(), count);
         trust_.bare.duplicates = trust_.read - trust_.bare.received;
     }
 
     void give_reasons() {
-        std::set<KeyId> keys = sent_keys_;
-        keys.insert(read_keys_.begin(), read_keys_.end());
-        auto const undrained = std::count_if(keys.begin(), keys.end(),
-                                             [&](KeyId key) { return !drained_.contains(key); });
+        auto const keys = std::count(used_keys_.begin(), used_keys_.end(), true);
+        auto const undrained =
+            keys - std::count_if(drained_.begin(), drained_.end(),
+                                 [&](const auto& drain) { return used_keys_[drain.first]; });
         bool const short_of_end = trust_.sampled != absent && trust_.read < trust_.sampled;
         bool const stopped = history_.config.reader_stops_at > 0 || !ends_.empty();
         if (undrained > 0 && stopped && short_of_end) {
             trust_.reasons.emplace_back("reader stopped before the sampled end");
         } else if (undrained > 0) {
-            trust_.reasons.push_back(
-                fmt::format("{} of {} keys not drained", undrained, keys.size()));
+            trust_.reasons.push_back(fmt::format("{} of {} keys not drained", undrained, keys));
         }
         if (trust_.foreign > 0) {
             trust_.reasons.push_back(fmt::format("{} foreign records in the log", trust_.foreign));
@@ -186,12 +209,11 @@ private:
     const Judgement& judgement_;
     Trust trust_;
     std::vector<Read> reads_;
-    std::vector<ValueId> acked_;
-    std::vector<bool> sent_;  // by value
+    std::vector<bool> sent_;       // by value
+    std::vector<bool> acked_;      // by value
+    std::vector<bool> used_keys_;  // by key: a message was sent or read there
     std::set<RunId> own_runs_;
-    std::set<std::uint32_t> own_clients_;
-    std::set<KeyId> sent_keys_;
-    std::set<KeyId> read_keys_;
+    bool several_clients_ = false;
     std::map<KeyId, const History::Op*> drained_;
     std::map<KeyId, const History::Op*> ends_;
 };
