@@ -30,6 +30,12 @@ public:
         return std::string_view{begin, end};
     }
 
+    /// Where the next line begins, if next() will return it without moving or reading anything;
+    /// else nullptr.
+    [[nodiscard]] const char* peek() const {
+        return next_ == whole_ ? nullptr : buffer_.get() + next_;
+    }
+
     /// Whether no text follows the line that next() returned. May wait for input.
     [[nodiscard]] bool is_last();
 

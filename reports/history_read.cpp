@@ -30,7 +30,9 @@ tl::expected<History, ReadError> HistoryReader::read(TextInput& in, FastPath fas
     while (auto const next = lines.next()) {
         std::string_view const line = *next;
         ++line_;
-        if (has_header_ && fast_path == FastPath::on && read_plain_op(line)) {
+        const PlainOp* const plain =
+            has_header_ && fast_path == FastPath::on ? scan(line, lines.peek()) : nullptr;
+        if (plain != nullptr && read_plain_op(*plain)) {
             continue;
         }
         std::size_t const begin = line.find_first_not_of(" \t");

@@ -7,10 +7,33 @@
 
 namespace brokersim::reports {
 
-bool HistoryReader::read_plain_op(std::string_view line) {
-    const PlainOp& op = plain_;
-    if (!plain_.scan(line) ||
-        (op.pos != absent && op.pos != static_cast<std::int64_t>(lines_of_ops_.size()))) {
+const PlainOp* HistoryReader::scan(std::string_view line, const char* following) {
+    Scanned& current = scanned_[line_ % 2];
+    if (current.line != line_) {
+        // NOLINTNEXTLINE(bugprone-suspicious-stringview-data-usage): a line feed ends it
+        current.is_plain = current.op.scan(line.data());
+    }
+    if (following != nullptr) {
+        Scanned& next = scanned_[(line_ + 1) % 2];
+        next.line = line_ + 1;
+        next.is_plain = next.op.scan(following);
+        if (next.is_plain && next.op.type == OpType::invoke) {
+            for (const PlainOp::Sent& sent : next.op.sends) {
+                prefetch(sent.value);
+            }
+        }
+    }
+    return current.is_plain ? &current.op : nullptr;
+}
+
+void HistoryReader::prefetch(PlainOp::Name value) const {
+    if (value.is_text()) {
+        history_.names.prefetch_value(value.text());
+    }
+}
+
+bool HistoryReader::read_plain_op(const PlainOp& op) {
+    if (op.pos != absent && op.pos != static_cast<std::int64_t>(lines_of_ops_.size())) {
         return false;
     }
     process_ = op.process.is_text() ? history_.names.process(op.process.text())
@@ -38,8 +61,8 @@ std::span<const Record> HistoryReader::records(const PlainOp& op, History::Range
     constexpr std::size_t ahead = 16;
     auto const reads = std::span{op.reads}.subspan(range.first, range.count);
     for (std::size_t i = 0; i < reads.size(); ++i) {
-        if (i + ahead < reads.size() && reads[i + ahead].value.is_text()) {
-            history_.names.prefetch_value(reads[i + ahead].value.text());
+        if (i + ahead < reads.size()) {
+            prefetch(reads[i + ahead].value);
         }
         push_large(records_, {reads[i].offset, value(reads[i].value)});
     }

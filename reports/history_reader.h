@@ -62,8 +62,12 @@ private:
         return history_.names.key(json_fields::text(json, "key"));
     }
 
+    /// The op of a line; nullptr if the scanner declines it. Also scans the following line, if
+    /// there is one, so that its values are in the cache when the next call returns it.
+    const PlainOp* scan(std::string_view line, const char* following);
+    void prefetch(PlainOp::Name value) const;
     /// Returns false if the line is for read_line().
-    bool read_plain_op(std::string_view line);
+    bool read_plain_op(const PlainOp& op);
     bool add_plain_send(const PlainOp& op);
     bool add_plain_poll(const PlainOp& op);
     bool add_plain_drain(const PlainOp& op);
@@ -116,7 +120,12 @@ private:
     bool transactional_ = false;
     // State of the op being read.
     FlatJson document_;
-    PlainOp plain_;
+    struct Scanned {
+        std::uint32_t line = 0;
+        bool is_plain = false;
+        PlainOp op;
+    };
+    std::array<Scanned, 2> scanned_;  // even and odd lines
     std::vector<SendMop> mops_;
     std::vector<Record> records_;
     OpType type_ = OpType::info;

@@ -51,7 +51,7 @@ private:
 
 class PlainScanner {
 public:
-    PlainScanner(std::string_view line, PlainOp& op) : in_{line.data()}, op_{op} {}
+    PlainScanner(const char* line, PlainOp& op) : in_{line}, op_{op} {}
 
     bool scan() {
         Members members;
@@ -276,7 +276,7 @@ private:
 
 }  // namespace
 
-[[gnu::flatten]] bool PlainOp::scan(std::string_view line) {
+[[gnu::flatten]] bool PlainOp::scan(const char* line) {
     time = absent;
     pos = absent;
     fields = {};

@@ -59,8 +59,9 @@ struct PlainOp {
         bool has_records = false;
     };
 
-    /// Scans a line of TextLines. Returns false if it declines; the members then mean nothing.
-    [[nodiscard]] bool scan(std::string_view line);
+    /// Scans a line of TextLines up to its line feed. Returns false if it declines; the members
+    /// then mean nothing.
+    [[nodiscard]] bool scan(const char* line);
 
     OpKind kind = OpKind::send;
     OpType type = OpType::info;

@@ -39,7 +39,7 @@ const std::vector<std::string> plain_lines{
 
 bool is_plain(const std::string& line) {
     std::string const padded = line + std::string(TextLines::padding_bytes, '\n');
-    return PlainOp{}.scan(std::string_view{padded}.substr(0, line.size()));
+    return PlainOp{}.scan(padded.c_str());
 }
 
 /// All that a reader found, also what the text of a history does not show.
@@ -171,6 +171,24 @@ TEST_CASE("plain ops: both paths agree on what earlier lines forbid, and on cut 
         }
         require_same_outcome(first + "\n" + plain_header);
     }
+}
+
+TEST_CASE("plain ops: both paths agree on a history of many blocks", "[reports]") {
+    std::string text = plain_header;
+    std::string records;
+    for (int i = 0; i < 5'000; ++i) {
+        text += fmt::format(R"({{"process":1,"type":"invoke","f":"send",{}"mops":[{{"f":"send",)"
+                            R"("key":"t/0","value":"m{}"}}]}}{})",
+                            i % 7 == 0 ? R"("other":0,)" : "", i, i % 1'000 == 0 ? "\r\n" : "\n");
+        records += fmt::format(R"({}[{},"m{}"])", i == 0 ? "" : ",", i, i);
+    }
+    text += R"({"process":"drain","type":"ok","f":"drain","key":"t/0","start":0,"hw":5000,)"
+            R"("records":[)" +
+            records + "]}";
+
+    std::string const outcome = outcome_of(text, HistoryReader::FastPath::on);
+    CHECK((outcome == outcome_of(text, HistoryReader::FastPath::off)));
+    CHECK(outcome.starts_with(R"({"format")"));
 }
 
 TEST_CASE("plain ops: both paths agree on random histories", "[reports]") {
