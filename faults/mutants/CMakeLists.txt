@@ -14,6 +14,7 @@ set(mutant_names
     age-of-the-first-record
     append-behind-torn-tail
     append-time-ignored
+    appends-postpone-heartbeats
     big-batch-never-fetched
     boot-trusts-the-cache
     cache-believed-twice
@@ -91,6 +92,7 @@ set(mutant_names
     quorum-list-unsorted
     quorum-of-two-periods
     read-back-past-commit
+    read-back-starves
     read-back-unchecked
     read-before-own-commit
     read-index-unconfirmed
@@ -99,6 +101,7 @@ set(mutant_names
     recovered-frames-unchecked
     refused-after-wait-stays-muted
     rejection-repeats-window
+    rejection-seems-stale
     removed-leader-stays
     removed-voter-campaigns
     removed-voter-never-runs
