@@ -10,6 +10,7 @@ import signal
 import socket
 import subprocess
 import sys
+import tarfile
 import tempfile
 import unittest
 
@@ -185,8 +186,7 @@ class OtherClusters(Live):
                          "--on", f"start=sh {start} {{node}} > /dev/null")
         self.assertIn("402 acknowledged  0 lost  0 duplicated", text)
 
-    def test_empty_topic_with_control_record(self):
-        """A leader that has not heard from every broker writes a record that no client sees."""
+    def test_topic_must_be_empty(self):
         cluster = Cluster(BROKERD, flags=("--topic", "orders"))
         self.addCleanup(cluster.__exit__)
         for broker in (1, 2, 3):
@@ -197,8 +197,20 @@ class OtherClusters(Live):
         words = ("--cluster", cluster.brokers, "--topic", "orders")
         self.assertIn("201 acknowledged  0 lost  0 duplicated",
                       self.live(scenario(cluster=one), *words))
-        self.assertIn("holds a record at offset 1;",
+        self.assertIn("holds a record at offset 0;",
                       self.live(scenario(cluster=one), *words, code=2))
+
+    def test_control_record_is_no_record(self):
+        """In a log of the first release, offset 0 is a record that no client sees."""
+        cluster = Cluster(BROKERD, 1, ("--topic", "orders:2"))
+        self.addCleanup(cluster.__exit__)
+        with tarfile.open(TOP / "tests/released/d0b4304/brokerd-clean.tar.xz") as archive:
+            archive.extractall(cluster.folder)
+        (cluster.folder / "clean").rename(cluster.folder / "1")
+        cluster.form()
+        one = {"brokers": 1, "topics": [{"name": "orders", "partitions": 2}]}
+        self.assertIn("holds a record at offset 1;", self.live(
+            scenario(cluster=one), "--cluster", cluster.brokers, "--topic", "orders", code=2))
 
     def test_mock_cluster(self):
         """An implementation that is not ours."""

@@ -97,7 +97,8 @@ TEST_CASE("a fault may wait only for what can be seen from outside") {
 
 TEST_CASE("brokerd gets the settings that it has flags for") {
     Adapted const plan = adapted(cut, LivePlace::local);
-    CHECK(plan.flags == Words{"--segment-bytes", "2097152", "--durability", "fsync"});
+    CHECK(plan.flags ==
+          Words{"--segment-bytes", "2097152", "--durability", "fsync", "--strict-sequences"});
     CHECK(std::any_of(plan.notes.begin(), plan.notes.end(), [](const std::string& note) {
         return note.starts_with("wal.group_max_batches keeps");
     }));
