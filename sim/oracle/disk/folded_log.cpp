@@ -3,21 +3,37 @@
 
 #include "broker_core/base/hash.h"
 
+#include <algorithm>
+#include <array>
+
 namespace brokersim {
 
-std::uint64_t payload_hash_of(broker::ByteSpan payload) {
+namespace {
+
+constexpr std::size_t block_bytes = 16;
+
+std::uint64_t fold_block(std::uint64_t state, const std::byte* block) {
     __extension__ using Wide = unsigned __int128;
     constexpr std::uint64_t odd = 0x9e3779b97f4a7c15ULL;
+    Wide const product = Wide{broker::load_le<std::uint64_t>(block) ^ odd} *
+                         (broker::load_le<std::uint64_t>(block + 8) ^ state);
+    return state +
+           (static_cast<std::uint64_t>(product) ^ static_cast<std::uint64_t>(product >> 64U));
+}
+
+}  // namespace
+
+std::uint64_t payload_hash_of(broker::ByteSpan payload) {
     std::uint64_t state = broker::mix64(payload.size());
     const std::byte* at = payload.data();
-    const std::byte* const end = at + payload.size() / 16 * 16;
+    const std::byte* const end = at + payload.size() / block_bytes * block_bytes;
 #pragma GCC unroll 4
-    for (; at != end; at += 16) {
-        Wide const product = Wide{broker::load_le<std::uint64_t>(at) ^ odd} *
-                             (broker::load_le<std::uint64_t>(at + 8) ^ state);
-        state += static_cast<std::uint64_t>(product) ^ static_cast<std::uint64_t>(product >> 64U);
+    for (; at != end; at += block_bytes) {
+        state = fold_block(state, at);
     }
-    return broker::hash_bytes(payload.last(payload.size() % 16), state);
+    std::array<std::byte, block_bytes> rest{};
+    std::copy_n(at, payload.size() % block_bytes, rest.begin());
+    return broker::mix64(fold_block(state, rest.data()));
 }
 
 std::uint64_t chain_next(std::uint64_t previous, LogIndex index, Term term, bool control,
