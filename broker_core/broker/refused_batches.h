@@ -3,7 +3,7 @@
 // A partition that accepts any sequence of an unknown producer can store the second batch of a
 // pipeline after it refused the first one, say because it became the leader in between. The first
 // batch then stays out of order forever (KAFKA-15591). So the broker remembers the earliest
-// refused batch of each connection and partition, and refuses later ones until that one returns.
+// refused batch of each connection and partition, and refuses later ones of an unknown producer.
 #pragma once
 
 #include "broker_core/base/ids.h"
