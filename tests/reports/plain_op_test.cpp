@@ -20,22 +20,22 @@ const std::string plain_header =
 
 /// Together they have every member that the scanner knows.
 const std::vector<std::string> plain_lines{
-    R"({"process": "p", "type": "invoke", "f": "send", "mops": [{"f": "send", "key": "t/0", )"
-    R"("value": "r/1/0", "offset": null}], "time": 1700000000000000000, "pos": 0})",
-    R"({"process":1,"type":"ok","f":"send","mops":[{"f":"send","key":"t/0","value":-5,"offset":0,)"
-    R"("record_key":"a"},{"f":"send","key":"t/0","value":"6","offset":1}],"attempts":2,"pid":7,)"
-    R"("epoch":0,"seq":10,"acks":"1","idempotent":true,"max_copies":3,"batch":true})",
-    R"({"batch":false,"acks":"0","mops":[{"value":"","key":"","f":"send"}],"f":"send",)"
-    R"("type":"fail","process":-1})",
+    (R"({"process": "p", "type": "invoke", "f": "send", "mops": [{"f": "send", "key": "t/0", )"
+     R"("value": "r/1/0", "offset": null}], "time": 1700000000000000000, "pos": 0})"),
+    (R"({"process":1,"type":"ok","f":"send","mops":[{"f":"send","key":"t/0","value":-5,"offset":0,)"
+     R"("record_key":"a"},{"f":"send","key":"t/0","value":"6","offset":1}],"attempts":2,"pid":7,)"
+     R"("epoch":0,"seq":10,"acks":"1","idempotent":true,"max_copies":3,"batch":true})"),
+    (R"({"batch":false,"acks":"0","mops":[{"value":"","key":"","f":"send"}],"f":"send",)"
+     R"("type":"fail","process":-1})"),
     R"({"process":2,"type":"invoke","f":"poll","mops":[{"f":"poll"}]})",
-    R"({"process":2,"type":"info","f":"poll","mops":[{"f":"poll","records":null},)"
-    R"({"f":"poll","records":{}}]})",
-    R"({"process":2,"type":"ok","f":"poll","mops":[{"f":"poll","records":{"t/0":[[0,-5],[1,6]],)"
-    R"("t/1":[]},"hw":{"t/1":0,"t/0":2},"from":{"t/0":0},"epoch":{"t/1":1}}]})",
-    R"({"f": "poll", "mops": [{"hw": {"t/1": 1, "t/0": 1}, "records": {"t/1": [[0, "x"]], )"
-    R"("t/0": [[0, "y"]]}, "f": "poll"}], "process": 3, "type": "ok"})",
-    R"({"process":"drain","type":"ok","f":"drain","key":"t/0","start":0,"hw":4,)"
-    R"("records":[[0,"-5"],[1,"r/1/0"]],"control":[2,3],"epoch":1})"};
+    (R"({"process":2,"type":"info","f":"poll","mops":[{"f":"poll","records":null},)"
+     R"({"f":"poll","records":{}}]})"),
+    (R"({"process":2,"type":"ok","f":"poll","mops":[{"f":"poll","records":{"t/0":[[0,-5],[1,6]],)"
+     R"("t/1":[]},"hw":{"t/1":0,"t/0":2},"from":{"t/0":0},"epoch":{"t/1":1}}]})"),
+    (R"({"f": "poll", "mops": [{"hw": {"t/1": 1, "t/0": 1}, "records": {"t/1": [[0, "x"]], )"
+     R"("t/0": [[0, "y"]]}, "f": "poll"}], "process": 3, "type": "ok"})"),
+    (R"({"process":"drain","type":"ok","f":"drain","key":"t/0","start":0,"hw":4,)"
+     R"("records":[[0,"-5"],[1,"r/1/0"]],"control":[2,3],"epoch":1})")};
 
 bool is_plain(const std::string& line) {
     std::string const padded = line + std::string(TextLines::padding_bytes, '\n');
