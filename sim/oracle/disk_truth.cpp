@@ -106,6 +106,9 @@ void DiskTruth::written(std::uint32_t node, std::uint32_t inode, std::uint64_t o
         if (!header) {
             return;  // a partial first write: nothing that a recovery could use
         }
+        if (header->segment == entry.remade_of) {
+            return;  // the write of the new header failed, and left the old one
+        }
         if (std::optional<SegmentId> const former = std::exchange(entry.remade_of, std::nullopt)) {
             log.unlink_segment(*former, false);
         }

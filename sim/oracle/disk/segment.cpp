@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <optional>
-#include <utility>
 
 namespace brokersim {
 
@@ -37,40 +36,15 @@ void Segment::read(std::uint64_t offset, ByteSpan data, bool durable) {
     }
     offset += known;
     data = data.subspan(known);
-    std::vector<Fragment>& parts = durable ? durable_in_part_ : written_in_part_;
-    auto before = std::find_if(parts.begin(), parts.end(), [=](const Fragment& part) {
-        return part.offset + part.bytes.size() == offset;
-    });
-    if (before == parts.end()) {
-        // A write that a full disk rejected may have happened in part, and comes again.
-        before = std::find_if(parts.begin(), parts.end(), [=](const Fragment& part) {
-            return part.offset < offset && offset < part.offset + part.bytes.size();
+    UnparsedBytes& unparsed = durable ? durable_in_part_ : written_in_part_;
+    std::uint64_t const end = offset + data.size();
+    // Most writes hold whole frames, and need no copy.
+    std::uint64_t const whole =
+        unparsed.touches(offset, end) ? offset : parse(offset, data, durable);
+    if (whole < end) {
+        unparsed.add(whole, data.subspan(whole - offset), [&](std::uint64_t from, ByteSpan bytes) {
+            return parse(from, bytes, durable);
         });
-    }
-    std::uint64_t whole = 0;
-    broker::Bytes joined;
-    if (before == parts.end()) {
-        whole = parse(offset, data, durable);
-    } else {
-        joined = std::move(before->bytes);
-        joined.resize(offset - before->offset);
-        broker::append(joined, data);
-        std::uint64_t const begin = before->offset;
-        parts.erase(before);
-        whole = parse(begin, joined, durable);
-        // Where nothing comes of both, the part may be what the file held as another segment, which
-        // is durable only now.
-        std::uint64_t const alone = whole == begin ? parse(offset, data, durable) : offset;
-        if (alone == offset) {
-            offset = begin;
-            data = joined;
-        } else {
-            whole = alone;
-        }
-    }
-    if (whole < offset + data.size()) {
-        ByteSpan const rest = data.subspan(whole - offset);
-        parts.push_back(Fragment{whole, broker::Bytes{rest.begin(), rest.end()}});
     }
 }
 
@@ -98,10 +72,6 @@ std::uint64_t Segment::parse(std::uint64_t offset, ByteSpan data, bool durable) 
             return at;
         }
         at = wal::frame_end(start, *frame_header);
-        // What the file held there before is no beginning of a later frame.
-        std::erase_if(durable ? durable_in_part_ : written_in_part_, [&](const Fragment& part) {
-            return part.offset < at && start < part.offset + part.bytes.size();
-        });
         bool const is_last = frames.empty() || frames.back().offset < start;
         auto const place = is_last ? frames.end()
                                    : std::lower_bound(frames.begin(), frames.end(), start,

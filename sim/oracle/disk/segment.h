@@ -4,6 +4,7 @@
 #include "broker_core/base/bytes.h"
 #include "broker_core/base/ids.h"
 #include "broker_core/wal/frame.h"
+#include "sim/oracle/disk/unparsed_bytes.h"
 
 #include <cstdint>
 #include <vector>
@@ -53,18 +54,13 @@ struct Segment {
     void lose_power();
 
 private:
-    struct Fragment {
-        std::uint64_t offset = 0;
-        broker::Bytes bytes;
-    };
-
     /// How many bytes from `offset` on, inside the header or a frame, bring nothing new: padding,
     /// or what was written or made durable before.
     [[nodiscard]] std::uint64_t known_at(std::uint64_t offset, bool durable) const;
 
     // Bytes behind the last whole frame of writes that were cut short: their rest comes later.
-    std::vector<Fragment> written_in_part_;
-    std::vector<Fragment> durable_in_part_;
+    UnparsedBytes written_in_part_;
+    UnparsedBytes durable_in_part_;
 };
 
 }  // namespace brokersim

@@ -266,6 +266,49 @@ TEST_CASE("disk truth: a rejected write may have happened in part, and comes aga
     CHECK(file.frames.size() == 1);
 }
 
+TEST_CASE("disk truth: frames are found however their pieces overlap and interleave", "[sim]") {
+    constexpr std::size_t frames = 6;
+    for (std::uint64_t seed = 0; seed < 300; ++seed) {
+        broker::Random random{seed, "test.truth.pieces"};
+        Segment file;
+        file.header.segment = SegmentId{1};
+        struct Write {
+            std::uint64_t begin;
+            std::uint64_t next;
+            std::uint64_t end;
+        };
+        std::vector<Write> pending;
+        Bytes wanted(wal::segment_header_bytes);
+        for (std::size_t index = 1; index <= frames; ++index) {
+            wal::FrameHeader header;
+            header.flags = wal::frame_entry;
+            header.index = LogIndex{index};
+            std::uint64_t const at = wal::frame_start(wanted.size());
+            wanted.resize(at);
+            wal::encode_frame(wanted, header, Bytes(1 + random.below(900), std::byte{7}),
+                              file.header.segment, at);
+            pending.push_back(Write{at, at, wanted.size()});
+        }
+        Bytes content(wanted.size() + 100, std::byte{0xee});  // a recycled file
+        while (!pending.empty()) {
+            Write& write = pending[random.below(pending.size())];
+            if (random.below(8) == 0) {
+                file.read(0, content, false);  // a failed write: the disk reports the whole file
+                write.next = write.begin;
+                continue;
+            }
+            ByteSpan const piece =
+                ByteSpan{wanted}.subspan(write.next, 1 + random.below(write.end - write.next));
+            std::ranges::copy(piece, content.begin() + static_cast<std::ptrdiff_t>(write.next));
+            file.read(write.next, piece, false);
+            write.next += piece.size();
+            std::erase_if(pending, [](const Write& one) { return one.next == one.end; });
+        }
+        INFO("seed " << seed);
+        REQUIRE(file.frames.size() == frames);
+    }
+}
+
 TEST_CASE("disk truth: every bit and the length of a payload change its hash", "[sim]") {
     std::set<std::uint64_t> hashes;
     std::size_t payloads = 0;
@@ -362,19 +405,29 @@ TEST_CASE("disk truth: truncated entries are not owed, even if the truncation is
     CHECK(owed_end(truth.files(1, PartitionId{}), LogIndex{1}, truncation) == LogIndex{1});
 }
 
-TEST_CASE("disk truth: a segment that is reopened to be synced stays what it is", "[sim]") {
-    DiskTruth truth{1, 1};
-    std::string const name = wal::segment_name(PartitionId{}, SegmentId{1});
+namespace {
+
+/// A segment file with one entry.
+Bytes segment_with(SegmentId id, LogIndex index) {
     wal::SegmentHeader header;
-    header.segment = SegmentId{1};
-    header.first_index = LogIndex{1};
+    header.segment = id;
+    header.first_index = index;
     Bytes content = wal::encode_segment_header(header);
     std::uint64_t const at = content.size();
     wal::FrameHeader frame;
     frame.flags = wal::frame_entry;
-    frame.index = LogIndex{1};
+    frame.index = index;
     frame.previous = wal::segment_header_crc(content);
-    wal::encode_frame(content, frame, Bytes(10), header.segment, at);
+    wal::encode_frame(content, frame, Bytes(10), id, at);
+    return content;
+}
+
+}  // namespace
+
+TEST_CASE("disk truth: a segment that is reopened to be synced stays what it is", "[sim]") {
+    DiskTruth truth{1, 1};
+    std::string const name = wal::segment_name(PartitionId{}, SegmentId{1});
+    Bytes const content = segment_with(SegmentId{1}, LogIndex{1});
     constexpr std::uint32_t inode = 3;
     truth.file_created(1, inode, name);
     truth.written(1, inode, 0, content);
@@ -389,6 +442,22 @@ TEST_CASE("disk truth: a segment that is reopened to be synced stays what it is"
 
     CHECK(truth.written_log(1, PartitionId{}).last_index() == LogIndex{1});
     CHECK(truth.durable_log(1, PartitionId{}).last_index() == LogIndex{1});
+}
+
+TEST_CASE("disk truth: a recycled segment takes its new header after a failed write", "[sim]") {
+    DiskTruth truth{1, 1};
+    std::string const old_name = wal::segment_name(PartitionId{}, SegmentId{1});
+    Bytes const old_content = segment_with(SegmentId{1}, LogIndex{7});
+    constexpr std::uint32_t inode = 3;
+    truth.file_created(1, inode, old_name);
+    truth.written(1, inode, 0, old_content);
+    truth.file_reopened(1, inode, old_name);
+
+    truth.written(1, inode, 0, old_content);  // what the file holds after the failed write
+    truth.written(1, inode, 0, segment_with(SegmentId{2}, LogIndex{1}));
+    truth.linked(1, inode, wal::segment_name(PartitionId{}, SegmentId{2}), false);
+
+    CHECK(truth.written_log(1, PartitionId{}).last_index() == LogIndex{1});
 }
 
 }  // namespace brokersim
