@@ -3,10 +3,12 @@
   answers_test.py BROKERD PRODUCER MODULES [CASE ..]     setting.py says what these are
 """
 
+import concurrent.futures
 import json
 import pathlib
 import re
 import signal
+import subprocess
 import time
 import unittest
 
@@ -191,6 +193,45 @@ class Costs(Cases):
         kcat.produce(cluster.brokers, "orders", 0, 20_000)
         self.assertLess(cluster.data_bytes(1), 900 * MIB)
         self.assertLess(self.memory(cluster), 256 * MIB)
+
+
+class Warnings(unittest.TestCase):
+    """What brokerd tells its operator."""
+
+    def test_full_disk(self):
+        """ENOSPC in allocated space stops no broker, and loses no acknowledged record."""
+        kcat = client("kcat")
+        shim = pathlib.Path(client("librdkafka")).resolve().with_name("libfull_disk.so")
+        for operation in ("write", "sync"):
+            with self.subTest(operation), Cluster(BROKERD, 1, ("--topic", "orders")) as cluster:
+                cluster.launcher = ["env", f"LD_PRELOAD={shim}", f"FULL_DISK={cluster.folder}/full",
+                                    "ASAN_OPTIONS=verify_asan_link_order=0"]
+                kcat.produce(cluster.form().brokers, "orders", 0, 100)
+                marker = cluster.folder / f"full.{operation}"
+                marker.touch()
+                with concurrent.futures.ThreadPoolExecutor(1) as pool:
+                    waiting = pool.submit(kcat.produce, cluster.brokers, "orders", 100, 100)
+                    cluster.hear(1, "the disk is full")
+                    self.assertEqual(kcat.consume(cluster.brokers, "orders"), numbers(100))
+                    self.assertFalse(waiting.done())
+                    marker.unlink()
+                    waiting.result()
+                cluster.hear(1, "the disk has space again")
+                cluster.end(1, signal.SIGKILL)
+                cluster.start(1)
+                cluster.hear(1, "accepts clients", times=2)
+                self.assertEqual(kcat.consume(cluster.brokers, "orders"), numbers(200))
+
+    def test_no_authentication(self):
+        """The open port lies in a network namespace of its own, which nothing else reaches."""
+        alone = ["unshare", "--map-root-user", "--net"]
+        if subprocess.run([*alone, "true"], check=False).returncode != 0:
+            self.skipTest("this machine permits no network namespaces")
+        for host, warns in (("127.0.0.1", False), ("0.0.0.0", True)):
+            with self.subTest(host), Cluster(BROKERD, 1, ("--topic", "orders")) as cluster:
+                cluster.launcher = alone if warns else []
+                cluster.flags += ["--listen", cluster.brokers.replace("127.0.0.1", host)]
+                self.assertEqual("without authentication" in cluster.form().said(1), warns)
 
 
 if __name__ == "__main__":

@@ -58,6 +58,7 @@ class Cluster:
         self.addresses = [f"127.0.0.1:{free_port()}" for _ in range(brokers)]
         self.flags = [*flags, *(() if "--segment-bytes" in flags else files)]
         self.processes = {}
+        self.launcher = []  # the words in front of each broker's command
 
     def __enter__(self):
         return self
@@ -73,7 +74,8 @@ class Cluster:
         return ",".join(self.addresses)
 
     def command(self, broker, *more):
-        words = [self.brokerd, "--id", str(broker), "--data", str(self.folder / str(broker))]
+        words = [*self.launcher, self.brokerd, "--id", str(broker),
+                 "--data", str(self.folder / str(broker))]
         for address in self.addresses:
             words += ["--broker", address]
         return [*words, *self.flags, *more]
