@@ -2,7 +2,7 @@
 //
 // A signature says how a bug showed first, and one bug shows in several ways: under other faults,
 // at another kind of event, or to another rule that looks at the same fact. Known findings refer to
-// signatures, so those stay as they are; lists of findings put the signatures of a group together.
+// signatures, so those stay as they are. bugs.h joins groups further.
 #pragma once
 
 #include <string>

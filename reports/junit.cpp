@@ -2,7 +2,6 @@
 // green.
 #include "broker_core/base/append_text.h"
 #include "reports/escape.h"
-#include "reports/groups.h"
 #include "reports/summary.h"
 
 #include <fmt/core.h>
@@ -14,30 +13,44 @@
 namespace brokersim::reports {
 namespace {
 
-/// One bug as far as signatures tell (groups.h), in one scenario.
+/// The failures of one bug (bugs.h), or of one group of known findings.
 struct Case {
-    const SeedResult* seed = nullptr;  // the first one that failed so
-    std::string group;
+    const SeedResult* seed = nullptr;  // the one that the other reports name
     bool known = false;
     std::vector<const SeedResult*> more;
 };
 
 struct Suite {
     std::uint64_t held = 0;
-    std::vector<Case> cases;
+    std::vector<const Case*> cases;
+    std::map<std::string, std::uint64_t> elsewhere;  // seeds, by the signature of their case
+};
 
-    void add(const SeedResult& seed, bool known) {
-        std::string group = group_of(seed.signature);
-        auto const same = std::find_if(cases.begin(), cases.end(), [&](const Case& one) {
-            return one.group == group && one.known == known;
-        });
-        if (same == cases.end()) {
-            cases.push_back(Case{&seed, std::move(group), known, {}});
-        } else {
-            same->more.push_back(&seed);
+/// The cases, in the order of the findings.
+std::vector<Case> cases_of(const Summary& summary, const std::vector<SeedResult>& seeds) {
+    std::vector<Case> cases;
+    std::map<std::pair<std::string, bool>, std::size_t> by_bug;
+    std::map<std::string, std::size_t> by_signature;
+    for (const SummaryFinding& finding : summary.findings) {
+        bool const known = finding.state == SummaryFinding::State::known;
+        auto const [place, is_new] = by_bug.try_emplace({finding.bug, known}, cases.size());
+        if (is_new) {
+            cases.push_back(Case{&finding.row.shortest.front(), known, {}});
+        }
+        by_signature[finding.row.signature] = place->second;
+    }
+    for (const SeedResult& seed : seeds) {
+        auto const place = by_signature.find(seed.signature);
+        if (!is_finding(seed) || place == by_signature.end()) {
+            continue;
+        }
+        Case& one = cases[place->second];
+        if (seed.k != one.seed->k || seed.scenario_hash != one.seed->scenario_hash) {
+            one.more.push_back(&seed);
         }
     }
-};
+    return cases;
+}
 
 /// "3 more seeds fail alike: 0x1, 0x2, 0x3".
 std::string more_text(const Case& one) {
@@ -49,7 +62,9 @@ std::string more_text(const Case& one) {
         fmt::format("\n{} more seed{} fail{} alike:", one.more.size(),
                     one.more.size() == 1 ? "" : "s", one.more.size() == 1 ? "s" : "");
     for (std::size_t i = 0; i < std::min(one.more.size(), listed_max); ++i) {
-        text += fmt::format("{} {:#x}", i == 0 ? "" : ",", one.more[i]->seed);
+        const SeedResult& seed = *one.more[i];
+        text += fmt::format("{} {:#x}{}", i == 0 ? "" : ",", seed.seed,
+                            seed.scenario == one.seed->scenario ? "" : " of " + seed.scenario);
     }
     return text + (one.more.size() > listed_max ? ", .." : "");
 }
@@ -70,7 +85,7 @@ std::string case_text(const Summary& summary, const std::string& suite, const Ca
         text += fmt::format("   <failure message=\"{}\">{}\n{}{}</failure>\n",
                             escape_xml(seed.signature),
                             escape_xml(repro_command(summary.manifest, seed)),
-                            escape_xml(seed.summary), more_text(one));
+                            escape_xml(seed.summary), escape_xml(more_text(one)));
     }
     return text + "  </testcase>\n";
 }
@@ -118,15 +133,14 @@ std::string junit_xml(const Summary& summary, const Merge& merge) {
     for (const auto& [number, chunk] : merge.chunks()) {
         suites[chunk.scenario].held += chunk.expected;
     }
-    std::map<std::string, bool> known;  // by signature, of the product's findings
-    for (const SummaryFinding& finding : summary.findings) {
-        known[finding.row.signature] = finding.state == SummaryFinding::State::known;
-    }
     std::vector<SeedResult> const seeds = merge.seeds();
-    for (const SeedResult& seed : seeds) {
-        auto const finding = known.find(seed.signature);
-        if (is_finding(seed) && finding != known.end()) {
-            suites[seed.scenario].add(seed, finding->second);
+    std::vector<Case> const cases = cases_of(summary, seeds);
+    for (const Case& one : cases) {
+        suites[one.seed->scenario].cases.push_back(&one);
+        for (const SeedResult* const seed : one.more) {
+            if (seed->scenario != one.seed->scenario) {
+                ++suites[seed->scenario].elsewhere[one.seed->signature];
+            }
         }
     }
     std::string xml =
@@ -139,12 +153,19 @@ std::string junit_xml(const Summary& summary, const Merge& merge) {
     };
     for (const auto& [name, suite] : suites) {
         auto const skipped = static_cast<std::size_t>(std::count_if(
-            suite.cases.begin(), suite.cases.end(), [](const Case& one) { return one.known; }));
-        head(name, suite.cases.size() + 1, suite.cases.size() - skipped, skipped);
+            suite.cases.begin(), suite.cases.end(), [](const Case* one) { return one->known; }));
+        head(name, suite.cases.size() + suite.elsewhere.size() + 1, suite.cases.size() - skipped,
+             skipped + suite.elsewhere.size());
         broker::append_text(xml, "  <testcase classname=\"{}\" name=\"{} seeds held\"/>\n",
                             escape_xml(name), suite.held);
-        for (const Case& one : suite.cases) {
-            xml += case_text(summary, name, one);
+        for (const Case* const one : suite.cases) {
+            xml += case_text(summary, name, *one);
+        }
+        for (const auto& [signature, failed] : suite.elsewhere) {
+            broker::append_text(xml,
+                                "  <testcase classname=\"{}\" name=\"{} seeds failed\"><skipped "
+                                "message=\"listed in another suite: {}\"/></testcase>\n",
+                                escape_xml(name), failed, escape_xml(signature));
         }
         xml += " </testsuite>\n";
     }

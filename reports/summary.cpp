@@ -3,6 +3,7 @@
 
 #include "broker_core/base/probes.h"
 #include "files/installation.h"
+#include "reports/bugs.h"
 #include "reports/diagnosis.h"
 #include "reports/escape.h"
 #include "reports/groups.h"
@@ -31,15 +32,36 @@ SummaryFinding judged(SignatureRow row, const std::vector<KnownFinding>& known,
     return finding;
 }
 
-/// Moves the findings that are not known behind the first one of their group.
-void put_groups_together(std::vector<SummaryFinding>& findings) {
-    std::map<std::string, std::size_t> places;  // of groups, in the order of their first findings
+/// A known finding stays alone, so that it hides no new one.
+void name_bugs(const Merge& merge, std::vector<SummaryFinding>& findings) {
+    std::set<std::string_view> red;
+    for (const SummaryFinding& finding : findings) {
+        if (finding.state != SummaryFinding::State::known) {
+            red.insert(finding.row.signature);
+        }
+    }
+    std::vector<SeedResult> const seeds = merge.seeds();
+    std::vector<const SeedResult*> failures;
+    for (const SeedResult& seed : seeds) {
+        if (is_finding(seed) && red.contains(seed.signature)) {
+            failures.push_back(&seed);
+        }
+    }
+    std::map<std::string, std::string> const bugs = bugs_of(failures);
+    for (SummaryFinding& finding : findings) {
+        finding.bug = red.contains(finding.row.signature) ? bugs.at(finding.group) : finding.group;
+    }
+}
+
+/// Moves the findings that are not known behind the first one of their bug.
+void put_bugs_together(std::vector<SummaryFinding>& findings) {
+    std::map<std::string, std::size_t> places;  // of bugs, in the order of their first findings
     auto const place_of = [&](const SummaryFinding& finding) {
         return finding.state == SummaryFinding::State::known
                    ? findings.size()
-                   : places.emplace(finding.group, places.size()).first->second;
+                   : places.emplace(finding.bug, places.size()).first->second;
     };
-    std::vector<std::pair<std::size_t, std::size_t>> order;  // place of the group, old place
+    std::vector<std::pair<std::size_t, std::size_t>> order;  // place of the bug, old place
     for (std::size_t i = 0; i < findings.size(); ++i) {
         order.emplace_back(place_of(findings[i]), i);
     }
@@ -210,7 +232,8 @@ Summary summarise(const Merge& merge, const Manifest& manifest,
                          bool const b_known = b.state == SummaryFinding::State::known;
                          return !a_known && b_known;
                      });
-    put_groups_together(summary.findings);
+    name_bugs(merge, summary.findings);
+    put_bugs_together(summary.findings);
     add_absent(merge, known, summary);
     for (const auto& [kind, sums] : summary.faults) {
         if (std::string weak = weakness_of(kind, sums); !weak.empty()) {

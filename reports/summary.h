@@ -16,7 +16,8 @@ struct SummaryFinding {
     SignatureRow row;
     State state = State::fresh;
     std::string group;         // group_of() its signature
-    bool is_repeated = false;  // a finding before it, also not known, is in the same group
+    std::string bug;           // bugs_of() its group, among the findings that are not known
+    bool is_repeated = false;  // a finding before it, also not known, is of the same bug
     std::string note;          // issue and note of the known finding
     std::string shrunk;        // path of its smallest scenario, in the campaign's folder
 };
@@ -65,7 +66,7 @@ struct Summary {
     std::int64_t acked = 0;
     std::uint64_t asked = 0;               // messages that the scenarios ask for
     std::uint64_t never_sent = 0;          // of them, those that the runs had no time for
-    std::vector<SummaryFinding> findings;  // without planted bugs; new ones first, by group
+    std::vector<SummaryFinding> findings;  // without planted bugs; new ones first, by bug
     std::vector<SignatureRow> planted;     // from scenarios with a planted bug
     std::vector<Canary> canaries;
     std::vector<std::string> looks_fixed;  // known findings that their scenario no longer shows
@@ -87,7 +88,7 @@ struct Summary {
     std::uint64_t duplicates = 0;
 
     [[nodiscard]] std::uint64_t red() const;   // findings that are new or past their date
-    [[nodiscard]] std::uint64_t bugs() const;  // groups of them
+    [[nodiscard]] std::uint64_t bugs() const;  // that they probably have
     [[nodiscard]] bool canaries_found() const;
     [[nodiscard]] bool has_planted_bugs() const;
     [[nodiscard]] bool nothing_ran() const { return seeds == 0 && canaries.empty(); }
@@ -106,11 +107,11 @@ Summary summarise(const Merge& merge, const Manifest& manifest,
 std::string summary_markdown(const Summary& summary);
 /// One JSON object with everything.
 std::string summary_json(const Summary& summary);
-/// JUnit: a suite per scenario, with a case per failing seed and one for all seeds that passed;
-/// known findings are skipped cases. The first line of a failure is the command that reproduces it.
+/// JUnit: a suite per scenario, with a case for all seeds that passed. Each bug is one failed case,
+/// in the scenario of its shortest seed; in other scenarios it is skipped, as known findings are.
+/// The first line of a failure is the command that reproduces it.
 /// A last suite has a case for each other reason why a campaign is not green, so the file has a
 /// failure if and only if the campaign is not green.
-/// only if there is such a reason.
 std::string junit_xml(const Summary& summary, const Merge& merge);
 /// GitHub workflow commands: at most ten errors, then one line that counts the rest.
 std::string annotations(const Summary& summary);

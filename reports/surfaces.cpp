@@ -218,6 +218,7 @@ std::string summary_json(const Summary& summary) {
         one["state"] = std::string{name_of(finding.state)};
         one["note"] = finding.note;
         one["group"] = finding.group;
+        one["bug"] = finding.bug;
         if (!finding.shrunk.empty()) {
             one["shrunk"] = finding.shrunk;
         }

@@ -153,7 +153,7 @@ std::string seed_line(const RunResult& result, std::uint64_t scenario_hash) {
         "\"wall_ns\":{},\"attempts\":{},\"acked\":{},\"failed\":{},\"unknown\":{},\"unique\":{},"
         "\"lost\":{},\"duplicated\":{},\"phantom\":{},\"asked\":{},\"never_sent\":{},\"budget_"
         "exceeded\":{},\"faults\":{{{}}},"
-        "\"probes\":[{}],\"checks\":{},\"metrics\":{}}}",
+        "\"probes\":[{}],\"checks\":{},\"metrics\":{},\"symptoms\":{}}}",
         reports::json_quoted(result.scenario), scenario_hash, source_id().source,
         reports::json_quoted(planted_mutant()), seed_text(result.seed), name_of(result.verdict),
         quoted_list(result.violated), reports::json_quoted(result.signature),
@@ -161,7 +161,8 @@ std::string seed_line(const RunResult& result, std::uint64_t scenario_hash) {
         result.virtual_ns, result.wall_ns, sums.attempts, sums.acked, sums.failed,
         sums.indeterminate + sums.handed, sums.unique, sums.lost, sums.extra_illegal, sums.phantom,
         result.asked, result.never_sent, quoted_list(excesses), faults, probes,
-        checks_json(result.check_counts()), metrics_json(result.metrics));
+        checks_json(result.check_counts()), metrics_json(result.metrics),
+        quoted_list(result.symptoms()));
 }
 
 std::string report_text(const RunResult& result) {

@@ -43,6 +43,27 @@ bool RunResult::violates(std::string_view property) const {
     return std::any_of(ids.begin(), ids.end(), has);
 }
 
+std::vector<std::string> RunResult::symptoms() const {
+    std::vector<std::string> list;
+    for (const Violation& violation : violations) {
+        std::string const suffix = violation.detail + violation.place;
+        list.push_back(violation.id + (suffix.empty() ? "" : "." + suffix));
+    }
+    if (stuck) {
+        list.emplace_back("stuck");
+    }
+    for (const reports::Finding& finding : judgement.anomalies) {
+        std::string_view const code = reports::code_name(finding.code);
+        if (std::find(list.begin(), list.end(), code) == list.end()) {
+            list.emplace_back(code);
+        }
+    }
+    if (list.empty() && !violated.empty()) {
+        list.push_back(violated.front());
+    }
+    return list;
+}
+
 std::uint64_t RunResult::probe(broker::Probe which) const {
     std::uint64_t sum = 0;
     for (const NodeLife& life : lives) {

@@ -93,6 +93,9 @@ struct RunResult {
     std::vector<std::string> notes_hit;  // judge.lost_excused and the like
 
     [[nodiscard]] bool violates(std::string_view property) const;
+    /// What went wrong, in order: rules with their suffix ("R9.vote"), failed checks with their
+    /// place, "stuck", and the codes of the judge.
+    [[nodiscard]] std::vector<std::string> symptoms() const;
     [[nodiscard]] std::uint64_t probe(broker::Probe which) const;
     /// How often each check was made, by every judge that was enabled, and each stage reached.
     [[nodiscard]] reports::CheckCounts check_counts() const;

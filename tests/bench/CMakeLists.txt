@@ -1,6 +1,8 @@
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_executable(brokersim_bench bench_main.cpp)
 target_link_libraries(brokersim_bench PRIVATE brokersim::command)
+add_executable(brokersim_bugs bugs_main.cpp)
+target_link_libraries(brokersim_bugs PRIVATE brokersim::reports)
 
 # Speed must not leak away unnoticed. Debug builds and other compilers need other counts.
 find_program(VALGRIND valgrind)

@@ -1,12 +1,12 @@
 """How well signatures tell bugs apart: every planted bug in one and the same swarm.
 
   grouping.py BROKERSIM [--scenario quick-swarm] [--seeds 300] [--failures 30] [--jobs 2]
-              [--keep FILE] [--read FILE]
+              [--seed N] [--keep FILE] [--read FILE]
 
-Prints a line per bug with its groups, then the figures for signatures and for groups, without the
-name of the plant. --keep stores the failures as JSON lines; --read takes them instead of running
-anything.
-Needs the planted bugs (ninja target `mutants`).
+Prints a line per bug with its groups, then the figures for lists by signature, by group and by bug,
+without the name of the plant. --keep stores the failures as JSON lines; --read takes them instead
+of running anything.
+Needs the ninja targets `mutants` and `brokersim_bugs`.
 """
 
 import argparse
@@ -34,13 +34,16 @@ def scenario_text(folder, base, bug):
 
 
 def failures_of(program, name, base, seeds, most):
-    """The failing seeds of one bug that a minute shows: (name, [line of --json, ..])."""
+    """The failing seeds of one bug that a minute shows: (name, [line of --json, ..]).
+
+    seeds: the options of `run` that choose them.
+    """
     patch = (TOP / "faults/mutants" / f"{name}.patch").read_text()
     bug = re.search(r"^# id: (\S+)", patch, flags=re.MULTILINE).group(1)
     with tempfile.TemporaryDirectory(prefix="brokersim-grouping-") as folder:
         scenario = pathlib.Path(folder) / "grouping.json"
         scenario.write_text(scenario_text(pathlib.Path(folder).resolve(), base, bug))
-        with subprocess.Popen([program, "run", scenario, "--seeds", str(seeds), "--json", "-q",
+        with subprocess.Popen([program, "run", scenario, *seeds, "--json", "-q",
                                "--out", pathlib.Path(folder) / "out"], text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as run:
             found = []
@@ -62,36 +65,19 @@ def without_plant(name):
     return name.split(":", 1)[-1]
 
 
-def counted(found, key):
-    """{bug: Counter of its signatures, or of its groups}, of bugs that failed."""
-    return {bug: collections.Counter(without_plant(seed[key]) for seed in seeds)
+def counted(found):
+    """{bug: Counter of its groups}, of bugs that failed."""
+    return {bug: collections.Counter(without_plant(seed["group"]) for seed in seeds)
             for bug, seeds in found.items() if seeds}
 
 
-def share(part, whole):
-    return 0.0 if whole == 0 else part / whole
-
-
-def figures(groups):
-    """groups: {bug: Counter of its groups}, of bugs that failed."""
-    same, pairs = 0, 0
-    for of_bug in groups.values():
-        count = of_bug.total()
-        same += sum(n * (n - 1) // 2 for n in of_bug.values())
-        pairs += count * (count - 1) // 2
-    names = sorted(groups)
-    mixed, others = 0, 0
-    for i, one in enumerate(names):
-        for other in names[i + 1:]:
-            mixed += sum(groups[one][group] * groups[other][group] for group in groups[one])
-            others += groups[one].total() * groups[other].total()
-    usual = {name: groups[name].most_common(1)[0][0] for name in names}
-    shared = collections.Counter(usual.values())
-    return {"bugs": len(names), "failures": sum(one.total() for one in groups.values()),
-            "names_per_bug": round(share(sum(map(len, groups.values())), len(names)), 2),
-            "same_bug_same_name": round(share(same, pairs), 3),
-            "two_bugs_same_name": round(share(mixed, others), 4),
-            "bugs_with_a_name_of_their_own": sum(shared[group] == 1 for group in usual.values())}
+def print_figures(program, found):
+    """Lets the code of the campaigns list the failures."""
+    lines = "".join(" ".join([bug, without_plant(seed["signature"]), *seed["symptoms"]]) + "\n"
+                    for bug, seeds in found.items() for seed in seeds)
+    sys.stdout.flush()
+    subprocess.run([program.resolve().parents[1] / "tests/bench/brokersim_bugs"], input=lines,
+                   text=True, check=True)
 
 
 def main():
@@ -101,6 +87,7 @@ def main():
     parser.add_argument("--scenario", default="quick-swarm")
     parser.add_argument("--seeds", type=int, default=300)
     parser.add_argument("--failures", type=int, default=30)
+    parser.add_argument("--seed", help="from which the seeds are derived")
     parser.add_argument("--jobs", type=int, default=2)
     parser.add_argument("--keep", type=pathlib.Path)
     parser.add_argument("--read", type=pathlib.Path)
@@ -115,19 +102,19 @@ def main():
         programs = sorted((options.program.resolve().parent / "mutants").glob("brokersim-*"))
         if base is None or not programs:
             sys.exit("grouping: no such scenario, or the planted bugs are not built")
+        seeds = ["--seeds", str(options.seeds), *(["--seed", options.seed] if options.seed else [])]
         with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
             found = dict(pool.map(
                 lambda path: failures_of(path, path.name.removeprefix("brokersim-"), base,
-                                         options.seeds, options.failures), programs))
+                                         seeds, options.failures), programs))
     if options.keep:
         options.keep.write_text("".join(json.dumps({"bug": bug, **seed}) + "\n"
                                         for bug, seeds in found.items() for seed in seeds))
-    groups = counted(found, "group")
+    groups = counted(found)
     for bug, of_bug in sorted(groups.items()):
         print(f"{bug:<42} {of_bug.total():>3} failures  {len(of_bug):>2} groups  "
               + ", ".join(f"{group} {count}" for group, count in of_bug.most_common(3)))
-    for key in ("signature", "group"):
-        print(json.dumps({"by": key, **figures(counted(found, key))}))
+    print_figures(options.program, found)
 
 
 if __name__ == "__main__":

@@ -1,4 +1,5 @@
 // Merging results: any order, any repetition, any cut; and how CI output treats hostile names.
+#include "reports/bugs.h"
 #include "reports/escape.h"
 #include "reports/groups.h"
 #include "reports/merge.h"
@@ -210,6 +211,64 @@ TEST_CASE("groups: one fact under other faults, events and rules is one group", 
     CHECK(group_of("odd") == "odd");
 }
 
+TEST_CASE("bugs: groups are one bug if their runs show each other's symptoms", "[summary]") {
+    std::vector<SeedResult> seeds;
+    auto const add = [&](std::size_t count, const char* signature,
+                         const std::vector<std::string>& symptoms) {
+        seeds.insert(seeds.end(), count, failed_seed(0, signature));
+        for (std::size_t i = seeds.size() - count; i < seeds.size(); ++i) {
+            seeds[i].symptoms = symptoms;
+        }
+    };
+    add(10, "R25/a/none", {"R25", "R7", "R12"});
+    add(9, "R7/b/none", {"R7", "R25"});     // each shows the other
+    add(2, "R12/c/none", {"R12"});          // rare, and a consequence elsewhere
+    add(15, "R20/d/none", {"R20", "R25"});  // as frequent, and the others never show it
+    add(1, "R9/vote/none", {"R9.vote"});    // rare, and unrelated
+    add(1, "R16/old/none", {});             // of a campaign that recorded no symptoms
+    std::vector<const SeedResult*> failures;
+    for (const SeedResult& seed : seeds) {
+        failures.push_back(&seed);
+    }
+    std::map<std::string, std::string> const wanted = {
+        {"R25/a", "R25/a"}, {"R7/b", "R25/a"},      {"R12/c", "R25/a"},
+        {"R20/d", "R20/d"}, {"R9/vote", "R9/vote"}, {"R16/old", "R16/old"}};
+
+    CHECK(bugs_of(failures) == wanted);
+    std::reverse(failures.begin(), failures.end());
+    CHECK(bugs_of(failures) == wanted);
+}
+
+TEST_CASE("summary: one bug in two scenarios is one finding, unless a part is known", "[summary]") {
+    std::string lines;
+    for (std::uint64_t number = 0; number < 2; ++number) {
+        SeedResult seed = failed_seed(number * seeds_per_chunk, number == 0 ? "R25/a/x" : "R7/b/x");
+        seed.scenario = seed.scenario_hash = number == 0 ? "one" : "two";
+        seed.symptoms = {"R25", "R7"};
+        std::swap(seed.symptoms[0], seed.symptoms[number]);
+        ChunkResult chunk;
+        chunk.scenario = chunk.scenario_hash = seed.scenario;
+        chunk.chunk = number;
+        chunk.add(seed);
+        lines += to_json(seed) + "\n" + to_json(chunk) + "\n";
+    }
+    Merge merge;
+    merge.add_file("a", lines);
+
+    Summary const summary = summarise(merge, manifest_of(), {}, "2026-01-01", {});
+    std::string const xml = junit_xml(summary, merge);
+    CHECK(summary.red() == 2);
+    CHECK(summary.bugs() == 1);
+    CHECK(xml.find("<failure") == xml.rfind("<failure"));
+    CHECK(xml.find("1 more seed fails alike: 0x1c1 of two") != std::string::npos);
+    CHECK(xml.find("listed in another suite: R25/a/x") != std::string::npos);
+
+    Summary const known =
+        summarise(merge, manifest_of(), {{"R25/a/x", "#1", "2099-01-01", ""}}, "2026-01-01", {});
+    CHECK(known.findings.front().bug == "R7/b");
+    CHECK_FALSE(known.findings.front().is_repeated);
+}
+
 TEST_CASE("summary: signatures of one group stand together, and count as one bug", "[summary]") {
     std::string lines;
     std::uint64_t number = 0;
@@ -332,7 +391,7 @@ TEST_CASE("junit: seeds that fail alike are one case", "[summary]") {
     merge.add_file("a", lines + to_json(chunk) + "\n");
     std::string const xml = junit_xml(summarise(merge, manifest_of(), {}, "2026-01-01", {}), merge);
     CHECK(xml.find(R"(failures="2")") != std::string::npos);
-    CHECK(xml.find("2 more seeds fail alike: 0x101, 0x102") != std::string::npos);
+    CHECK(xml.find("2 more seeds fail alike: 0x100, 0x102") != std::string::npos);
     CHECK(xml.find(R"(name="seed 0x103")") != std::string::npos);
 }
 
