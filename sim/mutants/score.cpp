@@ -162,7 +162,7 @@ std::vector<std::string> differences(const MutantScore& now, const AcceptedScore
 }
 
 std::string score_head() {
-    return fmt::format("{:<6}{:<32}{:<9}{:>7}  {:>13}  {:<18}{:<22}{:>8}  {}\n", "id", "name",
+    return fmt::format("{:<6}{:<31} {:<9}{:>7}  {:>13}  {:<18}{:<22}{:>8}  {}\n", "id", "name",
                        "tier", "found", "seeds p50/p95", "first detector", "history", "virtual",
                        "minimal");
 }
@@ -181,10 +181,11 @@ std::string score_line(const MutantScore& score, const AcceptedScore* accepted) 
                                  ? "-"
                                  : fmt::format("{}.{:02} s", score.virtual_ns / ms / 1000,
                                                score.virtual_ns / ms % 1000 / 10);
-    return fmt::format(
-        "{:<6}{:<32}{:<9}{:>7}  {:>13}  {:<18}{:<22}{:>8}  {}\n", or_dash(figures.id), figures.name,
-        figures.tier, fmt::format("{}/{}", figures.found, figures.campaigns), seeds, detector,
-        or_dash(figures.history), time, figures.minimal ? text_of(*figures.minimal) : "-");
+    return fmt::format("{:<6}{:<31} {:<9}{:>7}  {:>13}  {:<18}{:<22}{:>8}  {}\n",
+                       or_dash(figures.id), figures.name, figures.tier,
+                       fmt::format("{}/{}", figures.found, figures.campaigns), seeds, detector,
+                       or_dash(figures.history), time,
+                       figures.minimal ? text_of(*figures.minimal) : "-");
 }
 
 }  // namespace brokersim
