@@ -220,13 +220,19 @@ foreach(name IN LISTS mutant_names)
         BROKERSIM_MUTANT="${name}" BROKERSIM_MUTANT_ID="${id}")
     target_link_libraries(${target} PRIVATE brokersim_main)
     target_precompile_headers(${target} REUSE_FROM broker_base)
-    # Their sources are debugged in brokersim; without the tables they link in half the time.
+    # Without line tables they link in half the time.
     if(NOT BROKERSIM_LOCATE)
         target_link_options(${target} PRIVATE -Wl,--strip-debug)
     endif()
     set_target_properties(${target} PROPERTIES
         RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/sim/mutants)
     add_dependencies(mutants ${target})
+
+    # The same with line tables, for `replay --break-at`; built on request.
+    add_executable(debug-${name} EXCLUDE_FROM_ALL $<TARGET_OBJECTS:${target}>)
+    target_link_libraries(debug-${name} PRIVATE brokersim_main)
+    set_target_properties(debug-${name} PROPERTIES LINKER_LANGUAGE CXX
+        RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/sim/mutants)
 
     # For `brokersim live`; built on request.
     if(planted MATCHES "/broker_core/")

@@ -341,9 +341,7 @@ ExitCode replay_command(const ReplayCommand& given, const std::vector<std::strin
     }
     if (!command.words.break_at.empty() && !subject->scenario.plant.empty() &&
         planted_mutant().empty()) {
-        std::string const name = mutant_name(subject->scenario.plant);
-        build_mutants({name});
-        become_executable(current_mutant(name), arguments);
+        become_executable(mutant_for_debugger(mutant_name(subject->scenario.plant)), arguments);
     }
     if (std::optional<ExitCode> const handed = hand_over(subject->scenario, arguments)) {
         return command.bisect && *handed == ExitCode::unsupported ? ExitCode::cannot_judge

@@ -120,4 +120,16 @@ void build_mutants(std::vector<std::string> names) {
     }
 }
 
+std::string mutant_for_debugger(const std::string& name) {
+    build_mutants({name});
+    if (can_build_mutants() && is_current(name)) {
+        std::filesystem::path const folder = build_folder();
+        BuildLock const lock{folder};
+        if (run_captured({"ninja", "-C", folder.string(), "debug-" + name}).code == 0) {
+            return (folder / "sim" / "mutants" / ("debug-" + name)).string();
+        }
+    }
+    return current_mutant(name);
+}
+
 }  // namespace brokersim

@@ -22,4 +22,8 @@ bool can_build_mutants();
 /// patch may no longer apply. Without a build folder nothing happens.
 void build_mutants(std::vector<std::string> names);
 
+/// Builds the planted bug with the source lines that a debugger needs, if this is a checkout.
+/// Returns that executable, else current_mutant().
+std::string mutant_for_debugger(const std::string& name);
+
 }  // namespace brokersim
