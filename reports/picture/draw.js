@@ -22,7 +22,7 @@ function layoutOf(run, width) {
     const gutter = narrow ? 54 : 64;
     const top = 46;  // for the names of broken rules
     const lane = 74;  // three words below a broker
-    const lanes = top + run.brokers * lane + 90;
+    const lanes = top + run.brokers * lane + 100;
     return {width, gutter, top, lane, lanes, right: width - 12,
         y: (node) => top + 14 + node * lane};
 }
@@ -75,7 +75,9 @@ class Drawing {
     }
 
     lanes() {
-        const {y, gutter, right} = this.layout;
+        const {y, gutter, right, lanes} = this.layout;
+        // Covers the arrows that began before the view.
+        this.add("rect", {class: "gutter", width: gutter - 6, height: lanes});
         this.add("text", {x: 2, y: y(0) + 4, class: "lane"}, "clients");
         this.add("path", {class: "follows", d: `M${gutter},${y(0)}H${right}`});
         for (let node = 1; node <= this.run.brokers; ++node) {
@@ -108,12 +110,11 @@ class Drawing {
     flights(things) {
         const {y, width} = this.layout;
         const drawn = new Set();
-        const heads = things.length < 3000;
-        for (const flight of things) {
-            const end = flight.until < 0 ? flight.at : flight.until;
-            if (!this.shows(flight.at, end)) {
-                continue;
-            }
+        const endOf = (flight) => (flight.until < 0 ? flight.at : flight.until);
+        const shown = things.filter((flight) => this.shows(flight.at, endOf(flight)));
+        const heads = shown.length < 3000;
+        for (const flight of shown) {
+            const end = endOf(flight);
             const [x1, y1] = [this.x(flight.at), y(flight.from)];
             let [x2, y2] = [this.x(end), y(flight.to)];
             const lost = flight.until < 0;
@@ -165,6 +166,8 @@ class Drawing {
         const extent = new Map();
         const seen = new Set();
         const ends = new Map();
+        const entries = new Set(stations.filter((one) => steps[one.step] === "appended")
+            .map((one) => one.index));
         for (const one of stations) {
             const span = extent.get(one.node) || [one.at, one.at];
             extent.set(one.node, [span[0], one.at]);
@@ -172,6 +175,7 @@ class Drawing {
         for (const [node, [first, last]] of extent) {
             if (this.shows(first, last)) {
                 const line = `M${this.x(first)},${y(node)}H${this.x(last)}`;
+                this.add("path", {class: "life-edge", d: line});
                 this.add("path", {class: "life", d: line});
             }
         }
@@ -179,8 +183,10 @@ class Drawing {
             if (!this.shows(one.at, one.at)) {
                 continue;
             }
-            const word = steps[one.step];
-            const over = word === "lost" || word === "truncated";
+            const step = steps[one.step];
+            const over = step === "lost" || step === "truncated";
+            // The index tells the copies of a duplicate apart.
+            const word = entries.size > 1 && entries.has(one.index) ? `${step} ${one.index}` : step;
             const x = this.x(one.at);
             const key = `${one.node} ${Math.round(x)} ${word}`;
             if (seen.has(key)) {
@@ -240,7 +246,7 @@ class Drawing {
             this.add("path", {class: "grid", d: `M${x},${this.layout.top}V${lanes - 30}`});
             const left = Math.min(x + 3, width - one.text.length * 7);
             if (freeRow(ends, left, left + one.text.length * 7) >= 0) {
-                this.add("text", {class: "soft", x: left, y: lanes - 28}, one.text);
+                this.add("text", {class: "soft", x: left, y: lanes - 24}, one.text);
             }
         }
     }
@@ -260,29 +266,41 @@ class Drawing {
         }
     }
 
-    /// Bars below the lanes; returns the height of the drawing.
-    faults(most) {
+    /// Bars below the lanes, those with an effect first; returns the height of the drawing.
+    faults(rows) {
         const {gutter, right, lanes, width} = this.layout;
         const last = this.run.numbers.length - 1;
-        const shown = this.run.faults.filter((fault) => fault.at >= 0 &&
-            this.shows(fault.at, fault.until < 0 ? last : fault.until));
-        shown.slice(0, most).forEach((fault, i) => {
+        const endOf = (fault) => (fault.until < 0 && fault.effective ? last
+            : Math.max(fault.until, fault.at));
+        const shown = this.run.faults.filter((one) => one.at >= 0 && this.shows(one.at, endOf(one)))
+            .sort((a, b) => b.effective - a.effective);
+        const taken = [];  // by row: the ranges of its bars and their names
+        let rest = 0;
+        for (const fault of shown) {
             const left = Math.max(this.x(fault.at), gutter);
-            const end = Math.min(this.x(fault.until < 0 ? last : fault.until), right);
-            const y = lanes + 4 + i * 18;
-            this.add("rect", {class: fault.effective ? "fault" : "fault idle", x: left, y,
-                width: Math.max(end - left, 4), height: 12});
-            const text = `${fault.kind} ${fault.nodes.map((n) => `n${n}`).join(" ")}` +
+            const end = Math.max(Math.min(this.x(endOf(fault)), right), left + 4);
+            const text = [fault.kind, ...fault.nodes.map((n) => `n${n}`)].join(" ") +
                 (fault.effective ? "" : ", without effect");
             const x = Math.min(left + 8, width - text.length * 6.6);
+            const range = [Math.min(left, x), Math.max(end, x + text.length * 6.6) + 4];
+            let row = taken.findIndex((ranges) =>
+                ranges.every(([from, to]) => to < range[0] || from > range[1]));
+            if (row < 0 && taken.length === rows) {
+                ++rest;
+                continue;
+            }
+            row = row < 0 ? taken.push([]) - 1 : row;
+            taken[row].push(range);
+            const y = lanes + 4 + row * 18;
+            this.add("rect", {class: fault.effective ? "fault" : "fault idle", x: left, y,
+                width: end - left, height: 12});
             this.add("text", {class: "fault-name", x, y: y + 10}, text);
-        });
-        const rest = shown.length - most;
+        }
         if (rest > 0) {
-            this.add("text", {class: "soft", x: gutter, y: lanes + 14 + most * 18},
+            this.add("text", {class: "soft", x: gutter, y: lanes + 14 + rows * 18},
                 `and ${rest} more faults: zoom in`);
         }
-        return lanes + 8 + Math.min(shown.length, most + 1) * 18;
+        return lanes + 8 + (taken.length + Math.min(rest, 1)) * 18;
     }
 
     /// Marks the selected event, in place of the one before.
@@ -306,7 +324,7 @@ function draw(run, width, view) {
     drawing.disk(view.disk);
     drawing.violations(view.moments.filter((one) => one.change === "violation"));
     drawing.times();
-    const height = drawing.faults(8);
+    const height = drawing.faults(12);
     drawing.cursor(view.event);
     drawing.svg.setAttribute("viewBox", `0 0 ${width} ${height}`);
     return drawing;

@@ -77,7 +77,13 @@ class Picture {
         this.near = make("ol", {className: "near"});
         this.near.setAttribute("aria-label", "events around this one");
         this.host.replaceChildren(controls, this.canvas, this.now, this.near);
-        this.canvas.addEventListener("keydown", (event) => this.onKey(event));
+        document.addEventListener("keydown", (event) => {
+            // Before anything has the focus, Home and End still scroll the page.
+            const free = event.target === document.body && !["Home", "End"].includes(event.key);
+            if (free || event.target === this.canvas) {
+                this.onKey(event);
+            }
+        });
         this.listenToPointers();
     }
 
@@ -346,7 +352,7 @@ class Picture {
             partition: run.focus.partition, beats: false, scale: false};
         this.choice = choice;
         const number = (key, least, most) => {
-            const value = Number(link.get(key));
+            const value = Number((link.get(key) || "").replace(/^n/, ""));
             return link.get(key) && value >= least && value <= most ? value : null;
         };
         if (link.has("partition") && run.partitions.includes(link.get("partition"))) {
