@@ -2,6 +2,7 @@
 #include "reports/diagnosis.h"
 
 #include "broker_core/base/hash.h"
+#include "reports/circumstances.h"
 #include "reports/ladder.h"
 
 #include <fmt/core.h>
@@ -138,8 +139,8 @@ std::string_view deed_of(const Timeline& timeline, const Failure& failure) {
     return deed;
 }
 
-/// The last station of the newest message without an answer; empty if all are answered.
-std::string_view station_of_waiting(const Timeline& timeline) {
+/// The last request for a message without an answer; nullptr if all are answered.
+const Rung* newest_waiting(const Timeline& timeline) {
     std::vector<bool> answered(timeline.messages.size(), false);
     for (const Rung& rung : timeline.rungs) {
         answered[rung.message] = answered[rung.message] || rung.step == Step::acked;
@@ -147,7 +148,13 @@ std::string_view station_of_waiting(const Timeline& timeline) {
     auto const newest = std::find_if(
         timeline.rungs.rbegin(), timeline.rungs.rend(),
         [&](const Rung& rung) { return rung.step == Step::sent && !answered[rung.message]; });
-    if (newest == timeline.rungs.rend()) {
+    return newest == timeline.rungs.rend() ? nullptr : &*newest;
+}
+
+/// The last station of the newest message without an answer; empty if all are answered.
+std::string_view station_of_waiting(const Timeline& timeline) {
+    const Rung* const newest = newest_waiting(timeline);
+    if (newest == nullptr) {
         return "";
     }
     Step last = Step::sent;
@@ -266,6 +273,52 @@ void find_context(const Timeline& timeline, Diagnosis& diagnosis) {
     }
 }
 
+/// A run that never settled fails where the settle phase gave up. It is about a message if a client
+/// still sent that one after the faults had ended.
+void place_at_the_standstill(const Timeline& timeline, const Failure& failure,
+                             Diagnosis& diagnosis) {
+    diagnosis.event = failure.stuck_event;
+    diagnosis.time_ns = failure.stuck_ns;
+    auto const heal = std::find_if(
+        timeline.moments.begin(), timeline.moments.end(),
+        [](const Moment& one) { return one.change == Change::phase && one.text == "heal"; });
+    const Rung* const waiting = newest_waiting(timeline);
+    if (waiting != nullptr && heal != timeline.moments.end() && waiting->event >= heal->event &&
+        failure.violated != "L3") {
+        diagnosis.messages = {waiting->message};
+    }
+}
+
+/// One event may handle sound messages along with the affected one: this puts that one first. If
+/// the rule is about none of them, a message that clients miss comes first.
+void put_affected_first(const Timeline& timeline, const Failure& failure,
+                        const std::vector<std::uint32_t>& judged, Diagnosis& diagnosis) {
+    std::vector<std::uint32_t>& messages = diagnosis.messages;
+    if (failure.event == 0 || messages.empty()) {
+        return;
+    }
+    std::vector<std::uint32_t> const present = messages_at(timeline, failure);
+    auto affected =
+        std::find_first_of(present.begin(), present.end(), judged.begin(), judged.end());
+    if (affected == present.end()) {
+        constexpr std::size_t ladders_max = 50;  // a ladder takes a pass over the whole timeline
+        auto const last =
+            present.begin() + static_cast<std::ptrdiff_t>(std::min(present.size(), ladders_max));
+        affected = std::find_if(present.begin(), last, [&](std::uint32_t message) {
+            return cause_of_message(timeline, failure, build_ladder(timeline, message)) !=
+                   Cause::none;
+        });
+        affected = affected == last ? present.end() : affected;
+    }
+    bool const is_present = affected != present.end();
+    diagnosis.bystanders = !is_present && judged.empty();
+    if (!diagnosis.bystanders) {
+        auto const first =
+            std::find(messages.begin(), messages.end(), is_present ? *affected : judged.front());
+        std::rotate(messages.begin(), first, first + 1);
+    }
+}
+
 std::string signature_of(const Diagnosis& diagnosis, const Failure& failure) {
     return fmt::format("{}{}{}/{}/{}", failure.mutant, failure.mutant.empty() ? "" : ":",
                        failure.violated, diagnosis.cause, diagnosis.context);
@@ -293,6 +346,12 @@ Diagnosis diagnose(const Timeline& timeline, const Failure& failure, const Judge
     diagnosis.cause = cause_of(timeline, failure, diagnosis);
     find_context(timeline, diagnosis);
     diagnosis.signature = signature_of(diagnosis, failure);
+    // Known findings refer to signatures, so nothing below has a part in them.
+    put_affected_first(timeline, failure, judged, diagnosis);
+    if (failure.stuck_event > 0) {
+        place_at_the_standstill(timeline, failure, diagnosis);
+    }
+    diagnosis.circumstances = circumstances(timeline, failure, diagnosis.event, diagnosis.time_ns);
     return diagnosis;
 }
 

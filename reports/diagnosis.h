@@ -43,7 +43,9 @@ struct Failure {
     // The entry that the violation names; index 0: not known.
     std::uint32_t partition = 0;
     std::uint64_t index = 0;
-    std::string stuck_phase;  // for a run that never settled: "settle", "run"
+    std::string stuck_phase;        // for a run that never settled: "settle", "run"
+    std::uint64_t stuck_event = 0;  // in which the settle phase gave up
+    std::int64_t stuck_ns = 0;
 };
 
 struct Diagnosis {
@@ -55,6 +57,10 @@ struct Diagnosis {
     std::uint64_t event = 0;              // event of the violation or of the loss
     std::int64_t time_ns = 0;
     std::string why;  // cause_sentence(), if it was asked for
+    /// The rule is not about the messages: they only passed the broker in that event.
+    bool bystanders = false;
+    std::string circumstances;  // circumstances.h
+    std::string lanes;          // the last lines of lanes.h, up to the failure
 };
 
 /// Removes the fault from the signature, for a failure that also occurs without faults of that

@@ -226,6 +226,23 @@ void around_text(std::string& text, const Timeline& timeline, std::uint64_t from
     }
 }
 
+/// The last time that the message reached its furthest station; nullptr if it was never sent.
+const Rung* furthest_station(const Ladder& ladder) {
+    const Rung* furthest = nullptr;
+    auto const consider = [&](const std::vector<Rung>& rungs) {
+        for (const Rung& rung : rungs) {
+            if (rung.step <= Step::acked && (furthest == nullptr || rung.step >= furthest->step)) {
+                furthest = &rung;
+            }
+        }
+    };
+    consider(ladder.requests);
+    for (const Copy& copy : ladder.copies) {
+        consider(copy.rungs);
+    }
+    return furthest;
+}
+
 }  // namespace
 
 std::string ladder_text(const Timeline& timeline, std::uint32_t message) {
@@ -245,7 +262,7 @@ std::string ladder_text(const Timeline& timeline, std::uint32_t message) {
 }
 
 std::string cause_sentence(const Timeline& timeline, const Diagnosis& diagnosis) {
-    if (diagnosis.messages.empty()) {
+    if (diagnosis.messages.empty() || diagnosis.bystanders) {
         return "";
     }
     Ladder const ladder = build_ladder(timeline, diagnosis.messages.front());
@@ -274,6 +291,11 @@ std::string cause_sentence(const Timeline& timeline, const Diagnosis& diagnosis)
             "n{} sent success at event {}; by then the message was written on {} and synced on {} "
             "of {} brokers",
             promise->node, promise->event, written, synced, partition.replicas);
+    } else if (const Rung* const furthest = furthest_station(ladder)) {
+        text = fmt::format("no broker sent success; the message got as far as \"{}\"{} at event {}",
+                           name_of(furthest->step),
+                           furthest->node == 0 ? "" : fmt::format(" on n{}", furthest->node),
+                           furthest->event);
     }
     for (const Copy& copy : ladder.copies) {
         for (Step const step : {Step::truncated, Step::lost}) {
@@ -337,11 +359,13 @@ std::vector<Story> stories_of(const Timeline& timeline, const std::vector<std::u
 
 }  // namespace
 
-std::string explain_text(const Timeline& timeline, const Diagnosis& diagnosis,
-                         const Judgement& judgement) {
+std::string explain_text(const Timeline& timeline, const Diagnosis& diagnosis) {
     std::string text = fmt::format("signature {}\n", diagnosis.signature);
     if (std::string const cause = cause_sentence(timeline, diagnosis); !cause.empty()) {
         text += "cause: " + cause + "\n";
+    }
+    if (!diagnosis.circumstances.empty()) {
+        text += "circumstances: " + diagnosis.circumstances + "\n";
     }
     std::size_t rest = 0;
     std::uint64_t from = diagnosis.event;
@@ -371,14 +395,15 @@ std::string explain_text(const Timeline& timeline, const Diagnosis& diagnosis,
     }
     text += "\n";
     around_text(text, timeline, from, to > 0 ? to : std::numeric_limits<std::uint64_t>::max());
-    const Sums& sums = judgement.sums;
-    broker::append_text(
-        text,
+    return text;
+}
+
+std::string sums_text(const Sums& sums) {
+    return fmt::format(
         "sums: {} attempts of {} messages; acknowledged {}; distinct read {}; extra "
         "copies {} (legal {}, illegal {}); foreign {}; lost {}\n",
         sums.attempts, sums.sends, sums.acked, sums.unique, sums.extra_copies, sums.extra_legal,
         sums.extra_illegal, sums.phantom, sums.lost);
-    return text;
 }
 
 }  // namespace brokersim::reports

@@ -15,10 +15,12 @@ namespace brokersim::reports {
 /// the ladder of each copy, and the first station at which they diverge.
 std::string ladder_text(const Timeline& timeline, std::uint32_t message);
 
-/// The whole explanation of a failure: its cause, the ladders of at most three messages, what
-/// happened around them, and the sums.
-std::string explain_text(const Timeline& timeline, const Diagnosis& diagnosis,
-                         const Judgement& judgement);
+/// The whole explanation of a failure: its cause, the ladders of at most three messages, and what
+/// happened around them.
+std::string explain_text(const Timeline& timeline, const Diagnosis& diagnosis);
+
+/// One line: attempts, acknowledgements, reads and losses.
+std::string sums_text(const Sums& sums);
 
 /// One sentence: which station is missing, and where the message was lost.
 std::string cause_sentence(const Timeline& timeline, const Diagnosis& diagnosis);

@@ -39,7 +39,7 @@ std::string futures_sentence(const FutureCurve& curve) {
 
 std::string futures_chart(const FutureCurve& curve) {
     constexpr std::uint64_t width = 1'000;
-    constexpr std::uint64_t height = 120;
+    constexpr std::uint64_t height = 145;
     constexpr std::uint64_t left = 50;
     std::uint64_t const last =
         curve.points.empty() ? 1 : std::max<std::uint64_t>(curve.points.back().event, 1);
@@ -58,6 +58,16 @@ std::string futures_chart(const FutureCurve& curve) {
         if (decides) {
             points += fmt::format("<text class=\"bad-text\" x=\"{}\" y=\"{}\">event {}</text>\n",
                                   std::min(x + 10, width - 80), y + 16, point.event);
+        }
+    }
+    constexpr std::uint64_t label_width = 150;
+    std::uint64_t free_from = 0;
+    for (const FuturesAfter& point : curve.points) {
+        std::uint64_t const x = left + point.event * (width - left - 20) / last;
+        if (x >= free_from && x + label_width <= width) {
+            points += fmt::format("<text class=\"soft\" x=\"{}\" y=\"140\">event {}, {}</text>\n",
+                                  x, point.event, seconds_text(point.time_ns));
+            free_from = x + label_width;
         }
     }
     return fmt::format(

@@ -23,6 +23,7 @@ struct FutureCurve {
     std::vector<FuturesAfter> points;  // ascending by event
     /// The point behind the largest rise; 0: the share hardly changes.
     std::size_t step = 0;
+    std::string deciding_lines;  // the full log of the event that decided it, if a single one did
 };
 
 /// A line and a bar for each point.

@@ -11,6 +11,8 @@
 namespace brokersim::reports {
 namespace {
 
+constexpr std::string_view violated_word = "VIOLATED ";
+
 struct Lane {
     bool up = false;
     bool serving = false;
@@ -176,7 +178,7 @@ private:
                 break;
             case Change::violation:
                 mark = "X";
-                note = "VIOLATED " + moment.text;
+                note = std::string{violated_word} + moment.text;
                 break;
         }
         if (filter_.only_messages || !wanted(moment.event, moment.node)) {
@@ -197,7 +199,7 @@ private:
         bool const begins = moment.change == Change::fault_began;
         for (std::uint32_t const node : fault.nodes) {
             std::uint32_t* const count = lanes_[node - 1].count_of(fault);
-            if (count != nullptr) {
+            if (count != nullptr && !fault.instant) {
                 *count = begins ? *count + 1 : *count - (*count > 0 ? 1 : 0);
             }
         }
@@ -214,6 +216,21 @@ private:
 
 std::string lanes_text(const Timeline& timeline, const LaneFilter& filter) {
     return Lanes{timeline, filter}.text();
+}
+
+std::string lanes_before_failure(const Timeline& timeline) {
+    constexpr std::size_t rows_max = 4;
+    std::string const all = lanes_text(timeline, LaneFilter{});
+    std::size_t const mark = all.find(violated_word);
+    if (mark == std::string::npos) {
+        return "";
+    }
+    std::size_t const heading = all.find('\n');
+    std::size_t begin = mark;
+    for (std::size_t rows = 0; rows < rows_max && begin > heading; ++rows) {
+        begin = all.rfind('\n', begin - 1);
+    }
+    return all.substr(0, heading) + all.substr(begin, all.find(':', mark) - begin) + "\n";
 }
 
 }  // namespace brokersim::reports

@@ -26,4 +26,8 @@ struct LaneFilter {
 
 std::string lanes_text(const Timeline& timeline, const LaneFilter& filter);
 
+/// The heading and the few lines that end with the first broken rule, which is only named. Empty if
+/// none broke.
+std::string lanes_before_failure(const Timeline& timeline);
+
 }  // namespace brokersim::reports

@@ -118,7 +118,7 @@ private:
         }
     }
 
-    /// The lives of brokers, and their leaderships.
+    /// The lives of brokers, their leaderships, and broken rules.
     void add_brokers() {
         std::map<Track, Slice> open;
         auto const close = [&](const Track& track, std::int64_t now) {
@@ -150,6 +150,11 @@ private:
                           fmt::format("leads in term {}", moment.term), moment.event};
             } else if (moment.change == Change::stepped_down) {
                 close(leadership, moment.time_ns);
+            } else if (moment.change == Change::violation) {
+                line(fmt::format(R"({{"ph":"i","s":"g","name":{},"cat":"violation","pid":{},)"
+                                 R"("tid":{},"ts":{},"args":{{"event":{}}}}})",
+                                 json_quoted(moment.text), moment.node, process_track,
+                                 microseconds(moment.time_ns), moment.event));
             }
         }
         for (std::uint32_t node = 1; node <= timeline_.brokers; ++node) {

@@ -101,6 +101,10 @@ std::string head(const RunPage& page) {
                                page.timeline.message_id(page.diagnosis.messages.front()),
                                escape_xml(cause));
         }
+        if (!page.diagnosis.circumstances.empty()) {
+            out += fmt::format("<p><b>Circumstances</b>: {}</p>\n",
+                               escape_xml(page.diagnosis.circumstances));
+        }
     } else if (!repro.summary.empty()) {
         out += fmt::format("<p>{}</p>\n", escape_xml(repro.summary));
     }
@@ -130,12 +134,12 @@ std::string picture(const RunPage& page, bool failed) {
     }
     std::string const still =
         run_chart(page.timeline, failed ? close_up(page) : whole_run(page.timeline));
-    return "<p class=\"soft\">Arrows: messages, in the colour of their term; dashed: votes; with a "
+    return run_picture(page.timeline, focus, still) +
+           "<p class=\"soft\">Arrows: messages, in the colour of their term; dashed: votes; with a "
            "red cross: never arrived. Squares: disk writes; filled: synced. Pink line: the life of "
            "the message. Red line: a broken rule. Red cross on a lane: the rule was broken there, "
            "or the message was lost there. Arrow keys step, F shows the failure, + and - "
-           "zoom.</p>\n" +
-           run_picture(page.timeline, focus, still);
+           "zoom.</p>\n";
 }
 
 std::string commands(const RunPage& page) {
@@ -165,7 +169,9 @@ std::string run_page(const RunPage& page) {
             "When it became inevitable",
             fmt::format("<p>{}. The curve: how often it happens if everything after an event is "
                         "drawn anew.</p>\n{}",
-                        escape_xml(futures_sentence(*page.futures)), futures_chart(*page.futures)));
+                        escape_xml(futures_sentence(*page.futures)), futures_chart(*page.futures)) +
+                (page.futures->deciding_lines.empty() ? ""
+                                                      : html_text(page.futures->deciding_lines)));
     }
     if (!page.story.empty()) {
         body += html_section("What happened", html_text(page.story));

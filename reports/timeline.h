@@ -101,9 +101,10 @@ struct Fault {
     std::vector<std::uint32_t> nodes;  // from 1; empty: not on single brokers
     std::uint64_t event = 0;           // when it began; 0: it never did
     std::int64_t time_ns = 0;
-    std::int64_t end_ns = -1;  // -1: lasted until the heal phase, or has no duration
+    std::int64_t end_ns = -1;  // -1: it never ended
     bool effective = false;
-    std::string group;  // "process", "disk", "network", "clock", ..
+    std::string group;     // "process", "disk", "network", "clock", ..
+    bool instant = false;  // it was over as soon as it began: a crash, or one without a target
 };
 
 /// What a message on the network carries.
@@ -152,6 +153,13 @@ struct DiskStep {
     std::uint64_t synced = 0;
 };
 
+/// A broker reached a probe in an event.
+struct ProbeHit {
+    std::uint64_t event = 0;
+    std::uint32_t node = 0;
+    std::uint32_t probe = 0;  // index into broker::probe_names
+};
+
 struct Timeline {
     std::uint32_t brokers = 0;
     std::string run;  // the run part of message names
@@ -163,6 +171,7 @@ struct Timeline {
     std::vector<Flight> flights;       // ascending by sent_event; empty unless asked for
     std::vector<DiskStep> disk_steps;  // ascending by event; the same
     std::uint64_t events = 0;
+    std::vector<ProbeHit> probe_hits;  // ascending by event
 
     [[nodiscard]] std::optional<std::uint32_t> find(std::uint32_t producer,
                                                     std::uint32_t sequence) const;

@@ -2,6 +2,7 @@
 #include "sim/command/explain_command.h"
 
 #include "files/file_kind.h"
+#include "files/installation.h"
 #include "files/output.h"
 #include "files/text_input.h"
 #include "reports/check.h"
@@ -51,7 +52,12 @@ ExitCode explain_command(const ExplainCommand& command, const std::vector<std::s
     } else if (result.verdict == RunVerdict::fail) {
         text += "violated: " + failure_sentence(result) + "\n";
         text += failure_story(result, timeline);
-        text += reports::trust_text(result.judgement, result.trust);
+        if (command.verbose) {
+            text += reports::sums_text(result.judgement.sums) +
+                    reports::trust_text(result.judgement, result.trust);
+        }
+        text += fmt::format("\n{}to see it in a browser:\n    {} report {}\n", failure_text(result),
+                            program_call(), subject->as_typed());
     } else {
         text += "nothing was violated; --message ID shows what happened to one message\n";
     }

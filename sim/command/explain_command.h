@@ -14,6 +14,7 @@ struct ExplainCommand {
     std::string subject;                // a bundle, or a scenario
     std::optional<std::uint64_t> seed;  // of a scenario
     std::string message;                // "PRODUCER/NUMBER"; empty: those of the failure
+    bool verbose = false;
 };
 struct ExportCommand {
     std::string subject;

@@ -77,7 +77,7 @@ struct FindingWords {
         replay_app.add_flag("--bisect", replay.bisect,
                             "for git bisect: exit 0 if the failure is gone, 1 if its signature is "
                             "the same, else 125");
-        replay_app.add_flag("--watch", watch, "replay after every build, until Ctrl-C");
+        replay_app.add_flag("--watch", replay.watch, "replay after every build, until Ctrl-C");
         locate_app
             .add_option("subject", locate.subject,
                         "a bundle (folder or repro.json), or a scenario; needs the build of "
@@ -110,6 +110,7 @@ struct FindingWords {
         explain_app.add_option("subject", explain.subject, subject_help)->required();
         explain_app.add_option("--seed", seed, "the seed, if the subject is a scenario");
         explain_app.add_option("--message", explain.message, "PRODUCER/NUMBER");
+        explain_app.add_flag("-v,--verbose", explain.verbose, "also the sums of sends and reads");
         report_app
             .add_option("subject", report.subject,
                         "a bundle, the folder of a campaign, or a scenario with --seed")
@@ -138,7 +139,6 @@ struct FindingWords {
     std::string until;
     std::string break_at;
     std::string branch_at;
-    bool watch = false;
 };
 
 FindingCli::FindingCli(CLI::App& app) : words_{std::make_unique<FindingWords>(app)} {}
@@ -181,7 +181,7 @@ ExitCode FindingCli::run(const std::vector<std::string>& arguments) const {
     replay.words.until = event_or_throw("--until", words_->until);
     replay.words.break_at = event_or_throw("--break-at", words_->break_at);
     replay.words.branch_at = event_or_throw("--branch-at", words_->branch_at);
-    if (!words_->watch) {
+    if (!replay.watch) {
         return replay_command(replay, arguments);
     }
     NextBuild const next;

@@ -6,6 +6,7 @@
 #include "reports/headline.h"
 #include "sim/command/hang_report.h"
 #include "sim/harness/event_log.h"
+#include "sim/harness/on_all_cores.h"
 #include "sim/harness/run_text.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/run/futures.h"
@@ -30,29 +31,29 @@ private:
     std::uint64_t event_;
 };
 
-/// What the broker did in the event that decided it, and the next command.
-std::string step_text(const Subject& subject, const reports::FutureCurve& curve) {
-    if (curve.step == 0) {
+/// What the full log says about the event that decided it; empty if no single one did.
+std::string deciding_lines(const Subject& subject, const reports::FutureCurve& curve) {
+    if (curve.step == 0 ||
+        curve.points[curve.step].event - curve.points[curve.step - 1].event > 1) {
         return "";
     }
-    std::uint64_t const before = curve.points[curve.step - 1].event;
-    std::uint64_t const after = curve.points[curve.step].event;
-    std::string text;
-    if (after - before == 1) {
-        OneEvent sink{after};
-        RunOptions options;
-        options.plan = subject.recorded_plan();
-        options.diagnose = false;
-        options.sink = &sink;
-        run_subject(subject, options);
-        text = sink.lines;
+    OneEvent sink{curve.points[curve.step].event};
+    RunOptions options;
+    options.plan = subject.recorded_plan();
+    options.diagnose = false;
+    options.sink = &sink;
+    run_subject(subject, options);
+    return sink.lines;
+}
+
+std::string next_command(const Subject& subject, const reports::FutureCurve& curve) {
+    if (curve.step == 0) {
+        return fmt::format("to explain it:\n    {} explain {}\n", program_call(),
+                           subject.as_typed());
     }
-    return text + fmt::format(
-                      "to look around there:\n    {} replay {}{} --log full --window "
-                      "{}..{}\n",
-                      program_call(), subject.name,
-                      subject.folder.empty() ? " --seed " + seed_text(subject.seed) : "", before,
-                      after + 20);
+    return fmt::format("to look around there:\n    {} replay {} --log full --window {}..{}\n",
+                       program_call(), subject.as_typed(), curve.points[curve.step - 1].event,
+                       curve.points[curve.step].event + 20);
 }
 
 }  // namespace
@@ -81,9 +82,12 @@ std::optional<Decision> find_decision(const Subject& subject, std::uint64_t runs
         return harmed ? future.judgement.count(result.judgement.anomalies.front().code) > 0
                       : future.verdict == RunVerdict::fail;
     };
+    options.count = &count_on_all_cores;
     options.stops = [&] { return stop.asked(); };
+    reports::FutureCurve curve = draw_futures(subject.scenario, subject.seed, options);
+    curve.deciding_lines = deciding_lines(subject, curve);
     return Decision{harmed ? reports::client_damage(result.judgement) : failure_sentence(result),
-                    draw_futures(subject.scenario, subject.seed, options)};
+                    std::move(curve)};
 }
 
 ExitCode replay_inevitable(const Subject& subject, std::uint64_t runs) {
@@ -95,9 +99,10 @@ ExitCode replay_inevitable(const Subject& subject, std::uint64_t runs) {
     }
     print_text(
         fmt::format("{}\nhow often does that happen if everything after an event is drawn "
-                    "anew, in {} futures each?\n{}{}\n{}",
+                    "anew, in {} futures each?\n{}{}\n{}{}",
                     found->what, runs, reports::futures_table(found->curve),
-                    reports::futures_sentence(found->curve), step_text(subject, found->curve)));
+                    reports::futures_sentence(found->curve), found->curve.deciding_lines,
+                    next_command(subject, found->curve)));
     return stop.asked() ? stop.exit_code() : ExitCode::ok;
 }
 

@@ -1,6 +1,7 @@
 // The first pass finds the event of the failure, the second one prints the events around it.
 #include "sim/command/replay_command.h"
 
+#include "files/installation.h"
 #include "files/output.h"
 #include "reports/escape.h"
 #include "reports/explain.h"
@@ -353,6 +354,11 @@ ExitCode replay_command(const ReplayCommand& given, const std::vector<std::strin
     if (command.inevitable) {
         return replay_inevitable(*subject, command.branches.value_or(usual_futures));
     }
+    if (std::uint32_t const brokers = draw_run(subject->scenario, subject->seed).brokers;
+        filter->node > brokers) {
+        say(fmt::format("brokersim: --filter: this run has no broker behind n{}\n", brokers));
+        return ExitCode::usage;
+    }
     number_events(*subject, command);
     if (command.branch_at) {
         return replay_branches(*subject, *command.branch_at, command.branches.value_or(100));
@@ -363,11 +369,14 @@ ExitCode replay_command(const ReplayCommand& given, const std::vector<std::strin
     }
     Marked const now = run_marked(*subject);
     const RunResult& result = now.result;
+    if (command.break_at > result.events) {
+        say(fmt::format("brokersim: --break-at: the run ends with event {}\n", result.events));
+    }
     std::uint64_t const fail = result.diagnosis.event > 0 ? result.diagnosis.event : result.events;
     EventWindow window;
     if (!command.window.empty()) {
         window = *parse_window(command.window, fail);
-    } else if (command.log == LogKind::full) {
+    } else if (command.log == LogKind::full && filter->message.empty()) {
         window = *parse_window("FAIL-200..FAIL+20", fail);
     }
     if (command.until) {
@@ -400,7 +409,10 @@ ExitCode replay_command(const ReplayCommand& given, const std::vector<std::strin
     if (command.bisect) {
         return bisect_code(compared.code, *subject, result);
     }
-    if (compared.code != ExitCode::ok) {
+    if (command.watch && result.verdict == RunVerdict::fail) {
+        say(fmt::format("{}to explain it:\n    {} explain {}\n", failure_text(result),
+                        program_call(), subject->as_typed()));
+    } else if (compared.code != ExitCode::ok) {
         std::string const path = subject->repro ? subject->repro->scenario_path : subject->name;
         say(closing_block(result, path, subject->repro ? subject->name : ""));
     } else if (!command.json) {

@@ -38,6 +38,7 @@ struct ReplayCommand {
     /// this event.
     std::optional<std::uint64_t> branch_at;
     std::optional<std::uint64_t> branches;  // none: the usual number of the option
+    bool watch = false;                     // the answer must fit on one screen
     bool inevitable = false;  // replay_inevitable(), with `branches` futures for each event
     bool bisect = false;      // exit 0: gone, 1: same signature, 125: anything else
 };

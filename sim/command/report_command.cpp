@@ -87,10 +87,9 @@ ExitCode report_command(const ReportCommand& command, const std::vector<std::str
     options.full_report = true;
     options.plan = subject->recorded_plan();
     RunResult const result = run_subject(*subject, options);
-    std::string again = subject->name;
+    std::string const again = subject->as_typed();
     std::string out = command.out;
     if (subject->folder.empty()) {
-        again += " --seed " + seed_text(subject->seed);
         out =
             out.empty() ? fmt::format("{}-{:x}.html", subject->scenario.name, subject->seed) : out;
     } else if (out.empty()) {
@@ -104,6 +103,9 @@ ExitCode report_command(const ReportCommand& command, const std::vector<std::str
     PageExtras extras;
     extras.futures = decision ? &decision->curve : nullptr;
     extras.suspects = suspects_of(*subject);
+    if (result.verdict == RunVerdict::fail) {
+        say(failure_text(result));
+    }
     return write_page(out, page_of(of, result, timeline, again, extras));
 }
 

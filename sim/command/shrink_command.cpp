@@ -98,9 +98,8 @@ struct NotWritten {
     std::string why;
 };
 
-tl::expected<std::string, NotWritten> write_shrunk(const ShrinkResult& result,
-                                                   const std::string& out,
-                                                   const std::string& signature) {
+tl::expected<RunResult, NotWritten> write_shrunk(const ShrinkResult& result, const std::string& out,
+                                                 const std::string& signature) {
     files::path const beside = files::path{out}.parent_path() / "shrunk.json";
     ParseOutcome draft = parse_scenario_text(beside.string(), result.file);
     if (draft.scenario) {
@@ -112,7 +111,7 @@ tl::expected<std::string, NotWritten> write_shrunk(const ShrinkResult& result,
         return tl::unexpected(NotWritten{ExitCode::internal, "the shrunk scenario is not valid:\n" +
                                                                  render_text(read.diagnostics, 1)});
     }
-    RunResult const run = run_once(*read.scenario, result.seed);
+    RunResult run = run_once(*read.scenario, result.seed);
     if (run.signature != signature) {
         return tl::unexpected(
             NotWritten{ExitCode::internal,
@@ -124,7 +123,7 @@ tl::expected<std::string, NotWritten> write_shrunk(const ShrinkResult& result,
         return tl::unexpected(NotWritten{ExitCode::environment,
                                          fmt::format("cannot write {}: {}", out, written.error())});
     }
-    return out;
+    return run;
 }
 
 }  // namespace
@@ -195,12 +194,12 @@ ExitCode shrink_command(const ShrinkCommand& command, const std::vector<std::str
         say(fmt::format("  fault {:<20} {}\n", id, needed ? "needed" : "not needed"));
     }
     say(fmt::format(
-        "{}: {} tries in {}.{} s, {} times fewer events\n  from {}\n  to   {}\n  "
-        "signature {}\nto run it:\n    {} run {}\n",
+        "{}: {} tries in {}.{} s, {} times fewer events\n  from {}\n  to   {}\n"
+        "{}to run it:\n    {} run {}\n",
         result.finished ? "shrunk" : "stopped early, the best result so far is kept", result.tries,
         ms / 1000, ms % 1000 / 100, fmt::format("{}.{}", factor10 / 10, factor10 % 10),
         fmt::format("{} faults, {} events", original.plan.size(), original.events),
-        size_text(result.after), original.signature, program_call(),
+        size_text(result.after), failure_text(*written), program_call(),
         reports::shell_quoted(file_for(out).string())));
     return stop.asked() ? stop.exit_code() : ExitCode::ok;
 }

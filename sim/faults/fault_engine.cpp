@@ -315,7 +315,7 @@ void FaultEngine::fire(std::uint32_t element) {
         }
         state.refusal = scene.refusal;
         state.fate = state.refusal.empty() ? ElementFate::no_target : ElementFate::refused;
-        state.done = true;
+        end_at_once(element);
         return;
     }
     if (state.fate == ElementFate::scheduled) {
@@ -331,9 +331,16 @@ void FaultEngine::fire(std::uint32_t element) {
         state.had_chance = state.fault->had_chance(state.element, 0);
         std::erase(watchers_, element);
         state.active = false;
-        state.done = true;
+        end_at_once(element);
     } else if (state.element.lasts) {
         scene.end_in(*state.element.lasts);
+    }
+}
+
+void FaultEngine::end_at_once(std::uint32_t element) {
+    states_[element].done = true;
+    if (trace_.observer() != nullptr) {
+        trace_.observer()->on_instant_fault(element);
     }
 }
 

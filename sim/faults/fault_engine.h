@@ -97,6 +97,7 @@ private:
     void add_watcher(std::uint32_t element);
     void trigger(std::uint32_t element);
     void fire(std::uint32_t element);
+    void end_at_once(std::uint32_t element);
     enum class Told : std::uint8_t { yes, no };
     void finish(std::uint32_t element, Told told = Told::yes);
     FaultScene scene_of(std::uint32_t element);

@@ -320,8 +320,7 @@ std::string probes_alone(const RunResult& result) {
 }  // namespace
 
 std::string failure_story(const RunResult& result, const reports::Timeline& timeline) {
-    return reports::explain_text(timeline, result.diagnosis, result.judgement) +
-           probes_alone(result);
+    return reports::explain_text(timeline, result.diagnosis) + probes_alone(result);
 }
 
 std::string command_block(const std::string& bundle, const std::string& path, std::uint64_t seed) {
@@ -405,10 +404,17 @@ std::string verdict_text(const RunResult& result) {
     if (!result.diagnosis.why.empty()) {
         broker::append_text(text, "  because {}\n", result.diagnosis.why);
     }
+    if (!result.diagnosis.circumstances.empty()) {
+        broker::append_text(text, "  circumstances: {}\n", result.diagnosis.circumstances);
+    }
     if (!result.signature.empty()) {
         broker::append_text(text, "  signature {}\n", result.signature);
     }
     return text;
+}
+
+std::string failure_text(const RunResult& result) {
+    return result.diagnosis.lanes + verdict_text(result);
 }
 
 std::string closing_block(const RunResult& result, const std::string& path,
@@ -416,7 +422,7 @@ std::string closing_block(const RunResult& result, const std::string& path,
     if (result.verdict != RunVerdict::fail) {
         return verdict_text(result) + void_commands(bundle, path, result.seed);
     }
-    return verdict_text(result) + (result.ended_by_watch
+    return failure_text(result) + (result.ended_by_watch
                                        ? hang_commands(path, result)
                                        : command_block(bundle, path, result.seed));
 }

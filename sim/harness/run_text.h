@@ -19,7 +19,10 @@ std::string report_text(const RunResult& result);
 /// A run in a few lines: verdict, what clients lost, the violated rules, and why.
 std::string verdict_text(const RunResult& result);
 
-/// The last lines of a failure: verdict_text(), and the commands that show it.
+/// The last lanes before the failure, then verdict_text().
+std::string failure_text(const RunResult& result);
+
+/// The last lines of a failure: failure_text(), and the commands that show it.
 /// path: of the scenario file, as typed on a command line. bundle: of the finding; empty: none.
 std::string closing_block(const RunResult& result, const std::string& path,
                           const std::string& bundle = {});

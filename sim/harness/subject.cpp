@@ -3,6 +3,7 @@
 
 #include "files/file_kind.h"
 #include "files/text_input.h"
+#include "reports/escape.h"
 #include "scenarios/draw_streams.h"
 #include "scenarios/library.h"
 #include "scenarios/parser.h"
@@ -181,6 +182,10 @@ ExitCode refuse_without_seed(const std::string& name, const std::string& path, b
 }
 
 }  // namespace
+
+std::string Subject::as_typed() const {
+    return reports::shell_quoted(name) + (folder.empty() ? fmt::format(" --seed {:#x}", seed) : "");
+}
 
 bool is_bundle(const std::string& name) {
     return !repro_of(name).empty();

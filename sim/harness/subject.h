@@ -29,6 +29,8 @@ struct Subject {
     [[nodiscard]] const std::vector<Element>* recorded_plan() const {
         return plan ? &*plan : nullptr;
     }
+    /// The words that name this run on a command line.
+    [[nodiscard]] std::string as_typed() const;
 };
 
 /// Finds the run. name: a bundle (its folder or its repro.json), or a scenario, which then needs a

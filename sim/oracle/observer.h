@@ -61,6 +61,8 @@ public:
     /// An element of the plan begins to act, or ends. `number`: its place in the plan.
     virtual void on_fault(std::uint32_t /*number*/, const ElementState& /*element*/,
                           bool /*begins*/) {}
+    /// The element that has just begun is over already: it has no duration, or could not act.
+    virtual void on_instant_fault(std::uint32_t /*number*/) {}
 };
 
 }  // namespace brokersim

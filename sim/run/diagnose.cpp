@@ -2,7 +2,9 @@
 #include "sim/run/diagnose.h"
 
 #include "faults/mutant_table.h"
+#include "reports/check.h"
 #include "reports/explain.h"
+#include "reports/lanes.h"
 #include "sim/run/play.h"
 #include "sim/run/story.h"
 
@@ -33,6 +35,8 @@ reports::Failure failure_of(const Scenario& scenario, const RunResult& result) {
         failure.index = first.index;
     } else if (result.stuck && result.stuck->id == failure.violated) {
         failure.stuck_phase = "settle";
+        failure.stuck_event = result.stuck->event;
+        failure.stuck_ns = result.stuck->at.nanoseconds();
     } else if (failure.violated == "L5") {
         failure.stuck_phase = "events";
     }
@@ -50,6 +54,31 @@ RunOptions like(const RunOptions& options, const std::vector<Element>& plan) {
     return again;
 }
 
+reports::Moment& mark(reports::Timeline& timeline, std::uint64_t event, std::int64_t time_ns,
+                      std::string text) {
+    reports::Moment moment{reports::Change::violation, event, time_ns};
+    moment.text = std::move(text);
+    auto const after = std::upper_bound(
+        timeline.moments.begin(), timeline.moments.end(), event,
+        [](std::uint64_t wanted, const reports::Moment& one) { return wanted < one.event; });
+    return *timeline.moments.insert(after, std::move(moment));
+}
+
+/// Marks a failure that only the judge saw, where the message was lost or doubled.
+void mark_anomaly(const RunResult& result, reports::Timeline& timeline) {
+    const reports::Diagnosis& diagnosis = result.diagnosis;
+    if (!result.violations.empty() || result.judgement.anomalies.empty() ||
+        diagnosis.messages.empty() || diagnosis.event == 0) {
+        return;
+    }
+    const reports::Finding& first = result.judgement.anomalies.front();
+    if (reports::code_name(first.code) == result.violated.front()) {
+        mark(timeline, diagnosis.event, diagnosis.time_ns,
+             result.violated.front() + ": " + reports::in_words(first))
+            .partition = timeline.messages[diagnosis.messages.front()].partition;
+    }
+}
+
 }  // namespace
 
 void mark_effective(const RunResult& result, reports::Timeline& timeline) {
@@ -64,18 +93,15 @@ void mark_effective(const RunResult& result, reports::Timeline& timeline) {
 
 void mark_violations(const RunResult& result, reports::Timeline& timeline) {
     for (const Violation& violation : result.violations) {
-        reports::Moment moment;
-        moment.change = reports::Change::violation;
-        moment.event = violation.event;
-        moment.time_ns = violation.time.nanoseconds();
+        reports::Moment& moment = mark(timeline, violation.event, violation.time.nanoseconds(),
+                                       violation.id + ": " + violation.text);
         moment.node = violation.node;
         moment.incarnation = violation.incarnation;
         moment.partition = violation.partition;
-        moment.text = violation.id + ": " + violation.text;
-        auto const after = std::upper_bound(
-            timeline.moments.begin(), timeline.moments.end(), moment.event,
-            [](std::uint64_t event, const reports::Moment& one) { return event < one.event; });
-        timeline.moments.insert(after, std::move(moment));
+    }
+    if (result.stuck) {
+        mark(timeline, result.stuck->event, result.stuck->at.nanoseconds(),
+             result.stuck->id + ": " + result.stuck->text);
     }
 }
 
@@ -85,11 +111,12 @@ reports::Timeline observe(const Scenario& scenario, std::uint64_t seed, const Ru
     RunResult const again = play(scenario, seed, like(options, result.plan), &story);
     reports::Timeline timeline = story.take();
     mark_effective(again, timeline);
+    mark_violations(again, timeline);
     return timeline;
 }
 
 void diagnose(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
-              const reports::Timeline& timeline, RunResult& result) {
+              reports::Timeline& timeline, RunResult& result) {
     reports::Failure const failure = failure_of(scenario, result);
     result.diagnosis = reports::diagnose(timeline, failure, result.judgement);
     std::vector<Element> rest = result.plan;
@@ -108,6 +135,8 @@ void diagnose(const Scenario& scenario, std::uint64_t seed, const RunOptions& op
     }
     result.signature = result.diagnosis.signature;
     result.diagnosis.why = reports::cause_sentence(timeline, result.diagnosis);
+    mark_anomaly(result, timeline);
+    result.diagnosis.lanes = reports::lanes_before_failure(timeline);
 }
 
 }  // namespace brokersim

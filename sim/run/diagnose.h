@@ -18,6 +18,6 @@ void mark_violations(const RunResult& result, reports::Timeline& timeline);
 /// failure needs. That is tested by playing the run without this kind, because one fault can often
 /// replace another.
 void diagnose(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
-              const reports::Timeline& timeline, RunResult& result);
+              reports::Timeline& timeline, RunResult& result);
 
 }  // namespace brokersim

@@ -43,15 +43,22 @@ public:
         FuturesAfter point;
         point.event = event;
         point.time_ns = event == 0 ? 0 : times_[event - 1];
-        for (std::uint64_t future = 1; future <= options_.runs; ++future) {
-            std::uint64_t const drawn = broker::fold64(seed_, future);
+        point.runs = options_.runs;
+        auto const fails = [&](std::uint64_t future) {
+            std::uint64_t const drawn = broker::fold64(seed_, future + 1);
             std::vector<Element> const plan = plan_after(point, drawn);
             RunOptions options;
             options.checks = options_.checks;
             options.plan = &plan;
             options.branch = Branch{event, drawn};
-            ++point.runs;
-            point.failed += options_.fails(play(scenario_, seed_, options, nullptr)) ? 1U : 0U;
+            return options_.fails(play(scenario_, seed_, options, nullptr));
+        };
+        if (options_.count) {
+            point.failed = options_.count(point.runs, fails);
+            return point;
+        }
+        for (std::uint64_t future = 0; future < point.runs; ++future) {
+            point.failed += fails(future) ? 1U : 0U;
         }
         return point;
     }

@@ -101,7 +101,8 @@ RunResult run_once(const Scenario& scenario, std::uint64_t seed, const RunOption
     }
     RunResult result = play(scenario, seed, options, options.observer);
     if (result.verdict == RunVerdict::fail && options.diagnose && !result.ended_by_watch) {
-        diagnose(scenario, seed, options, observe(scenario, seed, options, result), result);
+        reports::Timeline timeline = observe(scenario, seed, options, result);
+        diagnose(scenario, seed, options, timeline, result);
     }
     return result;
 }

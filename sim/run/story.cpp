@@ -36,6 +36,7 @@ void Story::begin(const broker::Topics& topics, const DiskTruth& truth) {
     timeline_.brokers = topics.brokers();
     replicas_.resize(std::size_t{timeline_.brokers} * timeline_.partitions.size());
     received_.resize(timeline_.brokers);
+    probes_.resize(timeline_.brokers);
     traffic_.begin(timeline_.brokers);
 }
 
@@ -186,6 +187,17 @@ void Story::on_step(std::uint32_t node, std::uint32_t incarnation, const broker:
         }
     }
     received_[node - 1].clear();
+    note_probes(node, state.probes());
+}
+
+void Story::note_probes(std::uint32_t node, const broker::Probes& probes) {
+    for (std::uint32_t i = 0; i < broker::probe_count; ++i) {
+        auto const probe = static_cast<broker::Probe>(i);
+        if (probes.count(probe) > probes_[node - 1].count(probe)) {
+            timeline_.probe_hits.push_back(reports::ProbeHit{event_, node, i});
+        }
+    }
+    probes_[node - 1] = probes;
 }
 
 void Story::take_log(std::uint32_t node, std::uint32_t incarnation, const broker::Replica& state,
@@ -368,6 +380,9 @@ void Story::on_node(std::uint32_t node, std::uint32_t incarnation, NodeChange ch
         mine.synced =
             truth_->durable_log(node, broker::PartitionId{partition}).last_index().value();
     }
+    if (gone) {
+        probes_[node - 1] = broker::Probes{};
+    }
     moment(changes[static_cast<std::size_t>(change)], node, incarnation, 0, 0);
 }
 
@@ -398,6 +413,12 @@ void Story::on_fault(std::uint32_t number, const ElementState& element, bool beg
                element.hosts.empty() ? 0 : element.hosts.front() + 1, 0, 0, 0, element.element.id);
         timeline_.moments.back().fault = static_cast<std::uint32_t>(faults_[number]);
     }
+}
+
+void Story::on_instant_fault(std::uint32_t number) {
+    reports::Fault& fault = timeline_.faults[faults_[number]];
+    fault.instant = true;
+    fault.end_ns = time_ns_;
 }
 
 }  // namespace brokersim

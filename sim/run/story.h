@@ -42,6 +42,7 @@ public:
     void on_datagram_received(std::uint32_t from, std::uint32_t to, std::uint32_t number) override;
     void on_node(std::uint32_t node, std::uint32_t incarnation, NodeChange change) override;
     void on_fault(std::uint32_t number, const ElementState& element, bool begins) override;
+    void on_instant_fault(std::uint32_t number) override;
 
 private:
     using MessageIds = std::vector<std::uint32_t>;
@@ -85,6 +86,7 @@ private:
                  const broker::Fact& fact);
     void take_log(std::uint32_t node, std::uint32_t incarnation, const broker::Replica& state,
                   std::uint64_t first, std::uint64_t last, bool recovered);
+    void note_probes(std::uint32_t node, const broker::Probes& probes);
     void look_at_disk(std::uint32_t node, std::uint32_t incarnation, std::uint32_t partition);
 
     StoryDetail detail_;
@@ -99,7 +101,8 @@ private:
     std::map<std::pair<std::uint32_t, std::uint32_t>, MessageIds> by_crc_;  // partition, crc
     /// By node - 1: the messages that it admits next, with their partition.
     std::vector<std::vector<std::pair<std::uint32_t, MessageIds>>> received_;
-    std::vector<std::size_t> faults_;  // by element: index into Timeline::faults
+    std::vector<std::size_t> faults_;     // by element: index into Timeline::faults
+    std::vector<broker::Probes> probes_;  // by node - 1: the counts after its last step
     std::uint64_t event_ = 0;
     std::int64_t time_ns_ = 0;
 };

@@ -38,6 +38,8 @@ std::string recovery_text(const Recovery& recovery);
 struct Stuck {
     std::string id;  // L1..L4
     std::string text;
+    std::uint64_t event = 0;  // in which the settle phase gave up
+    Time at;
 };
 
 struct RunOutcome {

@@ -69,7 +69,7 @@ bool Settlement::check() {
         deadline_ = new_deadline();
     }
     if (now >= deadline_) {
-        stuck_ = why;
+        stuck_ = Stuck{why->id, why->text, setting_.scheduler.events(), now};
         setting_.trace.line([&] { return fmt::format("-- stuck: {} {}", why->id, why->text); });
         return true;
     }

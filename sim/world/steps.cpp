@@ -180,10 +180,12 @@ void Steps::trace_facts(const Host& host) const {
                 "leader",    "deposed", "accepted",  "truncated", "appended",
                 "committed", "serving", "installed", "compacted", "log start",
                 "asked for", "refused", "fate",      "deleted",   "transfer failed"};
-            return fmt::format("n{}/{} {} {} term {} index {}..{}{}", host.number, host.incarnation,
+            std::string const last =
+                fact.last == LogIndex{} ? "" : fmt::format("..{}", fact.last.value());
+            return fmt::format("n{}/{} {} {} term {} index {}{}{}", host.number, host.incarnation,
                                setting_.topics.label(fact.partition),
                                names[static_cast<std::size_t>(fact.kind)], fact.term.value(),
-                               fact.index.value(), fact.last.value(),
+                               fact.index.value(), last,
                                fact.reason == nullptr ? "" : fmt::format(": {}", fact.reason));
         });
     }

@@ -87,10 +87,34 @@ def test_failure_in_time():
         before = run(*one, "--break-at", "FAIL-5")
         expect("--break-at counts back from the failure", before.returncode == -signal.SIGTRAP
                and re.search(r"--break-at \d+, then run", before.stderr), before.stderr)
+        debugged = re.search(r"gdb --args (\S+)", before.stderr).group(1)
+        expect("the program for the debugger has source lines",
+               b".debug_line\0" in Path(debugged).read_bytes(), debugged)
         futures = run(*one, "--inevitable", "--seeds", "5")
         shares = [int(share) for share in re.findall(r" s +(\d+) %", futures.stdout)]
         expect("--inevitable prints how often it happens, up to the failure",
                futures.returncode == 0 and len(shares) > 5 and shares[-1] > 0, futures.stdout)
+
+
+def test_last_lines():
+    """Commands end with the marked lanes, the verdict, the cause and a next command."""
+    for scenario, _, line in planted(PLANTED[-1:]):
+        one = (scenario, "--seed", line["seed"])
+        ending = r"VIOLATED \w+\nFAIL .*\n(  .*\n)*  because .*\n  circumstances: .*\n  signature "
+        for words in (("run", *one, "--out", WORK / "last"), ("replay", *one), ("explain", *one),
+                      ("report", *one, "--out", WORK / "last.html"),
+                      ("shrink", *one, "--out", WORK / "last.json")):
+            done = run(*words)
+            last = "\n".join((done.stdout + done.stderr).split("\n")[-26:])
+            expect(f"{words[0]} ends with the answer", re.search(ending, last), last)
+        expect("explain counts only with -v", "sums:" not in run("explain", *one).stdout
+               and "sums:" in run("explain", *one, "-v").stdout)
+        life = run("replay", *one, "--log", "full", "--filter", "msg=1/0").stdout
+        expect("a message filter shows a message far from the failure", "accepted" in life, life)
+        events = json.loads(run("export", *one, "--format", "perfetto").stdout)["traceEvents"]
+        expect("Perfetto marks the broken rule", any(
+            event["ph"] == "i" and event["name"].startswith(line["violated"][0] + ":")
+            for event in events))
 
 
 def test_changed_source():
@@ -129,6 +153,10 @@ def test_replay_options():
     one = ("replay", "standard", "--seed", "1")
     plain = run(*one)
     full = run(*one, "--log", "full", "--window", "10..20")
+    expect("a filter names a broker of the run",
+           run(*one, "--log", "short", "--filter", "node=n9").returncode == 2)
+    expect("a stop behind the run is told",
+           "the run ends with event" in run(*one, "--break-at", "99999999").stderr)
     hashes = [re.search(r"identical: (.*)", result.stderr).group(1) for result in (plain, full)]
     expect("a log changes no hash", hashes[0] == hashes[1])
     events = {int(line.split()[0]) for line in full.stdout.split("\n") if line.strip()}
@@ -236,4 +264,4 @@ def test_watch():
 
 
 main([test_replay_options, test_exports, test_watch],
-     [test_findings, test_failure_in_time, test_changed_source])
+     [test_findings, test_failure_in_time, test_last_lines, test_changed_source])

@@ -1,6 +1,7 @@
 // Ladders, causes and signatures of small hand-made timelines; bundles read back as written.
 #include "reports/ladder.h"
 
+#include "broker_core/base/probes.h"
 #include "reports/bundle.h"
 #include "reports/diagnosis.h"
 #include "reports/explain.h"
@@ -138,12 +139,72 @@ TEST_CASE("explain: messages that passed the same stations have one story", "[la
     Diagnosis diagnosis;
     diagnosis.messages = {0, 1, 2};
 
-    std::string const text = explain_text(timeline, diagnosis, Judgement{});
+    std::string const text = explain_text(timeline, diagnosis);
 
     CHECK(text.find("(id 1/0)") != std::string::npos);
     CHECK(text.find("and 1 more message with the same stations") != std::string::npos);
     CHECK(text.find("(id 1/1)") == std::string::npos);
     CHECK(text.find("(id 1/2)") != std::string::npos);
+}
+
+TEST_CASE("diagnosis: of the messages of one event, the affected one is explained", "[ladder]") {
+    Timeline timeline = timeline_with({});
+    timeline.messages = {TracedMessage{1, 0, 0}, TracedMessage{1, 1, 0}};
+    for (Step const step : {Step::appended, Step::written, Step::synced, Step::committed}) {
+        for (std::uint32_t node = 1; node <= 3; ++node) {
+            timeline.rungs.push_back(at(10, step, node));
+        }
+    }
+    for (Rung rung : {at(11, Step::appended, 1, 6), at(20, Step::ack_sent, 1)}) {
+        if (rung.step == Step::ack_sent) {
+            timeline.rungs.push_back(rung);  // the sound message comes first
+        }
+        rung.message = 1;
+        timeline.rungs.push_back(rung);
+    }
+
+    Diagnosis const lost = diagnose(timeline, {.violated = "R16", .event = 20, .node = 1}, {});
+    CHECK(lost.messages.front() == 1);
+    CHECK(cause_sentence(timeline, lost).find("written on 0") != std::string::npos);
+    // A rule that is not about messages gets no story of one.
+    Diagnosis const other = diagnose(timeline, {.violated = "R20", .event = 20, .node = 1}, {});
+    CHECK(cause_sentence(timeline, other).empty());
+}
+
+TEST_CASE("diagnosis: the circumstances name the rarest probes and the last fault", "[ladder]") {
+    Timeline timeline = timeline_with({});
+    auto const hit = [&](std::uint64_t event, std::uint32_t node, broker::Probe probe) {
+        timeline.probe_hits.push_back(ProbeHit{event, node, static_cast<std::uint32_t>(probe)});
+    };
+    hit(5, 1, broker::Probe::wal_sync_done);
+    hit(20, 2, broker::Probe::wal_sync_done);
+    hit(20, 2, broker::Probe::log_truncated);
+    timeline.faults = {
+        Fault{.id = "a", .kind = "clog", .nodes = {1, 3}, .event = 7, .effective = true},
+        Fault{.id = "b", .kind = "pause", .event = 9},
+        Fault{.id = "c", .kind = "wipe", .event = 30, .effective = true}};
+    Failure failure{.violated = "R20", .event = 20, .time_ns = 2'000, .node = 2, .during = "disk"};
+
+    CHECK(diagnose(timeline, failure, {}).circumstances ==
+          "n2 handled a disk completion and reached log_truncated, wal_sync_done; the last fault "
+          "began 0.000002 s earlier: clog on n1, n3");
+    failure.node = 1;
+    CHECK(diagnose(timeline, failure, {})
+              .circumstances.starts_with(
+                  "n1 handled a disk completion, having reached wal_sync_done at event 5;"));
+}
+
+TEST_CASE("diagnosis: a run that never settles fails at its deadline", "[ladder]") {
+    Timeline timeline = timeline_with({at(10, Step::sent, 0), at(12, Step::received, 2)});
+    timeline.moments = {Moment{.change = Change::phase, .event = 8, .text = "heal"}};
+    Failure const failure{.violated = "L2", .stuck_phase = "settle", .stuck_event = 90};
+
+    Diagnosis const diagnosis = diagnose(timeline, failure, {});
+
+    CHECK(diagnosis.signature == "L2/stuck.received/none");
+    CHECK(diagnosis.event == 90);
+    CHECK(cause_sentence(timeline, diagnosis) ==
+          "no broker sent success; the message got as far as \"received\" on n2 at event 12");
 }
 
 TEST_CASE("signature: the fault counts only if it touched the message's brokers in its time",

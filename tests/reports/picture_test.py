@@ -156,6 +156,15 @@ class Failure(unittest.TestCase):
         self.assertIn("no message 77/12345", seen["refused"])
         self.assertEqual(seen["all"], 0)
 
+    def test_keys_work_before_anything_has_the_focus(self):
+        seen = self.see("""
+            const before = text(".now strong");
+            document.body.dispatchEvent(
+                new KeyboardEvent("keydown", {key: "ArrowRight", bubbles: true}));
+            return [before, text(".now strong")];
+        """)
+        self.assertNotEqual(seen[0], seen[1])
+
     def test_it_fits_a_phone(self):
         seen = self.see("return [document.documentElement.scrollWidth, innerWidth,"
                         "document.querySelector('.canvas svg').getBoundingClientRect().width];",
@@ -169,6 +178,27 @@ class Failure(unittest.TestCase):
         self.assertNotRegex(text, r"@import|url\(")
         still = text[text.index('<div id="picture">'):text.index('<script type="application/json"')]
         self.assertIn("<svg", still)
+
+
+class Standstill(unittest.TestCase):
+    """A planted bug after which a broker answers no more requests; connections were reset."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.page = report("standstill", "admission-leaks", "--seed", "0x910a2dec89025cc1")
+
+    def test_the_deadline_is_marked_and_the_waiting_message_is_drawn(self):
+        seen = see(self.page, """return [document.querySelector(".broken.first").dataset.rule,
+            text(".now"), text(".word")];""")
+        self.assertEqual(seen[0], "L2")
+        self.assertIn("broken rule L2", seen[1])
+        self.assertIn(seen[2], ("sent", "received"))
+
+    def test_a_fault_that_is_over_has_an_end(self):
+        data, _ = data_of(self.page)
+        resets = [one for one in data["faults"] if one["kind"] == "reset" and one["effective"]]
+        self.assertGreater(len(resets), 5)
+        self.assertTrue(all(one["until"] >= one["at"] for one in resets), resets)
 
 
 SHAPES = """

@@ -59,8 +59,9 @@ void SendInvariants::check_ack_all(std::uint32_t node, const RequestTag& tag, st
     violations_.checked(Rule::r16);
     if (entry == nullptr) {
         violations_.add("B1", node, [&] {
-            return fmt::format("n{} acknowledged offset {} of {} (acks=all); committed is only {}",
-                               node, offset, topics_.label(partition), committed.end_offset());
+            return fmt::format(
+                "n{} acknowledged offset {} of {} (acks=all); only offsets below {} are committed",
+                node, offset, topics_.label(partition), committed.end_offset());
         });
     } else if (entry->batch_crc != tag.batch_crc) {
         violations_.add("B5", node, [&] {
