@@ -129,7 +129,7 @@ std::string picture(const RunPage& page, bool failed) {
     focus.event = page.diagnosis.event;
     focus.program = program_call();
     focus.subject = page.subject;
-    if (!page.diagnosis.messages.empty()) {
+    if (!page.diagnosis.messages.empty() && !page.diagnosis.bystanders) {
         focus.message = page.diagnosis.messages.front();
     }
     std::string const still =

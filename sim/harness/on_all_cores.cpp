@@ -18,6 +18,12 @@ struct Child {
     int output = -1;
 };
 
+/// An exception ends the child, so that it never returns into the code of its parent.
+[[noreturn]] void be_child(const std::function<std::uint64_t()>& work, int output) noexcept {
+    std::uint64_t const counted = work();
+    _exit(write(output, &counted, sizeof counted) == sizeof counted ? 0 : 1);
+}
+
 Child start(const std::function<std::uint64_t()>& work) {
     std::array<int, 2> ends{};
     if (pipe2(ends.data(), O_CLOEXEC) != 0) {
@@ -25,8 +31,7 @@ Child start(const std::function<std::uint64_t()>& work) {
     }
     pid_t const pid = fork();
     if (pid == 0) {
-        std::uint64_t const counted = work();
-        _exit(write(ends[1], &counted, sizeof counted) == sizeof counted ? 0 : 1);
+        be_child(work, ends[1]);
     }
     close(ends[1]);
     return {pid, ends[0]};

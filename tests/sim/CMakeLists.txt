@@ -9,7 +9,7 @@ brokersim_test(test_sim
             engine/metrics_test.cpp engine/scheduler_test.cpp engine/strengths_test.cpp
             enumerate/crash_images_test.cpp enumerate/enumeration_test.cpp harness/bundle_test.cpp
             harness/cpu_limit_test.cpp harness/scenario_runs_test.cpp locate/suspicion_test.cpp
-            mutants/mutants_test.cpp
+            harness/on_all_cores_test.cpp mutants/mutants_test.cpp
             oracle/applied_state_test.cpp
             oracle/beliefs_test.cpp oracle/disk_truth_test.cpp oracle/leader_returns_test.cpp
             oracle/loss_ledger_test.cpp oracle/owed_log_test.cpp
