@@ -116,9 +116,9 @@ void SnapshotRules::check_producers(std::uint32_t node, const broker::Replica& r
         ++fold->last;
         broker::fold_producers(fold->state, log.at(fold->last), fold->last,
                                replica.offsets().base_of(fold->last));
+        fold->state.keep_up_to(fold->last);  // or its undo log grows with the whole log
     }
     fold->term = log.last_term();
-    fold->state.keep_up_to(fold->last);
     violations_.checked(Rule::b10);
     if (fold->state.hash() != replica.producers().hash()) {
         violations_.add("B10", node, [&] {
