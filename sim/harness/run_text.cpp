@@ -194,7 +194,8 @@ std::string report_text(const RunResult& result) {
         broker::append_text(text, "  STUCK {}: {}\n", result.stuck->id, result.stuck->text);
     }
     if (result.judged) {
-        text += reports::report_text(result.judgement, result.trust);
+        text += "the judge, by the history of the clients alone:\n" +
+                reports::report_text(result.judgement, result.trust);
     }
     if (result.never_sent > 0) {
         broker::append_text(
