@@ -15,6 +15,7 @@ set(mutant_names
     append-behind-torn-tail
     append-time-ignored
     appends-postpone-heartbeats
+    backlog-waits-for-heartbeat
     big-batch-never-fetched
     boot-trusts-the-cache
     cache-believed-twice
@@ -63,6 +64,7 @@ set(mutant_names
     leader-counts-unsynced-self
     leader-known-means-leader
     leadership-never-returns
+    log-dropped-behind-snapshot
     lookup-finds-deleted
     mark-before-the-sync
     members-count-as-in-sync

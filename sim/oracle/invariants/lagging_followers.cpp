@@ -31,6 +31,27 @@ void LaggingFollowers::on_reply(const broker::Replica& leader, const Message& re
         } else {
             lagging.gap_since = Time::never();
         }
+    } else if (reply.kind == MessageKind::append_reply) {
+        on_confirmation(leader, reply, peer->progress, lagging);
+    }
+}
+
+void LaggingFollowers::on_confirmation(const broker::Replica& leader, const Message& reply,
+                                       const broker::raft::Progress& progress, Follower& lagging) {
+    bool const is_idle = progress.replicating() && progress.reading == 0 &&
+                         progress.next() == progress.match().next() &&
+                         progress.next() <= leader.raft().commit();
+    lagging.idle_confirmations = is_idle ? lagging.idle_confirmations + 1 : 0;
+    violations_.checked(Rule::l9);
+    // One may be chance: the same step can commit further entries after the leader has sent.
+    if (lagging.idle_confirmations > 1) {
+        violations_.add("L9.idle", reply.to.value(), [&] {
+            return fmt::format(
+                "n{} leads {} and sends n{} nothing, though it has confirmed all entries up to {} "
+                "and lacks those up to {}",
+                reply.to.value(), topics_.label(leader.partition()), reply.from.value(),
+                progress.match().value(), leader.raft().commit().value());
+        });
     }
 }
 

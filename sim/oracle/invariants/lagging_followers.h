@@ -1,9 +1,12 @@
-// LaggingFollowers: a leader serves a follower that lacks entries. Checks L9.starved and L9.gap.
+// LaggingFollowers: a leader serves a follower that lacks entries. Checks L9.starved, L9.gap and
+// L9.idle.
 //
 // The bound of sim/world/catch_up_rule.h needs seconds without faults. These rules count the
 // replies that reach the leader instead, so no fault delays or excuses them:
 //   starved  a follower that lags and answers heartbeats gets entries, a probe or a snapshot
 //   gap      a leader does not go on pipelining behind a gap that the follower keeps reporting
+//   idle     a follower that has confirmed all it got, and lacks committed entries, gets more at
+//   once
 #pragma once
 
 #include "broker_core/broker/node.h"
@@ -29,9 +32,10 @@ public:
 private:
     struct Follower {
         Term term;
-        std::uint32_t idle_replies = 0;  // to heartbeats, since the leader served it
-        bool was_full = false;           // its window, at one of these
-        LogIndex gap;                    // the hint of its last rejection
+        std::uint32_t idle_replies = 0;        // to heartbeats, since the leader served it
+        bool was_full = false;                 // its window, at one of these
+        std::uint32_t idle_confirmations = 0;  // in a row, after which nothing was in flight
+        LogIndex gap;                          // the hint of its last rejection
         Time gap_since = Time::never();
     };
 
@@ -41,6 +45,8 @@ private:
     }
     void on_heartbeat_reply(const broker::Replica& leader, const broker::raft::Message& reply,
                             const broker::raft::Progress& progress, Follower& lagging);
+    void on_confirmation(const broker::Replica& leader, const broker::raft::Message& reply,
+                         const broker::raft::Progress& progress, Follower& lagging);
     void on_rejection(const broker::Replica& leader, const broker::raft::Message& reply, Time now,
                       Follower& lagging);
 

@@ -212,9 +212,11 @@
 //     within a bound, also without further writes.
 // L9  sim/world/catch_up_rule.h
 //     A follower that is back stores what had been committed within a bound, also while clients
-//     write. snapshot_transfers.h: a leader does not restart a transfer that makes progress.
+//     write. snapshot_transfers.h: a leader does not restart a transfer that makes progress,
+//     and keeps the entries that follow it.
 //     heartbeats.h: a leader sends every member a message once per heartbeat interval.
-//     lagging_followers.h: it serves a follower that lags, and closes a gap that one reports.
+//     lagging_followers.h: it serves a follower that lags without a pause, and closes a gap that
+//     one reports.
 // L10 leader_returns.h
 //     With broker.preferred_leader_after, a leader begins to hand over to the preferred replica
 //     within a bound, once that one could lead.

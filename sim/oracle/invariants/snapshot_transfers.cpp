@@ -4,12 +4,25 @@
 #include <fmt/core.h>
 
 namespace brokersim {
+namespace {
+
+constexpr std::uint32_t heartbeats_max = 8;  // delayed replies arrive in bursts
+
+}  // namespace
 
 void SnapshotTransfers::on_reply(const broker::Replica& leader, const broker::raft::Message& reply,
                                  Time now) {
     using broker::raft::MessageKind;
     std::tuple const key{leader.partition(), reply.term,
                          broker::Member{reply.from, reply.from_disk}};
+    for (const Peer& peer : std::get<broker::raft::Leader>(leader.raft().role()).peers) {
+        if (peer.member != std::get<broker::Member>(key)) {
+            continue;
+        }
+        if (CatchUp* const record = follow(leader, peer, now)) {
+            record->heartbeats += reply.kind == MessageKind::heartbeat_reply ? 1U : 0U;
+        }
+    }
     if (reply.kind == MessageKind::heartbeat_reply) {
         if (auto const advance = advances_.find(key); advance != advances_.end()) {
             ++advance->second.heartbeats;
@@ -23,27 +36,75 @@ void SnapshotTransfers::on_reply(const broker::Replica& leader, const broker::ra
     }
 }
 
+SnapshotTransfers::CatchUp* SnapshotTransfers::follow(const broker::Replica& leader,
+                                                      const Peer& peer, Time now) {
+    Key const key{leader.partition(), leader.raft().term(), peer.member};
+    LogIndex const match = peer.progress.match();
+    auto found = catch_ups_.find(key);
+    if (found == catch_ups_.end()) {
+        if (!peer.progress.installing()) {
+            return nullptr;
+        }
+        found = catch_ups_.emplace(key, CatchUp{match, leader.raft().commit()}).first;
+    }
+    CatchUp& record = found->second;
+    // A match that falls belongs to a follower that lost entries, or that joined anew.
+    if (match >= record.commit || match < record.match) {
+        catch_ups_.erase(found);
+        return nullptr;
+    }
+    if (match > record.match) {
+        record = CatchUp{match, record.commit, now};
+    }
+    record.commit = leader.raft().commit();
+    return &record;
+}
+
 void SnapshotTransfers::on_compacted(std::uint32_t node, const broker::Replica& leader, Time now) {
-    constexpr std::uint32_t heartbeats_max = 8;  // delayed replies arrive in bursts
     if (leader.wal().short_of_space()) {
         return;
     }
-    for (const auto& peer : std::get<broker::raft::Leader>(leader.raft().role()).peers) {
-        auto const found = advances_.find({leader.partition(), leader.raft().term(), peer.member});
-        if (found == advances_.end()) {
-            continue;
-        }
-        const Advance& advance = found->second;
-        violations_.checked(Rule::l9);
-        if (peer.progress.installing() && peer.progress.installs() == advance.snapshot &&
-            now - advance.at < heartbeat_ && advance.heartbeats <= heartbeats_max) {
-            violations_.add("L9.restart", node, [&] {
-                return fmt::format(
-                    "n{} replaces the snapshot of {} that n{} is receiving, and discards {} "
-                    "transferred bytes",
-                    node, topics_.label(leader.partition()), peer.member.id.value(), advance.bytes);
-            });
-        }
+    for (const Peer& peer : std::get<broker::raft::Leader>(leader.raft().role()).peers) {
+        check_restart(node, leader, peer, now);
+        check_dropped(node, leader, peer, now);
+    }
+}
+
+void SnapshotTransfers::check_restart(std::uint32_t node, const broker::Replica& leader,
+                                      const Peer& peer, Time now) {
+    auto const found = advances_.find({leader.partition(), leader.raft().term(), peer.member});
+    if (found == advances_.end()) {
+        return;
+    }
+    const Advance& advance = found->second;
+    violations_.checked(Rule::l9);
+    if (peer.progress.installing() && peer.progress.installs() == advance.snapshot &&
+        now - advance.at < heartbeat_ && advance.heartbeats <= heartbeats_max) {
+        violations_.add("L9.restart", node, [&] {
+            return fmt::format(
+                "n{} replaces the snapshot of {} that n{} is receiving, and discards {} "
+                "transferred bytes",
+                node, topics_.label(leader.partition()), peer.member.id.value(), advance.bytes);
+        });
+    }
+}
+
+void SnapshotTransfers::check_dropped(std::uint32_t node, const broker::Replica& leader,
+                                      const Peer& peer, Time now) {
+    const CatchUp* const record = follow(leader, peer, now);
+    if (record == nullptr || record->at == Time::never()) {
+        return;
+    }
+    violations_.checked(Rule::l9);
+    if (leader.raft().log().start() > record->match && now - record->at < heartbeat_ &&
+        record->heartbeats <= heartbeats_max) {
+        violations_.add("L9.dropped", node, [&] {
+            return fmt::format(
+                "n{} compacts {} up to {}, though n{} is catching up after a snapshot and has just "
+                "confirmed {}",
+                node, topics_.label(leader.partition()), leader.raft().log().start().value(),
+                peer.member.id.value(), record->match.value());
+        });
     }
 }
 

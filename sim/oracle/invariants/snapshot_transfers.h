@@ -1,8 +1,10 @@
-// SnapshotTransfers: a leader finishes a transfer that makes progress. Checks L9.restart.
+// SnapshotTransfers: a leader finishes a transfer that makes progress, and keeps the entries that
+// follow it. Checks L9.restart and L9.dropped.
 //
 // A compaction replaces the snapshot that a follower is receiving, so the transfer starts over.
 // Under steady writes it may never end, but the time bound of L9 shows that only in long calm
-// phases. This rule sees the first restart. A leader may abandon a follower that has stalled, and
+// phases. These rules see the first restart, and the first compaction that overtakes a follower
+// between its snapshot and the commit index. A leader may abandon a follower that has stalled, and
 // may compact at any time if its disk is full.
 #pragma once
 
@@ -34,8 +36,26 @@ private:
         std::uint32_t heartbeats = 0;  // that the follower has answered since
     };
 
+    /// A follower that needed a snapshot, and has not reached the commit index since.
+    struct CatchUp {
+        LogIndex match;
+        LogIndex commit;               // of the leader, at the last look
+        Time at = Time::never();       // when match last grew
+        std::uint32_t heartbeats = 0;  // that the follower has answered since
+    };
+    using Key = std::tuple<PartitionId, Term, broker::Member>;
+    using Peer = broker::raft::Leader::Peer;
+
+    /// Updates the record of the peer; nullptr if it is not catching up.
+    CatchUp* follow(const broker::Replica& leader, const Peer& peer, Time now);
+    void check_restart(std::uint32_t node, const broker::Replica& leader, const Peer& peer,
+                       Time now);
+    void check_dropped(std::uint32_t node, const broker::Replica& leader, const Peer& peer,
+                       Time now);
+
     Duration heartbeat_;
-    std::map<std::tuple<PartitionId, Term, broker::Member>, Advance> advances_;
+    std::map<Key, Advance> advances_;
+    std::map<Key, CatchUp> catch_ups_;
 };
 
 }  // namespace brokersim
