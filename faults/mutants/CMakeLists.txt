@@ -50,6 +50,7 @@ set(mutant_names
     group-write-overwrites-segment
     hard-state-slot-unchecked
     heartbeat-commit-unclamped
+    heartbeat-drops-chunks
     idle-epoch-forgotten
     idle-producer-forgotten
     idle-tail-stays

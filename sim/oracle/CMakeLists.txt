@@ -12,7 +12,8 @@ brokersim_library(brokersim_oracle brokersim::oracle
             invariants/recovery_rules.cpp invariants/repeated_appends.cpp
             invariants/retention_rules.cpp invariants/send_invariants.cpp
             invariants/shown_records.cpp invariants/snapshot_rules.cpp invariants/successors.cpp
-            invariants/heartbeats.cpp invariants/lagging_followers.cpp
+            invariants/heartbeats.cpp invariants/incoming_snapshots.cpp
+            invariants/lagging_followers.cpp
             invariants/idle_tails.cpp invariants/append_bytes.cpp invariants/snapshot_transfers.cpp
             loss_ledger.cpp
             node_records.cpp

@@ -112,7 +112,8 @@ void RunChecks::check_beliefs(std::uint32_t node, const broker::Node& state,
             if (replica->leads()) {
                 leaders_.on_delivered(node, *replica, datagram->bytes, clock_.monotonic);
             } else if (replica->serving()) {
-                leaders_.on_delivered_to_follower(node, *replica, datagram->bytes);
+                leaders_.on_delivered_to_follower(node, *replica, datagram->bytes,
+                                                  clock_.monotonic);
             }
         }
     } else if (const auto* const done = std::get_if<broker::DiskDone>(&event)) {

@@ -17,6 +17,9 @@ void LeaderChecks::on_datagram(std::uint32_t node, broker::BrokerId to, ByteSpan
     auto const kind = static_cast<MessageKind>(datagram[broker::datagram_header_bytes]);
     if (kind == MessageKind::append || kind == MessageKind::snapshot) {
         lagging_.on_served(node, *partition, to);
+    } else if (kind == MessageKind::snapshot_reply &&
+               broker::raft::decode(datagram.subspan(broker::datagram_header_bytes), received_)) {
+        incoming_.on_reply(node, *partition, received_.message);
     }
 }
 
@@ -73,12 +76,18 @@ void LeaderChecks::on_delivered(std::uint32_t node, const broker::Replica& leade
 }
 
 void LeaderChecks::on_delivered_to_follower(std::uint32_t node, const broker::Replica& replica,
-                                            ByteSpan datagram) {
-    constexpr auto vote = static_cast<std::byte>(broker::raft::MessageKind::vote);
+                                            ByteSpan datagram, Time now) {
+    using broker::raft::MessageKind;
     ByteSpan const message = datagram.subspan(broker::datagram_header_bytes);
+    if (message.empty()) {
+        return;
+    }
     // Most messages need not be decoded.
-    if (!message.empty() && message.front() == vote && broker::raft::decode(message, received_)) {
+    auto const kind = static_cast<MessageKind>(message.front());
+    if (kind == MessageKind::vote && broker::raft::decode(message, received_)) {
         messages_.on_vote_request(node, replica, received_.message);
+    } else if (kind == MessageKind::snapshot && broker::raft::decode(message, received_)) {
+        incoming_.on_chunk(node, replica.partition(), received_, now);
     }
 }
 

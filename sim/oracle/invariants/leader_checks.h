@@ -13,6 +13,7 @@
 #include "sim/oracle/invariants/confirmations.h"
 #include "sim/oracle/invariants/heartbeats.h"
 #include "sim/oracle/invariants/in_sync_rule.h"
+#include "sim/oracle/invariants/incoming_snapshots.h"
 #include "sim/oracle/invariants/lagging_followers.h"
 #include "sim/oracle/invariants/membership_rules.h"
 #include "sim/oracle/invariants/message_rules.h"
@@ -33,7 +34,8 @@ public:
           lagging_{evidence, tuning},
           in_sync_{evidence, tuning},
           messages_{evidence, tuning},
-          transfers_{evidence, tuning} {}
+          transfers_{evidence, tuning},
+          incoming_{evidence, tuning} {}
 
     // Nodes are numbered from 1; times are by the monotonic clock of the node.
     /// A datagram leaves the node.
@@ -55,7 +57,7 @@ public:
     }
     /// A replica that does not lead has handled a datagram.
     void on_delivered_to_follower(std::uint32_t node, const broker::Replica& replica,
-                                  ByteSpan datagram);
+                                  ByteSpan datagram, Time now);
     /// Looks for ends of leaderships among the facts of a step, before the other rules apply them.
     void before_facts(std::uint32_t node, const broker::Node& state);
     /// Looks for new leaderships, appends and answers among the facts of a step.
@@ -67,6 +69,7 @@ public:
     void on_down(std::uint32_t node) {
         in_sync_.on_down(node);
         messages_.on_down(node);
+        incoming_.on_down(node);
     }
 
 private:
@@ -78,6 +81,7 @@ private:
     InSyncRule in_sync_;
     MessageRules messages_;
     SnapshotTransfers transfers_;
+    IncomingSnapshots incoming_;
     broker::raft::Received received_;
 };
 

@@ -214,6 +214,7 @@
 //     A follower that is back stores what had been committed within a bound, also while clients
 //     write. snapshot_transfers.h: a leader does not restart a transfer that makes progress,
 //     and keeps the entries that follow it.
+//     incoming_snapshots.h: the follower keeps the chunks that it has.
 //     heartbeats.h: a leader sends every member a message once per heartbeat interval.
 //     lagging_followers.h: it serves a follower that lags without a pause, and closes a gap that
 //     one reports.
