@@ -1,7 +1,7 @@
 // IncomingSnapshots: a follower keeps the part of a snapshot that it has received. Checks
 // L9.discarded.
 //
-// Otherwise a long transfer starts over for ever. A follower may begin anew after a restart, in a
+// Otherwise a long transfer never ends. A follower may begin anew after a restart, in a
 // new term, after a chunk of another snapshot or the last one of this, and once its leader was
 // silent.
 #pragma once
