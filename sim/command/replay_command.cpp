@@ -357,7 +357,6 @@ ExitCode replay_command(const ReplayCommand& given, const std::vector<std::strin
     if (std::uint32_t const brokers = draw_run(subject->scenario, subject->seed).brokers;
         filter->node > brokers) {
         say(fmt::format("brokersim: --filter: this run has no broker behind n{}\n", brokers));
-        return ExitCode::usage;
     }
     number_events(*subject, command);
     if (command.branch_at) {

@@ -153,8 +153,9 @@ def test_replay_options():
     one = ("replay", "standard", "--seed", "1")
     plain = run(*one)
     full = run(*one, "--log", "full", "--window", "10..20")
-    expect("a filter names a broker of the run",
-           run(*one, "--log", "short", "--filter", "node=n9").returncode == 2)
+    absent = run(*one, "--log", "short", "--filter", "node=n9")
+    expect("a filter for a broker that this seed lacks is told, and is no error",
+           absent.returncode == 0 and "no broker behind n3" in absent.stderr, absent.stderr)
     expect("a stop behind the run is told",
            "the run ends with event" in run(*one, "--break-at", "99999999").stderr)
     hashes = [re.search(r"identical: (.*)", result.stderr).group(1) for result in (plain, full)]
