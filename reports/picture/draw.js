@@ -199,9 +199,10 @@ class Drawing {
             if (!ends.has(one.node)) {
                 ends.set(one.node, [0, 0, 0]);
             }
-            const row = freeRow(ends.get(one.node), x - 4, x + word.length * 7);
+            const left = Math.min(x - 3, this.layout.width - word.length * 7);
+            const row = freeRow(ends.get(one.node), left - 1, left + 3 + word.length * 7);
             if (row >= 0) {
-                this.add("text", {class: over ? "word bad-text" : "word", x: x - 3,
+                this.add("text", {class: over ? "word bad-text" : "word", x: left,
                     y: y(one.node) + 24 + row * 12}, word);
             }
         }
