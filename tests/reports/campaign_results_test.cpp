@@ -1,9 +1,8 @@
 // Merging results: any order, any repetition, any cut; and how CI output treats hostile names.
-#include "reports/bugs.h"
 #include "reports/escape.h"
-#include "reports/groups.h"
 #include "reports/merge.h"
 #include "reports/summary.h"
+#include "tests/reports/campaign_samples.h"
 
 #include <catch2/catch.hpp>
 #include <fmt/core.h>
@@ -14,20 +13,6 @@
 
 namespace brokersim::reports {
 namespace {
-
-SeedResult failed_seed(std::uint64_t k, const std::string& signature) {
-    SeedResult seed;
-    seed.scenario = "s";
-    seed.scenario_hash = "h";
-    seed.k = k;
-    seed.seed = k * 7 + 1;
-    seed.verdict = "fail";
-    seed.violated = {"R16"};
-    seed.signature = signature;
-    seed.trace_hash = k + 1;
-    seed.events = 1000 - k;
-    return seed;
-}
 
 /// The lines of one chunk with one failed seed.
 std::string chunk_lines(std::uint64_t chunk) {
@@ -71,14 +56,6 @@ Summary campaign_of(std::uint64_t seeds, std::uint64_t effective, std::uint64_t 
     Manifest manifest;
     manifest.scenarios.push_back(CampaignScenario{"s", "s.json", "h", "", "holds", 1, 1, true});
     return summarise(merge, manifest, {}, "2026-01-01", {});
-}
-
-Manifest manifest_of(std::uint64_t scenarios = 1) {
-    Manifest manifest;
-    for (std::uint64_t i = 0; i < scenarios; ++i) {
-        manifest.scenarios.push_back(CampaignScenario{"s", "s.json", "h", "", "holds", 1, 1, true});
-    }
-    return manifest;
 }
 
 }  // namespace
@@ -200,109 +177,6 @@ TEST_CASE("summary: seeds with a planted bug are counted separately", "[summary]
     CHECK(summary.canaries.front().is_found());
 }
 
-TEST_CASE("groups: one fact under other faults, events and rules is one group", "[summary]") {
-    CHECK(group_of("R20/on_disk/clog") == group_of("R20/on_datagram/none"));
-    CHECK(group_of("R25/never_written/none") == group_of("R7/never_written/crash.power"));
-    CHECK(group_of("L1/stuck.sent/none") == group_of("L3/stuck.settle/wipe"));
-    CHECK(group_of("R9/vote/none") != group_of("R9/commit/none"));
-    CHECK(group_of("bug:R16/term/none") == "bug:R16/term");
-    CHECK(group_of("CHECK/check.log.at/none") == "CHECK/check.log.at");
-    CHECK(group_of("") == "");
-    CHECK(group_of("odd") == "odd");
-}
-
-TEST_CASE("bugs: groups are one bug if their runs show each other's symptoms", "[summary]") {
-    std::vector<SeedResult> seeds;
-    auto const add = [&](std::size_t count, const char* signature,
-                         const std::vector<std::string>& symptoms) {
-        seeds.insert(seeds.end(), count, failed_seed(0, signature));
-        for (std::size_t i = seeds.size() - count; i < seeds.size(); ++i) {
-            seeds[i].symptoms = symptoms;
-        }
-    };
-    add(10, "R25/a/none", {"R25", "R7", "R12"});
-    add(9, "R7/b/none", {"R7", "R25"});     // each shows the other
-    add(2, "R12/c/none", {"R12"});          // rare, and a consequence elsewhere
-    add(15, "R20/d/none", {"R20", "R25"});  // as frequent, and the others never show it
-    add(1, "R9/vote/none", {"R9.vote"});    // rare, and unrelated
-    add(1, "R16/old/none", {});             // of a campaign that recorded no symptoms
-    std::vector<const SeedResult*> failures;
-    for (const SeedResult& seed : seeds) {
-        failures.push_back(&seed);
-    }
-    std::map<std::string, std::string> const wanted = {
-        {"R25/a", "R25/a"}, {"R7/b", "R25/a"},      {"R12/c", "R25/a"},
-        {"R20/d", "R20/d"}, {"R9/vote", "R9/vote"}, {"R16/old", "R16/old"}};
-
-    CHECK(bugs_of(failures) == wanted);
-    std::reverse(failures.begin(), failures.end());
-    CHECK(bugs_of(failures) == wanted);
-}
-
-TEST_CASE("summary: one bug in two scenarios is one finding, unless a part is known", "[summary]") {
-    std::string lines;
-    for (std::uint64_t number = 0; number < 2; ++number) {
-        SeedResult seed = failed_seed(number * seeds_per_chunk, number == 0 ? "R25/a/x" : "R7/b/x");
-        seed.scenario = seed.scenario_hash = number == 0 ? "one" : "two";
-        seed.symptoms = {"R25", "R7"};
-        std::swap(seed.symptoms[0], seed.symptoms[number]);
-        ChunkResult chunk;
-        chunk.scenario = chunk.scenario_hash = seed.scenario;
-        chunk.chunk = number;
-        chunk.add(seed);
-        lines += to_json(seed) + "\n" + to_json(chunk) + "\n";
-    }
-    Merge merge;
-    merge.add_file("a", lines);
-
-    Summary const summary = summarise(merge, manifest_of(), {}, "2026-01-01", {});
-    std::string const xml = junit_xml(summary, merge);
-    CHECK(summary.red() == 2);
-    CHECK(summary.bugs() == 1);
-    CHECK(xml.find("<failure") == xml.rfind("<failure"));
-    CHECK(xml.find("1 more seed fails alike: 0x1c1 of two") != std::string::npos);
-    CHECK(xml.find("listed in another suite: R25/a/x") != std::string::npos);
-
-    Summary const known =
-        summarise(merge, manifest_of(), {{"R25/a/x", "#1", "2099-01-01", ""}}, "2026-01-01", {});
-    CHECK(known.findings.front().bug == "R7/b");
-    CHECK_FALSE(known.findings.front().is_repeated);
-}
-
-TEST_CASE("summary: signatures of one group stand together, and count as one bug", "[summary]") {
-    std::string lines;
-    std::uint64_t number = 0;
-    for (const char* const signature :
-         {"R20/on_disk/clog", "R9/vote/none", "R20/on_datagram/none", "R20/on_disk/none"}) {
-        ChunkResult chunk;
-        chunk.scenario_hash = "h";
-        chunk.chunk = number;
-        chunk.add(failed_seed(number * seeds_per_chunk, signature));
-        lines += to_json(failed_seed(number * seeds_per_chunk, signature)) + "\n";
-        lines += to_json(chunk) + "\n";
-        ++number;
-    }
-    Merge merge;
-    merge.add_file("a", lines);
-    std::vector<KnownFinding> const known = {
-        KnownFinding{"R20/on_disk/none", "#1", "2099-01-01", ""}};
-
-    Summary const summary = summarise(merge, manifest_of(), known, "2026-01-01", {});
-
-    REQUIRE(summary.findings.size() == 4);
-    CHECK(summary.red() == 3);
-    CHECK(summary.bugs() == 2);
-    CHECK(summary.findings.back().state == SummaryFinding::State::known);
-    auto const second = std::find_if(summary.findings.begin(), summary.findings.end(),
-                                     [](const SummaryFinding& one) { return one.is_repeated; });
-    REQUIRE(second != summary.findings.end());
-    CHECK(second->group == "R20");
-    CHECK(std::prev(second)->group == "R20");
-    std::string const text = closing_text(summary, "runs/x");
-    CHECK(text.find("3 signatures that are not known, probably of 2 bugs") != std::string::npos);
-    CHECK(text.find("probably the same bug: R20/") != std::string::npos);
-}
-
 TEST_CASE("summary: an expected probe that no seed reached proves too little", "[summary]") {
     SeedResult seed = failed_seed(0, "");
     seed.verdict = "pass";
@@ -372,27 +246,6 @@ TEST_CASE("junit: a case fails if and only if the campaign is not green", "[summ
     CHECK(failures(to_json(found) + "\n" + to_json(canary) + "\n", {}, {}) == 1);
     CHECK(failures(to_json(found) + "\n" + to_json(sound) + "\n", {}, {}) == 0);
     CHECK(failures("", {}, {}) == 1);  // nothing ran
-}
-
-TEST_CASE("junit: seeds that fail alike are one case", "[summary]") {
-    std::string lines;
-    ChunkResult chunk;
-    chunk.scenario = "s";
-    chunk.scenario_hash = "h";
-    for (std::uint64_t k = 0; k < 4; ++k) {
-        SeedResult seed = failed_seed(k, k == 3   ? "R9/x/none"
-                                         : k == 2 ? "R16/x/clog"
-                                                  : "R16/x/none");
-        seed.seed = 0x100 + k;
-        lines += to_json(seed) + "\n";
-        chunk.add(seed);
-    }
-    Merge merge;
-    merge.add_file("a", lines + to_json(chunk) + "\n");
-    std::string const xml = junit_xml(summarise(merge, manifest_of(), {}, "2026-01-01", {}), merge);
-    CHECK(xml.find(R"(failures="2")") != std::string::npos);
-    CHECK(xml.find("2 more seeds fail alike: 0x100, 0x102") != std::string::npos);
-    CHECK(xml.find(R"(name="seed 0x103")") != std::string::npos);
 }
 
 TEST_CASE("summary: a known finding looks fixed after enough seeds of its scenario", "[summary]") {
