@@ -5,8 +5,7 @@
 // replies that reach the leader instead, so no fault delays or excuses them:
 //   starved  a follower that lags and answers heartbeats gets entries, a probe or a snapshot
 //   gap      a leader does not go on pipelining behind a gap that the follower keeps reporting
-//   idle     a follower that has confirmed all it got, and lacks committed entries, gets more at
-//   once
+//   idle     the leader keeps an append in flight while the follower lacks committed entries
 #pragma once
 
 #include "broker_core/broker/node.h"

@@ -214,10 +214,10 @@
 //     A follower that is back stores what had been committed within a bound, also while clients
 //     write. snapshot_transfers.h: a leader does not restart a transfer that makes progress,
 //     and keeps the entries that follow it.
-//     incoming_snapshots.h: the follower keeps the chunks that it has.
+//     incoming_snapshots.h: the follower keeps its received chunks.
 //     heartbeats.h: a leader sends every member a message once per heartbeat interval.
-//     lagging_followers.h: it serves a follower that lags without a pause, and closes a gap that
-//     one reports.
+//     lagging_followers.h: the leader keeps appends to a lagging follower in flight, and resends
+//     rejected entries.
 // L10 leader_returns.h
 //     With broker.preferred_leader_after, a leader begins to hand over to the preferred replica
 //     within a bound, once that one could lead.
