@@ -11,6 +11,7 @@
 #include "sim/campaign/progress.h"
 #include "sim/campaign/publish.h"
 #include "sim/campaign/status.h"
+#include "sim/harness/on_all_cores.h"
 #include "sim/harness/regress.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/stop_signal.h"
@@ -77,9 +78,7 @@ std::string reason_of(DriverEnd end) {
 DriverOptions driver_options(const CampaignCommand& command, const PreparedCampaign& campaign,
                              const StopSignal& stop) {
     DriverOptions options;
-    options.jobs = command.jobs > 0
-                       ? command.jobs
-                       : static_cast<std::uint32_t>(std::max(1L, sysconf(_SC_NPROCESSORS_ONLN)));
+    options.jobs = command.jobs > 0 ? command.jobs : core_count();
     options.budget_ns = campaign.budget_ns;
     options.seed_timeout_ns = command.timeout_ns;
     options.memory_mib = command.memory_mib;

@@ -64,7 +64,7 @@ public:
 std::string subject_of(const BundleOf& of, const files::path& root, const files::path& folder) {
     return of.path.empty()
                ? reports::shell_quoted((root.filename() / folder.lexically_relative(root)).string())
-               : fmt::format("{} --seed {:#x}", reports::shell_quoted(of.path), of.seed);
+               : typed_run(of.path, of.seed);
 }
 
 /// The scenario with its fault plan as a script, for a person to read, run and change.

@@ -51,10 +51,13 @@ std::optional<std::uint64_t> finish(const Child& child) {
 
 }  // namespace
 
+std::uint32_t core_count() {
+    return static_cast<std::uint32_t>(std::max(1L, sysconf(_SC_NPROCESSORS_ONLN)));
+}
+
 std::uint64_t count_on_all_cores(std::uint64_t count,
                                  const std::function<bool(std::uint64_t)>& holds) {
-    auto const cores = static_cast<std::uint64_t>(std::max(1L, sysconf(_SC_NPROCESSORS_ONLN)));
-    std::uint64_t const shares = std::clamp<std::uint64_t>(count, 1, cores);
+    std::uint64_t const shares = std::clamp<std::uint64_t>(count, 1, core_count());
     auto const count_share = [&](std::uint64_t share) {
         std::uint64_t counted = 0;
         for (std::uint64_t number = share; number < count; number += shares) {

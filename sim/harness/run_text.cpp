@@ -129,6 +129,10 @@ std::string seed_text(std::uint64_t seed) {
     return fmt::format("{:#x}", seed);
 }
 
+std::string typed_run(const std::string& path, std::uint64_t seed) {
+    return reports::shell_quoted(path) + " --seed " + seed_text(seed);
+}
+
 std::string seed_line(const RunResult& result, std::uint64_t scenario_hash) {
     const reports::Sums& sums = result.judgement.sums;
     std::string faults;
@@ -327,7 +331,7 @@ std::string failure_story(const RunResult& result, const reports::Timeline& time
 std::string command_block(const std::string& bundle, const std::string& path, std::uint64_t seed) {
     std::string text;
     const std::string& call = program_call();
-    std::string const run = reports::shell_quoted(path) + " --seed " + seed_text(seed);
+    std::string const run = typed_run(path, seed);
     std::string const what = bundle.empty() ? run : reports::shell_quoted(bundle);
     broker::append_text(text, "to see what happened:\n    {} replay {} --log short\n", call, what);
     broker::append_text(text, "to explain it:\n    {} explain {}\n", call, what);
@@ -345,7 +349,7 @@ std::string command_block(const std::string& bundle, const std::string& path, st
 
 /// For a run that can only be observed up to the event in which it hangs.
 std::string hang_commands(const std::string& path, const RunResult& result) {
-    std::string const run = reports::shell_quoted(path) + " --seed " + seed_text(result.seed);
+    std::string const run = typed_run(path, result.seed);
     return fmt::format(
         "to see what came before:\n    {3} replay {0} --log full --until {1}\n"
         "to stop there in a debugger:\n    {3} replay {0} --break-at {2}\n"
@@ -356,7 +360,7 @@ std::string hang_commands(const std::string& path, const RunResult& result) {
 
 /// For a run without a failure that could be explained or shrunk.
 std::string void_commands(const std::string& bundle, const std::string& path, std::uint64_t seed) {
-    std::string const run = reports::shell_quoted(path) + " --seed " + seed_text(seed);
+    std::string const run = typed_run(path, seed);
     return fmt::format(
         "to see what happened:\n    {0} replay {1} --log short\n"
         "to see it in a browser:\n    {0} report {1}\n"

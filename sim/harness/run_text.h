@@ -61,5 +61,7 @@ std::string command_block(const std::string& bundle, const std::string& path, st
 
 /// "0x" and the hexadecimal digits.
 std::string seed_text(std::uint64_t seed);
+/// A scenario and its seed as words of a command line.
+std::string typed_run(const std::string& path, std::uint64_t seed);
 
 }  // namespace brokersim

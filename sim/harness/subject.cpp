@@ -9,6 +9,7 @@
 #include "scenarios/parser.h"
 #include "scenarios/run_config.h"
 #include "scenarios/writer.h"
+#include "sim/harness/run_text.h"
 #include "sim/harness/scenario_files.h"
 
 #include <fmt/format.h>
@@ -184,7 +185,7 @@ ExitCode refuse_without_seed(const std::string& name, const std::string& path, b
 }  // namespace
 
 std::string Subject::as_typed() const {
-    return reports::shell_quoted(name) + (folder.empty() ? fmt::format(" --seed {:#x}", seed) : "");
+    return folder.empty() ? typed_run(name, seed) : reports::shell_quoted(name);
 }
 
 bool is_bundle(const std::string& name) {

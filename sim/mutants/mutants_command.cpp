@@ -7,6 +7,7 @@
 #include "files/write_file.h"
 #include "sim/harness/mutant.h"
 #include "sim/harness/mutant_build.h"
+#include "sim/harness/on_all_cores.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/stop_signal.h"
 #include "sim/harness/worker_process.h"
@@ -129,10 +130,7 @@ private:
         options.clean = clean_;
         options.seed = command_.seed;
         options.campaigns = campaigns;
-        options.jobs =
-            command_.jobs > 0
-                ? command_.jobs
-                : static_cast<std::uint32_t>(std::max(1L, sysconf(_SC_NPROCESSORS_ONLN)));
+        options.jobs = command_.jobs > 0 ? command_.jobs : core_count();
         options.stop = [this] { return stop_.asked(); };
         std::vector<std::uint64_t> left(whose.size(), campaigns);
         Measurer measurer{measurements, options};
