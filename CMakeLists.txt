@@ -76,7 +76,7 @@ if(PROJECT_IS_TOP_LEVEL)  # a program that fetches brokersim chooses its own war
 endif()
 target_compile_options(brokersim_flags INTERFACE
     # Objects do not depend on the folder, so that clones can share a compiler cache.
-    -fno-strict-aliasing $<BUILD_INTERFACE:-ffile-prefix-map=${PROJECT_SOURCE_DIR}/=>)
+    $<BUILD_INTERFACE:-ffile-prefix-map=${PROJECT_SOURCE_DIR}/=>)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND PROJECT_IS_TOP_LEVEL)
     # -Wnull-dereference needs the optimiser and has false positives for inlined containers at -O2.
     # When several sources are compiled as one, -Wshadow and -Wsubobject-linkage treat them as

@@ -1,6 +1,7 @@
 // Byte buffers, and functions to read and write fixed-width integers in both byte orders.
 #pragma once
 
+#include <algorithm>
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
@@ -76,6 +77,24 @@ void append_be(Bytes& target, T value) {
     store_be(raw, value);
     target.insert(target.end(), raw, raw + sizeof raw);
 }
+
+/// Writes into bytes that the caller has sized beforehand: much faster than to append each field.
+class ByteWriter {
+public:
+    explicit ByteWriter(std::byte* at) : at_{at} {}
+
+    /// Behind the last byte written.
+    [[nodiscard]] std::byte* position() const { return at_; }
+
+    template <std::integral... T>
+    void le(T... values) {
+        ((store_le(at_, values), at_ += sizeof values), ...);
+    }
+    void bytes(ByteSpan source) { at_ = std::copy(source.begin(), source.end(), at_); }
+
+private:
+    std::byte* at_;
+};
 
 /// Reads from bytes that may be too short or hostile. After the first read past the end, every
 /// further read returns zero and ok() stays false, so a decoder needs to check only once, at its

@@ -27,7 +27,7 @@ using CheckHandler = void (*)(const CheckFailure&);
 /// Installs `handler` (nullptr: the default) and returns the previous one.
 CheckHandler set_check_handler(CheckHandler handler);
 
-[[noreturn]] void check_failed(const CheckFailure& failure);
+[[noreturn, gnu::cold]] void check_failed(const CheckFailure& failure);
 
 }  // namespace broker
 

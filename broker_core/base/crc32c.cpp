@@ -66,11 +66,44 @@ constexpr Shift shift_by_lane = make_shift();
            shift_by_lane[2][state >> 16U & 0xffU] ^ shift_by_lane[3][state >> 24U & 0xffU];
 }
 
-__attribute__((target("sse4.2"))) std::uint32_t crc32c_sse42(ByteSpan data, std::uint32_t seed) {
+[[gnu::target("sse4.2")]] std::uint32_t in_one_lane(ByteSpan data, std::uint32_t seed) {
     std::uint64_t crc = ~seed;
     const std::byte* at = data.data();
-    std::size_t left = data.size();
-    for (; left >= 3 * lane_bytes; left -= 3 * lane_bytes, at += 3 * lane_bytes) {
+    std::size_t const size = data.size();
+    auto const words = [&](std::size_t count) __attribute__((target("sse4.2"), always_inline)) {
+#pragma GCC unroll 8
+        for (std::size_t i = 0; i < count; ++i) {
+            crc = __builtin_ia32_crc32di(crc, load_le<std::uint64_t>(at + 8 * i));
+        }
+        at += 8 * count;
+    };
+    for (std::size_t blocks = size / 64; blocks > 0; --blocks) {
+        words(8);
+    }
+    if ((size & 32U) != 0) {
+        words(4);
+    }
+    if ((size & 16U) != 0) {
+        words(2);
+    }
+    if ((size & 8U) != 0) {
+        words(1);
+    }
+    auto crc32 = static_cast<std::uint32_t>(crc);
+    if ((size & 4U) != 0) {
+        crc32 = __builtin_ia32_crc32si(crc32, load_le<std::uint32_t>(at));
+        at += 4;
+    }
+    for (std::size_t left = size % 4; left > 0; --left, ++at) {
+        crc32 = __builtin_ia32_crc32qi(crc32, static_cast<unsigned char>(*at));
+    }
+    return ~crc32;
+}
+
+[[gnu::target("sse4.2")]] std::uint32_t in_three_lanes(ByteSpan data, std::uint32_t seed) {
+    std::uint64_t crc = ~seed;
+    for (; data.size() >= 3 * lane_bytes; data = data.subspan(3 * lane_bytes)) {
+        const std::byte* const at = data.data();
         std::uint64_t second = 0;
         std::uint64_t third = 0;
 #pragma GCC unroll 16
@@ -81,20 +114,7 @@ __attribute__((target("sse4.2"))) std::uint32_t crc32c_sse42(ByteSpan data, std:
         }
         crc = over_a_lane(over_a_lane(crc) ^ second) ^ third;
     }
-#pragma GCC unroll 8
-    for (; left >= 8; left -= 8, at += 8) {
-        crc = __builtin_ia32_crc32di(crc, load_le<std::uint64_t>(at));
-    }
-    auto crc32 = static_cast<std::uint32_t>(crc);
-    if (left >= 4) {
-        crc32 = __builtin_ia32_crc32si(crc32, load_le<std::uint32_t>(at));
-        left -= 4;
-        at += 4;
-    }
-    for (; left > 0; --left, ++at) {
-        crc32 = __builtin_ia32_crc32qi(crc32, static_cast<unsigned char>(*at));
-    }
-    return ~crc32;
+    return in_one_lane(data, ~static_cast<std::uint32_t>(crc));
 }
 #endif
 
@@ -121,7 +141,7 @@ std::uint32_t crc32c(ByteSpan data, std::uint32_t seed) {
 #if defined(__x86_64__)
     // The only machine-dependent choice here; both versions return identical results.
     if (__builtin_cpu_supports("sse4.2") != 0) {
-        return crc32c_sse42(data, seed);
+        return data.size() < 3 * lane_bytes ? in_one_lane(data, seed) : in_three_lanes(data, seed);
     }
 #endif
     return crc32c_portable(data, seed);

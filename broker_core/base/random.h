@@ -58,6 +58,10 @@ public:
     std::int64_t log_uniform(std::int64_t low, std::int64_t high);
 
 private:
+    /// The rare part of below(). high, low: the halves of its product.
+    [[gnu::cold, gnu::noinline]] std::uint64_t without_bias(std::uint64_t bound, std::uint64_t high,
+                                                            std::uint64_t low);
+
     pcg64 engine_;
 };
 

@@ -15,6 +15,11 @@ bool names(const OutOfSync* notice, BrokerId voter) {
            std::find(notice->voters.begin(), notice->voters.end(), voter) != notice->voters.end();
 }
 
+/// Voters fall out of sync only when the leader checks its quorum, and return at any time.
+bool has_checked_quorum(const Replica& led, Time now, const RaftTuning& tuning) {
+    return std::get<raft::Leader>(led.raft().role()).quorum_check == now + tuning.election_timeout;
+}
+
 }  // namespace
 
 std::vector<SyncNotices::Told> Node::out_of_sync(const Replica& led, Time now) const {
@@ -64,10 +69,20 @@ std::vector<BrokerId> Node::in_sync_replicas(PartitionId partition, Time now) co
 }
 
 void Node::maybe_send_sync_notices(Time now) {
-    sync_notices_.since = sync_notices_.since.value_or(now);
-    if (state_ == NodeState::syncing || over()) {
-        return;
+    if (!sync_notices_.since) {
+        sync_notices_.since = now;
     }
+    bool const may_have_news = std::ranges::any_of(stepped_, [&](PartitionId partition) {
+        const Replica* const led = leading(partition);
+        return sync_notices_.told.contains(partition) ||
+               (led != nullptr && has_checked_quorum(*led, now, config_.tuning.raft));
+    });
+    if ((may_have_news || now >= sync_notices_.next) && state_ != NodeState::syncing && !over()) {
+        send_sync_notices(now);
+    }
+}
+
+void Node::send_sync_notices(Time now) {
     std::vector<OutOfSync> notices;
     auto const add = [&](const Replica& led, const std::vector<SyncNotices::Told>& out) {
         OutOfSync& notice = notices.emplace_back();
@@ -85,11 +100,9 @@ void Node::maybe_send_sync_notices(Time now) {
             sync_notices_.told.erase(partition);
             continue;
         }
-        // Voters fall out of sync only when the leader checks its quorum, and return at any time.
         auto const told = sync_notices_.told.find(partition);
-        bool const has_checked = std::get<raft::Leader>(led->raft().role()).quorum_check ==
-                                 now + config_.tuning.raft.election_timeout;
-        if (told == sync_notices_.told.end() && !has_checked) {
+        if (told == sync_notices_.told.end() &&
+            !has_checked_quorum(*led, now, config_.tuning.raft)) {
             continue;
         }
         std::vector<SyncNotices::Told> out = out_of_sync(*led, now);

@@ -39,9 +39,8 @@ void Node::send_leader_notices(Time now) {
 
 void Node::maybe_send_leader_notices(Time now) {
     // A leader's heartbeats call this often enough, so notices need no deadline of their own.
-    bool const has_begun_to_lead = std::any_of(facts_.begin(), facts_.end(), [](const Fact& fact) {
-        return fact.kind == FactKind::became_leader;
-    });
+    bool const has_begun_to_lead =
+        std::ranges::find(facts_, FactKind::became_leader, &Fact::kind) != facts_.end();
     if (state_ != NodeState::syncing && !over() && (now >= next_notice_ || has_begun_to_lead)) {
         send_leader_notices(now);
     }

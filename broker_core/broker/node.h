@@ -145,8 +145,7 @@ private:
 
         [[nodiscard]] bool waits() const {
             auto const open = [](const auto& each) { return !each.done; };
-            return std::any_of(reads.begin(), reads.end(), open) ||
-                   std::any_of(proofs.begin(), proofs.end(), open);
+            return std::ranges::any_of(reads, open) || std::ranges::any_of(proofs, open);
         }
     };
 
@@ -281,6 +280,7 @@ private:
     /// The voters that are out of sync with a replica that leads.
     [[nodiscard]] std::vector<SyncNotices::Told> out_of_sync(const Replica& led, Time now) const;
     void maybe_send_sync_notices(Time now);
+    void send_sync_notices(Time now);
     void on_sync_notice(Time now, const DatagramReceived& event);
     // members.cpp
     /// nullopt: the members are as they should be, or cannot change yet.

@@ -101,7 +101,7 @@ void Replica::answer_committed() {
     // 5.4.2), and commit() implies that.
     // More copies than a majority may be demanded, and may come without a new commit. Should they
     // not come in time, the request ends with unknown fate.
-    if (waiters_.empty()) {
+    if (waiters_.empty() || waiters_.front().index > raft_->commit()) {
         return;
     }
     std::uint32_t const copies = env_.topics.topic_of(info_.id).min_insync_replicas;
@@ -148,7 +148,7 @@ void Replica::end_waiters_unknown() {
 
 void Replica::expire_waiters(Time now) {
     earliest_waiter_deadline_ = Time::never();
-    std::erase_if(waiters_, [&](const Waiter& waiter) {
+    waiters_.erase_if([&](const Waiter& waiter) {
         if (waiter.deadline > now) {
             earliest_waiter_deadline_ = std::min(earliest_waiter_deadline_, waiter.deadline);
             return false;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "broker_core/base/check.h"
+#include "broker_core/base/fifo.h"
 #include "broker_core/base/probes.h"
 #include "broker_core/base/tuning.h"
 #include "broker_core/broker/fact.h"
@@ -180,7 +181,16 @@ private:
     void maybe_transfer_when_full(Time now);
     /// A leader returns its leadership to the preferred replica (hand_back.h).
     void maybe_hand_back(Time now);
-    void settle(Time now);
+    /// Performs Raft's effects and takes the log's results until there are none. Most calls find
+    /// nothing to do.
+    void settle(Time now) {
+        if (raft_ && !wal_.failed() &&
+            (!raft_->ready().empty() || wal_.has_output() ||
+             (!waiters_.empty() && waiters_.front().index <= raft_->commit()))) {
+            settle_pending(now);
+        }
+    }
+    void settle_pending(Time now);
     void perform(Time now);
     /// Hands over a reply whose promise opened.
     void open(wal::Reply reply);
@@ -245,7 +255,7 @@ private:
         raft::ReadBack wanted;
     };
     std::vector<ReadingBack> reading_back_;
-    std::deque<Waiter> waiters_;                     // ascending by index
+    Fifo<Waiter> waiters_;                           // ascending by index
     Time earliest_waiter_deadline_ = Time::never();  // no later than any waiter's
     raft::Received received_;
     wal::Wal::Output wal_output_;

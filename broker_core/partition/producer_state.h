@@ -155,7 +155,8 @@ struct ProducerStateOptions {
 
 class ProducerState {
 public:
-    explicit ProducerState(ProducerStateOptions options = {}) : options_{options} {}
+    explicit ProducerState(ProducerStateOptions options = {})
+        : options_{options}, idle_limit_ms_{options.idle_limit_ms()} {}
 
     /// What `range` is against this table. Changes nothing, so that a batch that is refused later
     /// leaves no trace (KAFKA-6683).
@@ -220,6 +221,14 @@ public:
 private:
     /// One change: what stood there before the entry was applied.
     struct Undo {
+        Undo(LogIndex index, ProducerId producer, const ProducerEntry* state, std::int64_t time_ms,
+             bool forgotten)
+            : entry{index}, id{producer}, log_time_before_ms{time_ms}, had_forgotten{forgotten} {
+            if (state != nullptr) {
+                before.emplace(*state);
+            }
+        }
+
         LogIndex entry;
         ProducerId id;                        // -1: only the log time changed
         std::optional<ProducerEntry> before;  // empty: the producer was unknown
@@ -228,7 +237,7 @@ private:
     };
 
     void advance(LogIndex entry);
-    void remember(ProducerId id, const std::optional<ProducerEntry>& before);
+    void remember(ProducerId id, const ProducerEntry* before);
     void push_batch(const ProducedRange& range, const ProducerBatch& batch);
     void expire();
     /// Log time begins anew, and every producer counts as used now.
@@ -237,6 +246,7 @@ private:
     void shift_back();
 
     ProducerStateOptions options_;
+    std::int64_t idle_limit_ms_;  // of options_
     std::map<ProducerId, ProducerEntry> producers_;
     std::int64_t log_time_ms_ = log_time_begin_ms;
     bool has_forgotten_ = false;

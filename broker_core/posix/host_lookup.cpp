@@ -38,11 +38,13 @@ std::optional<SocketAddress> ask(const Address& host, int flags) {
 bool SocketAddress::is_loopback() const {
     if (storage.ss_family == AF_INET) {
         constexpr std::uint32_t network = 127;
-        const auto* const v4 = reinterpret_cast<const sockaddr_in*>(&storage);
-        return ntohl(v4->sin_addr.s_addr) >> 24U == network;
+        sockaddr_in v4{};
+        std::memcpy(&v4, &storage, sizeof v4);
+        return ntohl(v4.sin_addr.s_addr) >> 24U == network;
     }
-    const auto* const v6 = reinterpret_cast<const sockaddr_in6*>(&storage);
-    return storage.ss_family == AF_INET6 && IN6_IS_ADDR_LOOPBACK(&v6->sin6_addr);
+    sockaddr_in6 v6{};
+    std::memcpy(&v6, &storage, sizeof v6);
+    return storage.ss_family == AF_INET6 && IN6_IS_ADDR_LOOPBACK(&v6.sin6_addr);
 }
 
 std::optional<SocketAddress> find_now(const Address& host) {

@@ -85,6 +85,7 @@ void end_frame(Bytes& target, std::size_t begun_at) {
 void encode(Bytes& target, const RequestHeader& header) {
     Encoder encoder{target};
     header_layout(encoder, header);
+    encoder.flush();
 }
 
 }  // namespace broker::protocol

@@ -3,14 +3,35 @@
 
 #include "broker_core/base/check.h"
 
+#include <algorithm>
 #include <cstring>
+#include <utility>
 
 namespace broker::protocol {
+
+void Encoder::flush() {
+    append(target_, ByteSpan{fields_}.first(std::exchange(collected_, 0)));
+}
+
+void Encoder::raw(ByteSpan bytes) {
+    if (bytes.size() <= fields_.size() - collected_) {
+        std::copy(bytes.begin(), bytes.end(), fields_.data() + collected_);
+        collected_ += bytes.size();
+        return;
+    }
+    // With room for the fields that follow, so that the records are copied only once.
+    std::size_t const needed = target_.size() + collected_ + bytes.size() + fields_.size();
+    if (needed > target_.capacity()) {
+        target_.reserve(std::max(needed, 2 * target_.size()));
+    }
+    flush();
+    append(target_, bytes);
+}
 
 void Encoder::string(std::string_view text) {
     CHECK(text.size() <= std::size_t{INT16_MAX});
     field(static_cast<std::int16_t>(text.size()));
-    append(target_, as_bytes(text));
+    raw(as_bytes(text));
 }
 
 void Encoder::nullable_string(const std::optional<std::string_view>& text) {
@@ -24,7 +45,7 @@ void Encoder::nullable_string(const std::optional<std::string_view>& text) {
 void Encoder::compact_string(std::string_view text) {
     CHECK(text.size() <= std::size_t{INT16_MAX});
     uvarint(static_cast<std::uint32_t>(text.size()) + 1);
-    append(target_, as_bytes(text));
+    raw(as_bytes(text));
 }
 
 void Encoder::compact_nullable_string(const std::optional<std::string_view>& text) {
@@ -38,7 +59,7 @@ void Encoder::compact_nullable_string(const std::optional<std::string_view>& tex
 void Encoder::records(ByteSpan bytes) {
     CHECK(bytes.size() <= std::size_t{INT32_MAX});
     field(static_cast<std::int32_t>(bytes.size()));
-    append(target_, bytes);
+    raw(bytes);
 }
 
 std::int32_t Encoder::checked_count(std::size_t count) {

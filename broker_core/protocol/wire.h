@@ -21,6 +21,7 @@
 #include "broker_core/protocol/list.h"
 
 #include <algorithm>
+#include <array>
 #include <concepts>
 #include <cstdint>
 #include <optional>
@@ -48,24 +49,31 @@ public:
 
     template <std::integral T>
     void field(T value) {
-        append_be(target_, value);
+        if (collected_ + sizeof value > fields_.size()) {
+            flush();
+        }
+        store_be(fields_.data() + collected_, value);
+        collected_ += sizeof value;
     }
-    void field(bool value) { append_be<std::int8_t>(target_, value ? 1 : 0); }
+    void field(bool value) { field(static_cast<std::int8_t>(value ? 1 : 0)); }
     template <class Enum>
         requires std::is_enum_v<Enum>
     void field(Enum value) {
-        append_be(target_, static_cast<std::underlying_type_t<Enum>>(value));
+        field(static_cast<std::underlying_type_t<Enum>>(value));
     }
     template <class Tag, class Rep>
     void field(Number<Tag, Rep> value) {
-        append_be(target_, value.value());
+        field(value.value());
     }
+
     void string(std::string_view text);
     void nullable_string(const std::optional<std::string_view>& text);
     void compact_string(std::string_view text);
     void compact_nullable_string(const std::optional<std::string_view>& text);
     void records(ByteSpan bytes);
     void no_tags() { uvarint(0); }
+    /// Appends the fields collected so far; call it after the last one.
+    void flush();
 
     template <class T, class Each>
     void array(const List<T>& list, Each&& each) {
@@ -103,8 +111,12 @@ private:
         }
     }
     void uvarint(std::uint32_t value);
+    void raw(ByteSpan bytes);
 
     Bytes& target_;
+    // A vector takes about as long to append one field as to append all of them.
+    std::array<std::byte, 256> fields_;
+    std::size_t collected_ = 0;
 };
 
 /// Reads fields from untrusted bytes. Strings and records are views of these bytes. After the first
@@ -226,6 +238,7 @@ void encode_body(Bytes& target, const Message& message, std::int16_t version) {
     require_offered(Message::api, version);
     Encoder encoder{target};
     layout(encoder, message, version);
+    encoder.flush();
 }
 
 }  // namespace broker::protocol

@@ -17,7 +17,7 @@
 namespace broker::raft {
 
 inline bool is_among(const std::vector<Member>& members, const Member& member) {
-    return std::find(members.begin(), members.end(), member) != members.end();
+    return std::ranges::find(members, member) != members.end();
 }
 
 inline std::vector<BrokerId> ids_of(const std::vector<Member>& members) {
@@ -36,11 +36,10 @@ struct Configuration {
 
     [[nodiscard]] bool joint() const { return !outgoing.empty(); }
     [[nodiscard]] bool is_voter(const Member& member) const {
-        return std::binary_search(voters.begin(), voters.end(), member) ||
-               std::binary_search(outgoing.begin(), outgoing.end(), member);
+        return is_among(voters, member) || is_among(outgoing, member);
     }
     [[nodiscard]] bool contains(const Member& member) const {
-        return is_voter(member) || std::binary_search(learners.begin(), learners.end(), member);
+        return is_voter(member) || is_among(learners, member);
     }
     /// All members, ascending, without duplicates.
     [[nodiscard]] std::vector<Member> members() const;
@@ -69,12 +68,17 @@ private:
     template <class Reached>
     static LogIndex majority_index(const std::vector<Member>& set, Reached reached,
                                    std::vector<LogIndex>& scratch) {
-        scratch.clear();
-        for (const Member& member : set) {
-            scratch.push_back(reached(member));
+        // In descending order, the element at half the size has been reached by a majority. For so
+        // few elements an insertion sort is the fastest.
+        scratch.resize(set.size());
+        for (std::size_t sorted = 0; sorted < set.size(); ++sorted) {
+            LogIndex const index = reached(set[sorted]);
+            std::size_t place = sorted;
+            for (; place > 0 && scratch[place - 1] < index; --place) {
+                scratch[place] = scratch[place - 1];
+            }
+            scratch[place] = index;
         }
-        // In descending order, the element at half the size has been reached by a majority.
-        std::sort(scratch.begin(), scratch.end(), std::greater<>{});
         return scratch.empty() ? LogIndex{} : scratch[set.size() / 2];
     }
 };

@@ -30,13 +30,8 @@ Log::Log(std::vector<Entry> entries, Snapshot snapshot, EntryHeads heads)
     }
 }
 
-const Entry& Log::at(LogIndex index) const {
-    CHECK(index > start());
-    CHECK(index <= last_index());
-    return index > shed_ ? whole(index) : unpack(index);
-}
-
 const Entry& Log::unpack(LogIndex index) const {
+    CHECK(index > start());
     EntryHead const head = heads_.at(head_position(index));
     unpacked_.term = head.term;
     unpacked_.control = head.control;

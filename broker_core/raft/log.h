@@ -6,6 +6,7 @@
 #pragma once
 
 #include "broker_core/base/bytes.h"
+#include "broker_core/base/check.h"
 #include "broker_core/base/entry_heads.h"
 #include "broker_core/base/ids.h"
 #include "broker_core/raft/configuration.h"
@@ -69,7 +70,10 @@ public:
     }
     /// Requires first_index() <= index <= last_index(). An entry that is not whole is valid until
     /// the next call.
-    [[nodiscard]] const Entry& at(LogIndex index) const;
+    [[nodiscard]] const Entry& at(LogIndex index) const {
+        CHECK(index <= last_index());
+        return index > shed_ ? whole(index) : unpack(index);
+    }
     /// Whether the log is known to hold an entry with this index and term; (0, 0) always matches.
     [[nodiscard]] bool matches(LogIndex index, Term term) const {
         return index >= start() && index <= last_index() && term_at(index) == term;

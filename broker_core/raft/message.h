@@ -79,8 +79,9 @@ struct Received {
 /// and with needs_counting one more byte, 0.
 void encode(Bytes& target, const Message& message, const Log& log,
             std::span<const Entry> read_back = {});
-/// The number of bytes that encode() appends.
-std::size_t encoded_bytes(const Message& message, const Log& log);
+/// The same from `header_bytes` on, with a single allocation; the caller writes the header.
+void encode_behind(Bytes& target, std::size_t header_bytes, const Message& message, const Log& log,
+                   std::span<const Entry> read_back = {});
 
 /// Decodes into `into` and reuses its buffers. Errors: corrupt.
 Result<void> decode(ByteSpan bytes, Received& into);

@@ -1,13 +1,13 @@
 // Progress: what a leader knows about one member's log, and the flow control of its appends.
 #pragma once
 
+#include "broker_core/base/fifo.h"
 #include "broker_core/base/ids.h"
 #include "broker_core/base/time.h"
 #include "broker_core/base/tuning.h"
 
 #include <algorithm>
 #include <cstdint>
-#include <deque>
 #include <optional>
 
 namespace broker::raft {
@@ -192,8 +192,8 @@ private:
     LogIndex match_;
     LogIndex next_;
     Mode mode_ = Mode::probing;
-    bool waiting_ = false;            // probing or installing: for a reply
-    std::deque<InFlight> in_flight_;  // appends without a reply, ascending
+    bool waiting_ = false;      // probing or installing: for a reply
+    Fifo<InFlight> in_flight_;  // appends without a reply, ascending
     std::uint64_t bytes_in_flight_ = 0;
     std::optional<LogIndex> gap_;  // replicating: where its log ended at a rejection
     Time gap_since_;

@@ -15,18 +15,15 @@ constexpr std::uint64_t segment_magic = 0x314c41574b524258ULL;  // "XBRKWAL1"
 constexpr std::uint16_t segment_version = 2;
 constexpr std::size_t segment_fields_bytes = 8 + 2 + 8 + 4 + 8 + 4 + 8 + 8 + 8 + 8 + 8 + 8 + 4;
 
+/// Also covers the position, which binds a frame to it.
 std::uint32_t header_crc_of(ByteSpan header, SegmentId segment, std::uint64_t offset) {
-    return crc32c(header.subspan(4, frame_header_bytes - 4), place_seed(segment, offset));
+    std::byte covered[16 + frame_header_bytes - 4];
+    ByteWriter{covered}.le(segment.value(), offset);
+    std::memcpy(covered + 16, header.data() + 4, frame_header_bytes - 4);
+    return crc32c(covered);
 }
 
 }  // namespace
-
-std::uint32_t place_seed(SegmentId segment, std::uint64_t offset) {
-    std::byte place[16];
-    store_le(place, segment.value());
-    store_le(place + 8, offset);
-    return crc32c(ByteSpan{place, sizeof place});
-}
 
 std::uint32_t encode_frame(Bytes& target, const FrameHeader& header, ByteSpan payload,
                            SegmentId segment, std::uint64_t offset) {

@@ -88,9 +88,6 @@ constexpr std::uint64_t frame_end(std::uint64_t offset, const FrameHeader& heade
     return (header.flags & frame_padded) != 0 ? sector_end(end) : end;
 }
 
-/// The CRC seed that binds a frame to its position.
-std::uint32_t place_seed(SegmentId segment, std::uint64_t offset);
-
 /// Appends a frame to `target`, whose size must already match the start of the frame. Returns the
 /// header checksum, which the next frame stores as `previous`.
 std::uint32_t encode_frame(Bytes& target, const FrameHeader& header, ByteSpan payload,

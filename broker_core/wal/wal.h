@@ -43,6 +43,7 @@
 // recovery.h decides what remains after a power loss.
 #pragma once
 
+#include "broker_core/base/fifo.h"
 #include "broker_core/base/probes.h"
 #include "broker_core/base/sealed.h"
 #include "broker_core/base/tuning.h"
@@ -182,6 +183,7 @@ public:
             read.clear();
         }
     };
+    [[nodiscard]] bool has_output() const { return !output_.empty(); }
     /// Swaps the output into `into`, which must be empty; both keep their capacity. Returns false
     /// if there is no output, as after most steps.
     bool take(Output& into) {
@@ -398,9 +400,9 @@ private:
     std::optional<FreshFile> reserved_;
     bool short_of_space_ = false;
     Time ask_for_space_at_ = Time::never();
-    OpId freeing_sync_;         // of the directory, so that removed files release their space
-    Group open_group_;          // collects frames
-    std::deque<Group> groups_;  // closed, not yet durable
+    OpId freeing_sync_;   // of the directory, so that removed files release their space
+    Group open_group_;    // collects frames
+    Fifo<Group> groups_;  // closed, not yet durable
     std::uint32_t last_group_frames_ = 0;  // of the group that closed last
     std::vector<SyncInFlight> syncs_;
     std::uint32_t writes_in_flight_ = 0;

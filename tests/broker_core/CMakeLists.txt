@@ -1,6 +1,6 @@
 brokersim_test(test_base
     SOURCES base/crc32c_test.cpp base/random_test.cpp base/bytes_test.cpp
-            base/packed_rows_test.cpp base/paged_list_test.cpp
+            base/fifo_test.cpp base/packed_rows_test.cpp base/paged_list_test.cpp
     LINK broker::base)
 brokersim_test(test_protocol
     SOURCES protocol/frame_test.cpp protocol/librdkafka_vectors_test.cpp
@@ -33,6 +33,9 @@ brokersim_test(test_raft
     LINK broker::raft fmt::fmt)
 target_compile_definitions(test_raft PRIVATE
     BROKERSIM_DATADRIVEN_DIR="tests/datadriven")
+# The broker's CHECK must be defined before that of Catch2, which then replaces it.
+set_target_properties(test_raft PROPERTIES
+    UNITY_BUILD_CODE_BEFORE_INCLUDE "#include \"broker_core/base/check.h\"")
 brokersim_test(test_broker
     SOURCES broker/admission_test.cpp broker/catch_up_test.cpp broker/cluster_bench.cpp
             broker/compaction_test.cpp broker/existence_test.cpp

@@ -107,7 +107,6 @@ TEST_CASE("raft message: the bytes are those of the layout", "[raft]") {
               "03 00 00 00 00 00 00 00  01 00 00 00 00 00 00 00  01 00 00 00 00 00 00 00"
               "01 00 00 00 00 00 00 00  01 00 00 00  02 00 00 00 00 00 00 00  00  02 00 00 00  ab "
               "cd")));
-    CHECK(bytes.size() == encoded_bytes(message, log));
 }
 
 TEST_CASE("raft message: a broker that ignores needs_counting rejects the message", "[raft]") {
@@ -131,7 +130,6 @@ TEST_CASE("raft message: decoding gives back what was encoded", "[raft]") {
         Received received;
         RC_ASSERT(decode(bytes, received).has_value());
 
-        RC_ASSERT(bytes.size() == encoded_bytes(message, log));
         Message const& back = received.message;
         RC_ASSERT(back.kind == message.kind);
         RC_ASSERT(back.from == message.from);
