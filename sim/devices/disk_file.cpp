@@ -30,7 +30,9 @@ void FileBytes::write(std::uint64_t offset, ByteSpan data) {
         written.reserve(size < end ? std::max(end, 2 * written.size())
                                    : std::min(size, end * growth));
     }
-    written.resize(std::max(written.size(), offset));
+    if (written.size() < offset) {
+        written.resize(offset);
+    }
     std::size_t const replaced = std::min(data.size(), written.size() - offset);
     std::copy_n(data.begin(), replaced, written.begin() + static_cast<std::ptrdiff_t>(offset));
     broker::append(written, data.subspan(replaced));
@@ -44,20 +46,63 @@ void FileBytes::resize(std::uint64_t new_size) {
     size = new_size;
 }
 
-Bytes FileBytes::whole() const {
-    Bytes content;
-    content.reserve(size);
-    content = written;
-    content.resize(size);
-    return content;
+void FileBytes::apply(const FileChange& change) {
+    if (change.resizes) {
+        resize(change.offset);
+    } else {
+        write(change.offset, change.data);
+    }
 }
 
 Bytes FileBytes::part(std::uint64_t offset, std::uint64_t length) const {
-    Bytes bytes(length);
-    for (std::uint64_t at = 0; at < length && offset + at < written.size(); ++at) {
-        bytes[at] = written[offset + at];
+    ByteSpan const rest = ByteSpan{written}.subspan(std::min(offset, written.size()));
+    Bytes bytes;
+    bytes.reserve(length);
+    broker::append(bytes, rest.first(std::min(length, rest.size())));
+    bytes.resize(length);
+    return bytes;
+}
+
+Bytes DiskFile::read(std::uint64_t offset, std::uint64_t length) const {
+    const FileBytes& below = cached ? *cached : durable;
+    Bytes bytes = below.part(offset, length);
+    std::uint64_t end_so_far = below.written.size();
+    for (const FileChange& change : unsynced) {
+        std::uint64_t const change_end =
+            change.resizes ? end_so_far : change.offset + change.data.size();
+        std::uint64_t const begin = std::max(offset, change.offset);
+        std::uint64_t const end = std::min(offset + length, change_end);
+        end_so_far = std::max(end_so_far, change_end);
+        if (begin >= end) {
+            continue;
+        }
+        std::byte* const target = bytes.data() + (begin - offset);
+        if (change.resizes) {
+            std::memset(target, 0, end - begin);
+        } else {
+            std::memcpy(target, change.data.data() + (begin - change.offset), end - begin);
+        }
     }
     return bytes;
+}
+
+void DiskFile::note(const FileChange& change) {
+    if (change.resizes) {
+        size = change.offset;
+        written_end = std::min(written_end, size);
+    } else if (!change.data.empty()) {
+        written_end = std::max(written_end, change.offset + change.data.size());
+        size = std::max(size, written_end);
+    }
+}
+
+void DiskFile::drop_cached() {
+    cached.reset();
+    size = durable.size;
+    written_end = durable.written.size();
+    for (const FileChange& change : unsynced) {
+        note(change);
+    }
 }
 
 Bytes FileImage::content() const {

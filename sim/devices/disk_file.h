@@ -4,6 +4,7 @@
 #include "broker_core/base/bytes.h"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -11,6 +12,8 @@ namespace brokersim {
 
 using broker::Bytes;
 using broker::ByteSpan;
+
+struct FileChange;
 
 /// The bytes of a file: those that were written, and zeros from there to its size. Files are
 /// allocated long before they are written, so whole contents would be mostly zeros.
@@ -22,7 +25,7 @@ struct FileBytes {
     void write(std::uint64_t offset, ByteSpan data);
     /// New bytes read as zeros.
     void resize(std::uint64_t new_size);
-    [[nodiscard]] Bytes whole() const;
+    void apply(const FileChange& change);
     /// `length` bytes from `offset` on, zeros where nothing was written.
     [[nodiscard]] Bytes part(std::uint64_t offset, std::uint64_t length) const;
 };
@@ -49,8 +52,15 @@ struct FileChange {
     Bytes data;
 };
 
+/// The machine reads the durable bytes with the unsynced changes on top, so a file is stored once.
 struct DiskFile {
-    FileBytes cached;                  // what the machine reads
+    /// The size that the machine sees.
+    std::uint64_t size = 0;
+    /// The end of the bytes that were written; the machine reads zeros from there on.
+    std::uint64_t written_end = 0;
+    /// Takes the place of `durable` for the machine, after a failed sync left pages in the cache
+    /// that the media lack.
+    std::optional<FileBytes> cached;
     FileBytes durable;                 // what survives a power loss
     std::vector<FileChange> unsynced;  // Invariant: ascending by sequence.
     std::uint64_t allocated = 0;       // the end of all bytes that were ever written or allocated
@@ -61,6 +71,13 @@ struct DiskFile {
     bool spared = false;    // syncs of it never lie, and no power loss spoils its durable bytes
     bool refused = false;   // its create found no space: every operation on the handle fails
     bool unopened = false;  // too many files were open: every operation on the handle fails
+
+    /// What the machine reads of `length` bytes from `offset` on; zeros where nothing was written.
+    [[nodiscard]] Bytes read(std::uint64_t offset, std::uint64_t length) const;
+    /// Updates `size` and `written_end` for a change that has completed.
+    void note(const FileChange& change);
+    /// The machine's cache loses all but the unsynced changes.
+    void drop_cached();
 };
 
 }  // namespace brokersim

@@ -50,7 +50,8 @@ void DiskFiles::keep_named() {
         }
     }
     for (const auto& [name, inode] : names()) {
-        watcher_.survived(node_, inode, name, contents_.at(inode).durable.whole());
+        const FileBytes& durable = contents_.at(inode).durable;
+        watcher_.survived(node_, inode, name, durable.written, durable.size);
     }
     watcher_.survivors_told(node_);
 }
@@ -96,7 +97,7 @@ bool DiskFiles::is_like(const DiskImage& image) const {
 std::vector<std::pair<std::string, Bytes>> DiskFiles::readable() const {
     std::vector<std::pair<std::string, Bytes>> files;
     for (const auto& [name, inode] : names()) {
-        Bytes content = contents_.at(inode).cached.whole();
+        Bytes content = contents_.at(inode).read(0, contents_.at(inode).size);
         faults_.damage.show_all(inode, content);
         files.emplace_back(name, std::move(content));
     }
@@ -121,7 +122,7 @@ std::vector<Bytes> DiskFiles::all_durable_bytes() const {
 std::uint64_t DiskFiles::image_bytes() const {
     std::uint64_t bytes = 0;
     for (const auto& [name, inode] : names()) {
-        bytes += contents_.at(inode).cached.size;
+        bytes += contents_.at(inode).size;
     }
     return bytes;
 }

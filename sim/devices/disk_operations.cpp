@@ -44,6 +44,13 @@ DiskOperation& DiskOperations::submit(OpId id, DiskOperation::Kind kind) {
     op.id = id;
     op.number = submitted_;
     op.kind = kind;
+    op.inode = 0;
+    op.offset = 0;
+    op.covers = 0;
+    op.length = 0;
+    op.data.clear();
+    op.from.clear();
+    op.to.clear();
     op.in_flight = true;
     writes_in_flight_ += op.is_write() ? 1U : 0U;
     syncs_in_flight_ += op.is_sync() ? 1U : 0U;
@@ -53,7 +60,8 @@ DiskOperation& DiskOperations::submit(OpId id, DiskOperation::Kind kind) {
 
 DiskOperation DiskOperations::take(std::uint32_t slot) {
     CHECK(slots_[slot].in_flight);
-    DiskOperation op = std::exchange(slots_[slot], DiskOperation{});
+    DiskOperation op = std::move(slots_[slot]);
+    slots_[slot].in_flight = false;
     writes_in_flight_ -= op.is_write() ? 1U : 0U;
     syncs_in_flight_ -= op.is_sync() ? 1U : 0U;
     free_slots_.push_back(slot);

@@ -32,9 +32,10 @@ public:
     virtual void linked(std::uint32_t node, std::uint32_t inode, std::string_view name,
                         bool durably) = 0;
     virtual void unlinked(std::uint32_t node, std::string_view name, bool durably) = 0;
-    /// After a power loss: this file's name and content are all that is left of it.
+    /// After a power loss: this file's name and content are all that is left of it. Zeros
+    /// follow `written`, up to `size`.
     virtual void survived(std::uint32_t node, std::uint32_t inode, std::string_view name,
-                          broker::ByteSpan content) = 0;
+                          broker::ByteSpan written, std::uint64_t size) = 0;
     /// Called before survived(): every file that does not follow is gone.
     virtual void power_lost(std::uint32_t node) = 0;
     /// Called after the last survived().
@@ -51,7 +52,8 @@ public:
     void reverted(std::uint32_t, std::uint32_t, broker::ByteSpan) override {}
     void linked(std::uint32_t, std::uint32_t, std::string_view, bool) override {}
     void unlinked(std::uint32_t, std::string_view, bool) override {}
-    void survived(std::uint32_t, std::uint32_t, std::string_view, broker::ByteSpan) override {}
+    void survived(std::uint32_t, std::uint32_t, std::string_view, broker::ByteSpan,
+                  std::uint64_t) override {}
     void power_lost(std::uint32_t) override {}
     void survivors_told(std::uint32_t) override {}
 };

@@ -10,8 +10,8 @@ namespace {
 
 /// Behind the changes that a sync of this file covers.
 std::vector<FileChange>::iterator end_of_covered(DiskFile& file, std::uint64_t up_to) {
-    return std::find_if(file.unsynced.begin(), file.unsynced.end(),
-                        [=](const FileChange& change) { return change.sequence > up_to; });
+    return std::ranges::find_if(file.unsynced,
+                                [=](const FileChange& change) { return change.sequence > up_to; });
 }
 
 }  // namespace
@@ -30,13 +30,13 @@ void FileContents::add_change(std::uint32_t inode, bool resizes, std::uint64_t o
 
 void FileContents::write(std::uint32_t inode, std::uint64_t offset, Bytes data) {
     DiskFile& file = files_[inode];
-    file.cached.write(offset, data);
     file.allocated = std::max(file.allocated, offset + data.size());
     if (faults_.damage.any()) {
         faults_.damage.cached_anew(inode, offset, data.size());
     }
     watcher_.written(node_, inode, offset, data);
     add_change(inode, false, offset, std::move(data));
+    file.note(file.unsynced.back());
 }
 
 void FileContents::resize(std::uint32_t inode, std::uint64_t size) {
@@ -44,19 +44,19 @@ void FileContents::resize(std::uint32_t inode, std::uint64_t size) {
     if (!file.in_use) {
         return;  // it was removed meanwhile
     }
-    if (size < file.cached.size) {
+    if (size < file.size) {
         file.allocated = std::min(file.allocated, size);
         file.reserved = std::min(file.reserved, size);
     }
-    file.cached.resize(size);
     add_change(inode, true, size, Bytes{});
+    file.note(file.unsynced.back());
 }
 
 void FileContents::allocate(std::uint32_t inode, std::uint64_t size) {
     DiskFile& file = files_[inode];
     file.allocated = std::max(file.allocated, size);
     file.reserved = std::max(file.reserved, size);
-    if (file.cached.size < size) {
+    if (file.size < size) {
         resize(inode, size);
     }
 }
@@ -65,6 +65,9 @@ void FileContents::sync(std::uint32_t inode, std::uint64_t up_to) {
     DiskFile& file = files_[inode];
     auto const covered = end_of_covered(file, up_to);
     for (auto change = file.unsynced.begin(); change != covered; ++change) {
+        if (file.cached) {
+            file.cached->apply(*change);
+        }
         if (change->resizes) {
             file.durable.resize(change->offset);
             continue;
@@ -87,6 +90,12 @@ std::vector<FileChange> FileContents::take_covered(std::uint32_t inode, std::uin
     std::vector<FileChange> taken{std::make_move_iterator(file.unsynced.begin()),
                                   std::make_move_iterator(covered)};
     file.unsynced.erase(file.unsynced.begin(), covered);
+    if (!file.cached && !taken.empty()) {
+        file.cached = file.durable;
+    }
+    for (const FileChange& change : taken) {
+        file.cached->apply(change);
+    }
     return taken;
 }
 
@@ -114,28 +123,21 @@ void FileContents::roll_back(std::uint32_t inode, std::uint64_t up_to) {
     DiskFile& file = files_[inode];
     std::erase_if(file.unsynced,
                   [=](const FileChange& change) { return change.sequence <= up_to; });
-    file.cached = file.durable;
-    for (const FileChange& change : file.unsynced) {
-        if (change.resizes) {
-            file.cached.resize(change.offset);
-        } else {
-            file.cached.write(change.offset, change.data);
-        }
-    }
-    watcher_.reverted(node_, inode, file.cached.written);
+    file.drop_cached();
+    watcher_.reverted(node_, inode, file.read(0, file.written_end));
     faults_.errors.mark_rolled_back();
 }
 
 void FileContents::report_cut_write(std::uint32_t inode) {
-    watcher_.written(node_, inode, 0, files_[inode].cached.whole());
+    watcher_.written(node_, inode, 0, files_[inode].read(0, files_[inode].size));
 }
 
 void FileContents::report_held(std::uint32_t inode, std::uint64_t offset, std::uint64_t size) {
     const DiskFile& file = files_[inode];
     // Bytes behind the end of the file are missing, not zeros.
-    std::uint64_t const end = std::min(offset + size, file.cached.size);
+    std::uint64_t const end = std::min(offset + size, file.size);
     if (file.in_use && offset < end) {
-        watcher_.written(node_, inode, offset, file.cached.part(offset, end - offset));
+        watcher_.written(node_, inode, offset, file.read(offset, end - offset));
     }
 }
 
@@ -179,7 +181,7 @@ void FileContents::close_all() {
 void FileContents::read_from_media(std::uint32_t inode) {
     DiskFile& file = files_[inode];
     file.unsynced.clear();
-    file.cached = file.durable;
+    file.drop_cached();
     // Space that was reserved stays so, as far as the file reaches.
     file.reserved = std::min(file.reserved, file.durable.size);
     file.allocated = std::max<std::uint64_t>(file.durable.written.size(), file.reserved);

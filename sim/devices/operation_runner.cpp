@@ -27,8 +27,8 @@ broker::Result<Bytes> OperationRunner::read(std::string_view name, std::uint64_t
     if (!inode) {
         return broker::fail(ErrorCode::not_found, "disk: read");
     }
-    const FileBytes& cached = files_.contents().at(*inode).cached;
-    if (offset > 0 && offset >= cached.size) {
+    const DiskFile& file = files_.contents().at(*inode);
+    if (offset > 0 && offset >= file.size) {
         return Bytes{};  // the end: nothing that could fail
     }
     DiskStrike const strike = faults_.errors.strike(DiskWork::read, *inode, false);
@@ -36,17 +36,11 @@ broker::Result<Bytes> OperationRunner::read(std::string_view name, std::uint64_t
         faults_.errors.report(strike.elements);
         return broker::fail(ErrorCode::io_error, "disk: read");
     }
-    length = std::min(length, cached.size - std::min(offset, cached.size));
+    length = std::min(length, file.size - std::min(offset, file.size));
     if (faults_.errors.any()) {
         length -= faults_.errors.cut_short(FaultKind::short_read, length, short_random_);
     }
-    auto const begin = std::min<std::uint64_t>(offset, cached.written.size());
-    auto const end = std::min<std::uint64_t>(offset + length, cached.written.size());
-    Bytes content;
-    content.reserve(length);
-    content.assign(cached.written.begin() + static_cast<std::ptrdiff_t>(begin),
-                   cached.written.begin() + static_cast<std::ptrdiff_t>(end));
-    content.resize(length);
+    Bytes content = file.read(offset, length);
     if (faults_.damage.any() && !faults_.damage.read(*inode, offset, content)) {
         return broker::fail(ErrorCode::io_error, "disk: a sector cannot be read");
     }
@@ -205,7 +199,7 @@ void OperationRunner::interrupt(DiskOperation& op, CrashReport& report) {
 
 void OperationRunner::leave_in_flight(DiskOperation& op) {
     FileContents& contents = files_.contents();
-    bool const grows = op.kind == Kind::allocate && contents.at(op.inode).cached.size < op.offset;
+    bool const grows = op.kind == Kind::allocate && contents.at(op.inode).size < op.offset;
     bool const resizes = op.kind == Kind::truncate || grows;
     if (op.is_write() || resizes) {
         contents.add_change(op.inode, resizes, op.offset, std::move(op.data));

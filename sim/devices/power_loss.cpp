@@ -104,7 +104,8 @@ void PowerLoss::keep_changes(FileContents& contents, SurvivalShape shape, LieFat
         if (!draws.has_torn_shape() && shape != SurvivalShape::keep_all) {
             show_old_blocks(contents, file, draws.old_blocks, report);
         }
-        Bytes const synced = spec_.traits.atomic_sectors ? Bytes{} : file.durable.written;
+        Bytes const synced =
+            spec_.traits.atomic_sectors || file.unsynced.empty() ? Bytes{} : file.durable.written;
         std::uint64_t first_lost = UINT64_MAX;
         for (const FileChange& change : file.unsynced) {
             unit = draws.is_by_time() ? in_time.at(change.sequence) : unit;

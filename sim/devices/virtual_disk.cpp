@@ -159,7 +159,7 @@ void VirtualDisk::sync_dir(OpId op) {
 DiskDone VirtualDisk::complete(std::uint32_t slot) {
     DiskOperation op = operations_.complete(slot);
     std::uint64_t const end = op.offset + op.data.size();
-    DiskDone const done = runner_.complete(op);
+    DiskDone done = runner_.complete(op);
     if (op.is_write()) {
         std::erase_if(written_short_, [&](const ShortWrite& one) {
             return one.inode == op.inode && one.end >= op.offset && one.end < end;

@@ -22,6 +22,13 @@ ByteSpan grow_head(broker::Bytes& head, std::uint64_t offset, ByteSpan data) {
     return head;
 }
 
+/// The first `size` bytes of `written`, and zeros where it is shorter.
+broker::Bytes with_zeros(ByteSpan written, std::uint64_t size) {
+    broker::Bytes bytes(size);
+    std::copy_n(written.begin(), std::min(written.size(), size), bytes.begin());
+    return bytes;
+}
+
 }  // namespace
 
 DiskTruth::DiskTruth(std::uint32_t nodes, std::uint32_t partitions, CommittedLinks committed,
@@ -275,13 +282,18 @@ void DiskTruth::power_lost(std::uint32_t node) {
 }
 
 void DiskTruth::survived(std::uint32_t node, std::uint32_t inode, std::string_view name,
-                         ByteSpan content) {
+                         ByteSpan written, std::uint64_t size) {
     File& entry = file(node, inode);
     std::optional<wal::ParsedName> const parsed = wal::parse_name(name);
     if (!entry.known || !parsed || parsed->kind == wal::ParsedName::Kind::temporary) {
         return;
     }
     DiskLog& log = replica(node, entry.partition).log;
+    // Of a segment only the header, since most of a segment may be zeros.
+    bool const is_segment = !entry.is_state && !entry.is_base;
+    broker::Bytes const head =
+        with_zeros(written, is_segment ? std::min(size, wal::segment_header_bytes) : size);
+    ByteSpan const content = head;
     if (entry.is_state) {
         entry.state_linked_durably = true;
         for (std::size_t slot = 0; slot < 2; ++slot) {
@@ -321,7 +333,11 @@ void DiskTruth::survived(std::uint32_t node, std::uint32_t inode, std::string_vi
     }
     segment->linked = true;
     segment->linked_durably = true;
-    (void)segment->parse(0, content, true);
+    std::uint64_t const end =
+        segment->parse(0, written.size() < content.size() ? content : written, true);
+    if (end < written.size()) {  // the zeros may complete a frame
+        (void)segment->parse(end, with_zeros(written.subspan(end), size - end), true);
+    }
 }
 
 void DiskTruth::survivors_told(std::uint32_t node) {

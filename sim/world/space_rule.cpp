@@ -17,12 +17,12 @@ namespace {
 /// Of each partition: the segment in use, the next one, and one that is about to be removed.
 constexpr std::uint64_t segments_in_reserve = 3;
 
-std::vector<const FileBytes*> segments_of(const DiskFiles& files) {
-    std::vector<const FileBytes*> segments;
+std::vector<const DiskFile*> segments_of(const DiskFiles& files) {
+    std::vector<const DiskFile*> segments;
     for (const auto& [name, inode] : files.names()) {
         std::optional<broker::wal::ParsedName> const parsed = broker::wal::parse_name(name);
         if (parsed && parsed->segment != broker::SegmentId{}) {
-            segments.push_back(&files.contents().at(inode).cached);
+            segments.push_back(&files.contents().at(inode));
         }
     }
     return segments;
@@ -40,9 +40,9 @@ std::uint64_t replaced_segments(const DiskFiles& files, const broker::Replica& r
             parsed->partition != replica.partition()) {
             continue;
         }
-        const FileBytes& file = files.contents().at(inode).cached;
+        const DiskFile& file = files.contents().at(inode);
         std::optional<broker::wal::SegmentHeader> const header = broker::wal::decode_segment_header(
-            file.part(0, std::min<std::uint64_t>(file.size, broker::wal::segment_header_bytes)));
+            file.read(0, std::min<std::uint64_t>(file.size, broker::wal::segment_header_bytes)));
         if (header && header->first_index <= needed) {
             replaced = before;
         }
@@ -117,15 +117,15 @@ void check_space(const Host& host, const RunConfig& config, const broker::Topics
     }
     check_memory(host, config, topics, violations);
     std::size_t const partitions = topics.partitions().size();
-    std::vector<const FileBytes*> const segments = segments_of(host.disk->files());
+    std::vector<const DiskFile*> const segments = segments_of(host.disk->files());
     // A segment also ends where the next frame does not fit. That frame is in another one.
     std::uint64_t largest_frame = 0;
-    for (const FileBytes* const segment : segments) {
-        largest_frame = std::max<std::uint64_t>(largest_frame, segment->written.size());
+    for (const DiskFile* const segment : segments) {
+        largest_frame = std::max<std::uint64_t>(largest_frame, segment->written_end);
     }
     std::uint64_t unused = 0;
-    for (const FileBytes* const segment : segments) {
-        std::uint64_t const needed = segment->written.size() + largest_frame;
+    for (const DiskFile* const segment : segments) {
+        std::uint64_t const needed = segment->written_end + largest_frame;
         unused += segment->size - std::min(segment->size, needed);
     }
     std::uint64_t const most = partitions * segments_in_reserve * config.tuning.wal.segment_bytes;

@@ -153,7 +153,8 @@ void DiskLog::refold(Fold& fold, bool durably) const {
         files_.chain_start(base == nullptr ? LogIndex{} : base->index, durably);
     if (base == nullptr) {
         // Where the chain lacks its beginning, with the oldest that there is.
-        fold = Fold{};
+        fold.log.clear();  // keeps its memory
+        fold.frames = 0;
         fold.segment = start < files_.segments.size() ? start : 0;
         advance(fold, durably);
         return;

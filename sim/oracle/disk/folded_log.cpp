@@ -31,9 +31,15 @@ std::uint64_t payload_hash_of(broker::ByteSpan payload) {
     for (; at != end; at += block_bytes) {
         state = fold_block(state, at);
     }
-    std::array<std::byte, block_bytes> rest{};
-    std::copy_n(at, payload.size() % block_bytes, rest.begin());
-    return broker::mix64(fold_block(state, rest.data()));
+    // The rest, with zeros behind it: one unaligned load is faster than a copy of unknown length.
+    std::array<std::byte, 2 * block_bytes> last{};
+    std::size_t const rest = payload.size() % block_bytes;
+    if (payload.size() < block_bytes) {
+        std::copy_n(at, rest, last.begin() + static_cast<std::ptrdiff_t>(block_bytes - rest));
+    } else {
+        std::copy_n(at + rest - block_bytes, block_bytes, last.begin());
+    }
+    return broker::mix64(fold_block(state, last.data() + block_bytes - rest));
 }
 
 std::uint64_t chain_next(std::uint64_t previous, LogIndex index, Term term, bool control,

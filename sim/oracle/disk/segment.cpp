@@ -2,6 +2,7 @@
 #include "sim/oracle/disk/segment.h"
 
 #include "sim/oracle/disk/folded_log.h"
+#include "sim/oracle/search_from_end.h"
 
 #include <algorithm>
 #include <optional>
@@ -10,6 +11,16 @@ namespace brokersim {
 
 namespace wal = broker::wal;
 
+namespace {
+
+template <class Frames>
+auto first_from(Frames& frames, std::uint64_t offset) {
+    return partition_point_from_end(frames,
+                                    [=](const Frame& frame) { return frame.offset < offset; });
+}
+
+}  // namespace
+
 std::uint64_t Segment::known_at(std::uint64_t offset, bool durable) const {
     if (offset < wal::segment_header_bytes) {
         return !durable || header_durable ? wal::segment_header_bytes - offset : 0;
@@ -17,9 +28,7 @@ std::uint64_t Segment::known_at(std::uint64_t offset, bool durable) const {
     if (frames.empty() || frames.back().end <= offset) {
         return 0;
     }
-    auto const behind = std::lower_bound(
-        frames.begin(), frames.end(), offset,
-        [](const Frame& frame, std::uint64_t wanted) { return frame.offset < wanted; });
+    auto const behind = first_from(frames, offset);
     if (behind == frames.begin()) {
         return 0;
     }
@@ -62,23 +71,23 @@ std::uint64_t Segment::parse(std::uint64_t offset, ByteSpan data, bool durable) 
         if (start + wal::frame_header_bytes > offset + data.size()) {
             return at;
         }
-        std::optional<wal::FrameHeader> const frame_header =
-            wal::decode_frame_at(data.subspan(start - offset), header.segment, start);
-        if (!frame_header) {
-            return at;
-        }
         ByteSpan const rest = data.subspan(start - offset);
-        if (!wal::payload_intact(rest, *frame_header, 0)) {
+        auto const place = first_from(frames, start);
+        bool const is_known = place != frames.end() && place->offset == start;
+        // A sync reports the bytes of a write again, whose checksums were verified then.
+        if (durable && is_known && place->padded_from - start <= rest.size() &&
+            broker::load_le<std::uint32_t>(rest.data()) == place->header_crc) {
+            place->durable = true;
+            at = place->end;
+            continue;
+        }
+        std::optional<wal::FrameHeader> const frame_header =
+            wal::decode_frame_at(rest, header.segment, start);
+        if (!frame_header || !wal::payload_intact(rest, *frame_header, 0)) {
             return at;
         }
         at = wal::frame_end(start, *frame_header);
-        bool const is_last = frames.empty() || frames.back().offset < start;
-        auto const place = is_last ? frames.end()
-                                   : std::lower_bound(frames.begin(), frames.end(), start,
-                                                      [](const Frame& frame, std::uint64_t wanted) {
-                                                          return frame.offset < wanted;
-                                                      });
-        if (place != frames.end() && place->offset == start) {
+        if (is_known) {
             place->durable = place->durable || durable;
             continue;
         }
@@ -86,6 +95,7 @@ std::uint64_t Segment::parse(std::uint64_t offset, ByteSpan data, bool durable) 
         frame.offset = start;
         frame.end = at;
         frame.padded_from = start + wal::frame_bytes(frame_header->length);
+        frame.header_crc = frame_header->header_crc;
         frame.index = frame_header->index;
         frame.term = frame_header->term;
         frame.frontier = frame_header->frontier;

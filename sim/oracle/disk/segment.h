@@ -22,6 +22,7 @@ struct Frame {
     broker::Term term;
     broker::WalPosition frontier;
     std::uint64_t payload_hash = 0;
+    std::uint32_t header_crc = 0;
     bool truncate = false;
     bool control = false;
     bool durable = false;

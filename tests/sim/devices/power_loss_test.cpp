@@ -49,7 +49,7 @@ TEST_CASE("file contents: a sync covers what had completed when it was submitted
     const DiskFile& file = files.contents.at(0);
     CHECK(file.durable.part(0, 5) ==
           Bytes{std::byte{'b'}, std::byte{'b'}, std::byte{'b'}, std::byte{'b'}, std::byte{'a'}});
-    CHECK(file.cached.written[4] == std::byte{'c'});
+    CHECK(file.read(4, 1)[0] == std::byte{'c'});
     CHECK(file.unsynced.size() == 1);
 }
 
@@ -61,10 +61,41 @@ TEST_CASE("file contents: a sync that rolls back undoes only what it covers", "[
 
     files.contents.roll_back(0, covered);
 
-    CHECK(files.contents.at(0).cached.written[0] == std::byte{'a'});
-    CHECK(files.contents.at(0).cached.written[4] == std::byte{'c'});
+    CHECK(files.contents.at(0).read(0, 1)[0] == std::byte{'a'});
+    CHECK(files.contents.at(0).read(4, 1)[0] == std::byte{'c'});
     CHECK(files.faults.errors.take_rolled_back());
     CHECK_FALSE(files.faults.errors.take_rolled_back());
+}
+
+TEST_CASE("file contents: the machine reads every change, however the syncs end", "[sim]") {
+    LooseFiles files{1};
+    FileContents& contents = files.contents;
+    FileBytes model = contents.at(0).durable;
+    broker::Random random{3, "changes"};
+    for (int step = 0; step < 3'000; ++step) {
+        std::uint64_t const choice = random.below(20);
+        std::uint64_t const offset = random.below(600);
+        std::uint64_t const covered = contents.last_sequence() - random.below(2);
+        if (choice < 12) {
+            Bytes const data = filled(random.below(90), static_cast<char>('a' + step % 26));
+            contents.write(0, offset, data);
+            model.write(offset, data);
+        } else if (choice < 15) {
+            contents.resize(0, offset);
+            model.resize(offset);
+        } else if (choice < 18) {
+            contents.sync(0, covered);
+        } else if (choice == 18) {
+            contents.take_covered(0, covered);  // the media never get them
+        } else {
+            contents.read_from_media(0);
+            model = contents.at(0).durable;
+        }
+        const DiskFile& file = contents.at(0);
+        REQUIRE(file.size == model.size);
+        REQUIRE(file.written_end == model.written.size());
+        REQUIRE(file.read(offset / 2, 400) == model.part(offset / 2, 400));
+    }
 }
 
 TEST_CASE("power loss: all changes survive, or none", "[sim]") {
