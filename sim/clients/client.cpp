@@ -7,6 +7,7 @@
 #include "broker_core/protocol/metadata.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace brokersim {
 
@@ -146,8 +147,7 @@ void Client::break_link(Link& link, bool close) {
         return;
     }
     std::uint32_t const connection = *link.connection;
-    std::deque<Request> failed;
-    failed.swap(link.requests);
+    broker::Fifo<Request> const failed = std::exchange(link.requests, {});
     bool const was_open = link.open;
     link.connection.reset();
     link.open = false;
@@ -198,7 +198,7 @@ void Client::on_response(std::uint32_t connection, const FrameInFlight& answer) 
         pump();
         return;
     }
-    Request const request = link->requests.front();
+    Request const request = std::move(link->requests.front());
     link->requests.pop_front();
     if (request.tag.kind == RequestKind::api_versions) {
         if (speaks_our_versions(frame->body)) {

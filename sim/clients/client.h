@@ -7,16 +7,17 @@
 #pragma once
 
 #include "broker_core/base/bytes.h"
+#include "broker_core/base/fifo.h"
 #include "broker_core/base/random.h"
 #include "broker_core/base/time.h"
 #include "broker_core/broker/topics.h"
 #include "broker_core/protocol/error_code.h"
 #include "sim/clients/metadata_cache.h"
 #include "sim/devices/connection.h"
+#include "sim/engine/scheduler.h"
 
 #include <algorithm>
 #include <cstdint>
-#include <deque>
 #include <optional>
 #include <vector>
 
@@ -25,12 +26,12 @@ namespace brokersim {
 /// What a client may do to the world.
 class ClientPort {
 public:
-    ClientPort() = default;
+    explicit ClientPort(const Scheduler& scheduler) : scheduler_{scheduler} {}
     ClientPort(const ClientPort&) = delete;
     ClientPort& operator=(const ClientPort&) = delete;
     virtual ~ClientPort() = default;
 
-    [[nodiscard]] virtual Time now() const = 0;
+    [[nodiscard]] Time now() const { return scheduler_.now(); }
     virtual std::uint32_t open(std::uint32_t client, std::uint32_t broker) = 0;
     virtual void send(std::uint32_t connection, const RequestTag& tag, Bytes frame) = 0;
     virtual void close(std::uint32_t connection) = 0;
@@ -47,6 +48,9 @@ public:
         (void)event;
         (void)broker;
     }
+
+private:
+    const Scheduler& scheduler_;
 };
 
 struct ClientConfig {
@@ -128,7 +132,7 @@ private:
         bool open = false;  // connected, and the broker's versions are known to fit
         Time connect_deadline = Time::never();
         Time retry_at;  // not before
-        std::deque<Request> requests;
+        broker::Fifo<Request> requests;
     };
 
     void ask_versions(Link& link);

@@ -19,7 +19,8 @@ struct FreeList {
 
 // The sizes are 8, 24, 40, ..: malloc of glibc rounds up to these anyway.
 constexpr std::size_t size_classes = 64;
-constexpr std::size_t list_length_max = 64;  // all lists together hold at most 2 MiB
+// A crash frees the entries of a log at once, and the restart allocates as many.
+constexpr std::size_t list_bytes_max = std::size_t{512} * 1024;
 
 constexpr std::size_t class_of(std::size_t bytes) {
     return (bytes + 7) / 16;
@@ -56,7 +57,7 @@ void operator delete(void* block) noexcept {
 void operator delete(void* block, std::size_t bytes) noexcept {
     if (block != nullptr && bytes <= cached_bytes_max) {
         FreeList& list = free_lists[class_of(bytes)];
-        if (list.length < list_length_max) {
+        if (list.length * bytes < list_bytes_max) {
             list = {new (block) FreeBlock{list.first}, list.length + 1};
             return;
         }

@@ -2,11 +2,11 @@
 #pragma once
 
 #include "broker_core/base/bytes.h"
+#include "broker_core/base/fifo.h"
 #include "broker_core/base/ids.h"
 #include "broker_core/base/time.h"
 
 #include <cstdint>
-#include <deque>
 #include <optional>
 #include <vector>
 
@@ -78,14 +78,14 @@ struct Connection {
     bool closed_by_broker = false;
     Time last_to_broker;  // deliveries keep their order
     Time last_to_client;
-    std::deque<RequestTag> expected;   // pending responses, in order
-    std::size_t arrived = 0;           // how many of their requests reached the broker
-    std::uint64_t asked = 0;           // requests so far that have a response
-    bool took_silent = false;          // the broker has taken one that has none
-    bool read = true;                  // the broker takes requests from it
-    std::deque<std::uint32_t> unread;  // slots of frames that arrived meanwhile, in order
-    bool unread_scheduled = false;     // one of them is about to be taken
-    bool close_unread = false;         // the client's close arrived after them
+    broker::Fifo<RequestTag> expected;   // pending responses, in order
+    std::size_t arrived = 0;             // how many of their requests reached the broker
+    std::uint64_t asked = 0;             // requests so far that have a response
+    bool took_silent = false;            // the broker has taken one that has none
+    bool read = true;                    // the broker takes requests from it
+    broker::Fifo<std::uint32_t> unread;  // slots of frames that arrived meanwhile, in order
+    bool unread_scheduled = false;       // one of them is about to be taken
+    bool close_unread = false;           // the client's close arrived after them
     /// It broke inside a request: so many more arrive before that one.
     std::optional<std::uint64_t> arrives;
 

@@ -61,7 +61,7 @@ std::uint32_t Connections::open(std::uint32_t client, std::uint32_t broker) {
     return id;
 }
 
-void Connections::request(std::uint32_t id, const RequestTag& tag, Bytes frame) {
+void Connections::request(std::uint32_t id, RequestTag tag, Bytes frame) {
     ++requests_;
     Connection& connection = connections_[id];
     if (connection.answers_lost) {
@@ -83,7 +83,7 @@ void Connections::request(std::uint32_t id, const RequestTag& tag, Bytes frame) 
     }
     bool const owed = tag.kind != RequestKind::produce || tag.acks != 0;
     if (owed) {
-        connection.expected.push_back(tag);
+        connection.expected.push_back(std::move(tag));
         number_attempts(connection.expected.back(), id, connection.asked);
         ++connection.asked;
     }

@@ -24,7 +24,7 @@ void Links::unblock(std::uint32_t from, std::uint32_t to, std::uint32_t element)
 
 bool Links::stops(std::uint32_t from, std::uint32_t to, std::uint32_t word) const {
     const std::vector<Cut>& cuts = cuts_[number(from, to)];
-    return std::any_of(cuts.begin(), cuts.end(), [=](const Cut& cut) { return cut.stops(word); });
+    return std::ranges::any_of(cuts, [=](const Cut& cut) { return cut.stops(word); });
 }
 
 void Links::mark_cut(std::uint32_t from, std::uint32_t to, std::uint32_t word) {

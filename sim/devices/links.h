@@ -118,6 +118,7 @@ public:
                                      Duration delay_max) const;
 
     void mark_effective(std::uint32_t element);
+    [[nodiscard]] bool has_effective() const { return !effective_.empty(); }
     /// Elements that changed the fate of a message since the last call.
     std::vector<std::uint32_t> take_effective();
 

@@ -11,7 +11,11 @@ constexpr std::int32_t stands = -1'000'000;
 
 /// nanoseconds * ppm / 10^6, rounded towards zero, without overflow for any run.
 std::int64_t gained(std::int64_t nanoseconds, std::int64_t ppm) {
-    return ppm == 0 ? 0 : nanoseconds / million * ppm + nanoseconds % million * ppm / million;
+    std::int64_t product = 0;
+    if (__builtin_mul_overflow(nanoseconds, ppm, &product)) {
+        return nanoseconds / million * ppm + nanoseconds % million * ppm / million;
+    }
+    return product / million;
 }
 
 }  // namespace
@@ -44,9 +48,12 @@ broker::Instant HostClock::at(Time now) const {
     if (changes_.empty()) {
         return broker::Instant{monotonic_.at(now), wall_.at(now)};
     }
-    bool const still = std::any_of(changes_.begin(), changes_.end(),
-                                   [](const ClockChange& change) { return change.wall_stands; });
+    bool const still = std::ranges::any_of(changes_, &ClockChange::wall_stands);
     return broker::Instant{monotonic_.at(now), still ? stood_at_ : wall_at(now)};
+}
+
+bool HostClock::has_reached(Time monotonic, Time now) const {
+    return monotonic_.ppm > stands && monotonic_.at(now) >= monotonic;
 }
 
 Time HostClock::when(Time monotonic) const {

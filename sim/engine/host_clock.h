@@ -41,6 +41,8 @@ public:
     /// current rate. Time::never() if it is stopped.
     [[nodiscard]] Time when(Time monotonic) const;
 
+    /// Whether when(monotonic) <= now.
+    [[nodiscard]] bool has_reached(Time monotonic, Time now) const;
     /// Whether a fault changes the clock now.
     [[nodiscard]] bool changed() const { return !changes_.empty(); }
     void begin(Time now, const ClockChange& change);

@@ -61,7 +61,7 @@ public:
     template <class Text>
     void line(Text text) {
         if (sink_ != nullptr) {
-            sink_->line(event_, time_, text());
+            write(text);
         }
     }
     [[nodiscard]] std::uint64_t hash() const { return broker::mix64(state_); }
@@ -69,6 +69,11 @@ public:
     [[nodiscard]] const std::vector<std::uint64_t>& checkpoints() const { return checkpoints_; }
 
 private:
+    template <class Text>
+    [[gnu::cold, gnu::noinline]] void write(Text text) {
+        sink_->line(event_, time_, text());
+    }
+
     TraceSink* sink_;
     RunObserver* observer_;
     bool keep_states_ = false;

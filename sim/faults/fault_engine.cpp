@@ -16,6 +16,30 @@ namespace {
 
 constexpr Duration look_for_role_every{10'000'000};  // for two election timeouts
 
+/// The kinds of work that a host has in flight. A long run has dozens of armed faults, which ask
+/// the same after every step.
+class WorkInFlight {
+public:
+    WorkInFlight(const ClusterView& cluster, std::uint32_t host) : cluster_{cluster}, host_{host} {}
+
+    bool has(ArmOn work) {
+        std::uint32_t const bit = 1U << static_cast<unsigned>(work);
+        if ((known_ & bit) == 0) {
+            known_ |= bit;
+            present_ = cluster_.in_flight(host_, work) ? present_ | bit : present_ & ~bit;
+        }
+        return (present_ & bit) != 0;
+    }
+    /// A fault has acted.
+    void forget() { known_ = 0; }
+
+private:
+    const ClusterView& cluster_;
+    std::uint32_t host_;
+    std::uint32_t known_ = 0;
+    std::uint32_t present_ = 0;
+};
+
 }  // namespace
 
 std::string fault_text(const Element& element) {
@@ -121,14 +145,12 @@ std::uint64_t FaultEngine::io_count(const ElementState& state, std::uint32_t hos
                                                       : reach_.cluster.disk_activity(host);
 }
 
-bool FaultEngine::is_reached(const ElementState& state, std::uint32_t host) const {
-    const Trigger& trigger_of = state.element.trigger;
-    const bool counts = trigger_of.kind == Trigger::Kind::arm &&
-                        (trigger_of.on == ArmOn::io_submit || trigger_of.on == ArmOn::io_done);
-    if (counts) {
-        return io_count(state, host) >= state.io_before[host] + trigger_of.nth;
+std::size_t FaultEngine::place_behind(std::size_t place, std::uint32_t element) const {
+    if (place < watchers_.size() && watchers_[place] == element) {
+        return place + 1;
     }
-    return reach_.cluster.in_flight(host, trigger_of.on);
+    return static_cast<std::size_t>(std::ranges::upper_bound(watchers_, element) -
+                                    watchers_.begin());
 }
 
 void FaultEngine::add_watcher(std::uint32_t element) {
@@ -137,17 +159,25 @@ void FaultEngine::add_watcher(std::uint32_t element) {
 
 void FaultEngine::look(std::uint32_t host) {
     // A fault that acts may add and remove watchers, so no iterator outlives its turn.
+    WorkInFlight in_flight{reach_.cluster, host};
     std::uint32_t i = 0;
-    for (auto next = watchers_.begin(); next != watchers_.end();
-         next = std::upper_bound(watchers_.begin(), watchers_.end(), i)) {
-        i = *next;
+    for (std::size_t place = 0; place < watchers_.size(); place = place_behind(place, i)) {
+        i = watchers_[place];
         ElementState& state = states_[i];
         if (state.active && state.fault->watches_steps()) {
             FaultScene scene = scene_of(i);
             state.fault->on_step(scene, host);
             settle(scene);
+            in_flight.forget();
         }
-        if (!state.armed || state.done || !is_reached(state, host)) {
+        if (!state.armed || state.done) {
+            continue;
+        }
+        const Trigger& armed = state.element.trigger;
+        bool const counts = armed.kind == Trigger::Kind::arm &&
+                            (armed.on == ArmOn::io_submit || armed.on == ArmOn::io_done);
+        if (counts ? io_count(state, host) < state.io_before[host] + armed.nth
+                   : !in_flight.has(armed.on)) {
             continue;
         }
         // A role is resolved again each time; a drawn target is any broker with such work.
@@ -164,6 +194,7 @@ void FaultEngine::look(std::uint32_t host) {
         state.armed = false;
         std::erase(watchers_, i);
         trigger(i);
+        in_flight.forget();
     }
 }
 

@@ -109,7 +109,8 @@ private:
     [[nodiscard]] std::uint64_t chances_now(std::uint32_t element);
     /// Returns whether anything in force was ended.
     bool heal(const std::string& id);
-    [[nodiscard]] bool is_reached(const ElementState& state, std::uint32_t host) const;
+    /// The place in watchers_ behind `element`, which was at `place` before faults acted.
+    [[nodiscard]] std::size_t place_behind(std::size_t place, std::uint32_t element) const;
     [[nodiscard]] std::uint64_t io_count(const ElementState& state, std::uint32_t host) const;
     /// The limit that forbids taking the hosts of an element down; empty if none does.
     [[nodiscard]] std::string limit_of(const ElementState& state) const;

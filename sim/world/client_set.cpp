@@ -97,7 +97,8 @@ std::uint32_t clients_of(const RunConfig& config) {
 ClientSet::ClientSet(const Setting& setting, RunChecks& checks, const Cluster& cluster,
                      const TopicLives& lives, const ProgressRule& progress,
                      Announcements& announcements)
-    : setting_{setting},
+    : ClientPort{setting.scheduler},
+      setting_{setting},
       checks_{checks},
       cluster_{cluster},
       lives_{lives},
@@ -248,7 +249,7 @@ void ClientSet::send(std::uint32_t connection, const RequestTag& tag, Bytes fram
     }
     RequestTag noted = tag;
     checks_.on_request(noted);
-    setting_.network.connections().request(connection, noted, std::move(frame));
+    setting_.network.connections().request(connection, std::move(noted), std::move(frame));
 }
 
 void ClientSet::close(std::uint32_t connection) {

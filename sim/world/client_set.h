@@ -52,7 +52,6 @@ public:
     [[nodiscard]] std::uint64_t successes_delivered() const { return successes_delivered_; }
 
     // ClientPort
-    [[nodiscard]] Time now() const override { return setting_.now(); }
     std::uint32_t open(std::uint32_t client, std::uint32_t broker) override;
     void send(std::uint32_t connection, const RequestTag& tag, Bytes frame) override;
     void close(std::uint32_t connection) override;

@@ -58,7 +58,7 @@ void Delivery::on_timer(const Work& work) {
     host.process.armed = Time::never();
     host.process.armed_for = Time::never();
     // The deadline may have moved since this was scheduled.
-    if (host.clock.when(host.node()->next_deadline()) > setting_.now()) {
+    if (!host.clock.has_reached(host.node()->next_deadline(), setting_.now())) {
         arm_timer(host, setting_.scheduler);
         return;
     }

@@ -11,7 +11,9 @@ namespace brokersim {
 
 bool Machines::defers(Host& host, const Work& work) {
     if (!host.inbox.pauses.any()) {
-        return waits_for_cpu(host, work);
+        bool const is_free = !host.limits.slowness.cpu.any() && host.inbox.backlog.empty() &&
+                             setting_.now() >= host.process.busy_until;
+        return !is_free && waits_for_cpu(host, work);
     }
     host.inbox.pauses.credit(setting_.now(),
                              [this](std::uint32_t element) { faults_.mark_effective(element); });

@@ -123,7 +123,9 @@ void Steps::credit_memory(Host& host) {
 void Steps::after_step(Host& host, const StepDone& done) {
     broker::Node& node = *host.node();
     std::uint32_t const incarnation = host.incarnation;
-    trace_facts(host);
+    if (!node.facts().empty()) {
+        trace_facts(host);
+    }
     if (setting_.trace.observer() != nullptr) {
         setting_.trace.observer()->on_step(host.number, incarnation, node);
     }
@@ -140,7 +142,9 @@ void Steps::after_step(Host& host, const StepDone& done) {
         crash_inside(host, done.submitted);
         return;
     }
-    release_effects(host);
+    if (!host.network.effects.empty()) {
+        release_effects(host);
+    }
     if (HeldRequests* const held = checks_.held(); held != nullptr && !node.over()) {
         held->on_step_over(host.number, node, done.event, done.clock.monotonic);
     }
@@ -309,7 +313,7 @@ void Steps::respond(Host& host, Effect& effect) {
             return fmt::format("n{} sent a response without a request", host.number);
         });
     } else {
-        tag = connection.expected.front();
+        tag = std::move(connection.expected.front());
         connection.expected.pop_front();
         connection.arrived -= std::min<std::size_t>(connection.arrived, 1);
         ByteSpan const payload = ByteSpan{effect.bytes}.subspan(frame_prefix_bytes);

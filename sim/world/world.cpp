@@ -167,8 +167,10 @@ void World::handle(const Work& work) {
             on_phase_event(work);
             break;
     }
-    for (std::uint32_t const element : network_.links().take_effective()) {
-        parts_.faults.mark_effective(element);
+    if (network_.links().has_effective()) {
+        for (std::uint32_t const element : network_.links().take_effective()) {
+            parts_.faults.mark_effective(element);
+        }
     }
 }
 

@@ -99,6 +99,8 @@ TEST_CASE("clock: a deadline is met at the first instant that shows it, at any r
         Time const time = clock.when(wanted);
         RC_ASSERT(clock.at(time).monotonic >= wanted);
         RC_ASSERT(clock.at(time - Duration{1}).monotonic < wanted);
+        RC_ASSERT(clock.has_reached(wanted, time));
+        RC_ASSERT(!clock.has_reached(wanted, time - Duration{1}));
     });
 }
 
