@@ -19,17 +19,13 @@ constexpr const char* role_names[] = {"a follower", "a pre-candidate", "a candid
 }  // namespace
 
 Beliefs::Beliefs(const Evidence& evidence, bool commit_before_own_sync)
-    : Checker{evidence},
-      commit_before_own_sync_{commit_before_own_sync},
-      partitions_{topics_.partitions().size()} {
-    seen_.resize(std::size_t{topics_.brokers()} * partitions_);
-}
+    : Checker{evidence}, commit_before_own_sync_{commit_before_own_sync}, seen_{topics_} {}
 
-void Beliefs::on_step(std::uint32_t node, const broker::Replica& replica) {
+[[gnu::flatten]] void Beliefs::on_step(std::uint32_t node, const broker::Replica& replica) {
     if (!replica.serving() || logs_.has_ended(replica.partition())) {
         return;
     }
-    Seen& seen = seen_[(node - 1) * partitions_ + replica.partition().value()];
+    Seen& seen = seen_.at(node, replica.partition());
     check_order(node, replica);
     check_role(node, replica, seen);
     check_stable(node, replica, seen);
@@ -220,9 +216,7 @@ void Beliefs::check_commit(std::uint32_t node, const broker::Replica& replica) {
     const raft::Raft& raft = replica.raft();
     const auto& leader = std::get<raft::Leader>(raft.role());
     auto const reached = [&](const broker::Member& member) {
-        auto const at =
-            std::find_if(leader.peers.begin(), leader.peers.end(),
-                         [&](const raft::Leader::Peer& peer) { return peer.member == member; });
+        auto const at = std::ranges::find(leader.peers, member, &raft::Leader::Peer::member);
         if (at != leader.peers.end()) {
             return at->progress.match();  // also for the voter that the node was on a former disk
         }
@@ -265,9 +259,7 @@ void Beliefs::check_membership(std::uint32_t node, const broker::Replica& replic
 }
 
 void Beliefs::on_down(std::uint32_t node) {
-    for (std::size_t partition = 0; partition < partitions_; ++partition) {
-        seen_[(node - 1) * partitions_ + partition] = Seen{};
-    }
+    seen_.reset(node);
 }
 
 }  // namespace brokersim

@@ -6,6 +6,7 @@
 
 #include "broker_core/broker/node.h"
 #include "sim/oracle/invariants/checker.h"
+#include "sim/oracle/invariants/per_replica.h"
 
 #include <cstdint>
 #include <vector>
@@ -57,8 +58,7 @@ private:
     void check_membership(std::uint32_t node, const broker::Replica& replica);
 
     bool commit_before_own_sync_;
-    std::size_t partitions_;
-    std::vector<Seen> seen_;
+    PerReplica<Seen> seen_;
 };
 
 }  // namespace brokersim

@@ -4,6 +4,7 @@
 #include "broker_core/broker/partition_state.h"
 #include "broker_core/partition/record_batch.h"
 #include "broker_core/raft/configuration.h"
+#include "sim/oracle/search_from_end.h"
 
 #include <algorithm>
 
@@ -22,9 +23,8 @@ std::int64_t clock_step_ms(const broker::raft::Entry& entry) {
 }  // namespace
 
 LogIndex InfoLog::index_of(std::int64_t offset) const {
-    auto const at = std::upper_bound(
-        entries_.begin(), entries_.end(), offset,
-        [](std::int64_t wanted, const EntryInfo& info) { return wanted < info.end_offset; });
+    auto const at = partition_point_from_end(
+        entries_, [offset](const EntryInfo& info) { return info.end_offset <= offset; });
     if (offset < first_offset_ || at == entries_.end()) {
         return LogIndex{};
     }
@@ -47,6 +47,7 @@ LogIndex InfoLog::index_of_batch(std::uint32_t batch_crc) const {
 
 std::vector<Link> InfoLog::links_to(LogIndex last) const {
     std::vector<Link> links;
+    links.reserve(std::min(last, last_index()).value());
     for (LogIndex index{1}; index <= std::min(last, last_index()); ++index) {
         links.push_back(Link{at(index)->term, at(index)->chain});
     }

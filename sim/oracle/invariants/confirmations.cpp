@@ -8,7 +8,9 @@
 namespace brokersim {
 
 Confirmations::Confirmations(const Evidence& evidence, const broker::Tuning& tuning)
-    : Checker{evidence}, is_on_{tuning.wal.durability == broker::Durability::fsync} {}
+    : Checker{evidence},
+      is_on_{tuning.wal.durability == broker::Durability::fsync},
+      leaderships_{topics_} {}
 
 void Confirmations::on_append_reply(std::uint32_t node, const broker::Replica& replica,
                                     const broker::raft::Message& reply) {
@@ -17,7 +19,7 @@ void Confirmations::on_append_reply(std::uint32_t node, const broker::Replica& r
     }
     const broker::raft::Raft& leader = replica.raft();
     broker::Member const self{broker::BrokerId{node}, truth_.disk_of(node)};
-    Leadership& leadership = leaderships_[{node, replica.partition()}];
+    Leadership& leadership = leaderships_.at(node, replica.partition());
     if (leadership.term != leader.term()) {
         leadership = Leadership{leader.term(), {}};
     }
@@ -25,22 +27,23 @@ void Confirmations::on_append_reply(std::uint32_t node, const broker::Replica& r
     if (!leader.configuration().contains(from)) {
         return;  // the leader need not remember what others confirm
     }
+    Follower& follower = row_of(leadership.followers, from);
     if (reply.reject) {
-        leadership.confirmed.erase(from);  // it may have lost what it confirmed
+        follower.confirmed = LogIndex{};  // it may have lost what it confirmed
         return;
     }
-    LogIndex& confirmed = leadership.confirmed[from];
-    confirmed = std::max(confirmed, reply.index);
+    follower.confirmed = std::max(follower.confirmed, reply.index);
+    LogIndex const confirmed = follower.confirmed;
     violations_.checked(Rule::r20);
+    if (confirmed <= leader.commit()) {
+        return;
+    }
     auto const has = [&](const broker::Member& member) {
-        auto const at = leadership.confirmed.find(member);
-        return member == self ? leader.stable() >= confirmed
-                              : at != leadership.confirmed.end() && at->second >= confirmed;
+        return member == self || row_of(leadership.followers, member).confirmed >= confirmed;
     };
     const EntryInfo* const entry = logs_.memory(node, replica.partition()).at(confirmed);
     bool const is_own = entry != nullptr && entry->term == leader.term();
-    if (is_own && leader.stable() >= confirmed && leader.configuration().is_quorum(has) &&
-        leader.commit() < confirmed) {
+    if (is_own && leader.stable() >= confirmed && leader.configuration().is_quorum(has)) {
         violations_.about(replica.partition(), confirmed).add("R20.confirmed", node, [&] {
             return fmt::format(
                 "n{} leads {} in term {} with commit index {}; a quorum has confirmed {} to it",

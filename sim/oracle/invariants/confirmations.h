@@ -7,10 +7,9 @@
 
 #include "broker_core/raft/message.h"
 #include "sim/oracle/invariants/checker.h"
+#include "sim/oracle/invariants/per_replica.h"
 
 #include <cstdint>
-#include <map>
-#include <utility>
 #include <vector>
 
 namespace brokersim {
@@ -26,14 +25,18 @@ public:
                          const broker::raft::Message& reply);
 
 private:
+    struct Follower {
+        broker::Member member;
+        LogIndex confirmed;
+    };
     /// Of one replica while it leads a term.
     struct Leadership {
         Term term;
-        std::map<broker::Member, LogIndex> confirmed;
+        std::vector<Follower> followers;
     };
 
     bool is_on_;
-    std::map<std::pair<std::uint32_t, PartitionId>, Leadership> leaderships_;
+    PerReplica<Leadership> leaderships_;
 };
 
 }  // namespace brokersim

@@ -3,16 +3,36 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
-
 namespace brokersim {
 
 EntryRules::EntryRules(const Evidence& evidence, const ElectionRules& elections,
                        MembershipRules& members,
                        const broker::partition::ProducerStateOptions& producers)
     : Checker{evidence}, elections_{elections}, members_{members}, producer_options_{producers} {
-    partitions_.resize(topics_.partitions().size(), Partition{{}, ProducerOrder{producers}});
+    partitions_.resize(topics_.partitions().size(), Partition{ProducerOrder{producers}});
     owed_.resize(std::size_t{topics_.brokers()} * partitions_.size());
+}
+
+const EntryRules::SeenEntry* EntryRules::Partition::find(LogIndex index, Term term) const {
+    if (index.value() > first_seen.size()) {
+        return nullptr;
+    }
+    if (const SeenEntry& first = first_seen[index.value() - 1]; first.term == term) {
+        return &first;
+    }
+    auto const rival = rivals.find({index, term});
+    return rival == rivals.end() ? nullptr : &rival->second;
+}
+
+void EntryRules::Partition::add(LogIndex index, const SeenEntry& entry) {
+    while (first_seen.size() < index.value()) {
+        first_seen.emplace_back();
+    }
+    if (SeenEntry& first = first_seen[index.value() - 1]; first.term == Term{}) {
+        first = entry;
+    } else {
+        rivals.emplace(std::pair{index, entry.term}, entry);
+    }
 }
 
 void EntryRules::on_appended(std::uint32_t node, const broker::Replica& current, LogIndex first,
@@ -54,19 +74,14 @@ void EntryRules::check_identity(std::uint32_t node, PartitionId partition, LogIn
                                 const broker::raft::Entry& entry) {
     const InfoLog& memory = logs_.memory(node, partition);
     std::uint64_t const chain = memory.at(memory.last_index())->chain;
-    std::vector<std::vector<SeenEntry>>& seen = partitions_[partition.value()].seen;
-    if (seen.size() < index.value()) {
-        seen.resize(index.value());
-    }
-    std::vector<SeenEntry>& here = seen[index.value() - 1];
-    auto const known = std::find_if(
-        here.begin(), here.end(), [&](const SeenEntry& other) { return other.term == entry.term; });
-    if (known == here.end()) {
+    Partition& shared = partitions_[partition.value()];
+    const SeenEntry* const known = shared.find(index, entry.term);
+    if (known == nullptr) {
         ProducerNumbers const numbers =
             entry.control ? ProducerNumbers{}
                           : producer_numbers(broker::partition::RecordBatchView{entry.payload},
                                              memory.at(memory.last_index())->clock_ms);
-        here.push_back(SeenEntry{entry.term, chain, node, violations_.event(), numbers});
+        shared.add(index, SeenEntry{entry.term, chain, node, violations_.event(), numbers});
         return;
     }
     violations_.checked(Rule::r3);
@@ -110,21 +125,18 @@ void EntryRules::check_accepted(std::uint32_t node, PartitionId partition) {
 void EntryRules::on_committed(std::uint32_t node, PartitionId partition, LogIndex index) {
     const EntryInfo* const entry = logs_.committed(partition).at(index);
     Partition& shared = partitions_[partition.value()];
-    if (entry == nullptr || entry->control || index.value() > shared.seen.size()) {
+    const SeenEntry* const seen =
+        entry == nullptr || entry->control ? nullptr : shared.find(index, entry->term);
+    if (seen == nullptr) {
         return;
     }
-    for (const SeenEntry& seen : shared.seen[index.value() - 1]) {
-        if (seen.term != entry->term) {
-            continue;
-        }
-        violations_.checked(Rule::b3);
-        if (std::optional<std::string> const wrong = shared.producers.commit(index, seen.numbers)) {
-            violations_.about(partition, index).add("B3", node, [&] {
-                return fmt::format("entry {} of {} is committed (offset {}): {}", index.value(),
-                                   topics_.label(partition),
-                                   entry->end_offset - seen.numbers.records, *wrong);
-            });
-        }
+    violations_.checked(Rule::b3);
+    if (std::optional<std::string> const wrong = shared.producers.commit(index, seen->numbers)) {
+        violations_.about(partition, index).add("B3", node, [&] {
+            return fmt::format("entry {} of {} is committed (offset {}): {}", index.value(),
+                               topics_.label(partition), entry->end_offset - seen->numbers.records,
+                               *wrong);
+        });
     }
 }
 

@@ -7,6 +7,9 @@
 #include "sim/oracle/invariants/producer_order.h"
 
 #include <cstdint>
+#include <deque>
+#include <map>
+#include <utility>
 #include <vector>
 
 namespace brokersim {
@@ -46,8 +49,14 @@ private:
         ProducerNumbers numbers;
     };
     struct Partition {
-        std::vector<std::vector<SeenEntry>> seen;  // by index - 1
         ProducerOrder producers;
+        std::deque<SeenEntry> first_seen = {};  // by index - 1; term 0: none
+        /// Those of other terms at the same indexes.
+        std::map<std::pair<LogIndex, Term>, SeenEntry> rivals = {};
+
+        /// nullptr: no node had such an entry.
+        [[nodiscard]] const SeenEntry* find(LogIndex index, Term term) const;
+        void add(LogIndex index, const SeenEntry& entry);
     };
 
     std::uint64_t& owed(std::uint32_t node, PartitionId partition) {

@@ -10,8 +10,7 @@ namespace brokersim {
 LeaderReturns::LeaderReturns(const Evidence& evidence, const broker::Tuning& tuning)
     : Checker{evidence},
       limit_{tuning.broker.preferred_leader_after * broker::HandBack::longest},
-      partitions_{topics_.partitions().size()},
-      able_(std::size_t{topics_.brokers()} * partitions_) {
+      able_{topics_} {
     if (limit_ != Duration{}) {
         limit_ = limit_ + tuning.raft.election_timeout;  // a leader makes a step in far less
     }
@@ -41,7 +40,7 @@ void LeaderReturns::on_step(std::uint32_t node, const broker::Node& state, Time 
 }
 
 void LeaderReturns::look(std::uint32_t node, PartitionId partition, bool should, Time now) {
-    Lasting& able = able_[(node - 1) * partitions_ + partition.value()];
+    Lasting& able = able_.at(node, partition);
     able.look(should, now);
     violations_.checked(Rule::l10, should ? 1 : 0);
     if (able.lasted(limit_, now)) {
@@ -56,9 +55,7 @@ void LeaderReturns::look(std::uint32_t node, PartitionId partition, bool should,
 }
 
 void LeaderReturns::on_down(std::uint32_t node) {
-    for (std::size_t partition = 0; partition < partitions_; ++partition) {
-        able_[(node - 1) * partitions_ + partition] = Lasting{};
-    }
+    able_.reset(node);
 }
 
 }  // namespace brokersim

@@ -8,6 +8,7 @@
 
 #include "broker_core/broker/hand_back.h"
 #include "sim/oracle/invariants/checker.h"
+#include "sim/oracle/invariants/per_replica.h"
 #include "sim/oracle/progress_watch.h"
 
 #include <cstdint>
@@ -30,8 +31,7 @@ private:
     [[nodiscard]] bool should_return(const broker::Replica& replica) const;
 
     Duration limit_;  // 0: leaderships stay where they are
-    std::size_t partitions_;
-    std::vector<Lasting> able_;  // by node, then partition
+    PerReplica<Lasting> able_;
 };
 
 }  // namespace brokersim

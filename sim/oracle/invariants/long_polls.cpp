@@ -12,7 +12,7 @@ namespace brokersim {
 namespace {
 
 bool moves_watermark(const broker::Node& broker) {
-    return std::any_of(broker.facts().begin(), broker.facts().end(), [](const broker::Fact& fact) {
+    return std::ranges::any_of(broker.facts(), [](const broker::Fact& fact) {
         return fact.kind == broker::FactKind::committed;
     });
 }
@@ -37,11 +37,8 @@ void LongPolls::on_arrival(std::uint32_t node, std::uint32_t connection, const R
     waiting.is_new = true;
 }
 
-void LongPolls::on_step_over(std::uint32_t node, const broker::Node& broker, Time clock) {
+void LongPolls::look_at_all(std::uint32_t node, const broker::Node& broker, Time clock) {
     Waiting& waiting = waiting_[node - 1];
-    if (waiting.fetches.empty()) {
-        return;
-    }
     bool const is_new = std::exchange(waiting.is_new, false);
     if (!is_new && clock < waiting.first_end && !moves_watermark(broker)) {
         return;
@@ -59,9 +56,8 @@ bool LongPolls::look(std::uint32_t node, const broker::Node& broker, Fetch& fetc
         return false;
     }
     // The broker works on every request that arrived, so an excuse counts before its turn comes.
-    auto const tag = std::find_if(
-        connection.expected.begin(), connection.expected.end(),
-        [&](const RequestTag& each) { return each.correlation_id == fetch.correlation_id; });
+    auto const tag =
+        std::ranges::find(connection.expected, fetch.correlation_id, &RequestTag::correlation_id);
     fetch.excused = fetch.excused || may_take_longer(broker, fetch, *tag);
     fetch.is_seen = true;
     if (tag == connection.expected.begin()) {

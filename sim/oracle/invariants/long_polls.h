@@ -29,7 +29,13 @@ public:
     /// A fetch reaches the broker, which it may answer in the step that begins now.
     void on_arrival(std::uint32_t node, std::uint32_t connection, const RequestTag& tag);
     /// A step of the broker is over, and its answers have left. clock: as the broker read it.
-    void on_step_over(std::uint32_t node, const broker::Node& broker, Time clock);
+    void on_step_over(std::uint32_t node, const broker::Node& broker, Time clock) {
+        const Waiting& waiting = waiting_[node - 1];
+        if (!waiting.fetches.empty() &&
+            (waiting.is_new || clock >= waiting.first_end || !broker.facts().empty())) {
+            look_at_all(node, broker, clock);
+        }
+    }
     /// The broker answers a fetch with neither a record nor an error.
     void on_empty_answer(std::uint32_t node, const RequestTag& tag, Time clock);
     /// The broker answers a fetch with so many bytes of records and without an error.
@@ -50,6 +56,7 @@ private:
         bool is_new = false;             // one arrived in this step
     };
 
+    void look_at_all(std::uint32_t node, const broker::Node& broker, Time clock);
     /// Looks at a fetch once more. Returns whether it still waits.
     bool look(std::uint32_t node, const broker::Node& broker, Fetch& fetch, Time clock);
     /// Whether a correct broker may not know the answer yet.

@@ -198,7 +198,7 @@ void MessageRules::watch_election(std::uint32_t node, PartitionId partition,
         case MessageKind::heartbeat:
         case MessageKind::snapshot:
         case MessageKind::timeout_now: {
-            auto const [at, fresh] = elections.sources.emplace(message.term, node);
+            auto const [at, fresh] = elections.sources.try_emplace(message.term, node);
             violations_.checked(Rule::r18);
             if (at->second != node || message.from.value() != node) {
                 violations_.add("R18", node, [&] {

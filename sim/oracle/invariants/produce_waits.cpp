@@ -6,7 +6,6 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <utility>
 
 namespace brokersim {
 
@@ -27,21 +26,20 @@ void ProduceWaits::on_arrival(std::uint32_t node, std::uint32_t connection, cons
     waiting.is_new = true;
 }
 
-void ProduceWaits::on_step_over(std::uint32_t node, const broker::Node& broker, Time clock,
-                                bool has_woken) {
+void ProduceWaits::check_newest(std::uint32_t node, const broker::Node& broker) {
     Waiting& waiting = waiting_[node - 1];
-    if (std::exchange(waiting.is_new, false)) {
-        const Request& last = waiting.requests.back();
-        const RequestTag* const tag = oldest(last);
-        violations_.checked(Rule::b20);
-        if (tag != nullptr && broker.next_deadline() > last.ends && !may_be_stored(broker, *tag)) {
-            complain("B20.asleep", node, *tag,
-                     "asks for no wake-up when the time of a request is over");
-        }
+    waiting.is_new = false;
+    const Request& last = waiting.requests.back();
+    const RequestTag* const tag = oldest(last);
+    violations_.checked(Rule::b20);
+    if (tag != nullptr && broker.next_deadline() > last.ends && !may_be_stored(broker, *tag)) {
+        complain("B20.asleep", node, *tag,
+                 "asks for no wake-up when the time of a request is over");
     }
-    if (!has_woken || clock < waiting.first_end) {
-        return;
-    }
+}
+
+void ProduceWaits::check_overdue(std::uint32_t node, const broker::Node& broker, Time clock) {
+    Waiting& waiting = waiting_[node - 1];
     std::erase_if(waiting.requests, [this](const Request& each) { return is_answered(each); });
     waiting.first_end = Time::never();
     for (const Request& each : waiting.requests) {

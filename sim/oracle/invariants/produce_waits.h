@@ -28,7 +28,15 @@ public:
     void on_arrival(std::uint32_t node, std::uint32_t connection, const RequestTag& tag);
     /// A step of the broker is over, and its answers have left. clock: as the broker read it.
     /// has_woken: its timers were handled.
-    void on_step_over(std::uint32_t node, const broker::Node& broker, Time clock, bool has_woken);
+    void on_step_over(std::uint32_t node, const broker::Node& broker, Time clock, bool has_woken) {
+        const Waiting& waiting = waiting_[node - 1];
+        if (waiting.is_new) {
+            check_newest(node, broker);
+        }
+        if (has_woken && clock >= waiting.first_end) {
+            check_overdue(node, broker, clock);
+        }
+    }
     void on_down(std::uint32_t node) { waiting_[node - 1] = Waiting{}; }
 
 private:
@@ -43,6 +51,8 @@ private:
         bool is_new = false;             // the last one arrived in this step
     };
 
+    void check_newest(std::uint32_t node, const broker::Node& broker);
+    void check_overdue(std::uint32_t node, const broker::Node& broker, Time clock);
     /// The tag of the request if it is the oldest one of a connection that still works.
     [[nodiscard]] const RequestTag* oldest(const Request& request) const;
     [[nodiscard]] bool is_answered(const Request& request) const;

@@ -17,7 +17,7 @@ void QuorumContact::Period::hear(const broker::Member& member) {
 
 void QuorumContact::on_answer(std::uint32_t node, const broker::Replica& leader,
                               const broker::Member& from) {
-    Period& period = periods_[{node, leader.partition()}];
+    Period& period = periods_.at(node, leader.partition());
     period.hear(from);
     on_step(node, leader);
     period.hear(from);  // the leader may have looked in this step, before it handled the answer
@@ -29,7 +29,7 @@ void QuorumContact::on_step(std::uint32_t node, const broker::Replica& leader) {
     if (role == nullptr || logs_.has_ended(leader.partition())) {
         return;
     }
-    Period& period = periods_[{node, leader.partition()}];
+    Period& period = periods_.at(node, leader.partition());
     const InfoLog& memory = logs_.memory(node, leader.partition());
     LogIndex const changed = memory.configuration_index(memory.last_index());
     bool const goes_on = period.term == raft.term() && period.changed == changed;

@@ -6,17 +6,16 @@
 #pragma once
 
 #include "sim/oracle/invariants/checker.h"
+#include "sim/oracle/invariants/per_replica.h"
 
 #include <cstdint>
-#include <map>
-#include <utility>
 #include <vector>
 
 namespace brokersim {
 
 class QuorumContact : Checker {
 public:
-    explicit QuorumContact(const Evidence& evidence) : Checker{evidence} {}
+    explicit QuorumContact(const Evidence& evidence) : Checker{evidence}, periods_{topics_} {}
 
     /// The leader `node` (from 1) has handled an answer of its own term.
     void on_answer(std::uint32_t node, const broker::Replica& leader, const broker::Member& from);
@@ -35,7 +34,7 @@ private:
         void hear(const broker::Member& member);
     };
 
-    std::map<std::pair<std::uint32_t, PartitionId>, Period> periods_;
+    PerReplica<Period> periods_;
 };
 
 }  // namespace brokersim

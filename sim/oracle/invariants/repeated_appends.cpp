@@ -16,18 +16,23 @@ RepeatedAppends::RepeatedAppends(const Evidence& evidence, const broker::Tuning&
       patience_{tuning.wal.durability == broker::Durability::fsync ? tuning.raft.heartbeat / 2
                                                                    : Duration{}},
       // A leader reads back entries of one segment at a time.
-      append_bytes_{std::min(tuning.raft.max_append_bytes, tuning.wal.segment_bytes / 4)} {}
+      append_bytes_{std::min(tuning.raft.max_append_bytes, tuning.wal.segment_bytes / 4)},
+      followers_{topics_} {}
 
 RepeatedAppends::Link& RepeatedAppends::link_of(PartitionId partition, const Message& message,
                                                 const Member& leader, const Member& follower) {
     const InfoLog& memory = logs_.memory(leader.id.value(), partition);
     LogIndex const changed = memory.configuration_index(memory.last_index());
-    Link& link = links_[{partition, leader, follower}];
+    Link& link = row_of(followers_.at(leader.id.value(), partition), follower).link;
+    if (link.leader_disk != leader.disk) {
+        link = Link{};
+    }
     if (link.term != message.term || link.changed != changed) {
         // To a member that stayed, the leader still knows of earlier rejections.
         std::optional<Time> const refused =
             link.term == message.term ? link.refused_since : std::nullopt;
         link = Link{};
+        link.leader_disk = leader.disk;
         link.term = message.term;
         link.changed = changed;
         link.refused_since = refused;

@@ -11,11 +11,11 @@
 
 #include "broker_core/raft/message.h"
 #include "sim/oracle/invariants/checker.h"
+#include "sim/oracle/invariants/per_replica.h"
 
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <tuple>
+#include <vector>
 
 namespace brokersim {
 
@@ -34,6 +34,7 @@ public:
 private:
     /// From a leader to one follower.
     struct Link {
+        broker::DiskUuid leader_disk;
         Term term;
         LogIndex changed;  // the last change of members: a follower may have left and come back
         LogIndex end;      // the last entry sent
@@ -45,14 +46,19 @@ private:
         std::uint32_t singles = 0;          // appends in a row of one entry, though it had more
     };
 
+    struct Follower {
+        broker::Member member;
+        Link link;
+    };
+
     void count_single(PartitionId partition, const broker::raft::Message& append, Link& link);
 
     Link& link_of(PartitionId partition, const broker::raft::Message& message,
                   const broker::Member& leader, const broker::Member& follower);
 
     broker::Duration patience_;
-    std::uint64_t append_bytes_;  // of payload that surely fit into an append
-    std::map<std::tuple<PartitionId, broker::Member, broker::Member>, Link> links_;
+    std::uint64_t append_bytes_;                   // of payload that surely fit into an append
+    PerReplica<std::vector<Follower>> followers_;  // of each leader
 };
 
 }  // namespace brokersim

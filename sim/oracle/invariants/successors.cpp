@@ -15,7 +15,7 @@ void Successors::on_step(std::uint32_t node, const broker::Node& state) {
         const auto* const leader = replica == nullptr || !replica->leads()
                                        ? nullptr
                                        : std::get_if<Leader>(&replica->raft().role());
-        if (leader == nullptr) {
+        if (leader == nullptr || (!leader->transfer && open_.empty())) {
             continue;
         }
         Term const term = replica->raft().term();

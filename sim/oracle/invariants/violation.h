@@ -61,9 +61,9 @@ public:
         incarnations_[node] = incarnation;
     }
     /// id: "R16", or with a detail "R9.vote". Text: std::string(); called only the first time, so
-    /// that a rule that holds costs nothing.
+    /// that a rule that holds costs nothing. Cold, so that the compiler keeps it out of the rules.
     template <class Text>
-    void add(std::string_view id, std::uint32_t node, Text text) {
+    [[gnu::cold, gnu::noinline]] void add(std::string_view id, std::uint32_t node, Text text) {
         std::size_t const dot = std::min(id.find('.'), id.size());
         std::string_view const rule = id.substr(0, dot);
         broker::PartitionId const partition = std::exchange(partition_, broker::PartitionId{});
