@@ -12,6 +12,8 @@ set(mutant_names
     acks-all-as-one
     admission-leaks
     age-of-the-first-record
+    all-clear-is-no-news
+    all-clear-is-not-kept
     append-behind-torn-tail
     append-time-ignored
     appends-postpone-heartbeats
@@ -31,6 +33,7 @@ set(mutant_names
     cut-keeps-stable
     damage-forgotten-by-restart
     dedup-window-of-one
+    deposed-leader-sends-notices
     directory-not-synced
     disk-told-once
     duplicate-acked-early
@@ -54,6 +57,7 @@ set(mutant_names
     idle-epoch-forgotten
     idle-producer-forgotten
     idle-tail-stays
+    in-sync-by-the-newest-check
     install-confirmed-unsynced
     install-keeps-conflicting-tail
     joint-quorum-of-union

@@ -13,7 +13,7 @@ brokersim_library(brokersim_oracle brokersim::oracle
             invariants/retention_rules.cpp invariants/send_invariants.cpp
             invariants/shown_records.cpp invariants/snapshot_rules.cpp invariants/successors.cpp
             invariants/heartbeats.cpp invariants/incoming_snapshots.cpp
-            invariants/lagging_followers.cpp
+            invariants/lagging_followers.cpp invariants/relayed_sync.cpp
             invariants/idle_tails.cpp invariants/append_bytes.cpp invariants/snapshot_transfers.cpp
             loss_ledger.cpp
             node_records.cpp

@@ -78,9 +78,7 @@ std::vector<PartitionId> RunChecks::on_step(std::uint32_t node, const broker::No
     }
     // Also in the last step of a process, whose messages still leave.
     if (const auto* const datagram = std::get_if<broker::DatagramReceived>(&step.event)) {
-        if (std::optional<PartitionId> const partition = datagram_partition(datagram->bytes)) {
-            leaders_.on_heard(*partition, broker::BrokerId{node}, datagram->from);
-        }
+        leaders_.on_heard(node, *datagram, step.clock.monotonic);
     }
     if (!state.over()) {
         check_beliefs(node, state, step.event);
@@ -149,7 +147,7 @@ RunChecks::Answer RunChecks::on_response(Time now, std::uint32_t node, RequestTa
     std::uint64_t const successes = sends_.successes();
     Answer answer;
     answer.epoch = sends_.on_response(node, tag, payload, state);
-    leaders_.on_answer(node, tag, payload, state);
+    leaders_.on_answer(node, tag, payload, state, clock_.monotonic);
     answer.stored = static_cast<std::uint32_t>(sends_.successes() - successes);
     if (std::uint64_t const bytes = sends_.found_records(); sends_.found_nothing() || bytes > 0) {
         held_.on_fetched(node, state, tag, bytes, clock_.monotonic);

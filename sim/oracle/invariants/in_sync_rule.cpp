@@ -1,6 +1,8 @@
 // Replicas in sync, by what they confirmed.
 #include "sim/oracle/invariants/in_sync_rule.h"
 
+#include "sim/oracle/search_from_end.h"
+
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -8,6 +10,7 @@
 namespace brokersim {
 
 using broker::Member;
+using broker::raft::MessageKind;
 
 namespace {
 
@@ -21,9 +24,9 @@ constexpr std::int64_t periods_late = 4;
 InSyncRule::InSyncRule(const Evidence& evidence, const broker::Tuning& tuning)
     : Checker{evidence},
       period_{tuning.raft.election_timeout},
-      demands_copies_{
-          std::any_of(topics_.topics().begin(), topics_.topics().end(),
-                      [](const auto& topic) { return topic.min_insync_replicas > 1; })} {}
+      demands_copies_{std::any_of(topics_.topics().begin(), topics_.topics().end(),
+                                  [](const auto& topic) { return topic.min_insync_replicas > 1; })},
+      leaderships_{topics_} {}
 
 void InSyncRule::follow(Leadership& leadership, const broker::Replica& leader, Time now) const {
     if (leadership.term != leader.raft().term()) {
@@ -36,12 +39,12 @@ void InSyncRule::follow(Leadership& leadership, const broker::Replica& leader, T
         leadership.ends.clear();
     }
     leadership.seen = now;
-    std::deque<std::pair<Time, LogIndex>>& ends = leadership.ends;
+    broker::Fifo<End>& ends = leadership.ends;
     LogIndex const end = leader.raft().log().last_index();
-    if (ends.empty() || ends.back().second < end) {
-        ends.emplace_back(now, end);
+    if (ends.empty() || ends.back().index < end) {
+        ends.push_back(End{now, end});
     }
-    while (ends.size() > 1 && ends[1].first + period_ * periods_late <= now) {
+    while (ends.size() > 1 && ends[1].since + period_ * periods_late <= now) {
         ends.pop_front();
     }
 }
@@ -54,15 +57,17 @@ void InSyncRule::count(std::uint32_t node, Leadership& leadership, const broker:
         since + period_ * periods_late <= now;  // the leader has led for long enough
     std::uint32_t in_sync = 0;
     for (const Member& voter : leader.raft().configuration().voters) {
-        auto const at = leadership.confirmed.find(voter);
-        bool const has_end = at != leadership.confirmed.end() && at->second >= end;
-        if (voter == self || has_end) {
+        if (voter == self) {
             ++in_sync;
+            continue;
         }
-        if (voter == self || has_end || !is_known) {
-            leadership.out.erase(voter);
-        } else {
-            leadership.out.emplace(voter, violations_.now());
+        Follower& follower = row_of(leadership.followers, voter);
+        bool const has_end = follower.confirmed >= end;
+        in_sync += has_end ? 1 : 0;
+        if (has_end || !is_known) {
+            follower.out_since.reset();
+        } else if (!follower.out_since) {
+            follower.out_since = violations_.now();
         }
     }
     if (!is_known || in_sync >= topics_.topic_of(leader.partition()).min_insync_replicas) {
@@ -74,16 +79,69 @@ void InSyncRule::count(std::uint32_t node, Leadership& leadership, const broker:
 
 void InSyncRule::on_reply(std::uint32_t node, const broker::Replica& leader,
                           const broker::raft::Message& reply, Time now) {
-    Leadership& leadership = leaderships_[{node, leader.partition()}];
+    Leadership& leadership = leaderships_.at(node, leader.partition());
     follow(leadership, leader, now);
-    LogIndex& confirmed = leadership.confirmed[Member{reply.from, reply.from_disk}];
-    confirmed = reply.reject ? confirmed : std::max(confirmed, reply.index);
+    Member const from{reply.from, reply.from_disk};
+    Follower& follower = row_of(leadership.followers, from);
+    if (reply.reject) {
+        follower.forget();  // it may have lost what it confirmed
+    } else {
+        follower.confirmed = std::max(follower.confirmed, reply.index);
+    }
+    bool const confirms = reply.kind == MessageKind::append_reply && !reply.reject;
+    follower.held = confirms ? std::max(follower.held, reply.index) : follower.held;
+    if ((confirms || reply.kind == MessageKind::heartbeat_reply) && !leader.ending() &&
+        !logs_.has_ended(leader.partition()) &&
+        broker::raft::is_among(leader.raft().configuration().voters, from) &&
+        is_recent(leadership, follower.held, now)) {
+        follower.in_since = now < follower.in_until ? follower.in_since : violations_.now();
+        follower.in_until = now + period_ / 2;
+        check_counted(node, leadership, leader, follower, now);
+    }
     count(node, leadership, leader, now);
 }
 
+bool InSyncRule::is_recent(const Leadership& leadership, LogIndex index, Time now) const {
+    auto const later = partition_point_from_end(leadership.ends,
+                                                [&](const End& end) { return end.index <= index; });
+    return later != leadership.ends.begin() &&
+           (later == leadership.ends.end() || later->since + period_ / 2 > now);
+}
+
+void InSyncRule::check_counted(std::uint32_t node, const Leadership& leadership,
+                               const broker::Replica& leader, const Follower& follower, Time now) {
+    const broker::raft::Raft& raft = leader.raft();
+    violations_.checked(Rule::b19);
+    if (raft.standing_of(follower.member) != broker::raft::Raft::Standing::in_sync) {
+        report_omitted(node, leader.partition(), follower, "does not count it");
+    } else if (demands_copies_) {
+        bool const votes = broker::raft::is_among(raft.configuration().voters,
+                                                  {broker::BrokerId{node}, truth_.disk_of(node)});
+        auto const others = std::ranges::count_if(
+            leadership.followers, [now](const Follower& each) { return now < each.in_until; });
+        if (raft.voters_in_sync() < static_cast<std::size_t>(others) + (votes ? 1 : 0)) {
+            report_omitted(node, leader.partition(), follower, "counts fewer replicas");
+        }
+    }
+}
+
+void InSyncRule::report_omitted(std::uint32_t node, PartitionId partition, const Follower& follower,
+                                const char* how) {
+    violations_.add("B19.omitted", node, [&] {
+        return fmt::format(
+            "n{} is in sync for {} and has confirmed entry {}, but its leader n{} {}",
+            follower.member.id.value(), topics_.label(partition), follower.held.value(), node, how);
+    });
+}
+
 void InSyncRule::on_appended(std::uint32_t node, const broker::Replica& leader, Time now) {
-    Leadership& leadership = leaderships_[{node, leader.partition()}];
+    Leadership& leadership = leaderships_.at(node, leader.partition());
     follow(leadership, leader, now);
+    for (Follower& follower : leadership.followers) {
+        if (!broker::raft::is_among(leader.raft().configuration().voters, follower.member)) {
+            follower.forget();
+        }
+    }
     count(node, leadership, leader, now);
 }
 
@@ -100,12 +158,8 @@ void InSyncRule::on_answer(std::uint32_t node, const RequestTag& tag) {
         return;
     }
     violations_.checked(Rule::b19);
-    auto const at = leaderships_.find({node, PartitionId{tag.partition}});
-    if (!admitted || at == leaderships_.end()) {
-        return;
-    }
-    const Leadership& leadership = at->second;
-    if (leadership.few_since && tag.arrived_at > *leadership.few_since &&
+    const Leadership& leadership = leaderships_.at(node, PartitionId{tag.partition});
+    if (admitted && leadership.few_since && tag.arrived_at > *leadership.few_since &&
         tag.arrival_epoch == static_cast<std::int64_t>(leadership.term.value())) {
         violations_.add("B19", node, [&] {
             return fmt::format(
@@ -116,23 +170,46 @@ void InSyncRule::on_answer(std::uint32_t node, const RequestTag& tag) {
     }
 }
 
-void InSyncRule::on_metadata(std::uint32_t node, const broker::Node& broker, const RequestTag& tag,
-                             ByteSpan payload) {
-    namespace protocol = broker::protocol;
-    broker::Result<protocol::ResponseFrame> const frame = protocol::decode_response_frame(payload);
-    broker::Result<protocol::MetadataResponse> const answer =
-        frame ? protocol::decode_metadata_response(frame->body, tag.version)
-              : tl::unexpected(frame.error());
-    if (!answer) {
+bool InSyncRule::must_be_named(const Leadership& leadership, const Follower& follower, Time now) {
+    return now < follower.in_until && std::ranges::count(
+                                          leadership.followers, follower.member.id,
+                                          [](const Follower& each) { return each.member.id; }) == 1;
+}
+
+void InSyncRule::on_notice(std::uint32_t node, const broker::OutOfSync& notice, Time now) {
+    const Leadership& leadership = leaderships_.at(node, notice.partition);
+    violations_.checked(Rule::b19);
+    if (leadership.term != notice.term) {
+        violations_.add("B19.sender", node, [&] {
+            return fmt::format(
+                "n{} tells other brokers which replicas of {} are in sync in term {}, "
+                "which it does not lead",
+                node, topics_.label(notice.partition), notice.term.value());
+        });
         return;
     }
-    for (const protocol::MetadataTopic& topic : answer->topics) {
-        for (const protocol::MetadataPartition& partition : topic.partitions) {
-            std::optional<PartitionId> const id = topics_.find(topic.name, partition.index);
-            const broker::Replica* const replica = id ? broker.replica(*id) : nullptr;
-            if (replica != nullptr && replica->leads() && !replica->ending()) {
-                check_named(node, tag, *replica, partition);
-            }
+    for (const Follower& follower : leadership.followers) {
+        if (must_be_named(leadership, follower, now) &&
+            std::ranges::count(notice.voters, follower.member.id) > 0) {
+            report_omitted(node, notice.partition, follower, "tells other brokers the opposite");
+        }
+    }
+}
+
+void InSyncRule::on_metadata(std::uint32_t node, const RequestTag& tag,
+                             const broker::Replica& leader,
+                             const broker::protocol::MetadataPartition& named, Time now) {
+    check_named(node, tag, leader, named);
+    const Leadership& leadership = leaderships_.at(node, leader.partition());
+    if (leadership.term != leader.raft().term() ||
+        named.leader_id != static_cast<std::int32_t>(node)) {
+        return;
+    }
+    for (const Follower& follower : leadership.followers) {
+        auto const id = static_cast<std::int32_t>(follower.member.id.value());
+        if (follower.in_since < tag.arrived_at && must_be_named(leadership, follower, now) &&
+            std::ranges::count(named.isr_nodes, id) == 0) {
+            report_omitted(node, leader.partition(), follower, "does not name it to a client");
         }
     }
 }
@@ -140,12 +217,11 @@ void InSyncRule::on_metadata(std::uint32_t node, const broker::Node& broker, con
 void InSyncRule::check_named(std::uint32_t node, const RequestTag& tag,
                              const broker::Replica& leader,
                              const broker::protocol::MetadataPartition& named) {
-    auto const at = leaderships_.find({node, leader.partition()});
+    Leadership& leadership = leaderships_.at(node, leader.partition());
     violations_.checked(Rule::b19);
-    if (at == leaderships_.end() || at->second.term != leader.raft().term()) {
+    if (leadership.term != leader.raft().term()) {
         return;
     }
-    const std::map<Member, Time>& out = at->second.out;
     std::vector<Member> const& voters = leader.raft().configuration().voters;
     for (std::int32_t const id : named.isr_nodes) {
         // One with a new disk may be a voter twice. The answer may have waited for its turn since
@@ -153,11 +229,10 @@ void InSyncRule::check_named(std::uint32_t node, const RequestTag& tag,
         bool is_voter = false;
         bool is_in_sync = false;
         for (const Member& voter : voters) {
-            auto const since = out.find(voter);
+            std::optional<Time> const since = row_of(leadership.followers, voter).out_since;
             bool const is_it = static_cast<std::int32_t>(voter.id.value()) == id;
             is_voter = is_voter || is_it;
-            is_in_sync =
-                is_in_sync || (is_it && (since == out.end() || since->second >= tag.arrived_at));
+            is_in_sync = is_in_sync || (is_it && (!since || *since >= tag.arrived_at));
         }
         if (is_voter && !is_in_sync) {
             violations_.add("B19.named", node, [&] {
@@ -170,7 +245,7 @@ void InSyncRule::check_named(std::uint32_t node, const RequestTag& tag,
 }
 
 void InSyncRule::on_down(std::uint32_t node) {
-    std::erase_if(leaderships_, [&](const auto& each) { return each.first.first == node; });
+    leaderships_.reset(node);
 }
 
 }  // namespace brokersim

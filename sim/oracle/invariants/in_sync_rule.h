@@ -1,26 +1,30 @@
 // InSyncRule: whether a leader knows which replicas are in sync. Checks B19.
 //
-//   B19        it admits a batch while too few are
-//   B19.named  it names one to clients that is not
+//   B19          it admits a batch while too few are
+//   B19.named    it names one to clients that is not
+//   B19.omitted  it does not count one that is, or omits it for clients or other brokers
+//   B19.sender   a broker sends a notice about them for a term that it does not lead
 //
 // A replica is in sync if it answers and stores what the leader had one or two periods of its
-// quorum check ago. The rule counts each voter that has ever confirmed to this leader what it had
-// four periods ago, so it counts at least as many as the leader may.
+// quorum check ago. The rule brackets that by the confirmations that reach the leader. A voter may
+// be in sync if it has confirmed what the leader had four periods ago. It must be for the next half
+// period if it answers and has confirmed what the leader had half a period ago.
 #pragma once
 
+#include "broker_core/base/fifo.h"
 #include "broker_core/broker/fact.h"
 #include "broker_core/broker/node.h"
+#include "broker_core/broker/sync_notice.h"
 #include "broker_core/protocol/metadata.h"
 #include "broker_core/raft/message.h"
 #include "sim/devices/connection.h"
 #include "sim/oracle/invariants/checker.h"
+#include "sim/oracle/invariants/per_replica.h"
 
 #include <cstdint>
-#include <deque>
-#include <map>
 #include <optional>
 #include <set>
-#include <utility>
+#include <vector>
 
 namespace brokersim {
 
@@ -38,32 +42,59 @@ public:
     void on_fate(const broker::Fact& fact);
     /// The answer to a produce request for one partition leaves.
     void on_answer(std::uint32_t node, const RequestTag& tag);
-    /// The answer to a metadata request leaves. payload: without its length.
-    void on_metadata(std::uint32_t node, const broker::Node& broker, const RequestTag& tag,
-                     ByteSpan payload);
+    /// An answer to a metadata request leaves, with this part about a partition that the node
+    /// leads.
+    void on_metadata(std::uint32_t node, const RequestTag& tag, const broker::Replica& leader,
+                     const broker::protocol::MetadataPartition& named, Time now);
+    /// A notice for another broker leaves.
+    void on_notice(std::uint32_t node, const broker::OutOfSync& notice, Time now);
     void on_down(std::uint32_t node);
 
 private:
+    struct Follower {
+        broker::Member member;
+        LogIndex confirmed;
+        LogIndex held;  // the same, since it last rejected an append and since it votes
+        std::optional<Time> out_since;  // in virtual time: it is a voter and not in sync
+        Time in_since;                  // in virtual time: it must be in sync without a break
+        Time in_until;                  // .. before this time, by the leader's clock
+
+        void forget() {
+            held = LogIndex{};
+            in_until = Time{};
+        }
+    };
+    struct End {
+        Time since;
+        LogIndex index;
+    };
     /// Of one replica while it leads a term.
     struct Leadership {
         Term term;
-        std::map<broker::Member, LogIndex> confirmed;
-        std::deque<std::pair<Time, LogIndex>> ends;  // of its log; the first one is old enough
+        std::vector<Follower> followers;
+        broker::Fifo<End> ends;  // of its log; the first one is old enough
         Time seen;
-        // In virtual time, since when
-        std::optional<Time> few_since;       // too few replicas are in sync
-        std::map<broker::Member, Time> out;  // each other voter is not
+        std::optional<Time> few_since;  // in virtual time: too few replicas are in sync
     };
 
     /// Notes the end of the leader's log.
     void follow(Leadership& leadership, const broker::Replica& leader, Time now) const;
     void count(std::uint32_t node, Leadership& leadership, const broker::Replica& leader, Time now);
+    /// Whether the log reached no further than `index` half a period ago.
+    [[nodiscard]] bool is_recent(const Leadership& leadership, LogIndex index, Time now) const;
+    void check_counted(std::uint32_t node, const Leadership& leadership,
+                       const broker::Replica& leader, const Follower& follower, Time now);
+    /// Whether the broker is a voter on one disk only, and must be in sync.
+    [[nodiscard]] static bool must_be_named(const Leadership& leadership, const Follower& follower,
+                                            Time now);
+    void report_omitted(std::uint32_t node, PartitionId partition, const Follower& follower,
+                        const char* how);
     void check_named(std::uint32_t node, const RequestTag& tag, const broker::Replica& leader,
                      const broker::protocol::MetadataPartition& named);
 
     broker::Duration period_;
     bool demands_copies_;  // some topic does
-    std::map<std::pair<std::uint32_t, PartitionId>, Leadership> leaderships_;
+    PerReplica<Leadership> leaderships_;
     std::set<std::uint64_t> admitted_;  // attempts without an answer; by broker::attempt_number()
 };
 

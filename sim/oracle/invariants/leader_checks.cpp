@@ -10,6 +10,9 @@ void LeaderChecks::on_datagram(std::uint32_t node, broker::BrokerId to, ByteSpan
     using broker::raft::MessageKind;
     messages_.on_datagram(node, datagram, now);
     std::optional<PartitionId> const partition = datagram_partition(datagram);
+    if (!partition && broker::is_sync_notice(datagram)) {
+        on_sync_notice(node, datagram, now);
+    }
     if (!partition || datagram.size() == broker::datagram_header_bytes) {
         return;
     }
@@ -20,6 +23,14 @@ void LeaderChecks::on_datagram(std::uint32_t node, broker::BrokerId to, ByteSpan
     } else if (kind == MessageKind::snapshot_reply &&
                broker::raft::decode(datagram.subspan(broker::datagram_header_bytes), received_)) {
         incoming_.on_reply(node, *partition, received_.message);
+    }
+}
+
+void LeaderChecks::on_sync_notice(std::uint32_t node, ByteSpan datagram, Time now) {
+    if (auto const notices = broker::decode_sync_notice(datagram)) {
+        for (const broker::OutOfSync& notice : *notices) {
+            in_sync_.on_notice(node, notice, now);
+        }
     }
 }
 
@@ -91,10 +102,36 @@ void LeaderChecks::on_delivered_to_follower(std::uint32_t node, const broker::Re
     }
 }
 
+void LeaderChecks::on_metadata(std::uint32_t node, const RequestTag& tag, ByteSpan payload,
+                               const broker::Node& state, Time now) {
+    namespace protocol = broker::protocol;
+    broker::Result<protocol::ResponseFrame> const frame = protocol::decode_response_frame(payload);
+    broker::Result<protocol::MetadataResponse> const answer =
+        frame ? protocol::decode_metadata_response(frame->body, tag.version)
+              : tl::unexpected(frame.error());
+    if (!answer) {
+        return;
+    }
+    // A broker that is about to exit still answers, but ignores datagrams.
+    bool const hears_notices = state.state() != broker::NodeState::syncing && !state.over();
+    for (const protocol::MetadataTopic& topic : answer->topics) {
+        for (const protocol::MetadataPartition& named : topic.partitions) {
+            std::optional<PartitionId> const id = topics_.find(topic.name, named.index);
+            const broker::Replica* const replica = id ? state.replica(*id) : nullptr;
+            if (replica != nullptr && replica->leads() && !replica->ending()) {
+                in_sync_.on_metadata(node, tag, *replica, named, now);
+            } else if (id && hears_notices && named.error == protocol::KafkaError::none &&
+                       named.leader_id != static_cast<std::int32_t>(node)) {
+                relayed_.on_metadata(node, tag, *id, named, now);
+            }
+        }
+    }
+}
+
 void LeaderChecks::on_answer(std::uint32_t node, const RequestTag& tag, ByteSpan payload,
-                             const broker::Node& state) {
+                             const broker::Node& state, Time now) {
     if (tag.kind == RequestKind::metadata) {
-        in_sync_.on_metadata(node, state, tag, payload);
+        on_metadata(node, tag, payload, state, now);
     } else if (tag.kind == RequestKind::produce) {
         for_each_part(tag,
                       [&](const RequestTag& part, std::size_t) { in_sync_.on_answer(node, part); });

@@ -6,6 +6,7 @@
 //   heartbeats.h      whether it asks them: L9
 //   lagging_followers.h  whether it serves those that lag: L9
 //   in_sync_rule.h    replicas in sync, for clients and for batches that it accepts: B19
+//   relayed_sync.h    the same, as other brokers pass it on: B19
 //   snapshot_transfers.h  the progress of snapshots: L9
 #pragma once
 
@@ -18,21 +19,25 @@
 #include "sim/oracle/invariants/membership_rules.h"
 #include "sim/oracle/invariants/message_rules.h"
 #include "sim/oracle/invariants/quorum_contact.h"
+#include "sim/oracle/invariants/relayed_sync.h"
 #include "sim/oracle/invariants/snapshot_transfers.h"
 
 #include <cstdint>
+#include <optional>
 
 namespace brokersim {
 
 class LeaderChecks {
 public:
     LeaderChecks(const Evidence& evidence, const broker::Tuning& tuning)
-        : truth_{evidence.truth},
+        : topics_{evidence.topics},
+          truth_{evidence.truth},
           confirmations_{evidence, tuning},
           contact_{evidence},
           heartbeats_{evidence, tuning},
           lagging_{evidence, tuning},
           in_sync_{evidence, tuning},
+          relayed_{evidence, tuning},
           messages_{evidence, tuning},
           transfers_{evidence, tuning},
           incoming_{evidence, tuning} {}
@@ -40,9 +45,12 @@ public:
     // Nodes are numbered from 1; times are by the monotonic clock of the node.
     /// A datagram leaves the node.
     void on_datagram(std::uint32_t node, broker::BrokerId to, ByteSpan datagram, Time now);
-    /// A message about the partition has reached a broker.
-    void on_heard(PartitionId partition, broker::BrokerId receiver, broker::BrokerId sender) {
-        messages_.on_heard(partition, receiver, sender);
+    /// A datagram has reached the node.
+    void on_heard(std::uint32_t node, const broker::DatagramReceived& datagram, Time now) {
+        if (std::optional<PartitionId> const partition = datagram_partition(datagram.bytes)) {
+            messages_.on_heard(*partition, broker::BrokerId{node}, datagram.from);
+        }
+        relayed_.on_delivered(node, datagram.bytes, now);
     }
     /// The leader has handled a datagram of its partition.
     void on_delivered(std::uint32_t node, const broker::Replica& leader, ByteSpan datagram,
@@ -65,20 +73,27 @@ public:
                   Time now);
     /// The answer to a request leaves. payload: without its length.
     void on_answer(std::uint32_t node, const RequestTag& tag, ByteSpan payload,
-                   const broker::Node& state);
+                   const broker::Node& state, Time now);
     void on_down(std::uint32_t node) {
         in_sync_.on_down(node);
+        relayed_.on_down(node);
         messages_.on_down(node);
         incoming_.on_down(node);
     }
 
 private:
+    void on_metadata(std::uint32_t node, const RequestTag& tag, ByteSpan payload,
+                     const broker::Node& state, Time now);
+    void on_sync_notice(std::uint32_t node, ByteSpan datagram, Time now);
+
+    const broker::Topics& topics_;
     const DiskTruth& truth_;
     Confirmations confirmations_;
     QuorumContact contact_;
     Heartbeats heartbeats_;
     LaggingFollowers lagging_;
     InSyncRule in_sync_;
+    RelayedSync relayed_;
     MessageRules messages_;
     SnapshotTransfers transfers_;
     IncomingSnapshots incoming_;

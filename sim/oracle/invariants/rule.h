@@ -172,7 +172,7 @@
 //     A fetch waits at the broker until records for it are committed, as many bytes as it asks for,
 //     and then no longer. Without them it is answered when its time is over, not before and not
 //     later (min_bytes and max_wait_ms of Kafka's fetch request).
-// B19 MinInsync: in_sync_rule.h
+// B19 MinInsync: in_sync_rule.h, relayed_sync.h
 //     A leader refuses batches with acks=all while fewer replicas are in sync than
 //     min_insync_replicas demands (Kafka: NOT_ENOUGH_REPLICAS). It names none as in sync to clients
 //     that has long lacked entries.

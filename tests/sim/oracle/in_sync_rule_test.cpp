@@ -1,6 +1,7 @@
-// Tests of B19 where clients ask which replicas are in sync.
+// Tests of B19 where clients and brokers ask which replicas are in sync.
 #include "sim/oracle/invariants/in_sync_rule.h"
 
+#include "sim/oracle/invariants/relayed_sync.h"
 #include "tests/sim/clients/answering.h"
 
 namespace brokersim {
@@ -12,44 +13,123 @@ using broker::raft::Message;
 using broker::raft::MessageKind;
 using test::WatchedCluster;
 
-/// The answer of n1 to a metadata request.
-Bytes names_in_sync(std::initializer_list<std::int32_t> nodes) {
-    protocol::MetadataResponse response;
-    protocol::MetadataTopic& topic = response.topics.add();
-    topic.name = "orders";
-    protocol::MetadataPartition& partition = topic.partitions.add();
+/// A part of an answer to a metadata request: n1 leads n2 and n3.
+protocol::MetadataPartition names_in_sync(std::initializer_list<std::int32_t> nodes) {
+    protocol::MetadataPartition partition;
     partition.leader_id = 1;
-    for (std::int32_t const node : nodes) {
-        partition.isr_nodes.push_back(node);
-    }
-    return test::payload_of(response, 4);
+    partition.replica_nodes = {1, 2, 3};
+    partition.isr_nodes = nodes;
+    return partition;
 }
+
+/// n1 leads; the rule sees the replies of n2 and none of n3.
+struct LedByOne {
+    LedByOne() {
+        cluster.elect(1);
+        cluster.settle();
+        tag.arrived_at = Time{} + Duration{3600'000'000'000};
+    }
+    /// n2 confirms the whole log every half period.
+    void confirm(std::int64_t times) {
+        Message reply{.kind = MessageKind::append_reply, .from = BrokerId{2}, .to = BrokerId{1}};
+        reply.from_disk = cluster.truth.disk_of(2);
+        reply.index = cluster.replica(1).raft().log().last_index();
+        for (std::int64_t i = 0; i < times; ++i) {
+            now = now + tuning.raft.election_timeout / 2;
+            rule.on_reply(1, cluster.replica(1), reply, now);
+        }
+    }
+
+    WatchedCluster cluster{3, 0, 3};
+    broker::Tuning tuning;
+    InSyncRule rule{cluster.evidence(), tuning};
+    RequestTag tag;
+    Time now;
+};
 
 }  // namespace
 
 TEST_CASE("B19: a leader names a replica as in sync that has long lacked entries", "[sim]") {
-    WatchedCluster cluster{3, 0, 3};
-    cluster.elect(1);
-    cluster.settle();
-    broker::Tuning const tuning;
-    InSyncRule rule{cluster.evidence(), tuning};
-    Message reply{.kind = MessageKind::append_reply, .from = BrokerId{2}, .to = BrokerId{1}};
-    reply.from_disk = cluster.truth.disk_of(2);
-    reply.index = cluster.replica(1).raft().log().last_index();
+    LedByOne at;
     bool const is_late = GENERATE(true, false);
-    std::int64_t const steps = is_late ? 12 : 2;
-    for (std::int64_t i = 0; i < steps; ++i) {
-        rule.on_reply(1, cluster.replica(1), reply, Time{1} + tuning.raft.election_timeout / 2 * i);
+    at.confirm(is_late ? 12 : 2);
+
+    at.rule.on_metadata(1, at.tag, at.cluster.replica(1), names_in_sync({1, 2}), at.now);
+    CHECK(at.cluster.fired_all().empty());
+    at.rule.on_metadata(1, at.tag, at.cluster.replica(1), names_in_sync({1, 2, 3}), at.now);
+
+    CHECK(at.cluster.fired("B19") == is_late);
+}
+
+TEST_CASE("B19: a leader omits a voter within half a period of its confirmation", "[sim]") {
+    LedByOne at;
+    at.confirm(2);
+    bool const is_soon = GENERATE(true, false);
+    Time const then = at.now + at.tuning.raft.election_timeout / (is_soon ? 4 : 2);
+
+    SECTION("for a client") {
+        at.rule.on_metadata(1, at.tag, at.cluster.replica(1), names_in_sync({1}), then);
+    }
+    SECTION("for another broker") {
+        at.rule.on_notice(1, {PartitionId{}, at.cluster.replica(1).raft().term(), 1, {BrokerId{2}}},
+                          then);
+    }
+
+    CHECK(at.cluster.fired("B19") == is_soon);
+}
+
+TEST_CASE("B19: only the leader of a term sends notices for it", "[sim]") {
+    LedByOne at;
+    at.confirm(1);
+    Term const led = at.cluster.replica(1).raft().term();
+
+    at.rule.on_notice(1, {PartitionId{}, led, 1, {BrokerId{3}}}, at.now);
+    CHECK(at.cluster.fired_all().empty());
+    at.rule.on_notice(1, {PartitionId{}, led.next(), 2, {BrokerId{3}}}, at.now);
+
+    CHECK(at.cluster.fired("B19"));
+}
+
+TEST_CASE("B19: another broker omits a voter only while the newest notice names it", "[sim]") {
+    WatchedCluster cluster{3, 0, 3};
+    broker::Tuning const tuning;
+    RelayedSync rule{cluster.evidence(), tuning};
+    auto const period = [&](std::int64_t number) {
+        return Time{} + tuning.raft.election_timeout * number;
+    };
+    auto const notice = [&](std::uint64_t number, std::vector<BrokerId> voters, Time now) {
+        broker::OutOfSync const one{PartitionId{}, Term{1}, number, std::move(voters)};
+        rule.on_delivered(2, broker::encode_sync_notice(broker::ClusterId{1}, {&one, 1}), now);
+    };
+    notice(1, {}, period(0));
+    notice(5, {BrokerId{3}}, period(4));
+    Time asked = period(5);
+    bool is_wrong = true;
+
+    SECTION("the notice counts") {
+        is_wrong = false;
+    }
+    SECTION("an older all-clear overtakes nothing") {
+        notice(4, {}, period(4));
+        is_wrong = false;
+    }
+    SECTION("a newer all-clear ends it") {
+        notice(6, {}, period(4));
+    }
+    SECTION("it has expired") {
+        asked = period(4 + broker::notice_counts_for);
+    }
+    SECTION("a broker that has just started may have missed one") {
+        rule.on_down(2);
+        notice(6, {}, period(4));
+        is_wrong = false;
     }
     RequestTag tag;
-    tag.version = 4;
     tag.arrived_at = Time{} + Duration{3600'000'000'000};
+    cluster.violations.at(1, tag.arrived_at);
+    rule.on_metadata(2, tag, PartitionId{}, names_in_sync({1, 2}), asked);
 
-    rule.on_metadata(1, cluster.node(1), tag, names_in_sync({1, 2}));
-    CHECK(cluster.fired_all().empty());
-    rule.on_metadata(1, cluster.node(1), tag, names_in_sync({1, 2, 3}));
-
-    CHECK(cluster.fired("B19") == is_late);
+    CHECK(cluster.fired("B19") == is_wrong);
 }
 
 }  // namespace brokersim

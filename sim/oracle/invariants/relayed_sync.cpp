@@ -1,0 +1,62 @@
+// Keeps the newest notice that reached each broker, and compares its metadata with that.
+#include "sim/oracle/invariants/relayed_sync.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <tuple>
+
+namespace brokersim {
+
+RelayedSync::RelayedSync(const Evidence& evidence, const broker::Tuning& tuning)
+    : Checker{evidence},
+      period_{tuning.raft.election_timeout},
+      listens_since_(topics_.brokers()),
+      heard_{topics_} {}
+
+void RelayedSync::on_notice(std::uint32_t node, ByteSpan datagram, Time now) {
+    auto const notices = broker::decode_sync_notice(datagram);
+    if (!notices) {
+        return;
+    }
+    for (const broker::OutOfSync& notice : *notices) {
+        Heard& heard = heard_.at(node, notice.partition);
+        if (std::tie(notice.term, notice.number) >=
+            std::tie(heard.newest.term, heard.newest.number)) {
+            heard = Heard{notice, now + period_ * broker::notice_counts_for, violations_.now()};
+        }
+    }
+}
+
+void RelayedSync::on_metadata(std::uint32_t node, const RequestTag& tag, PartitionId partition,
+                              const broker::protocol::MetadataPartition& named, Time now) {
+    const Heard& heard = heard_.at(node, partition);
+    // An answer that waited for its turn on the connection is as old as its request.
+    bool const is_fresh =
+        tag.arrived_at == violations_.now() && heard.delivered_at < tag.arrived_at;
+    Duration const listened = now - listens_since_[node - 1].value_or(now);
+    if (!is_fresh || listened < period_ * (broker::notice_every + 1)) {
+        return;
+    }
+    violations_.checked(Rule::b19);
+    for (std::int32_t const voter : named.replica_nodes) {
+        broker::BrokerId const id{static_cast<std::uint32_t>(voter)};
+        bool const is_reported =
+            now < heard.expires && std::ranges::count(heard.newest.voters, id) > 0;
+        if (!is_reported && std::ranges::count(named.isr_nodes, voter) == 0) {
+            violations_.add("B19.relayed", node, [&] {
+                return fmt::format(
+                    "n{} does not name n{} as in sync for {}, though no current notice of a leader "
+                    "says that it is out of sync",
+                    node, voter, topics_.label(partition));
+            });
+        }
+    }
+}
+
+void RelayedSync::on_down(std::uint32_t node) {
+    listens_since_[node - 1].reset();
+    heard_.reset(node);
+}
+
+}  // namespace brokersim

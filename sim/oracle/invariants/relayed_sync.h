@@ -1,0 +1,54 @@
+// RelayedSync: the in-sync replicas in the metadata of a broker that does not lead. Checks
+// B19.relayed.
+//
+// Such a broker knows only the leader's notices (broker_core/broker/sync_notice.h). It omits a
+// voter only if the newest notice that reached it names that voter and has not expired, or if it
+// has just started and may have missed one.
+#pragma once
+
+#include "broker_core/broker/sync_notice.h"
+#include "broker_core/protocol/metadata.h"
+#include "sim/devices/connection.h"
+#include "sim/oracle/invariants/checker.h"
+#include "sim/oracle/invariants/per_replica.h"
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+namespace brokersim {
+
+/// Nodes are numbered from 1; times are by the monotonic clock of the node.
+class RelayedSync : Checker {
+public:
+    RelayedSync(const Evidence& evidence, const broker::Tuning& tuning);
+
+    /// The node has handled a datagram.
+    void on_delivered(std::uint32_t node, ByteSpan datagram, Time now) {
+        if (!listens_since_[node - 1]) {
+            listens_since_[node - 1] = now;
+        }
+        if (broker::is_sync_notice(datagram)) {
+            on_notice(node, datagram, now);
+        }
+    }
+    /// An answer of the node leaves, which names another broker as the leader of the partition.
+    void on_metadata(std::uint32_t node, const RequestTag& tag, PartitionId partition,
+                     const broker::protocol::MetadataPartition& named, Time now);
+    void on_down(std::uint32_t node);
+
+private:
+    struct Heard {
+        broker::OutOfSync newest;
+        Time expires;
+        Time delivered_at;  // in virtual time
+    };
+
+    void on_notice(std::uint32_t node, ByteSpan datagram, Time now);
+
+    Duration period_;
+    std::vector<std::optional<Time>> listens_since_;  // by node - 1
+    PerReplica<Heard> heard_;
+};
+
+}  // namespace brokersim
