@@ -101,10 +101,12 @@ void SendInvariants::check_ack_all(std::uint32_t node, const RequestTag& tag, st
         violations_.add("R16", node, [&] {
             return fmt::format(
                 "n{} acknowledged offset {} of {} (acks=all) while it was stored on {} of {} "
-                "brokers, {} to its own disk",
+                "brokers, {}",
                 node, offset, topics_.label(partition),
                 std::count_if(voters.begin(), voters.end(), is_durable_on), voters.size(),
-                is_written ? "written but not synced" : "never written");
+                held == nullptr ? "and its own log does not reach that offset"
+                : is_written    ? "written but not synced to its own disk"
+                                : "never written to its own disk");
         });
     } else if (!has_demanded_copies(node, partition, own)) {
         violations_.add("R16.copies", node, [&] {
