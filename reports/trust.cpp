@@ -55,18 +55,17 @@ private:
         for (const History::Op& op : history_.ops()) {
             if (op.kind == OpKind::send) {
                 collect_send(op);
-            } else if (op.kind == OpKind::poll && op.type != OpType::invoke) {
-                for (const History::StoredPart& part : history_.parts(op)) {
-                    collect_records(part.key, part.records);
-                }
             } else if (op.kind == OpKind::drain) {
                 drained_[op.key] = &op;
             } else if (op.kind == OpKind::end) {
                 ends_[op.key] = &op;
             }
         }
-        // For a drained key, the drain replaces what polls read.
-        std::erase_if(reads_, [&](const Read& read) { return drained_.contains(read.key); });
+        for (const History::Op& op : history_.ops()) {
+            if (op.kind == OpKind::poll && op.type != OpType::invoke) {
+                collect_poll(op);
+            }
+        }
         for (const auto& [key, op] : drained_) {
             collect_records(key, history_.drain_of(*op).records);
         }
@@ -80,6 +79,17 @@ private:
             sent_[mop.value] = true;
             if (op.type == OpType::ok) {
                 acked_[mop.value] = true;
+            }
+        }
+    }
+
+    /// For a drained key, the drain replaces what polls read.
+    void collect_poll(const History::Op& op) {
+        for (const History::StoredPart& part : history_.parts(op)) {
+            if (!drained_.contains(part.key)) {
+                collect_records(part.key, part.records);
+            } else if (part.records.count > 0) {
+                used_keys_[part.key] = true;
             }
         }
     }
