@@ -61,7 +61,11 @@ void report_hang(const RunPlace& place) {
 RunResult run_subject(const Subject& subject, const RunOptions& options) {
     std::string const path =
         subject.folder.empty() ? subject.name : subject.folder + "/scenario.json";
-    prepare_hang_report({"run", path, "--as-replay"});
+    std::vector<std::string> arguments{"run", path, "--as-replay"};
+    if (subject.json) {
+        arguments.emplace_back("--json");
+    }
+    prepare_hang_report(arguments);
     hang_report_seed(subject.seed);
     CpuLimit watch{subject.scenario.run.wall_limit.nanoseconds(), &report_hang,
                    CpuLimit::AtLimit::report_hang};

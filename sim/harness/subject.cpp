@@ -195,7 +195,11 @@ bool is_bundle(const std::string& name) {
 tl::expected<Subject, ExitCode> find_subject(const std::string& name,
                                              std::optional<std::uint64_t> seed, bool json) {
     if (is_bundle(name)) {
-        return bundle_subject(name);
+        tl::expected<Subject, ExitCode> recorded = bundle_subject(name);
+        if (recorded) {
+            recorded->json = json;
+        }
+        return recorded;
     }
     FoundScenarios const found = find_scenario(name, library_roots());
     if (found.paths.size() != 1) {
@@ -224,6 +228,7 @@ tl::expected<Subject, ExitCode> find_subject(const std::string& name,
         return tl::unexpected(ExitCode::scenario);
     }
     Subject subject;
+    subject.json = json;
     subject.scenario = std::move(*scenario);
     subject.seed = *seed;
     subject.name = found.paths.front();

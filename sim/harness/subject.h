@@ -21,6 +21,7 @@ struct Subject {
     std::optional<reports::Repro> repro;       // of a bundle
     std::string folder;                        // of a bundle; empty: none
     std::optional<std::vector<Element>> plan;  // the recorded plan, if this build draws another one
+    bool json = false;                         // the command prints JSON lines
     /// The recorded run crashed its process or hung, so it can only be repeated in a process of its
     /// own.
     [[nodiscard]] bool is_unseen() const {

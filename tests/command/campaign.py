@@ -341,6 +341,12 @@ def test_hang():
            and re.search(r"L5 at event \d+, .* does not end", alone.stderr), alone.stderr)
     stopped = pasted(re.search(r"debugger:\n +(.*)", alone.stderr).group(1))
     expect("a debugger stops before it", stopped.returncode == -signal.SIGTRAP, stopped.stderr)
+    seed = re.search(r"seed (0x[0-9a-f]+)", alone.stderr).group(1)
+    replayed = run("replay", hang, "--seed", seed, "--json")
+    lines = [json.loads(line) for line in replayed.stdout.splitlines()]
+    expect("replay --json prints the seed's line",
+           [line["violated"] for line in lines if line["type"] == "seed"] == [["L5"]],
+           replayed.stdout)
     out = WORK / "hang"
     result = run("campaign", hang, "--seeds", 1, "-q", "--out", out)
     expect("a campaign finds it", result.returncode == 0, result.stderr)
