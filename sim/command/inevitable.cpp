@@ -82,7 +82,7 @@ std::optional<Decision> find_decision(const Subject& subject, std::uint64_t runs
         return harmed ? future.judgement.count(result.judgement.anomalies.front().code) > 0
                       : future.verdict == RunVerdict::fail;
     };
-    options.count = &count_on_all_cores;
+    options.sum = &sum_on_all_cores;
     options.stops = [&] { return stop.asked(); };
     reports::FutureCurve curve = draw_futures(subject.scenario, subject.seed, options);
     curve.deciding_lines = deciding_lines(subject, curve);

@@ -9,6 +9,7 @@
 #include "scenarios/writer.h"
 #include "sim/command/hang_report.h"
 #include "sim/harness/bundle.h"
+#include "sim/harness/on_all_cores.h"
 #include "sim/harness/run_text.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/stop_signal.h"
@@ -158,6 +159,7 @@ ExitCode shrink_command(const ShrinkCommand& command, const std::vector<std::str
     Progress progress{command.json};
     ShrinkOptions how;
     how.path = (files::path{subject->scenario.path}.parent_path() / "shrunk.json").string();
+    how.sum = &sum_on_all_cores;
     how.stop = [&] {
         return stop.asked() || progress.seconds() > static_cast<double>(command.budget_seconds);
     };
@@ -178,8 +180,6 @@ ExitCode shrink_command(const ShrinkCommand& command, const std::vector<std::str
     }
     save_others(*subject, result);
     std::int64_t const ms = static_cast<std::int64_t>(progress.seconds() * 1000);
-    std::uint64_t const factor10 =
-        original.events * 10 / std::max<std::uint64_t>(result.after.events, 1);
     if (command.json) {
         print_line(fmt::format(
             "{{\"v\":1,\"type\":\"shrunk\",\"file\":{},\"signature\":{},\"seed\":\"{}\","
@@ -193,14 +193,14 @@ ExitCode shrink_command(const ShrinkCommand& command, const std::vector<std::str
     for (const auto& [id, needed] : result.faults) {
         say(fmt::format("  fault {:<20} {}\n", id, needed ? "needed" : "not needed"));
     }
-    say(fmt::format(
-        "{}: {} tries in {}.{} s, {} times fewer events\n  from {}\n  to   {}\n"
-        "{}to run it:\n    {} run {}\n",
-        result.finished ? "shrunk" : "stopped early, the best result so far is kept", result.tries,
-        ms / 1000, ms % 1000 / 100, fmt::format("{}.{}", factor10 / 10, factor10 % 10),
-        fmt::format("{} faults, {} events", original.plan.size(), original.events),
-        size_text(result.after), failure_text(*written), program_call(),
-        reports::shell_quoted(file_for(out).string())));
+    say(
+        fmt::format("{}: {} tries in {}.{} s\n  from {}\n  to   {}\n"
+                    "{}to run it:\n    {} run {}\n",
+                    result.finished ? "shrunk" : "stopped early, the best result so far is kept",
+                    result.tries, ms / 1000, ms % 1000 / 100,
+                    fmt::format("{} faults, {} events", original.plan.size(), original.events),
+                    size_text(result.after), failure_text(*written), program_call(),
+                    reports::shell_quoted(file_for(out).string())));
     return stop.asked() ? stop.exit_code() : ExitCode::ok;
 }
 

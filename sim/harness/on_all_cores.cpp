@@ -1,4 +1,4 @@
-// Each child counts its share, and writes the count to a pipe.
+// Each child adds up its share, and writes the sum to a pipe.
 #include "sim/harness/on_all_cores.h"
 
 #include <algorithm>
@@ -20,8 +20,8 @@ struct Child {
 
 /// An exception ends the child, so that it never returns into the code of its parent.
 [[noreturn]] void be_child(const std::function<std::uint64_t()>& work, int output) noexcept {
-    std::uint64_t const counted = work();
-    _exit(write(output, &counted, sizeof counted) == sizeof counted ? 0 : 1);
+    std::uint64_t const sum = work();
+    _exit(write(output, &sum, sizeof sum) == sizeof sum ? 0 : 1);
 }
 
 Child start(const std::function<std::uint64_t()>& work) {
@@ -43,10 +43,10 @@ std::optional<std::uint64_t> finish(const Child& child) {
     }
     while (child.pid > 0 && waitpid(child.pid, nullptr, 0) < 0 && errno == EINTR) {
     }
-    std::uint64_t counted = 0;
-    bool const whole = read(child.output, &counted, sizeof counted) == sizeof counted;
+    std::uint64_t sum = 0;
+    bool const whole = read(child.output, &sum, sizeof sum) == sizeof sum;
     close(child.output);
-    return whole ? std::optional{counted} : std::nullopt;
+    return whole ? std::optional{sum} : std::nullopt;
 }
 
 }  // namespace
@@ -55,24 +55,24 @@ std::uint32_t core_count() {
     return static_cast<std::uint32_t>(std::max(1L, sysconf(_SC_NPROCESSORS_ONLN)));
 }
 
-std::uint64_t count_on_all_cores(std::uint64_t count,
-                                 const std::function<bool(std::uint64_t)>& holds) {
+std::uint64_t sum_on_all_cores(std::uint64_t count,
+                               const std::function<std::uint64_t(std::uint64_t)>& value) {
     std::uint64_t const shares = std::clamp<std::uint64_t>(count, 1, core_count());
-    auto const count_share = [&](std::uint64_t share) {
-        std::uint64_t counted = 0;
+    auto const sum_share = [&](std::uint64_t share) {
+        std::uint64_t sum = 0;
         for (std::uint64_t number = share; number < count; number += shares) {
-            counted += holds(number) ? 1U : 0U;
+            sum += value(number);
         }
-        return counted;
+        return sum;
     };
     std::vector<Child> children;
     for (std::uint64_t share = 1; share < shares; ++share) {
-        children.push_back(start([&] { return count_share(share); }));
+        children.push_back(start([&] { return sum_share(share); }));
     }
-    std::uint64_t total = count_share(0);
+    std::uint64_t total = sum_share(0);
     for (std::uint64_t share = 1; share < shares; ++share) {
-        std::optional<std::uint64_t> const counted = finish(children[share - 1]);
-        total += counted ? *counted : count_share(share);
+        std::optional<std::uint64_t> const sum = finish(children[share - 1]);
+        total += sum ? *sum : sum_share(share);
     }
     return total;
 }

@@ -4,6 +4,7 @@
 #include "sim/run/run.h"
 #include "sim/run/shrink.h"
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -31,6 +32,20 @@ public:
     [[nodiscard]] bool stopped();
 
 private:
+    /// A candidate as it would be read from its file.
+    struct Written {
+        std::string text;
+        std::optional<Scenario>
+            scenario;  // none: it refers to a removed part, or the format forbids it
+    };
+
+    [[nodiscard]] Written written(Scenario candidate, std::uint64_t seed) const;
+    /// Ends a run that may not grow once it takes more events than the best one.
+    [[nodiscard]] RunResult run_within(const Scenario& scenario, std::uint64_t seed, Grow grow,
+                                       RunOptions options = {}) const;
+    /// Tries the seeds in their order until one fails in the same way.
+    bool attempt_seeds(const Scenario& candidate, const std::vector<std::uint64_t>& seeds,
+                       Grow grow);
     bool attempt_with(Scenario candidate, std::uint64_t seed, Grow grow);
     [[nodiscard]] static ShrinkSize size_of(const Scenario& scenario, const RunResult& run);
 

@@ -53,8 +53,8 @@ public:
             options.branch = Branch{event, drawn};
             return options_.fails(play(scenario_, seed_, options, nullptr));
         };
-        if (options_.count) {
-            point.failed = options_.count(point.runs, fails);
+        if (options_.sum) {
+            point.failed = options_.sum(point.runs, fails);
             return point;
         }
         for (std::uint64_t future = 0; future < point.runs; ++future) {

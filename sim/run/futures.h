@@ -4,6 +4,7 @@
 
 #include "reports/futures.h"
 #include "sim/run/run.h"
+#include "sim/run/summing.h"
 
 #include <cstdint>
 #include <functional>
@@ -18,9 +19,7 @@ struct FutureOptions {
     Checks checks;
     std::function<bool(const RunResult&)> fails;  // whether a future counts as failed
     std::function<bool()> stops;                  // asked before each point; true: that is enough
-    /// Counts the numbers below its first argument for which its second is true, perhaps in
-    /// parallel. Empty: the futures run one after the other.
-    std::function<std::uint64_t(std::uint64_t, const std::function<bool(std::uint64_t)>&)> count;
+    Summing sum;                                  // empty: the futures run one after the other
 };
 
 /// Draws anew, after each point: latencies, the order of simultaneous events, and random faults

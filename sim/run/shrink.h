@@ -8,6 +8,7 @@
 #pragma once
 
 #include "scenarios/scenario.h"
+#include "sim/run/summing.h"
 
 #include <cstdint>
 #include <functional>
@@ -45,6 +46,7 @@ struct ShrinkOptions {
     std::function<bool()> stop;
     /// Called after each successful reduction.
     std::function<void(const ShrinkResult&)> progress;
+    Summing sum;       // empty: candidates run one after the other, with the same result
     std::string path;  // where the file would be stored; files that it refers to are beside it
 };
 

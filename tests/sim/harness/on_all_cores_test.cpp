@@ -9,9 +9,9 @@ namespace brokersim {
 
 TEST_CASE("all cores: every number is counted once", "[sim]") {
     for (std::uint64_t const count : {0U, 1U, 2U, 7U, 1000U}) {
-        CHECK(count_on_all_cores(count, [](std::uint64_t) { return true; }) == count);
-        CHECK(count_on_all_cores(count, [](std::uint64_t n) { return n % 3 == 0; }) ==
-              (count + 2) / 3);
+        CHECK(sum_on_all_cores(count, [](std::uint64_t) { return true; }) == count);
+        CHECK(sum_on_all_cores(count, [](std::uint64_t n) { return n + 1; }) ==
+              count * (count + 1) / 2);
     }
 }
 
@@ -24,7 +24,7 @@ TEST_CASE("all cores: the share of a process that dies is counted here", "[sim]"
         return true;
     };
 
-    CHECK(count_on_all_cores(100, dies_elsewhere) == 100);
+    CHECK(sum_on_all_cores(100, dies_elsewhere) == 100);
 }
 
 }  // namespace brokersim
