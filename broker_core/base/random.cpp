@@ -43,14 +43,14 @@ constexpr std::array<std::uint32_t, 256> exponential_quantiles = {
 }  // namespace
 
 std::uint64_t Random::below(std::uint64_t bound) {
+    CHECK(bound > 0);
     auto const product = static_cast<Wide>(engine_()) * bound;
     auto const high = static_cast<std::uint64_t>(product >> 64U);
     auto const low = static_cast<std::uint64_t>(product);
-    return low >= bound && bound > 0 ? high : without_bias(bound, high, low);
+    return low >= bound ? high : without_bias(bound, high, low);
 }
 
 std::uint64_t Random::without_bias(std::uint64_t bound, std::uint64_t high, std::uint64_t low) {
-    CHECK(bound > 0);
     std::uint64_t const threshold = (0 - bound) % bound;
     while (low < threshold) {
         auto const product = static_cast<Wide>(engine_()) * bound;

@@ -31,7 +31,6 @@ Log::Log(std::vector<Entry> entries, Snapshot snapshot, EntryHeads heads)
 }
 
 const Entry& Log::unpack(LogIndex index) const {
-    CHECK(index > start());
     EntryHead const head = heads_.at(head_position(index));
     unpacked_.term = head.term;
     unpacked_.control = head.control;

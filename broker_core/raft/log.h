@@ -72,7 +72,11 @@ public:
     /// the next call.
     [[nodiscard]] const Entry& at(LogIndex index) const {
         CHECK(index <= last_index());
-        return index > shed_ ? whole(index) : unpack(index);
+        if (index > shed_) {
+            return whole(index);
+        }
+        CHECK(index > start());
+        return unpack(index);
     }
     /// Whether the log is known to hold an entry with this index and term; (0, 0) always matches.
     [[nodiscard]] bool matches(LogIndex index, Term term) const {

@@ -80,8 +80,8 @@ struct Received {
 void encode(Bytes& target, const Message& message, const Log& log,
             std::span<const Entry> read_back = {});
 /// The same from `header_bytes` on, with a single allocation; the caller writes the header.
-void encode_behind(Bytes& target, std::size_t header_bytes, const Message& message, const Log& log,
-                   std::span<const Entry> read_back = {});
+void encode(Bytes& target, std::size_t header_bytes, const Message& message, const Log& log,
+            std::span<const Entry> read_back = {});
 
 /// Decodes into `into` and reuses its buffers. Errors: corrupt.
 Result<void> decode(ByteSpan bytes, Received& into);
