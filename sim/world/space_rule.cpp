@@ -134,8 +134,8 @@ void check_space(const Host& host, const RunConfig& config, const broker::Topics
         violations.add("L8", host.number, [&] {
             return fmt::format(
                 "n{} holds {} KiB of disk space that it allocated and does not use; {} partitions "
-                "need at most {} KiB",
-                host.number, unused / 1024, partitions, most / 1024);
+                "need at most {} KiB, {} times tuning.wal.segment_bytes each",
+                host.number, unused / 1024, partitions, most / 1024, segments_in_reserve);
         });
     }
 }
