@@ -4,6 +4,7 @@
 //   trace.hash     per event: 32 bits of the trace's state after it, kind, target, time
 //   timeline.txt   state changes as text lanes; events.txt: every event around the failure
 //   report.html    all of it for a browser
+//   failure.txt    the last lanes, the verdict and the cause, as commands print them
 //   explain.txt    what happened to the messages; history.jsonl: what the clients saw
 //   scenario.json  the same scenario with its plan as a script: runs without drawing a fault
 // Only repro.json is needed; the other files can be made from it. Strings in it may have any

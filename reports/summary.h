@@ -20,6 +20,7 @@ struct SummaryFinding {
     bool is_repeated = false;  // a finding before it, also not known, is of the same bug
     std::string note;          // issue and note of the known finding
     std::string shrunk;        // path of its smallest scenario, in the campaign's folder
+    std::string failure;       // the file failure.txt of its bundle; empty: there is none
 };
 std::string_view name_of(SummaryFinding::State state);
 

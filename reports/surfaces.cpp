@@ -82,6 +82,18 @@ std::string scenario_table(const Summary& summary) {
     return table + "\n";
 }
 
+/// Lanes, verdict and cause of a finding, up to its signature and without the last line feed.
+std::string failure_lines(const SummaryFinding& finding) {
+    std::string const signature = "  signature " + finding.row.signature;
+    if (finding.failure.ends_with(signature + "\n")) {
+        return finding.failure.substr(0, finding.failure.size() - 1);
+    }
+    const SeedResult& seed = finding.row.shortest.front();
+    return fmt::format("FAIL  {}  seed {:#x}   {}   ({} events)\n  {}\n{}", seed.scenario,
+                       seed.seed, seed.violated.empty() ? "" : seed.violated.front(), seed.events,
+                       seed.summary, signature);
+}
+
 }  // namespace
 
 std::string hole_text(const Manifest& manifest, const Hole& hole) {
@@ -377,13 +389,8 @@ std::string closing_text(const Summary& summary, std::string_view folder) {
         }
         const SeedResult& seed = finding.row.shortest.front();
         std::string const bundle = shell_quoted(fmt::format("{}/{}", folder, bundle_path(seed)));
-        broker::append_text(
-            text,
-            "\nFAIL  {}  seed {:#x}   {}   ({} events)\n  {}\n  signature {}  ({}, {} "
-            "seeds share it)\n",
-            seed.scenario, seed.seed, seed.violated.empty() ? "" : seed.violated.front(),
-            seed.events, seed.summary, finding.row.signature, name_of(finding.state),
-            finding.row.seeds);
+        broker::append_text(text, "\n{}  ({}, {} seeds share it)\n", failure_lines(finding),
+                            name_of(finding.state), finding.row.seeds);
         if (is_unseen(seed)) {
             broker::append_text(text, "to reproduce it:\n    {} replay {}\n", program_call(),
                                 bundle);

@@ -5,6 +5,7 @@
 #include "files/installation.h"
 #include "files/output.h"
 #include "files/reserved_space.h"
+#include "files/text_input.h"
 #include "files/write_file.h"
 #include "reports/campaign_page.h"
 #include "reports/diagnosis.h"
@@ -160,6 +161,15 @@ void shrink_findings(const std::string& folder, reports::Summary& summary,
     }
 }
 
+void read_failures(const files::path& folder, reports::Summary& summary) {
+    for (reports::SummaryFinding& finding : summary.findings) {
+        files::path const bundle = folder / reports::bundle_path(finding.row.shortest.front());
+        if (auto const read = read_text((bundle / "failure.txt").string())) {
+            finding.failure = read->text;
+        }
+    }
+}
+
 ExitCode code_of(const reports::Summary& summary) {
     ExitCode code = ExitCode::ok;
     if (summary.nothing_ran()) {
@@ -254,6 +264,7 @@ ExitCode publish(const std::string& folder, const reports::Merge& merge,
         shrink_findings(folder, summary, options);
     }
     files::path const base{folder};
+    read_failures(base, summary);
     std::vector<Page> const pages = {
         {"merged.jsonl", merge.lines()},
         {"summary.md", reports::summary_markdown(summary) + refused_markdown(summary)},

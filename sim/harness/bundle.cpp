@@ -172,6 +172,7 @@ tl::expected<std::string, std::string> write_bundle(const std::string& root, con
     std::pair<const char*, std::string> const written[] = {
         {"tree.diff", source_id().diff},
         {"scenario.json", scripted_scenario(of, result)},
+        {"failure.txt", failure_text(result)},
         {"explain.txt", failure_story(result, timeline)},
         {"report.txt", report_text(result)},
         {"events.txt", last_events(marks, result.diagnosis.event, said.lines)},

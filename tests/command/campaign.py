@@ -609,6 +609,9 @@ def test_planted_bugs_apart():
     again = run("replay", small)
     expect("and replays", again.returncode == 1 and "identical" in again.stderr, again.stderr)
     expect("the bundle of a finding keeps its report", (full / "report.html").exists())
+    told = (full / "failure.txt").read_text().rstrip("\n")
+    expect("the campaign ends with the lanes and the verdict of the finding",
+           "commit/sync/append" in told and told + "  (new, " in done.stderr, done.stderr)
 
 
 def test_hostile_names():
