@@ -90,8 +90,9 @@ int run_main(int argc, char** argv) {
         "run", "run and judge scenarios; prints verdicts and how to reproduce a failure");
     run_app->add_option("scenario", run.scenarios,
                         "files, folders or names (default: the library)");
-    run_app->add_option("--seed", run_seed,
-                        "the seed; with --seeds, the number from which they are derived");
+    run_app->add_option(
+        "--seed", run_seed,
+        "the seed; with --seeds N, they are derived from this number and the next N-1");
     CLI::Option* const seeds_option =
         run_app
             ->add_option("--seeds", run_seeds,

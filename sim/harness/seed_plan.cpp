@@ -41,7 +41,7 @@ SeedPlan::SeedPlan(const reports::Manifest& manifest) : manifest_{manifest} {
 }
 
 std::uint64_t SeedPlan::seed_of(std::uint64_t campaign_seed, std::uint64_t k) {
-    return broker::mix64(campaign_seed + k);
+    return broker::mix64(broker::mix64(campaign_seed) + k);
 }
 
 std::uint64_t SeedPlan::first_share(std::size_t scenario) const {

@@ -1,6 +1,7 @@
 // SeedPlan: assigns seeds to scenarios, as a function of the campaign's seed alone.
 //
-// Chunk c is the 64 consecutive numbers k = 64c .. 64c + 63, and seed(k) = mix(campaign seed + k).
+// Chunk c is the 64 consecutive numbers k = 64c .. 64c + 63, and seed(k) = mix(mix(S) + k) for the
+// campaign seed S, so that campaigns with neighbouring seeds share no run.
 // The first chunks go to the scenarios in turn, one each, with as many seeds as their files set (at
 // most 64; fewer, but at least one, if the campaign has fewer seeds in total). Each later chunk
 // goes to a scenario that is drawn by weight from the hash of (campaign seed, c). Scenarios that

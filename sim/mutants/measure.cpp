@@ -14,8 +14,7 @@
 namespace brokersim {
 
 std::uint64_t campaign_seed(std::uint64_t seed, std::uint64_t campaign) {
-    // Far apart, because seed k of a campaign is made from the sum of the campaign's seed and k.
-    return broker::mix64(broker::fold64(broker::mix64(seed), campaign));
+    return broker::fold64(broker::mix64(seed), campaign);
 }
 
 Measurer::Measurer(const std::vector<Measurement>& all, MeasureOptions options)

@@ -1,7 +1,11 @@
 // Tests of the combined result of a scenario's seeds.
 #include "sim/harness/scenario_runs.h"
 
+#include "sim/harness/seed_plan.h"
+
 #include <catch2/catch.hpp>
+
+#include <set>
 
 namespace brokersim {
 namespace {
@@ -15,6 +19,16 @@ ScenarioOutcome outcome_of(std::uint64_t runs, std::uint64_t voided, std::uint64
 }
 
 }  // namespace
+
+TEST_CASE("campaign: the nights of consecutive job numbers share no seed", "[command]") {
+    std::set<std::uint64_t> seeds;
+    for (std::uint64_t night = 20'260'101; night < 20'260'111; ++night) {
+        for (std::uint64_t k = 0; k < 1'000; ++k) {
+            seeds.insert(SeedPlan::seed_of(night, k));
+        }
+    }
+    CHECK(seeds.size() == 10'000);
+}
 
 TEST_CASE("run: one seed in a hundred may prove nothing", "[command]") {
     Scenario const holds;
