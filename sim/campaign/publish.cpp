@@ -126,15 +126,19 @@ std::size_t write_bundles(const std::string& folder, const PublishOptions& optio
             // In another process, because the run may crash this one.
             std::string const executable =
                 seed.mutant.empty() ? own_executable() : mutant_executable(seed.mutant);
-            if (!executable.empty()) {
-                run_executable(executable, {"bundle", kept, "--path", path, "--seed",
-                                            fmt::format("{:#x}", seed.seed), "--out",
-                                            (files::path{folder} / "findings").string()});
+            std::vector<std::string> words = {
+                "bundle", kept,
+                "--path", path,
+                "--seed", fmt::format("{:#x}", seed.seed),
+                "--out",  (files::path{folder} / "findings").string()};
+            if (row->planted) {
+                words.emplace_back("--repro-only");  // which is enough to see it again
             }
-            // Of a planted bug, repro.json is enough to see it again.
-            used += trim_bundle(
-                target.string(),
-                row->planted ? 0 : findings_bytes_max - std::min(used, findings_bytes_max));
+            if (!executable.empty()) {
+                run_executable(executable, words);
+            }
+            used += trim_bundle(target.string(),
+                                findings_bytes_max - std::min(used, findings_bytes_max));
         }
     }
     return missing;

@@ -24,6 +24,7 @@ struct BundleCommand {
     std::string path;  // under which its author knows it
     std::string seed;
     std::string out;
+    bool repro_only = false;
 };
 
 ExitCode bundle_command(const BundleCommand& command) {
@@ -35,7 +36,7 @@ ExitCode bundle_command(const BundleCommand& command) {
     auto const written =
         write_bundle(command.out, BundleOf{subject->scenario,
                                            command.path.empty() ? command.scenario : command.path,
-                                           subject->seed});
+                                           subject->seed, nullptr, command.repro_only});
     if (!written) {
         say(fmt::format("brokersim: {}\n", written.error()));
         return ExitCode::environment;
@@ -123,6 +124,7 @@ struct CampaignWords {
         bundle_app.add_option("--path", bundle.path);
         bundle_app.add_option("--seed", bundle.seed)->required();
         bundle_app.add_option("--out", bundle.out)->required();
+        bundle_app.add_flag("--repro-only", bundle.repro_only);
     }
 
     CLI::App& campaign_app;

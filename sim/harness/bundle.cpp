@@ -134,24 +134,52 @@ std::string page_of(const BundleOf& of, const RunResult& result, const reports::
                                               extras.suspects});
 }
 
-tl::expected<std::string, std::string> write_bundle(const std::string& root, const BundleOf& of) {
+namespace {
+
+using BundleFiles = std::vector<std::pair<const char*, std::string>>;  // name and content
+
+/// All files but repro.json. Repeats the run for its events.
+BundleFiles files_of(const BundleOf& of, const RunResult& result, const reports::Timeline& timeline,
+                     const std::string& history, const std::string& subject) {
     EventLog events;
     KeepingSink said;
-    RunOptions first;
-    first.observer = &events;
-    first.sink = &said;
-    first.keep_states = true;
-    first.diagnose = false;
-    first.plan = of.plan;
-    RunResult const marked = run_once(of.scenario, of.seed, first);
+    RunOptions options;
+    options.observer = &events;
+    options.sink = &said;
+    options.keep_states = true;
+    options.diagnose = false;
+    options.plan = of.plan;
+    RunResult const marked = run_once(of.scenario, of.seed, options);
+    std::vector<reports::EventMark> const marks = events.with_states(marked.states);
+    reports::LaneFilter lanes;
+    if (!result.diagnosis.messages.empty()) {
+        lanes.messages = {result.diagnosis.messages.front()};
+    }
+    // All of these can be made again from repro.json. The most useful come first, because files
+    // that exceed the size limit are left out.
+    return {{"tree.diff", source_id().diff},
+            {"scenario.json", scripted_scenario(of, result)},
+            {"failure.txt", failure_text(result)},
+            {"explain.txt", failure_story(result, timeline)},
+            {"report.txt", report_text(result)},
+            {"events.txt", last_events(marks, result.diagnosis.event, said.lines)},
+            {"timeline.txt", reports::lanes_text(timeline, lanes)},
+            {"report.html", page_of(of, result, timeline, subject)},
+            {"trace.hash", reports::encode_marks(marks)},
+            {"history.jsonl", history}};
+}
+
+}  // namespace
+
+tl::expected<std::string, std::string> write_bundle(const std::string& root, const BundleOf& of) {
     reports::Timeline timeline;
     std::string history;
-    RunOptions second;
-    second.timeline = &timeline;
-    second.history_json = &history;
-    second.full_report = true;
-    second.plan = of.plan;
-    RunResult const result = run_once(of.scenario, of.seed, second);
+    RunOptions options;
+    options.timeline = &timeline;
+    options.history_json = of.repro_only ? nullptr : &history;
+    options.full_report = true;
+    options.plan = of.plan;
+    RunResult const result = run_once(of.scenario, of.seed, options);
 
     std::string const signature =
         result.signature.empty() ? std::string{name_of(result.verdict)} : result.signature;
@@ -162,24 +190,9 @@ tl::expected<std::string, std::string> write_bundle(const std::string& root, con
     if (error) {
         return tl::unexpected(fmt::format("{}: {}", folder.string(), error.message()));
     }
-    std::vector<reports::EventMark> const marks = events.with_states(marked.states);
-    reports::LaneFilter lanes;
-    if (!result.diagnosis.messages.empty()) {
-        lanes.messages = {result.diagnosis.messages.front()};
-    }
-    // All of these can be made again from repro.json. The most useful come first, because files
-    // that exceed the size limit are left out.
-    std::pair<const char*, std::string> const written[] = {
-        {"tree.diff", source_id().diff},
-        {"scenario.json", scripted_scenario(of, result)},
-        {"failure.txt", failure_text(result)},
-        {"explain.txt", failure_story(result, timeline)},
-        {"report.txt", report_text(result)},
-        {"events.txt", last_events(marks, result.diagnosis.event, said.lines)},
-        {"timeline.txt", reports::lanes_text(timeline, lanes)},
-        {"report.html", page_of(of, result, timeline, subject_of(of, root, folder))},
-        {"trace.hash", reports::encode_marks(marks)},
-        {"history.jsonl", history}};
+    BundleFiles const written =
+        of.repro_only ? BundleFiles{}
+                      : files_of(of, result, timeline, history, subject_of(of, root, folder));
     std::string const repro = reports::to_json(make_repro(of, result, timeline));
     std::size_t used = repro.size();
     for (const auto& [name, text] : written) {

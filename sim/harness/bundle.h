@@ -19,6 +19,7 @@ struct BundleOf {
     std::string path;  // of the scenario, as typed on a command line
     std::uint64_t seed = 0;
     const std::vector<Element>* plan = nullptr;  // the recorded plan; nullptr: drawn
+    bool repro_only = false;                     // the other files can be made from repro.json
 };
 
 /// The scenario as a bundle stores it: resolved, and without its `regressions`.
