@@ -1,10 +1,10 @@
 """How well `./dev locate` finds bugs: the rank of the function that each planted bug changes.
 
-  locating.py BROKERSIM [--scenario FILE] [--seeds 150] [--jobs 2]
+  locating.py BROKERSIM [--scenario FILE] [--seeds 150] [--jobs 2] [BUG..]
 
 BROKERSIM is that of the locate preset, with its planted bugs (ninja target `mutants`). Prints a
-line per bug, then the median rank and the share among the first five. Bugs that no seed shows are
-left out.
+line per bug, then the median rank and the share among the first five. Bugs that no seed shows, or
+that hang, are left out.
 """
 
 import argparse
@@ -56,7 +56,7 @@ def rank(brokersim, base, seeds, name):
             [brokersim, "locate", scenario, "--seeds", str(seeds), "--top", str(NOT_RANKED),
              "--json"],
             cwd=TOP, capture_output=True, text=True, check=False)
-    if ended.returncode not in (0, 5):
+    if ended.returncode not in (0, 1, 5):  # 1: a step of the broker does not end
         raise RuntimeError(f"{name}: exit code {ended.returncode}: {ended.stderr}")
     if ended.returncode != 0:
         return name, None, 0
@@ -70,12 +70,13 @@ def rank(brokersim, base, seeds, name):
 def main():
     words = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     words.add_argument("brokersim", type=pathlib.Path)
+    words.add_argument("bugs", nargs="*", help="default: all")
     words.add_argument("--scenario", type=pathlib.Path,
                        default=TOP / "scenarios/library/swarm/quick-swarm.json")
     words.add_argument("--seeds", type=int, default=150)
     words.add_argument("--jobs", type=int, default=2)
     options = words.parse_args()
-    names = [path.name.removeprefix("brokersim-") for path in sorted(
+    names = options.bugs or [path.name.removeprefix("brokersim-") for path in sorted(
         (options.brokersim.resolve().parent / "mutants").glob("brokersim-*"))]
     ranks = []
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
