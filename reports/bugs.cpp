@@ -1,45 +1,56 @@
-// Joins groups, the largest first, until none joins another.
+// Joins the failures of first symptoms, the most frequent one first, until none joins another.
 #include "reports/bugs.h"
 
 #include "reports/groups.h"
 
 #include <algorithm>
 #include <set>
-#include <string_view>
 #include <utility>
 
 namespace brokersim::reports {
 namespace {
 
 struct Bug {
-    std::vector<std::string> groups;  // the one that names it first
+    std::string name;  // its most frequent first symptom
+    std::set<std::string> first_symptoms;
     std::vector<const SeedResult*> failures;
-    std::set<std::string_view> first_symptoms;
 
     void take(Bug other) {
-        groups.insert(groups.end(), other.groups.begin(), other.groups.end());
         failures.insert(failures.end(), other.failures.begin(), other.failures.end());
         first_symptoms.merge(other.first_symptoms);
     }
-    /// The share of its runs that show a first symptom of the other.
-    [[nodiscard]] double share_showing(const Bug& other) const {
-        auto const shows = [&](const SeedResult* seed) {
-            return std::any_of(
-                seed->symptoms.begin(), seed->symptoms.end(),
-                [&](const std::string& symptom) { return other.first_symptoms.contains(symptom); });
+    /// How many of its runs show one of these symptoms. loosely: or resemble one.
+    [[nodiscard]] std::size_t showing(const std::set<std::string>& symptoms, bool loosely) const {
+        auto const has_one = [&](const std::vector<std::string>& names) {
+            return std::any_of(names.begin(), names.end(),
+                               [&](const std::string& name) { return symptoms.contains(name); });
         };
-        return static_cast<double>(std::count_if(failures.begin(), failures.end(), shows)) /
-               static_cast<double>(failures.size());
+        return static_cast<std::size_t>(
+            std::count_if(failures.begin(), failures.end(), [&](const SeedResult* seed) {
+                return has_one(seed->symptoms) || (loosely && has_one(seed->resembles));
+            }));
     }
 };
 
-/// The evidence that two bugs are one; 0: none.
+/// The evidence that two bugs are one, by the cases of bugs.h; 0: none.
 double likeness(const Bug& large, const Bug& small) {
-    auto const [less, more] = std::minmax({large.share_showing(small), small.share_showing(large)});
-    if (less > 0.5) {
-        return less;
+    std::size_t const many = large.failures.size();
+    std::size_t const few = small.failures.size();
+    auto const share = [&](std::size_t runs) {
+        return static_cast<double>(runs) / static_cast<double>(few);
+    };
+    bool const is_rare = 2 * few <= many;
+    std::size_t const to_large = small.showing(large.first_symptoms, true);
+    bool const is_mutual = 2 * small.showing(large.first_symptoms, false) > few &&
+                           2 * large.showing(small.first_symptoms, false) > many;
+    if (is_mutual ||
+        (is_rare && to_large > 0 && 2 * large.showing(small.first_symptoms, true) >= few)) {
+        return 1 + share(to_large);
     }
-    return 2 * small.failures.size() <= large.failures.size() ? more : 0;
+    std::set<std::string> telling = large.first_symptoms;
+    telling.erase("stuck");  // follows from any bug that stops a broker
+    double const leading = share(small.showing(telling, true));
+    return is_rare && leading >= 0.5 ? leading : 0;
 }
 
 /// Lets each bug join the larger one that is most like it.
@@ -68,19 +79,19 @@ std::vector<Bug> join_once(std::vector<Bug> bugs) {
 
 }  // namespace
 
+std::string first_symptom(const SeedResult& failure) {
+    return failure.symptoms.empty() || !failure.mutant.empty() ? group_of(failure.signature)
+                                                               : failure.symptoms.front();
+}
+
 std::map<std::string, std::string> bugs_of(const std::vector<const SeedResult*>& failures) {
-    std::map<std::string, Bug> by_group;
+    std::map<std::string, std::vector<const SeedResult*>> by_symptom;
     for (const SeedResult* const seed : failures) {
-        Bug& bug = by_group[group_of(seed->signature)];
-        bug.failures.push_back(seed);
-        if (!seed->symptoms.empty()) {
-            bug.first_symptoms.insert(seed->symptoms.front());
-        }
+        by_symptom[first_symptom(*seed)].push_back(seed);
     }
     std::vector<Bug> bugs;
-    for (auto& [group, bug] : by_group) {
-        bug.groups = {group};
-        bugs.push_back(std::move(bug));
+    for (auto& [symptom, seeds] : by_symptom) {
+        bugs.push_back(Bug{symptom, {symptom}, std::move(seeds)});
     }
     for (std::size_t before = 0; before != bugs.size();) {
         before = bugs.size();
@@ -88,8 +99,8 @@ std::map<std::string, std::string> bugs_of(const std::vector<const SeedResult*>&
     }
     std::map<std::string, std::string> names;
     for (const Bug& bug : bugs) {
-        for (const std::string& group : bug.groups) {
-            names[group] = bug.groups.front();
+        for (const std::string& symptom : bug.first_symptoms) {
+            names[symptom] = bug.name;
         }
     }
     return names;

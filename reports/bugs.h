@@ -1,11 +1,15 @@
-// Bugs: the groups (groups.h) of one campaign that probably have one cause.
+// Bugs: the failures of one campaign that probably have one cause.
 //
-// Which rule notices a bug first depends on the run, and the other rules often follow in the same
-// run. So two groups are one bug if
-//  - most runs of each also show a first symptom of the other, or
-//  - one has at most half the failures of the other, and some run shows a first symptom of both.
-// A frequent bug with many symptoms can so hide a rare one until it is fixed: lists of findings
-// still name every signature.
+// Failures with the same first symptom are one bug. That symptom is the mechanism which the
+// post-mortem of the run found (sim/oracle/post_mortem/mechanism.h), or else the first broken rule.
+// How a bug shows first depends on the run, and its other symptoms often follow in the same run. So
+// the failures of two first symptoms are one bug, too, if
+//  - most runs of each also show the symptom of the other, or
+//  - one has at most half the failures of the other, and half of its runs show the other's symptom,
+//    or some do and the other's runs show its own at least half as often as it stands first.
+// In the second case a run also shows the other mechanisms that explain its first violation.
+// A frequent bug can so hide a rare one that leads to its symptom, until it is fixed: lists of
+// findings still name every signature.
 #pragma once
 
 #include "reports/results.h"
@@ -16,8 +20,13 @@
 
 namespace brokersim::reports {
 
-/// For the group of each failure: the largest group of its bug. The order of the failures does not
-/// matter. Failures without symptoms, from older campaigns, join no other group.
+/// "short_write_ignored", "R9.vote". The group of its signature (groups.h) for a failure of an
+/// older campaign, for one that ended its process, and for one with a planted bug, whose cause is
+/// known.
+std::string first_symptom(const SeedResult& failure);
+
+/// For the first symptom of each failure: the most frequent one of its bug. The order of the
+/// failures does not matter.
 std::map<std::string, std::string> bugs_of(const std::vector<const SeedResult*>& failures);
 
 }  // namespace brokersim::reports

@@ -18,7 +18,7 @@ std::string findings_of(const Summary& summary) {
         out += fmt::format(
             "<h3><code>{}</code> <span class=\"{}\">{}</span></h3>\n<p>{}{} seeds. "
             "{}</p>\n",
-            escape_xml(finding.row.signature),
+            escape_xml(title_of(finding.row)),
             finding.state == SummaryFinding::State::known ? "soft" : "bad", name_of(finding.state),
             finding.is_repeated ? "Probably the same bug as above. " : "", finding.row.seeds,
             escape_xml(finding.note));

@@ -61,6 +61,7 @@ struct Diagnosis {
     bool bystanders = false;
     std::string circumstances;  // circumstances.h
     std::string lanes;          // the last lines of lanes.h, up to the failure
+    std::string mechanism;      // "NAME: words", by the post-mortem; empty: it found none
 };
 
 /// Removes the fault from the signature, for a failure that also occurs without faults of that

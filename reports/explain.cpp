@@ -364,6 +364,9 @@ std::string explain_text(const Timeline& timeline, const Diagnosis& diagnosis) {
     if (std::string const cause = cause_sentence(timeline, diagnosis); !cause.empty()) {
         text += "cause: " + cause + "\n";
     }
+    if (!diagnosis.mechanism.empty()) {
+        text += "mechanism " + diagnosis.mechanism + "\n";
+    }
     if (!diagnosis.circumstances.empty()) {
         text += "circumstances: " + diagnosis.circumstances + "\n";
     }

@@ -2,7 +2,7 @@
 //
 // A signature says how a bug showed first, and one bug shows in several ways: under other faults,
 // at another kind of event, or to another rule that looks at the same fact. Known findings refer to
-// signatures, so those stay as they are. bugs.h joins groups further.
+// signatures, so those stay as they are. bugs.h tells bugs apart by more than signatures.
 #pragma once
 
 #include <string>

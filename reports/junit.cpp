@@ -1,6 +1,7 @@
 // JUnit: the findings of a summary as failed cases, and each other reason why a campaign is not
 // green.
 #include "broker_core/base/append_text.h"
+#include "reports/bugs.h"
 #include "reports/escape.h"
 #include "reports/summary.h"
 
@@ -30,18 +31,18 @@ struct Suite {
 std::vector<Case> cases_of(const Summary& summary, const std::vector<SeedResult>& seeds) {
     std::vector<Case> cases;
     std::map<std::pair<std::string, bool>, std::size_t> by_bug;
-    std::map<std::string, std::size_t> by_signature;
+    std::map<std::pair<std::string, std::string>, std::size_t> by_row;
     for (const SummaryFinding& finding : summary.findings) {
         bool const known = finding.state == SummaryFinding::State::known;
         auto const [place, is_new] = by_bug.try_emplace({finding.bug, known}, cases.size());
         if (is_new) {
             cases.push_back(Case{&finding.row.shortest.front(), known, {}});
         }
-        by_signature[finding.row.signature] = place->second;
+        by_row[{finding.row.signature, finding.row.symptom}] = place->second;
     }
     for (const SeedResult& seed : seeds) {
-        auto const place = by_signature.find(seed.signature);
-        if (!is_finding(seed) || place == by_signature.end()) {
+        auto const place = by_row.find({seed.signature, first_symptom(seed)});
+        if (!is_finding(seed) || place == by_row.end()) {
             continue;
         }
         Case& one = cases[place->second];

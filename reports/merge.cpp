@@ -1,6 +1,8 @@
 // Adds result files, and sorts the results.
 #include "reports/merge.h"
 
+#include "reports/bugs.h"
+
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -143,27 +145,39 @@ std::vector<const ChunkResult*> Merge::chunks_without_finding() const {
     return chunks;
 }
 
+std::string title_of(const SignatureRow& row) {
+    return row.shares_signature ? row.signature + ", " + row.symptom : row.signature;
+}
+
+void keep_if_short(std::vector<SeedResult>& shortest, SeedResult seed) {
+    shortest.push_back(std::move(seed));
+    std::sort(shortest.begin(), shortest.end(), [](const SeedResult& a, const SeedResult& b) {
+        return a.events != b.events ? a.events < b.events : a.seed < b.seed;
+    });
+    if (shortest.size() > shortest_max) {
+        shortest.pop_back();
+    }
+}
+
 std::vector<SignatureRow> Merge::signatures() const {
-    std::map<std::string, SignatureRow> rows;
+    std::map<std::pair<std::string, std::string>, SignatureRow> rows;
     for (SeedResult& seed : seeds()) {
         if (!is_finding(seed)) {
             continue;
         }
-        SignatureRow& row = rows[seed.signature];
+        std::string const symptom = first_symptom(seed);
+        SignatureRow& row = rows[{seed.signature, symptom}];
         row.planted = (row.seeds == 0 || row.planted) && !seed.mutant.empty();
         row.signature = seed.signature;
+        row.symptom = symptom;
         ++row.seeds;
-        row.shortest.push_back(std::move(seed));
-        std::sort(row.shortest.begin(), row.shortest.end(),
-                  [](const SeedResult& a, const SeedResult& b) {
-                      return a.events != b.events ? a.events < b.events : a.seed < b.seed;
-                  });
-        if (row.shortest.size() > shortest_max) {
-            row.shortest.pop_back();
-        }
+        keep_if_short(row.shortest, std::move(seed));
     }
     std::vector<SignatureRow> list;
-    for (auto& [signature, row] : rows) {
+    for (auto& [key, row] : rows) {
+        if (!list.empty() && list.back().signature == row.signature) {
+            list.back().shares_signature = row.shares_signature = true;
+        }
         list.push_back(std::move(row));
     }
     std::stable_sort(list.begin(), list.end(), [](const SignatureRow& a, const SignatureRow& b) {

@@ -28,13 +28,21 @@ namespace brokersim::reports {
     return seed.trace_hash == 0 || seed.signature.find("/hang.wall_limit/") != std::string::npos;
 }
 
-/// All seeds with the same signature.
+/// All seeds with the same signature and the same first symptom: two bugs may share a signature.
+/// Seeds with a planted bug are not divided by symptoms.
 struct SignatureRow {
     std::string signature;
+    std::string symptom;   // first_symptom() of bugs.h
     bool planted = false;  // found only in scenarios that plant a bug and expect it
     std::uint64_t seeds = 0;
     std::vector<SeedResult> shortest;  // at most four seeds, by events, then by seed
+    bool shares_signature = false;     // with a row of another symptom
 };
+/// The signature, and the symptom if that tells it from another row: "R7/x/none, R7.y".
+std::string title_of(const SignatureRow& row);
+
+/// Adds a seed to the shortest ones of a row, if it is among them.
+void keep_if_short(std::vector<SeedResult>& shortest, SeedResult seed);
 
 class Merge {
 public:

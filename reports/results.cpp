@@ -79,6 +79,7 @@ SeedResult seed_of(const Json& json) {
     seed.violated = json.at("violated").get<std::vector<std::string>>();
     seed.signature = json.at("signature").get<std::string>();
     seed.symptoms = json.value("symptoms", std::vector<std::string>{});
+    seed.resembles = json.value("resembles", std::vector<std::string>{});
     seed.summary = json.value("summary", "");
     seed.trace_hash = from_hex(json.at("trace_hash").get<std::string>());
     seed.events = json.at("events").get<std::uint64_t>();
@@ -224,6 +225,9 @@ std::string to_json(const SeedResult& result, bool wall) {
     json["signature"] = result.signature;
     if (!result.symptoms.empty()) {
         json["symptoms"] = result.symptoms;
+    }
+    if (!result.resembles.empty()) {
+        json["resembles"] = result.resembles;
     }
     json["summary"] = result.summary;
     json["trace_hash"] = fmt::format("{:016x}", result.trace_hash);

@@ -99,7 +99,8 @@ struct SeedResult {
     std::vector<std::uint32_t> probes;         // probes that were reached
     CheckCounts checks;
     std::vector<std::uint32_t> sometimes;  // indexes of the reached ones in the scenario's list
-    std::vector<std::string> symptoms;     // RunResult::symptoms()
+    std::vector<std::string> symptoms;     // RunResult::symptom_names()
+    std::vector<std::string> resembles;    // RunResult::resemblances()
 };
 /// wall: include the real time that the seed took, which differs between equal runs.
 std::string to_json(const SeedResult& result, bool wall = true);

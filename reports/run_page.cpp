@@ -101,6 +101,10 @@ std::string head(const RunPage& page) {
                                page.timeline.message_id(page.diagnosis.messages.front()),
                                escape_xml(cause));
         }
+        if (!page.diagnosis.mechanism.empty()) {
+            out +=
+                fmt::format("<p><b>Mechanism</b> {}</p>\n", escape_xml(page.diagnosis.mechanism));
+        }
         if (!page.diagnosis.circumstances.empty()) {
             out += fmt::format("<p><b>Circumstances</b>: {}</p>\n",
                                escape_xml(page.diagnosis.circumstances));

@@ -49,7 +49,8 @@ void name_bugs(const Merge& merge, std::vector<SummaryFinding>& findings) {
     }
     std::map<std::string, std::string> const bugs = bugs_of(failures);
     for (SummaryFinding& finding : findings) {
-        finding.bug = red.contains(finding.row.signature) ? bugs.at(finding.group) : finding.group;
+        finding.bug =
+            red.contains(finding.row.signature) ? bugs.at(finding.row.symptom) : finding.group;
     }
 }
 
@@ -180,10 +181,13 @@ void add_absent(const Merge& merge, const std::vector<KnownFinding>& known, Summ
 }  // namespace
 
 std::uint64_t Summary::red() const {
-    return static_cast<std::uint64_t>(
-        std::count_if(findings.begin(), findings.end(), [](const SummaryFinding& finding) {
-            return finding.state != SummaryFinding::State::known;
-        }));
+    std::set<std::string_view> signatures;
+    for (const SummaryFinding& finding : findings) {
+        if (finding.state != SummaryFinding::State::known) {
+            signatures.insert(finding.row.signature);
+        }
+    }
+    return signatures.size();
 }
 
 std::uint64_t Summary::bugs() const {

@@ -16,7 +16,7 @@ struct SummaryFinding {
     SignatureRow row;
     State state = State::fresh;
     std::string group;         // group_of() its signature
-    std::string bug;           // bugs_of() its group, among the findings that are not known
+    std::string bug;           // bugs_of() its symptom, among the findings that are not known
     bool is_repeated = false;  // a finding before it, also not known, is of the same bug
     std::string note;          // issue and note of the known finding
     std::string shrunk;        // path of its smallest scenario, in the campaign's folder
@@ -88,7 +88,7 @@ struct Summary {
     std::uint64_t torn = 0;
     std::uint64_t duplicates = 0;
 
-    [[nodiscard]] std::uint64_t red() const;   // findings that are new or past their date
+    [[nodiscard]] std::uint64_t red() const;   // signatures that are new or past their date
     [[nodiscard]] std::uint64_t bugs() const;  // that they probably have
     [[nodiscard]] bool canaries_found() const;
     [[nodiscard]] bool has_planted_bugs() const;

@@ -1,4 +1,4 @@
-// Renders a summary as Markdown, JSON, annotations, and closing lines for people.
+// Renders a summary as Markdown, annotations, and closing lines for people.
 #include "broker_core/base/append_text.h"
 #include "files/installation.h"
 #include "reports/escape.h"
@@ -6,7 +6,6 @@
 
 #include <fmt/core.h>
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 
@@ -133,8 +132,9 @@ std::string summary_markdown(const Summary& summary) {
             summary.holes.empty() ? "" : " in what ran", 3.0 / static_cast<double>(summary.passed));
     }
     // Good-Turing estimate: the share of unseen signatures is about the share of those seen once.
-    auto const once = std::count_if(summary.findings.begin(), summary.findings.end(),
-                                    [](const SummaryFinding& one) { return one.row.seeds == 1; });
+    auto const once = std::count_if(
+        summary.findings.begin(), summary.findings.end(),
+        [](const SummaryFinding& one) { return one.row.seeds == 1 && !one.row.shares_signature; });
     if (summary.seeds > 0 && !summary.findings.empty()) {
         broker::append_text(head,
                             "Signatures seen once: {}; estimated share of seeds that would show an "
@@ -151,7 +151,7 @@ std::string summary_markdown(const Summary& summary) {
         sections.push_back(fmt::format(
             "## {}\n\n{}{}{}; {} seeds; scenario {}; {} events\n\n{}\n\n{}"
             "```sh\n{}\n```\n\n",
-            escape_markdown(finding.row.signature), name_of(finding.state),
+            escape_markdown(title_of(finding.row)), name_of(finding.state),
             finding.note.empty() ? "" : ": " + escape_markdown(finding.note),
             finding.is_repeated ? ", probably the same bug as above" : "", finding.row.seeds,
             escape_markdown(shortest.scenario), shortest.events, escape_markdown(shortest.summary),
@@ -210,107 +210,6 @@ std::string summary_markdown(const Summary& summary) {
     return text + (text.size() + tail.size() > markdown_max ? "" : tail);
 }
 
-std::string summary_json(const Summary& summary) {
-    using Json = nlohmann::ordered_json;
-    auto const row_json = [&](const SignatureRow& row) {
-        Json shortest = Json::array();
-        for (const SeedResult& seed : row.shortest) {
-            shortest.push_back({{"scenario", seed.scenario},
-                                {"seed", fmt::format("{:#x}", seed.seed)},
-                                {"events", seed.events},
-                                {"summary", seed.summary},
-                                {"bundle", bundle_path(seed)},
-                                {"repro", repro_command(summary.manifest, seed)}});
-        }
-        return Json{{"signature", row.signature}, {"seeds", row.seeds}, {"shortest", shortest}};
-    };
-    Json findings = Json::array();
-    for (const SummaryFinding& finding : summary.findings) {
-        Json one = row_json(finding.row);
-        one["state"] = std::string{name_of(finding.state)};
-        one["note"] = finding.note;
-        one["group"] = finding.group;
-        one["bug"] = finding.bug;
-        if (!finding.shrunk.empty()) {
-            one["shrunk"] = finding.shrunk;
-        }
-        findings.push_back(std::move(one));
-    }
-    Json planted = Json::array();
-    for (const SignatureRow& row : summary.planted) {
-        planted.push_back(row_json(row));
-    }
-    Json canaries = Json::array();
-    for (const Canary& canary : summary.canaries) {
-        canaries.push_back({{"scenario", canary.scenario},
-                            {"mutant", canary.mutant},
-                            {"seeds", canary.seeds},
-                            {"found", canary.found},
-                            {"signatures", canary.signatures}});
-    }
-    Json holes = Json::array();
-    for (const Hole& hole : summary.holes) {
-        holes.push_back({{"first", hole.first}, {"last", hole.last}, {"shard", hole.shard + 1}});
-    }
-    Json troubles = Json::array();
-    for (const Trouble& trouble : summary.troubles) {
-        troubles.push_back({{"scenario", trouble.scenario},
-                            {"seed", fmt::format("{:#x}", trouble.seed)},
-                            {"what", trouble.what}});
-    }
-    Json faults = Json::object();
-    for (const auto& [kind, sums] : summary.faults) {
-        faults[kind] = {sums.elements.scheduled, sums.elements.fired, sums.elements.effective,
-                        sums.seeds, sums.seeds_effective};
-    }
-    Json scenarios = Json::object();
-    for (const auto& [name, counts] : summary.scenarios) {
-        scenarios[name] = {{"seeds", counts.seeds}, {"failed", counts.failed}};
-    }
-    Json checks = Json::object();
-    for (const CheckCount& one : summary.checks) {
-        checks[one.id] = one.times;
-    }
-    Json const object = {{"v", 1},
-                         {"campaign_seed", fmt::format("{:#x}", summary.manifest.campaign_seed)},
-                         {"source", summary.manifest.source},
-                         {"commit", summary.manifest.commit},
-                         {"dirty", summary.manifest.dirty},
-                         {"note", summary.manifest.note},
-                         {"not_built", summary.manifest.not_built},
-                         {"seeds", summary.seeds},
-                         {"passed", summary.passed},
-                         {"failed", summary.failed},
-                         {"void", summary.voided},
-                         {"inconclusive", summary.inconclusive},
-                         {"scenarios", scenarios},
-                         {"chunks", summary.chunks},
-                         {"events", summary.events},
-                         {"virtual_ns", summary.virtual_ns},
-                         {"wall_ns", summary.wall_ns},
-                         {"acked", summary.acked},
-                         {"asked", summary.asked},
-                         {"never_sent", summary.never_sent},
-                         {"findings", findings},
-                         {"planted", planted},
-                         {"canaries", canaries},
-                         {"looks_fixed", summary.looks_fixed},
-                         {"not_seen", summary.not_seen},
-                         {"faults", faults},
-                         {"weak_faults", summary.weak_faults},
-                         {"probes_missed", summary.probes_missed},
-                         {"checks", checks},
-                         {"never_reached", summary.never_reached},
-                         {"rechecked", summary.rechecked},
-                         {"differences", summary.differences},
-                         {"holes", holes},
-                         {"troubles", troubles},
-                         {"refused", summary.refused},
-                         {"torn", summary.torn},
-                         {"duplicates", summary.duplicates}};
-    return object.dump(1, ' ', false, Json::error_handler_t::replace) + "\n";
-}
-
 std::string annotations(const Summary& summary) {
     std::string text;
     std::size_t shown = 0;
@@ -334,8 +233,11 @@ std::string annotations(const Summary& summary) {
                                           repro_command(summary.manifest, seed)),
                               false));
     }
-    if (summary.red() > shown) {
-        text += fmt::format("{} more in the summary\n", summary.red() - shown);
+    auto const red = static_cast<std::size_t>(std::count_if(
+        summary.findings.begin(), summary.findings.end(),
+        [](const SummaryFinding& one) { return one.state != SummaryFinding::State::known; }));
+    if (red > shown) {
+        text += fmt::format("{} more in the summary\n", red - shown);
     }
     return text;
 }
@@ -365,21 +267,22 @@ std::string closing_text(const Summary& summary, std::string_view folder) {
         text += "no planted bug ran, so a pass proves little\n";
     }
     text += not_built_text(summary.manifest) + without_seeds_text(summary);
-    if (summary.bugs() < summary.red()) {
-        broker::append_text(text, "{} signatures that are not known, probably of {} {}\n",
-                            summary.red(), summary.bugs(), summary.bugs() == 1 ? "bug" : "bugs");
+    if (summary.bugs() != summary.red()) {
+        broker::append_text(text, "{} {} not known, probably of {} {}\n", summary.red(),
+                            summary.red() == 1 ? "signature that is" : "signatures that are",
+                            summary.bugs(), summary.bugs() == 1 ? "bug" : "bugs");
     }
     std::size_t shown = 0;
     for (const SummaryFinding& finding : summary.findings) {
         if (finding.state == SummaryFinding::State::known) {
-            broker::append_text(text, "known  {}  {} seeds  {}\n", finding.row.signature,
+            broker::append_text(text, "known  {}  {} seeds  {}\n", title_of(finding.row),
                                 finding.row.seeds, finding.note);
             continue;
         }
         if (finding.is_repeated) {
             if (shown <= blocks_max) {
                 broker::append_text(text, "probably the same bug: {}  ({}, {} seeds)\n",
-                                    finding.row.signature, name_of(finding.state),
+                                    title_of(finding.row), name_of(finding.state),
                                     finding.row.seeds);
             }
             continue;

@@ -143,6 +143,10 @@ public:
     [[nodiscard]] LogIndex stored() const {
         return tuning_.durability == Durability::fsync ? flushed_ : written_;
     }
+    /// Whether the newest term and vote that the log was given are durable.
+    [[nodiscard]] bool hard_state_durable() const {
+        return hard_state_.durable_number() >= hard_state_.number();
+    }
     /// Whether everything appended and stored is durable.
     [[nodiscard]] bool idle() const;
     /// The disk had no space for the next segment or another new file, and has none since.

@@ -48,7 +48,8 @@ reports::SeedResult result_of(const Scenario& scenario, std::uint64_t k, const R
     seed.verdict = name_of(run.verdict);
     seed.expected = is_expected(scenario, RunOptions{}, run);
     seed.violated = run.violated;
-    seed.symptoms = run.symptoms();
+    seed.symptoms = run.symptom_names();
+    seed.resembles = run.resemblances();
     seed.signature = run.signature;
     seed.summary = run.verdict == RunVerdict::fail     ? failure_sentence(run)
                    : !run.void_reasons.empty()         ? run.void_reasons.front()

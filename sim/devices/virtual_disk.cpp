@@ -160,14 +160,15 @@ DiskDone VirtualDisk::complete(std::uint32_t slot) {
     DiskOperation op = operations_.complete(slot);
     std::uint64_t const end = op.offset + op.data.size();
     DiskDone done = runner_.complete(op);
+    DiskAnswers& answers = faults_.answers;
+    answers.last_is_log_sync = op.kind == Kind::sync && !files_.contents().at(op.inode).spared;
+    if (done.outcome == DiskOutcome::io_error && (op.is_write() || op.kind == Kind::sync)) {
+        answers.first_error = answers.first_error.value_or(op.kind);
+    }
     if (op.is_write()) {
-        std::erase_if(written_short_, [&](const ShortWrite& one) {
-            return one.inode == op.inode && one.end >= op.offset && one.end < end;
-        });
+        answers.note_write(op, end, done);
         if (done.outcome != DiskOutcome::ok) {
             files_.contents().report_cut_write(op.inode);
-        } else if (done.missing > 0) {
-            written_short_.push_back(ShortWrite{op.inode, end - done.missing, done.missing});
         }
     }
     return done;
@@ -186,7 +187,8 @@ CrashReport VirtualDisk::crash_process() {
         }
     }
     // Nothing will write the rest of these, and the file may hold the same bytes there.
-    for (const ShortWrite& one : std::exchange(written_short_, {})) {
+    DiskAnswers const answers = std::exchange(faults_.answers, {});
+    for (const DiskAnswers::ShortWrite& one : answers.short_writes) {
         files_.contents().report_held(one.inode, one.end, one.missing);
     }
     faults_.owed.on_process_death();
@@ -216,7 +218,7 @@ CrashReport VirtualDisk::crash_power(std::optional<SurvivalShape> shape, LieFate
         power_loss_.expose_lies(files_, faults_, report);
     }
     faults_.lies.clear();
-    written_short_.clear();  // the watcher reads anew what survives
+    faults_.answers = {};  // the watcher reads anew what survives
     files_.read_from_media();
     ++machine_start_;
     return report;

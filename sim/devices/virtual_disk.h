@@ -84,12 +84,6 @@ public:
     [[nodiscard]] DiskLies& lies() { return faults_.lies; }
 
 private:
-    struct ShortWrite {
-        std::uint32_t inode;
-        std::uint64_t end;  // of what was written
-        std::uint64_t missing;
-    };
-
     std::uint32_t node_;
     DiskWatcher& watcher_;
     DiskSpec spec_;
@@ -101,7 +95,6 @@ private:
     PowerLoss power_loss_;
     std::uint64_t machine_start_ = 1;
     MemoryPages pages_;
-    std::vector<ShortWrite> written_short_;  // whose rest the process has not written yet
 };
 
 }  // namespace brokersim

@@ -157,7 +157,7 @@ std::string seed_line(const RunResult& result, std::uint64_t scenario_hash) {
         "\"wall_ns\":{},\"attempts\":{},\"acked\":{},\"failed\":{},\"unknown\":{},\"unique\":{},"
         "\"lost\":{},\"duplicated\":{},\"phantom\":{},\"asked\":{},\"never_sent\":{},\"budget_"
         "exceeded\":{},\"faults\":{{{}}},"
-        "\"probes\":[{}],\"checks\":{},\"metrics\":{},\"symptoms\":{}}}",
+        "\"probes\":[{}],\"checks\":{},\"metrics\":{},\"symptoms\":{},\"resembles\":{}}}",
         reports::json_quoted(result.scenario), scenario_hash, source_id().source,
         reports::json_quoted(planted_mutant()), seed_text(result.seed), name_of(result.verdict),
         quoted_list(result.violated), reports::json_quoted(result.signature),
@@ -166,7 +166,7 @@ std::string seed_line(const RunResult& result, std::uint64_t scenario_hash) {
         sums.indeterminate + sums.handed, sums.unique, sums.lost, sums.extra_illegal, sums.phantom,
         result.asked, result.never_sent, quoted_list(excesses), faults, probes,
         checks_json(result.check_counts()), metrics_json(result.metrics),
-        quoted_list(result.symptoms()));
+        quoted_list(result.symptom_names()), quoted_list(result.resemblances()));
 }
 
 std::string report_text(const RunResult& result) {
@@ -408,6 +408,9 @@ std::string verdict_text(const RunResult& result) {
     }
     if (!result.diagnosis.why.empty()) {
         broker::append_text(text, "  because {}\n", result.diagnosis.why);
+    }
+    if (!result.diagnosis.mechanism.empty()) {
+        broker::append_text(text, "  mechanism {}\n", result.diagnosis.mechanism);
     }
     if (!result.diagnosis.circumstances.empty()) {
         broker::append_text(text, "  circumstances: {}\n", result.diagnosis.circumstances);

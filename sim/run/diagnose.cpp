@@ -8,6 +8,8 @@
 #include "sim/run/play.h"
 #include "sim/run/story.h"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 
 namespace brokersim {
@@ -41,6 +43,15 @@ reports::Failure failure_of(const Scenario& scenario, const RunResult& result) {
         failure.stuck_phase = "events";
     }
     return failure;
+}
+
+/// That of the first symptom.
+std::string mechanism_text(const RunResult& result) {
+    if (result.symptoms.empty() || result.symptoms.front().mechanisms.empty()) {
+        return "";
+    }
+    Mechanism const mechanism = result.symptoms.front().mechanisms.first();
+    return fmt::format("{}: {}", name_of(mechanism), words_of(mechanism));
 }
 
 /// The options of a run like this one, with another plan.
@@ -135,6 +146,7 @@ void diagnose(const Scenario& scenario, std::uint64_t seed, const RunOptions& op
     }
     result.signature = result.diagnosis.signature;
     result.diagnosis.why = reports::cause_sentence(timeline, result.diagnosis);
+    result.diagnosis.mechanism = mechanism_text(result);
     mark_anomaly(result, timeline);
     result.diagnosis.lanes = reports::lanes_before_failure(timeline);
 }

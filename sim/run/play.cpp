@@ -39,6 +39,23 @@ void collect_outcome(const RunOptions& options, RunOutcome outcome, RunResult& r
     }
 }
 
+/// Requires the verdict, and the world as the run left it.
+void collect_symptoms(const Violations& violations, bool hung, RunResult& result) {
+    if (!result.violations.empty()) {
+        result.symptoms = violations.symptoms();
+    }
+    if (result.stuck || hung) {
+        Breach const standstill{result.stuck ? std::string_view{result.stuck->id} : "L5"};
+        add_symptom(result.symptoms, "stuck", violations.examine(standstill));
+    }
+    for (const reports::Finding& finding : result.judgement.anomalies) {
+        add_symptom(result.symptoms, reports::code_name(finding.code), {});
+    }
+    if (result.symptoms.empty() && !result.violated.empty()) {
+        add_symptom(result.symptoms, result.violated.front(), {});
+    }
+}
+
 }  // namespace
 
 RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
@@ -98,6 +115,7 @@ RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& o
     }
     decide(result,
            Ending{drained, balanced, hung, partitions > 0 && result.excuses.size() == partitions});
+    collect_symptoms(world.violations(), hung, result);
     return result;
 }
 

@@ -43,25 +43,25 @@ bool RunResult::violates(std::string_view property) const {
     return std::any_of(ids.begin(), ids.end(), has);
 }
 
-std::vector<std::string> RunResult::symptoms() const {
-    std::vector<std::string> list;
-    for (const Violation& violation : violations) {
-        std::string const suffix = violation.detail + violation.place;
-        list.push_back(violation.id + (suffix.empty() ? "" : "." + suffix));
+std::vector<std::string> RunResult::symptom_names() const {
+    std::vector<std::string> names;
+    for (const Symptom& symptom : symptoms) {
+        names.emplace_back(symptom.name());
     }
-    if (stuck) {
-        list.emplace_back("stuck");
+    return names;
+}
+
+std::vector<std::string> RunResult::resemblances() const {
+    std::vector<std::string> names;
+    if (symptoms.empty()) {
+        return names;
     }
-    for (const reports::Finding& finding : judgement.anomalies) {
-        std::string_view const code = reports::code_name(finding.code);
-        if (std::find(list.begin(), list.end(), code) == list.end()) {
-            list.emplace_back(code);
+    for (Mechanism const mechanism : symptoms.front().at_first.all()) {
+        if (name_of(mechanism) != symptoms.front().name()) {
+            names.emplace_back(name_of(mechanism));
         }
     }
-    if (list.empty() && !violated.empty()) {
-        list.push_back(violated.front());
-    }
-    return list;
+    return names;
 }
 
 std::uint64_t RunResult::probe(broker::Probe which) const {

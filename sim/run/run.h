@@ -91,11 +91,14 @@ struct RunResult {
     std::vector<FaultCount> fault_counts;          // kinds that were scheduled
     std::vector<std::string> drawn;
     std::vector<std::string> notes_hit;  // judge.lost_excused and the like
+    /// What went wrong, in order: the violations, a standstill, and the anomalies of the judge.
+    std::vector<Symptom> symptoms;
 
     [[nodiscard]] bool violates(std::string_view property) const;
-    /// What went wrong, in order: rules with their suffix ("R9.vote"), failed checks with their
-    /// place, "stuck", and the codes of the judge.
-    [[nodiscard]] std::vector<std::string> symptoms() const;
+    /// Those of the symptoms: "short_write_ignored", "R9.vote", "stuck", "LOST_ACKED".
+    [[nodiscard]] std::vector<std::string> symptom_names() const;
+    /// The other mechanisms that can explain the first violation.
+    [[nodiscard]] std::vector<std::string> resemblances() const;
     [[nodiscard]] std::uint64_t probe(broker::Probe which) const;
     /// How often each check was made, by every judge that was enabled, and each stage reached.
     [[nodiscard]] reports::CheckCounts check_counts() const;

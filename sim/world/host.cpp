@@ -27,6 +27,17 @@ bool Host::met_permanent_damage() const {
     return disk->damage().met_for_good() > process.trouble_before.permanent_damage;
 }
 
+Scene Host::scene() const {
+    return {number,
+            up() ? node() : nullptr,
+            disk.get(),
+            process.event,
+            process.recovered ? std::optional{process.files_at_recovery} : std::nullopt,
+            disk->faults().damage.met() > process.trouble_before.damage,
+            met_permanent_damage(),
+            inherited};
+}
+
 bool Host::runs_freely() const {
     bool const slowed = limits.slowness.cpu.any() || limits.slowness.timers.any();
     return up() && node()->serving() && !process.stopping && !limits.memory.any() &&

@@ -11,6 +11,7 @@
 #include "sim/engine/scheduler.h"
 #include "sim/faults/cluster_view.h"
 #include "sim/faults/machine_control.h"
+#include "sim/oracle/post_mortem/scene.h"
 #include "sim/world/outcome.h"
 
 #include <deque>
@@ -95,9 +96,11 @@ struct HeldOperation {
 /// of the former process has to be reset.
 struct Process {
     std::unique_ptr<broker::Node> node;
-    bool stopping = false;   // a graceful stop is under way
-    bool replied = false;    // it has answered a client
-    bool recovered = false;  // it has served everything that it recovered
+    const broker::Event* event = nullptr;  // of the step that is under way
+    bool stopping = false;                 // a graceful stop is under way
+    bool replied = false;                  // it has answered a client
+    bool recovered = false;                // it has served everything that it recovered
+    std::uint32_t files_at_recovery = 0;   // that its disk had created by then
     // The timer event on its way: when it comes, the deadline of the node that it serves, and when
     // it would come without a fault that delays timers.
     Time armed = Time::never();
@@ -168,6 +171,8 @@ struct Host {
     bool stopped_cleanly = false;  // the last process ended by a graceful stop in time
     bool left_behind = false;      // the heal phase leaves it as the faults left it
 
+    Mechanisms inherited;  // Scene::inherited
+
     Inbox inbox;
     HostLimits limits;
 
@@ -200,6 +205,7 @@ struct Host {
     [[nodiscard]] bool met_trouble(const broker::WalTuning& tuning) const;
     /// Whether it met damage that the next process will meet, too.
     [[nodiscard]] bool met_permanent_damage() const;
+    [[nodiscard]] Scene scene() const;
 };
 using Hosts = std::deque<Host>;  // never moved: nodes refer to them
 

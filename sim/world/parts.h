@@ -2,6 +2,7 @@
 #pragma once
 
 #include "sim/faults/fault_engine.h"
+#include "sim/oracle/post_mortem/post_mortem.h"
 #include "sim/world/announcements.h"
 #include "sim/world/client_set.h"
 #include "sim/world/cluster.h"
@@ -43,6 +44,7 @@ struct Parts {
     HealedCore core;              // which brokers heal
     Standstill standstill;        // which partitions may stand still after the faults, and why
     Settlement settlement;        // what must hold after the faults
+    PostMortem post_mortem;       // how a broker came to break a rule
 };
 
 }  // namespace brokersim

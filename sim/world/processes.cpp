@@ -7,6 +7,7 @@
 #include "sim/engine/check_tripped.h"
 #include "sim/faults/fault_engine.h"
 #include "sim/oracle/observer.h"
+#include "sim/oracle/post_mortem/storage.h"
 #include "sim/world/announcements.h"
 #include "sim/world/cluster.h"
 #include "sim/world/machines.h"
@@ -102,6 +103,9 @@ bool Processes::start(std::uint32_t index) {
 
 Processes::BootFailure Processes::boot(Host& host, bool expected_clean) {
     checks_.on_start(host.number, disks_.unreadable_on(host));
+    if (host.inherited.empty()) {
+        host.inherited = flawed_files(evidence_of(checks_, setting_.topics), host.scene());
+    }
     try {
         auto const booted = host.node()->boot();
         if (!booted) {
@@ -208,6 +212,7 @@ void Processes::release(Host& host) {
 }
 
 void Processes::tear_down(Host& host, HostState state) {
+    host.inherited = false_claim(evidence_of(checks_, setting_.topics), host.scene());
     release(host);
     host.network.effects.clear();
     host.state = state;

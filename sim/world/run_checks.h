@@ -118,4 +118,9 @@ private:
     broker::Instant clock_;  // of the node that makes a step
 };
 
+/// What the rules of these checks look at.
+inline Evidence evidence_of(RunChecks& checks, const broker::Topics& topics) {
+    return {topics, checks.truth(), checks.losses(), checks.logs(), checks.violations()};
+}
+
 }  // namespace brokersim

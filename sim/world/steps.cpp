@@ -87,16 +87,19 @@ void Steps::step(Host& host, const broker::Event& event) {
         host.process.slow_step_at = setting_.now();
     }
     StepDone const done{event, host.clock.at(setting_.now()), submitted};
+    host.process.event = &event;
     try {
         host.node()->step(done.clock, event);
     } catch (const CheckTripped& tripped) {
         on_tripped_check(host, tripped.failure);
+        host.process.event = nullptr;
         return;
     }
     if (host.limits.memory.any()) {
         credit_memory(host);
     }
     after_step(host, done);
+    host.process.event = nullptr;
 }
 
 void Steps::on_tripped_check(Host& host, const broker::CheckFailure& failure) {
@@ -245,6 +248,8 @@ void Steps::crash_inside(Host& host, std::uint64_t submitted) {
 
 void Steps::note_recovered(Host& host) {
     host.process.recovered = true;
+    host.process.files_at_recovery =
+        static_cast<std::uint32_t>(host.disk->files().contents().all().size());
     checks_.losses().recovered(host.number);
     announcements_.tell("node_recovered", host.index());
 }

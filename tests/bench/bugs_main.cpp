@@ -1,8 +1,8 @@
 // How well a campaign tells bugs apart, for grouping.py: with each planted bug alone, and with the
 // failures of every two of them in one list.
 //
-// Reads a failure per line from standard input: PLANTED_BUG SIGNATURE SYMPTOM.. Prints a JSON line
-// for each way to list findings.
+// Reads a failure per line from standard input: PLANTED_BUG SIGNATURE SYMPTOM.. ~RESEMBLED..
+// Prints a JSON line for each way to list findings.
 #include "reports/bugs.h"
 #include "reports/groups.h"
 
@@ -11,7 +11,6 @@
 #include <algorithm>
 #include <functional>
 #include <iostream>
-#include <iterator>
 #include <set>
 #include <sstream>
 
@@ -36,9 +35,17 @@ std::vector<std::string> by_group(const Failures& failures) {
     return lines;
 }
 
+std::vector<std::string> by_symptom(const Failures& failures) {
+    std::vector<std::string> lines;
+    for (const SeedResult* const seed : failures) {
+        lines.push_back(brokersim::reports::first_symptom(*seed));
+    }
+    return lines;
+}
+
 std::vector<std::string> by_bug(const Failures& failures) {
     std::map<std::string, std::string> const bugs = brokersim::reports::bugs_of(failures);
-    std::vector<std::string> lines = by_group(failures);
+    std::vector<std::string> lines = by_symptom(failures);
     for (std::string& line : lines) {
         line = bugs.at(line);
     }
@@ -101,7 +108,13 @@ int main() {
         std::string bug;
         SeedResult seed;
         words >> bug >> seed.signature;
-        seed.symptoms.assign(std::istream_iterator<std::string>{words}, {});
+        for (std::string word; words >> word;) {
+            if (word.starts_with('~')) {
+                seed.resembles.push_back(word.substr(1));
+            } else {
+                seed.symptoms.push_back(word);
+            }
+        }
         read[bug].push_back(std::move(seed));
     }
     std::vector<Failures> bugs;
@@ -113,5 +126,6 @@ int main() {
     }
     measure("signature", &by_signature, bugs);
     measure("group", &by_group, bugs);
+    measure("symptom", &by_symptom, bugs);
     measure("bug", &by_bug, bugs);
 }

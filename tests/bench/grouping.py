@@ -1,11 +1,11 @@
-"""How well signatures tell bugs apart: every planted bug in one and the same swarm.
+"""How well a campaign tells bugs apart: every planted bug in one and the same swarm.
 
   grouping.py BROKERSIM [--scenario quick-swarm] [--seeds 300] [--failures 30] [--jobs 2]
               [--seed N] [--keep FILE] [--read FILE]
 
-Prints a line per bug with its groups, then the figures for lists by signature, by group and by bug,
-without the name of the plant. --keep stores the failures as JSON lines; --read takes them instead
-of running anything.
+Prints a line per bug with its first symptoms, then the figures for lists by signature, group,
+symptom and bug, without the name of the plant. A bug gets a minute at most. --keep stores the
+failures as JSON lines; --read takes them instead of running anything.
 Needs the ninja targets `mutants` and `brokersim_bugs`.
 """
 
@@ -65,15 +65,15 @@ def without_plant(name):
     return name.split(":", 1)[-1]
 
 
-def counted(found):
-    """{bug: Counter of its groups}, of bugs that failed."""
-    return {bug: collections.Counter(without_plant(seed["group"]) for seed in seeds)
-            for bug, seeds in found.items() if seeds}
+def first_symptoms(seeds):
+    return collections.Counter((seed["symptoms"] or [without_plant(seed["group"])])[0]
+                               for seed in seeds)
 
 
 def print_figures(program, found):
     """Lets the code of the campaigns list the failures."""
-    lines = "".join(" ".join([bug, without_plant(seed["signature"]), *seed["symptoms"]]) + "\n"
+    lines = "".join(" ".join([bug, without_plant(seed["signature"]), *seed["symptoms"],
+                              *("~" + name for name in seed["resembles"])]) + "\n"
                     for bug, seeds in found.items() for seed in seeds)
     sys.stdout.flush()
     subprocess.run([program.resolve().parents[1] / "tests/bench/brokersim_bugs"], input=lines,
@@ -110,11 +110,14 @@ def main():
     if options.keep:
         options.keep.write_text("".join(json.dumps({"bug": bug, **seed}) + "\n"
                                         for bug, seeds in found.items() for seed in seeds))
-    groups = counted(found)
-    for bug, of_bug in sorted(groups.items()):
-        print(f"{bug:<42} {of_bug.total():>3} failures  {len(of_bug):>2} groups  "
-              + ", ".join(f"{group} {count}" for group, count in of_bug.most_common(3)))
+    for bug, seeds in sorted(found.items()):
+        print(f"{bug:<42} {len(seeds):>3} failures  " + ", ".join(
+            f"{symptom} {count}" for symptom, count in first_symptoms(seeds).most_common(3)))
+    print("all bugs that failed:")
     print_figures(options.program, found)
+    print(f"those with {options.failures} failures:")
+    print_figures(options.program, {bug: seeds for bug, seeds in found.items()
+                                    if len(seeds) >= options.failures})
 
 
 if __name__ == "__main__":

@@ -40,6 +40,7 @@ brokersim_command_test("campaign: it finds the planted bugs, and no others" 140
     campaign.py --planted)
 brokersim_command_test("findings: replay and exports" 5 findings.py)
 brokersim_command_test("findings: shrunk, explained and pinned" 15 findings.py --planted)
+brokersim_command_test("findings: each mechanism explains a planted bug" 10 mechanisms.py --planted)
 add_test(NAME "enumerate: figures, errors, and planted bugs whose states can be repeated"
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/enumerate.py $<TARGET_FILE:brokersim>
             ${PROJECT_SOURCE_DIR})

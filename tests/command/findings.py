@@ -100,7 +100,8 @@ def test_last_lines():
     """Commands end with the marked lanes, the verdict, the cause and a next command."""
     for scenario, _, line in planted(PLANTED[-1:]):
         one = (scenario, "--seed", line["seed"])
-        ending = r"VIOLATED \w+\nFAIL .*\n(  .*\n)*  because .*\n  circumstances: .*\n  signature "
+        ending = (r"VIOLATED \w+\nFAIL .*\n(  .*\n)*  because .*\n  mechanism .*\n"
+                  r"  circumstances: .*\n  signature ")
         for words in (("run", *one, "--out", WORK / "last"), ("replay", *one), ("explain", *one),
                       ("report", *one, "--out", WORK / "last.html"),
                       ("shrink", *one, "--out", WORK / "last.json")):

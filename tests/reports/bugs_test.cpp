@@ -23,32 +23,67 @@ TEST_CASE("groups: one fact under other faults, events and rules is one group", 
     CHECK(group_of("odd") == "odd");
 }
 
-TEST_CASE("bugs: groups are one bug if their runs show each other's symptoms", "[summary]") {
+TEST_CASE("bugs: first symptoms are one bug if their runs show each other", "[summary]") {
     std::vector<SeedResult> seeds;
-    auto const add = [&](std::size_t count, const char* signature,
-                         const std::vector<std::string>& symptoms) {
-        seeds.insert(seeds.end(), count, failed_seed(0, signature));
-        for (std::size_t i = seeds.size() - count; i < seeds.size(); ++i) {
-            seeds[i].symptoms = symptoms;
-        }
+    auto const add = [&](std::size_t count, const std::vector<std::string>& symptoms,
+                         const std::vector<std::string>& resembles = {}) {
+        SeedResult seed = failed_seed(0, "R16/old/none");
+        seed.symptoms = symptoms;
+        seed.resembles = resembles;
+        seeds.insert(seeds.end(), count, seed);
     };
-    add(10, "R25/a/none", {"R25", "R7", "R12"});
-    add(9, "R7/b/none", {"R7", "R25"});     // each shows the other
-    add(2, "R12/c/none", {"R12"});          // rare, and a consequence elsewhere
-    add(15, "R20/d/none", {"R20", "R25"});  // as frequent, and the others never show it
-    add(1, "R9/vote/none", {"R9.vote"});    // rare, and unrelated
-    add(1, "R16/old/none", {});             // of a campaign that recorded no symptoms
+    add(10, {"R25", "R7", "R12"});
+    add(9, {"R7", "R25"});    // each shows the other
+    add(2, {"R12"});          // rare, and a consequence of the first bug: yet it may be another one
+    add(15, {"R20", "R25"});  // as frequent, and the others never show it
+    add(3, {"R13", "R25"});   // rare, and it leads to the first bug's symptom
+    add(1, {"R9.vote"});      // rare, and unrelated
+    add(1, {});               // of a campaign that recorded no symptoms
+    add(10, {"general"}, {"special"});
+    add(5, {"special"}, {"general"});  // later violations have not ruled it out in these runs
     std::vector<const SeedResult*> failures;
     for (const SeedResult& seed : seeds) {
         failures.push_back(&seed);
     }
     std::map<std::string, std::string> const wanted = {
-        {"R25/a", "R25/a"}, {"R7/b", "R25/a"},      {"R12/c", "R25/a"},
-        {"R20/d", "R20/d"}, {"R9/vote", "R9/vote"}, {"R16/old", "R16/old"}};
+        {"R25", "R25"},         {"R7", "R25"},          {"R12", "R12"},
+        {"R20", "R20"},         {"R13", "R25"},         {"R9.vote", "R9.vote"},
+        {"R16/old", "R16/old"}, {"general", "general"}, {"special", "general"}};
 
     CHECK(bugs_of(failures) == wanted);
     std::reverse(failures.begin(), failures.end());
     CHECK(bugs_of(failures) == wanted);
+}
+
+TEST_CASE("summary: two bugs with one signature are two cases, and one finding", "[summary]") {
+    std::string lines;
+    ChunkResult chunk;
+    chunk.scenario_hash = "h";
+    for (std::uint64_t k = 0; k < 3; ++k) {
+        SeedResult seed = failed_seed(k, "R25/never_written/none");
+        seed.symptoms = {k == 2 ? "name_not_synced" : "short_write_ignored"};
+        lines += to_json(seed) + "\n";
+        chunk.add(seed);
+    }
+    Merge merge;
+    merge.add_file("a", lines + to_json(chunk) + "\n");
+
+    Summary const summary = summarise(merge, manifest_of(), {}, "2026-01-01", {});
+
+    CHECK(summary.red() == 1);
+    CHECK(summary.bugs() == 2);
+    CHECK(junit_xml(summary, merge).find(R"(failures="2")") != std::string::npos);
+    CHECK(closing_text(summary, "x").find("1 signature that is not known, probably of 2 bugs") !=
+          std::string::npos);
+    CHECK(summary_markdown(summary).find("synced") != std::string::npos);
+    std::string const json = summary_json(summary);
+    std::string const findings = json.substr(0, json.find("\"bugs\""));
+    CHECK(findings.find("\"signature\"") == findings.rfind("\"signature\""));
+    CHECK(findings.find("\"seeds\": 3,\n   \"shortest\"") != std::string::npos);
+    CHECK(json.find(R"("symptom": "name_not_synced")") != std::string::npos);
+
+    std::vector<KnownFinding> const known = {{"R25/never_written/none", "#1", "2099-01-01", ""}};
+    CHECK(summarise(merge, manifest_of(), known, "2026-01-01", {}).bugs() == 0);
 }
 
 TEST_CASE("summary: one bug in two scenarios is one finding, unless a part is known", "[summary]") {
@@ -77,7 +112,7 @@ TEST_CASE("summary: one bug in two scenarios is one finding, unless a part is kn
 
     Summary const known =
         summarise(merge, manifest_of(), {{"R25/a/x", "#1", "2099-01-01", ""}}, "2026-01-01", {});
-    CHECK(known.findings.front().bug == "R7/b");
+    CHECK(known.findings.front().bug == "R7");
     CHECK_FALSE(known.findings.front().is_repeated);
 }
 

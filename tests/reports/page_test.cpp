@@ -5,7 +5,6 @@
 #include "reports/run_chart.h"
 #include "reports/run_page.h"
 #include "reports/run_picture.h"
-#include "sim/oracle/invariants/violation.h"
 
 #include <catch2/catch.hpp>
 
@@ -162,17 +161,6 @@ TEST_CASE("the picture opens the partition of the message, else that of the firs
     CHECK(opens(std::nullopt, "0"));
     broken.partition = 1;
     CHECK(opens(std::nullopt, "1"));
-}
-
-TEST_CASE("a violation keeps the entry that it is about for itself") {
-    Violations violations;
-    auto const text = [] { return std::string{"text"}; };
-    violations.about(broker::PartitionId{3}, broker::LogIndex{8}).add("R3", 1, text);
-    violations.add("R9", 1, text);
-    CHECK(violations.list()[0].partition == 3);
-    CHECK(violations.list()[0].index == 8);
-    CHECK(violations.list()[1].partition == 0);
-    CHECK(violations.list()[1].index == 0);
 }
 
 TEST_CASE("the line of committed entries ends at the last one") {

@@ -66,6 +66,9 @@ void DiskLog::unlink_segment(SegmentId id, bool durably) {
     if (at == segments.end()) {
         return;
     }
+    if (!durably) {
+        files_.note_removal(*at);
+    }
     (durably ? at->linked_durably : at->linked) = false;
     auto const place = static_cast<std::size_t>(at - segments.begin());
     // What a base makes superfluous may go: the fold has it already.
@@ -106,6 +109,8 @@ void DiskLog::lose_power() {
         segment.lose_power();
     }
     files_.bases.clear();
+    files_.newest_base_begun = LogIndex{};
+    files_.early_removals.clear();
     files_.synced = wal::SyncedEnd{};
     written_ = Fold{};
     durable_ = Fold{};

@@ -110,6 +110,19 @@ std::vector<const Segment*> ReplicaFiles::durable_chain() const {
     return chain;
 }
 
+void ReplicaFiles::note_removal(const Segment& segment) {
+    const BaseFile* const base = newest_base(true);
+    LogIndex const covered = base == nullptr ? LogIndex{} : base->index;
+    auto const next = std::find_if(segments.begin(), segments.end(), [&](const Segment& other) {
+        return other.linked && other.header.previous == segment.header.segment;
+    });
+    LogIndex const last =
+        next == segments.end() ? LogIndex{UINT64_MAX} : next->header.first_index.previous();
+    if (segment.usable(false) && last > covered) {
+        early_removals.push_back({segment.header.first_index, last, newest_base_begun > covered});
+    }
+}
+
 bool ReplicaFiles::pass_over(bool durably) {
     bool changed = false;
     std::optional<SegmentId> wanted;  // by the chain so far; the newest segment begins it

@@ -36,11 +36,20 @@ struct BaseFile {
     static std::optional<BaseFile> parse(ByteSpan data);
 };
 
+/// A segment was removed although no durable base stood for all that it held, or was to hold.
+struct EarlyRemoval {
+    LogIndex first;
+    LogIndex last;
+    bool base_under_way = false;  // a newer base was being written
+};
+
 /// durably: as a power loss would leave them; else as a crash of the process would.
 struct ReplicaFiles {
     std::vector<Segment> segments;  // ascending by id
     std::vector<BaseFile> bases;    // ascending by index
     broker::wal::SyncedEnd synced;  // the later one that the two slots of the hard state tell
+    LogIndex newest_base_begun;     // its file was created
+    std::vector<EarlyRemoval> early_removals;  // for post-mortems; recoveries make legal ones
 
     /// nullptr: the inode is no segment, or no base, of this log.
     [[nodiscard]] Segment* segment_of(std::uint32_t inode);
@@ -53,6 +62,8 @@ struct ReplicaFiles {
     /// The place of the segment that begins a new chain behind the base. It may have no name yet.
     [[nodiscard]] std::size_t chain_behind(LogIndex base) const;
     [[nodiscard]] std::vector<const Segment*> durable_chain() const;
+    /// Call before the segment loses its name.
+    void note_removal(const Segment& segment);
     /// Marks the segments that are no part of the log. Returns whether a mark changed.
     bool pass_over(bool durably);
 };

@@ -131,11 +131,11 @@ void EntryRules::on_committed(std::uint32_t node, PartitionId partition, LogInde
         return;
     }
     violations_.checked(Rule::b3);
-    if (std::optional<std::string> const wrong = shared.producers.commit(index, seen->numbers)) {
-        violations_.about(partition, index).add("B3", node, [&] {
+    if (auto const wrong = shared.producers.commit(index, seen->numbers)) {
+        violations_.about(partition, index).by({wrong->mechanism}).add("B3", node, [&] {
             return fmt::format("entry {} of {} is committed (offset {}): {}", index.value(),
                                topics_.label(partition), entry->end_offset - seen->numbers.records,
-                               *wrong);
+                               wrong->text);
         });
     }
 }

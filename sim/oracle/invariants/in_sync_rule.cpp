@@ -62,7 +62,7 @@ void InSyncRule::count(std::uint32_t node, Leadership& leadership, const broker:
             continue;
         }
         Follower& follower = row_of(leadership.followers, voter);
-        bool const has_end = follower.confirmed >= end;
+        bool const has_end = follower.ever_confirmed >= end;
         in_sync += has_end ? 1 : 0;
         if (has_end || !is_known) {
             follower.out_since.reset();
@@ -86,14 +86,15 @@ void InSyncRule::on_reply(std::uint32_t node, const broker::Replica& leader,
     if (reply.reject) {
         follower.forget();  // it may have lost what it confirmed
     } else {
-        follower.confirmed = std::max(follower.confirmed, reply.index);
+        follower.ever_confirmed = std::max(follower.ever_confirmed, reply.index);
     }
     bool const confirms = reply.kind == MessageKind::append_reply && !reply.reject;
-    follower.held = confirms ? std::max(follower.held, reply.index) : follower.held;
+    follower.still_confirmed =
+        confirms ? std::max(follower.still_confirmed, reply.index) : follower.still_confirmed;
     if ((confirms || reply.kind == MessageKind::heartbeat_reply) && !leader.ending() &&
         !logs_.has_ended(leader.partition()) &&
         broker::raft::is_among(leader.raft().configuration().voters, from) &&
-        is_recent(leadership, follower.held, now)) {
+        is_recent(leadership, follower.still_confirmed, now)) {
         follower.in_since = now < follower.in_until ? follower.in_since : violations_.now();
         follower.in_until = now + period_ / 2;
         check_counted(node, leadership, leader, follower, now);
@@ -113,24 +114,27 @@ void InSyncRule::check_counted(std::uint32_t node, const Leadership& leadership,
     const broker::raft::Raft& raft = leader.raft();
     violations_.checked(Rule::b19);
     if (raft.standing_of(follower.member) != broker::raft::Raft::Standing::in_sync) {
-        report_omitted(node, leader.partition(), follower, "does not count it");
+        report_omitted(node, leader.partition(), follower, Mechanism::follower_not_counted,
+                       "does not count it");
     } else if (demands_copies_) {
         bool const votes = broker::raft::is_among(raft.configuration().voters,
                                                   {broker::BrokerId{node}, truth_.disk_of(node)});
         auto const others = std::ranges::count_if(
             leadership.followers, [now](const Follower& each) { return now < each.in_until; });
         if (raft.voters_in_sync() < static_cast<std::size_t>(others) + (votes ? 1 : 0)) {
-            report_omitted(node, leader.partition(), follower, "counts fewer replicas");
+            report_omitted(node, leader.partition(), follower, Mechanism::follower_not_counted,
+                           "counts fewer replicas");
         }
     }
 }
 
 void InSyncRule::report_omitted(std::uint32_t node, PartitionId partition, const Follower& follower,
-                                const char* how) {
-    violations_.add("B19.omitted", node, [&] {
+                                Mechanism mechanism, const char* how) {
+    violations_.by({mechanism}).add("B19.omitted", node, [&] {
         return fmt::format(
             "n{} is in sync for {} and has confirmed entry {}, but its leader n{} {}",
-            follower.member.id.value(), topics_.label(partition), follower.held.value(), node, how);
+            follower.member.id.value(), topics_.label(partition), follower.still_confirmed.value(),
+            node, how);
     });
 }
 
@@ -177,8 +181,15 @@ bool InSyncRule::must_be_named(const Leadership& leadership, const Follower& fol
 }
 
 void InSyncRule::on_notice(std::uint32_t node, const broker::OutOfSync& notice, Time now) {
-    const Leadership& leadership = leaderships_.at(node, notice.partition);
     violations_.checked(Rule::b19);
+    if (notice.partition.value() >= topics_.partitions().size()) {
+        violations_.add("B19.sender", node, [&] {
+            return fmt::format("n{} tells other brokers of partition {}, which does not exist",
+                               node, notice.partition.value());
+        });
+        return;
+    }
+    const Leadership& leadership = leaderships_.at(node, notice.partition);
     if (leadership.term != notice.term) {
         violations_.add("B19.sender", node, [&] {
             return fmt::format(
@@ -191,7 +202,8 @@ void InSyncRule::on_notice(std::uint32_t node, const broker::OutOfSync& notice, 
     for (const Follower& follower : leadership.followers) {
         if (must_be_named(leadership, follower, now) &&
             std::ranges::count(notice.voters, follower.member.id) > 0) {
-            report_omitted(node, notice.partition, follower, "tells other brokers the opposite");
+            report_omitted(node, notice.partition, follower, Mechanism::follower_not_announced,
+                           "tells other brokers the opposite");
         }
     }
 }
@@ -209,7 +221,8 @@ void InSyncRule::on_metadata(std::uint32_t node, const RequestTag& tag,
         auto const id = static_cast<std::int32_t>(follower.member.id.value());
         if (follower.in_since < tag.arrived_at && must_be_named(leadership, follower, now) &&
             std::ranges::count(named.isr_nodes, id) == 0) {
-            report_omitted(node, leader.partition(), follower, "does not name it to a client");
+            report_omitted(node, leader.partition(), follower, Mechanism::follower_not_announced,
+                           "does not name it to a client");
         }
     }
 }

@@ -53,14 +53,15 @@ public:
 private:
     struct Follower {
         broker::Member member;
-        LogIndex confirmed;
-        LogIndex held;  // the same, since it last rejected an append and since it votes
+        LogIndex ever_confirmed;  // to this leader: it may count as in sync by this
+        /// Since it last rejected an append and since it votes: it must count as in sync by this.
+        LogIndex still_confirmed;
         std::optional<Time> out_since;  // in virtual time: it is a voter and not in sync
         Time in_since;                  // in virtual time: it must be in sync without a break
         Time in_until;                  // .. before this time, by the leader's clock
 
         void forget() {
-            held = LogIndex{};
+            still_confirmed = LogIndex{};
             in_until = Time{};
         }
     };
@@ -88,7 +89,7 @@ private:
     [[nodiscard]] static bool must_be_named(const Leadership& leadership, const Follower& follower,
                                             Time now);
     void report_omitted(std::uint32_t node, PartitionId partition, const Follower& follower,
-                        const char* how);
+                        Mechanism mechanism, const char* how);
     void check_named(std::uint32_t node, const RequestTag& tag, const broker::Replica& leader,
                      const broker::protocol::MetadataPartition& named);
 

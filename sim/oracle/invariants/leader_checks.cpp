@@ -97,6 +97,8 @@ void LeaderChecks::on_delivered_to_follower(std::uint32_t node, const broker::Re
     auto const kind = static_cast<MessageKind>(message.front());
     if (kind == MessageKind::vote && broker::raft::decode(message, received_)) {
         messages_.on_vote_request(node, replica, received_.message);
+    } else if (kind == MessageKind::vote_reply && broker::raft::decode(message, received_)) {
+        messages_.on_vote_reply(node, replica, received_.message);
     } else if (kind == MessageKind::snapshot && broker::raft::decode(message, received_)) {
         incoming_.on_chunk(node, replica.partition(), received_, now);
     }

@@ -11,6 +11,16 @@ namespace brokersim {
 
 using broker::raft::MessageKind;
 
+namespace {
+
+/// What can explain that a message names a term that is not durable.
+Mechanisms early_term(const broker::raft::Message& message) {
+    return Mechanisms{Mechanism::message_before_term, Mechanism::message_before_log}.add_if(
+        message.kind == MessageKind::pre_vote_reply, Mechanism::term_not_own);
+}
+
+}  // namespace
+
 MessageRules::MessageRules(const Evidence& evidence, const broker::Tuning& tuning)
     : Checker{evidence},
       members_{topics_},
@@ -68,12 +78,15 @@ void MessageRules::on_datagram(std::uint32_t node, ByteSpan datagram, Time now) 
                             (message.kind == MessageKind::pre_vote_reply && !message.reject);
     violations_.checked(Rule::r16);
     if (!asks_ahead && message.term > durable.term) {
+        violations_.by(early_term(message));
         complain("R16.term", "a term that is not durable");
     }
     watch_election(node, partition, message, log);
     switch (message.kind) {
         case MessageKind::vote_reply:
             if (!message.reject && (durable.term != message.term || durable.vote != message.to)) {
+                violations_.by(Mechanisms{}.add_if(durable.term > message.term,
+                                                   Mechanism::vote_after_its_term));
                 complain("R16.vote", "a vote that is not durable");
             }
             break;
@@ -248,6 +261,14 @@ void MessageRules::on_vote_request(std::uint32_t node, const broker::Replica& vo
     }
 }
 
+void MessageRules::on_vote_reply(std::uint32_t node, const broker::Replica& candidate,
+                                 const broker::raft::Message& reply) {
+    Term const term = candidate.raft().term();
+    if (!reply.reject && reply.term < term) {
+        elections_[candidate.partition().value()].got_late_votes.emplace(term, node);
+    }
+}
+
 bool MessageRules::may_lead(const broker::Member& leader, const broker::Replica& replica,
                             LogIndex named) const {
     PartitionId const partition = replica.partition();
@@ -286,6 +307,9 @@ void MessageRules::on_leader(std::uint32_t node, const broker::Replica& replica,
     if (!raft.configuration().is_quorum([&](const broker::Member& member) {
             return member == self || std::find(votes.begin(), votes.end(), member) != votes.end();
         })) {
+        violations_.by(Mechanisms{}.add_if(
+            elections_[partition.value()].got_late_votes.contains({raft.term(), node}),
+            Mechanism::vote_of_earlier_term));
         violations_.add("R26.votes", node, [&] {
             return fmt::format("n{} leads {} in term {} with the votes of {} others, no quorum",
                                node, topics_.label(partition), raft.term().value(), votes.size());

@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -37,6 +38,9 @@ public:
     /// The node, which does not lead, has handled a candidate's request for its vote.
     void on_vote_request(std::uint32_t node, const broker::Replica& voter,
                          const broker::raft::Message& request);
+    /// The node, which does not lead, has handled a vote.
+    void on_vote_reply(std::uint32_t node, const broker::Replica& candidate,
+                       const broker::raft::Message& reply);
     /// The node ends a leadership in this step; its log is still as the step before left it.
     void on_stepping_down(std::uint32_t node, const broker::Fact& fact);
     /// The process of the node is gone. It may not have stored the term in which it stepped down.
@@ -56,6 +60,7 @@ private:
         std::map<std::pair<Term, std::uint32_t>, std::pair<Term, LogIndex>> candidates;
         std::map<Term, std::uint32_t> sources;  // the node that sent messages as its leader
         std::map<std::pair<Term, std::uint32_t>, std::vector<broker::Member>> votes;  // granted
+        std::set<std::pair<Term, std::uint32_t>> got_late_votes;  // candidates, of earlier terms
         std::map<broker::Member, Term> asked;  // for its vote; by the last candidate
         std::map<std::uint32_t, LedLog> led;   // by each node that has stepped down
     };

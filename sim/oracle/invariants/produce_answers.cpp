@@ -13,8 +13,8 @@ namespace protocol = broker::protocol;
 using protocol::KafkaError;
 
 void SendInvariants::on_produce(std::uint32_t node, const RequestTag& tag,
-                                const protocol::ProducePartitionResponse& part,
-                                std::int64_t epoch) {
+                                const protocol::ProducePartitionResponse& part, std::int64_t epoch,
+                                bool leads) {
     fates_.on_answer(node, tag, part.error);
     if (part.error == KafkaError::duplicate_sequence_number) {
         ++successes_;
@@ -33,12 +33,12 @@ void SendInvariants::on_produce(std::uint32_t node, const RequestTag& tag,
     if (tag.acks == 1) {
         check_ack_one(node, tag, part.base_offset.value());
     } else {
-        check_ack_all(node, tag, part.base_offset.value(), epoch);
+        check_ack_all(node, tag, part.base_offset.value(), epoch, leads);
     }
 }
 
 void SendInvariants::check_ack_all(std::uint32_t node, const RequestTag& tag, std::int64_t offset,
-                                   std::int64_t epoch) {
+                                   std::int64_t epoch, bool leads) {
     PartitionId const partition{tag.partition};
     if (logs_.went_on(partition)) {
         return;
@@ -54,21 +54,28 @@ void SendInvariants::check_ack_all(std::uint32_t node, const RequestTag& tag, st
     const InfoLog& committed = former ? logs_.memory(node, partition) : logs_.committed(partition);
     LogIndex const index = committed.index_of(offset);
     const EntryInfo* const entry = committed.at(index);
+    auto const early_ack = [&] {
+        LogIndex const held = logs_.memory(node, partition).index_of_batch(tag.batch_crc);
+        return Mechanisms{Mechanism::ack_before_copies}
+            .add_if(tag.arrival_epoch != epoch || !leads, Mechanism::ack_after_leadership)
+            .add_if(held != LogIndex{} && held <= tag.arrival_end, Mechanism::retry_acked_early);
+    };
     violations_.checked(Rule::b1);
     violations_.checked(Rule::b5);
     violations_.checked(Rule::r16);
     if (entry == nullptr) {
-        violations_.add("B1", node, [&] {
+        violations_.by(early_ack()).add("B1", node, [&] {
             return fmt::format(
                 "n{} acknowledged offset {} of {} (acks=all); only offsets below {} are committed",
                 node, offset, topics_.label(partition), committed.end_offset());
         });
     } else if (entry->batch_crc != tag.batch_crc) {
-        violations_.add("B5", node, [&] {
-            return fmt::format(
-                "n{} acknowledged a batch at offset {} of {}, where the log has another one", node,
-                offset, topics_.label(partition));
-        });
+        violations_.by(early_ack() & Mechanisms{Mechanism::ack_after_leadership})
+            .add("B5", node, [&] {
+                return fmt::format(
+                    "n{} acknowledged a batch at offset {} of {}, where the log has another one",
+                    node, offset, topics_.label(partition));
+            });
     } else if (!former) {
         Shown& shown = shown_[partition.value()];
         if (of_former_lineage(partition, shown.acked_epoch)) {
@@ -98,7 +105,7 @@ void SendInvariants::check_ack_all(std::uint32_t node, const RequestTag& tag, st
         };
         bool const is_written =
             held != nullptr && truth_.written_log(node, partition).holds(own, held->chain);
-        violations_.add("R16", node, [&] {
+        violations_.by(early_ack()).add("R16", node, [&] {
             return fmt::format(
                 "n{} acknowledged offset {} of {} (acks=all) while it was stored on {} of {} "
                 "brokers, {}",
@@ -109,7 +116,7 @@ void SendInvariants::check_ack_all(std::uint32_t node, const RequestTag& tag, st
                                 : "never written to its own disk");
         });
     } else if (!has_demanded_copies(node, partition, own)) {
-        violations_.add("R16.copies", node, [&] {
+        violations_.by(early_ack()).add("R16.copies", node, [&] {
             return fmt::format(
                 "n{} acknowledged offset {} of {} (acks=all) while fewer brokers stored it than "
                 "min_insync_replicas demands ({})",
@@ -228,6 +235,9 @@ void SendInvariants::check_ack_one(std::uint32_t node, const RequestTag& tag, st
                              ? truth_.durable_log(node, partition).holds(index, entry->chain)
                              : truth_.was_written(node, partition, index, entry->chain);
     if (!is_kept) {
+        violations_.by(Mechanisms{Mechanism::confirmed_ahead_of_log}.add_if(
+            truth_.written_log(node, partition).holds(index, entry->chain),
+            Mechanism::confirmed_at_write));
         violations_.add("R16", node, [&] {
             return fmt::format("n{} acknowledged offset {} of {} (acks=1) before its {} completed",
                                node, offset, topics_.label(partition),

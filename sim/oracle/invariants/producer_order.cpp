@@ -13,6 +13,17 @@ namespace {
 
 constexpr std::int64_t sequences = std::int64_t{1} << 31U;  // they wrap behind 2^31-1
 
+/// In which way a batch fails to continue a producer of this epoch that expects `next`.
+Mechanism step_from(std::int16_t epoch, std::int64_t next, const ProducerNumbers& batch) {
+    if (batch.epoch != epoch) {
+        return batch.epoch < epoch ? Mechanism::old_epoch_accepted : Mechanism::epoch_begins_late;
+    }
+    std::int64_t const back = (next - batch.first_sequence + sequences) % sequences;
+    return back > sequences / 2    ? Mechanism::sequence_skipped
+           : back == batch.records ? Mechanism::last_batch_repeated
+                                   : Mechanism::earlier_batch_repeated;
+}
+
 }  // namespace
 
 std::int64_t idle_limit_ms(broker::Duration expiry) {
@@ -38,8 +49,8 @@ ProducerOrder::ProducerOrder(const broker::partition::ProducerStateOptions& opti
       keeps_epochs_{options.idle_max >= producers_of_a_run_max},
       idle_limit_ms_{idle_limit_ms(options.expiry)} {}
 
-std::optional<std::string> ProducerOrder::commit(broker::LogIndex index,
-                                                 const ProducerNumbers& batch) {
+std::optional<ProducerOrder::Disorder> ProducerOrder::commit(broker::LogIndex index,
+                                                             const ProducerNumbers& batch) {
     std::int64_t const clock_before_ms = clock_ms_;
     clock_ms_ = batch.clock_ms;
     if (batch.producer < 0) {
@@ -63,11 +74,12 @@ std::optional<std::string> ProducerOrder::commit(broker::LogIndex index,
     if (continues || begins_anew) {
         return std::nullopt;
     }
-    return fmt::format("producer {} epoch {} continues with sequence {} for {} records; {}",
-                       batch.producer, batch.epoch, batch.first_sequence, batch.records,
-                       fresh
-                           ? std::string{"it has no earlier batch"}
-                           : fmt::format("expected was {} of epoch {}", before.next, before.epoch));
+    return Disorder{
+        fmt::format("producer {} epoch {} continues with sequence {} for {} records; {}",
+                    batch.producer, batch.epoch, batch.first_sequence, batch.records,
+                    fresh ? std::string{"it has no earlier batch"}
+                          : fmt::format("expected was {} of epoch {}", before.next, before.epoch)),
+        fresh ? Mechanism::first_batch_skipped : step_from(before.epoch, before.next, batch)};
 }
 
 std::optional<std::int64_t> ProducerOrder::differing(

@@ -13,6 +13,7 @@
 #include "broker_core/base/ids.h"
 #include "broker_core/partition/producer_state.h"
 #include "broker_core/partition/record_batch.h"
+#include "sim/oracle/post_mortem/mechanism.h"
 
 #include <cstdint>
 #include <map>
@@ -42,9 +43,13 @@ class ProducerOrder {
 public:
     explicit ProducerOrder(const broker::partition::ProducerStateOptions& options);
 
+    struct Disorder {
+        std::string text;
+        Mechanism mechanism;
+    };
     /// Takes the next committed batch, of entry `index`. Returns what is wrong with it, or nothing.
-    [[nodiscard]] std::optional<std::string> commit(broker::LogIndex index,
-                                                    const ProducerNumbers& batch);
+    [[nodiscard]] std::optional<Disorder> commit(broker::LogIndex index,
+                                                 const ProducerNumbers& batch);
     /// A producer whose state in a broker's table, folded up to entry `index`, differs from the
     /// committed log up to there; nothing: none does.
     [[nodiscard]] std::optional<std::int64_t> differing(

@@ -20,6 +20,9 @@ void RelayedSync::on_notice(std::uint32_t node, ByteSpan datagram, Time now) {
         return;
     }
     for (const broker::OutOfSync& notice : *notices) {
+        if (notice.partition.value() >= topics_.partitions().size()) {
+            continue;  // B19.sender has reported it
+        }
         Heard& heard = heard_.at(node, notice.partition);
         if (std::tie(notice.term, notice.number) >=
             std::tie(heard.newest.term, heard.newest.number)) {

@@ -82,6 +82,7 @@ void RepeatedAppends::on_append(PartitionId partition, const Message& append, Ti
     violations_.checked(Rule::l5);
     if (link.is_steady && (!link.refused_since || now < *link.refused_since + patience_)) {
         violations_.about(partition, append.index.next())
+            .by(Mechanisms{}.add_if(link.refused_since.has_value(), Mechanism::resent_at_rejection))
             .add("L5.repeats", append.from.value(), [&] {
                 return fmt::format(
                     "n{} sends n{} the entries of {} from {} on again, {}", append.from.value(),

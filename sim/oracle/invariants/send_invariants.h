@@ -79,7 +79,8 @@ private:
     void check_existence(std::uint32_t node, const RequestTag& tag,
                          broker::protocol::KafkaError error, const broker::Node& broker);
     void on_produce(std::uint32_t node, const RequestTag& tag,
-                    const broker::protocol::ProducePartitionResponse& part, std::int64_t epoch);
+                    const broker::protocol::ProducePartitionResponse& part, std::int64_t epoch,
+                    bool leads);
     void on_list_offsets(std::uint32_t node, const RequestTag& tag,
                          const broker::protocol::ListOffsetsPartitionResponse& part,
                          std::int64_t epoch, const broker::Node& broker);
@@ -105,7 +106,7 @@ private:
     void check_floor(std::uint32_t node, const RequestTag& tag, std::int64_t shown,
                      std::int64_t since);
     void check_ack_all(std::uint32_t node, const RequestTag& tag, std::int64_t offset,
-                       std::int64_t epoch);
+                       std::int64_t epoch, bool leads);
     void check_ack_one(std::uint32_t node, const RequestTag& tag, std::int64_t offset);
     void check_duplicate(std::uint32_t node, const RequestTag& tag);
     /// The broker answered as if the batch were not among the last ones of its producer.

@@ -218,14 +218,14 @@ void SendInvariants::check_floor(std::uint32_t node, const RequestTag& tag, std:
     };
     violations_.checked(Rule::b6);
     if (falls_behind(tag.watermark_floor, tag.floor_epoch)) {
-        violations_.add("B6.fell", node, [&] {
+        violations_.by({Mechanism::old_watermark_shown}).add("B6.fell", node, [&] {
             return fmt::format(
                 "n{} showed watermark {} of {} in epoch {}; before the request {} had been shown "
                 "in epoch {}",
                 node, shown, topics_.label(partition), since, tag.watermark_floor, tag.floor_epoch);
         });
     } else if (falls_behind(tag.acked_floor, tag.acked_epoch)) {
-        violations_.add("B6.stale", node, [&] {
+        violations_.by({Mechanism::old_watermark_shown}).add("B6.stale", node, [&] {
             return fmt::format(
                 "n{} showed watermark {} of {} in epoch {}; before the request all up to {} had "
                 "been acknowledged in epoch {}",

@@ -84,6 +84,10 @@ void SnapshotRules::check_producers_in(std::uint32_t node, PartitionId partition
     std::optional<std::int64_t> const wrong =
         state ? truth.differing(snapshot.index, state->producers) : std::nullopt;
     if (!state || wrong) {
+        violations_.by(Mechanisms{}
+                           .add_if(!state, Mechanism::snapshot_unreadable)
+                           .add_if(state && state->producers.producers().empty(),
+                                   Mechanism::snapshot_lacks_producers));
         violations_.add("R22.producers", node, [&] {
             return fmt::format("n{} has a snapshot of {} at index {} {}", node,
                                topics_.label(partition), snapshot.index.value(),
@@ -104,7 +108,7 @@ void SnapshotRules::check_producers(std::uint32_t node, const broker::Replica& r
         auto state =
             broker::decode_partition_state(log.snapshot().state, log.start(), producer_options_);
         if (!state) {
-            violations_.add("R22.unreadable", node, [&] {
+            violations_.by({Mechanism::snapshot_unreadable}).add("R22.unreadable", node, [&] {
                 return fmt::format("n{} has a snapshot of {} that cannot be read", node,
                                    topics_.label(partition));
             });
@@ -121,6 +125,8 @@ void SnapshotRules::check_producers(std::uint32_t node, const broker::Replica& r
     fold->term = log.last_term();
     violations_.checked(Rule::b10);
     if (fold->state.hash() != replica.producers().hash()) {
+        violations_.by(Mechanisms{}.add_if(replica.producers().producers().empty(),
+                                           Mechanism::producers_missing));
         violations_.add("B10", node, [&] {
             return fmt::format("n{}: the producer table of {} is not the fold of its log", node,
                                topics_.label(partition));

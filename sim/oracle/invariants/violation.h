@@ -2,15 +2,18 @@
 //
 // If a rule can be broken in several ways, a word says which: "R9.vote" is the vote of R9. The word
 // is not part of the rule's id; it tells bugs apart in signatures (reports/diagnosis.h). Each check
-// is counted, with whatever result: a rule that was never checked has proved nothing.
+// is counted, with whatever result: a rule that was never checked has proved nothing. An examiner
+// says how it came to a violation: sim/oracle/post_mortem/mechanism.h.
 #pragma once
 
 #include "broker_core/base/ids.h"
 #include "broker_core/base/time.h"
 #include "sim/oracle/invariants/rule.h"
+#include "sim/oracle/post_mortem/symptoms.h"
 
 #include <algorithm>
 #include <cstdint>
+#include <initializer_list>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -34,6 +37,30 @@ struct Violation {
     std::uint64_t index = 0;
 };
 
+/// One breach of a rule, while it happens.
+struct Breach {
+    std::string_view id;     // with its detail: "R9.vote"
+    std::uint32_t node = 0;  // from 1; 0: of no node
+    broker::PartitionId partition;
+    broker::LogIndex index;  // 0: it is about no entry, and names no partition
+
+    /// ids: a rule without a detail stands for that alone.
+    [[nodiscard]] bool is_any_of(std::initializer_list<std::string_view> ids) const {
+        return std::find(ids.begin(), ids.end(), id) != ids.end();
+    }
+};
+
+/// Finds what can explain a breach.
+class Examiner {
+public:
+    Examiner() = default;
+    Examiner(const Examiner&) = delete;
+    Examiner& operator=(const Examiner&) = delete;
+    virtual ~Examiner() = default;
+
+    [[nodiscard]] virtual Mechanisms examine(const Breach& breach) const = 0;
+};
+
 /// Collects violations in the order in which they fired.
 class Violations {
 public:
@@ -52,6 +79,16 @@ public:
         index_ = index;
         return *this;
     }
+    /// One of these explains the violation that is added next, unless the examiner finds one.
+    Violations& by(const Mechanisms& mechanisms) {
+        told_ = mechanisms;
+        return *this;
+    }
+    /// examiner: must outlive all further violations.
+    void examine_with(const Examiner& examiner) { examiner_ = &examiner; }
+    [[nodiscard]] Mechanisms examine(const Breach& breach) const {
+        return examiner_ == nullptr ? Mechanisms{} : examiner_->examine(breach);
+    }
     /// The current event.
     [[nodiscard]] std::uint64_t event() const { return event_; }
     void incarnation(std::uint32_t node, std::uint32_t incarnation) {
@@ -64,60 +101,38 @@ public:
     /// that a rule that holds costs nothing. Cold, so that the compiler keeps it out of the rules.
     template <class Text>
     [[gnu::cold, gnu::noinline]] void add(std::string_view id, std::uint32_t node, Text text) {
-        std::size_t const dot = std::min(id.find('.'), id.size());
-        std::string_view const rule = id.substr(0, dot);
-        broker::PartitionId const partition = std::exchange(partition_, broker::PartitionId{});
-        broker::LogIndex const index = std::exchange(index_, broker::LogIndex{});
-        for (Violation& violation : list_) {
-            if (violation.id == rule) {
-                ++violation.times;
-                return;
-            }
+        if (Violation* const first = note(id, {}, node)) {
+            first->text = text();
         }
-        Violation& added = list_.emplace_back(begin(rule, node));
-        added.text = text();
-        added.detail = id.substr(std::min(dot + 1, id.size()));
-        added.partition = partition.value();
-        added.index = index.value();
     }
     /// A CHECK of that place failed; the same place counts once.
     template <class Text>
     void add_check(const std::string& place, std::uint32_t node, Text text) {
-        for (Violation& violation : list_) {
-            if (violation.id == "CHECK" && violation.place == place) {
-                ++violation.times;
-                return;
-            }
+        if (Violation* const first = note("CHECK", place, node)) {
+            first->text = text();
         }
-        Violation& added = list_.emplace_back(begin("CHECK", node));
-        added.text = text();
-        added.place = place;
     }
+    [[nodiscard]] const std::vector<Symptom>& symptoms() const { return symptoms_; }
     [[nodiscard]] const std::vector<Violation>& list() const { return list_; }
     [[nodiscard]] bool empty() const { return list_.empty(); }
     /// The virtual time of the present event.
     [[nodiscard]] broker::Time now() const { return time_; }
 
 private:
-    [[nodiscard]] Violation begin(std::string_view rule, std::uint32_t node) const {
-        Violation violation;
-        violation.id = rule;
-        violation.event = event_;
-        violation.time = time_;
-        violation.node = node;
-        violation.incarnation = node < incarnations_.size() ? incarnations_[node] : 0;
-        violation.during = during_;
-        return violation;
-    }
+    /// Counts and examines a breach. Returns the violation if it is new, still without its text.
+    Violation* note(std::string_view id, const std::string& place, std::uint32_t node);
 
     RuleCounts checks_;
     std::vector<Violation> list_;
+    std::vector<Symptom> symptoms_;
+    const Examiner* examiner_ = nullptr;
     std::vector<std::uint32_t> incarnations_;
     std::uint64_t event_ = 0;
     broker::Time time_;
     const char* during_ = "";
     broker::PartitionId partition_;
     broker::LogIndex index_;
+    Mechanisms told_;
 };
 
 }  // namespace brokersim

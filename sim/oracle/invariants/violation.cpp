@@ -1,0 +1,45 @@
+// What happens when a rule is broken. None of this runs while all rules hold.
+#include "sim/oracle/invariants/violation.h"
+
+namespace brokersim {
+namespace {
+
+/// A broken rule often stays broken at every further step, and the later violations tell nothing
+/// new about the bug.
+constexpr std::uint64_t examined_max = 64;
+
+}  // namespace
+
+Violation* Violations::note(std::string_view id, const std::string& place, std::uint32_t node) {
+    Breach const breach{id, node, std::exchange(partition_, broker::PartitionId{}),
+                        std::exchange(index_, broker::LogIndex{})};
+    Mechanisms const told = std::exchange(told_, Mechanisms{});
+    std::size_t const dot = std::min(id.find('.'), id.size());
+    std::string_view const rule = id.substr(0, dot);
+    auto const known = std::find_if(list_.begin(), list_.end(), [&](const Violation& violation) {
+        return violation.id == rule && violation.place == place;
+    });
+    if (known == list_.end() || known->times < examined_max) {
+        Mechanisms const found = examine(breach);
+        add_symptom(symptoms_, place.empty() ? std::string{id} : std::string{id} + "." + place,
+                    found.empty() ? told : found);
+    }
+    if (known != list_.end()) {
+        ++known->times;
+        return nullptr;
+    }
+    Violation& added = list_.emplace_back();
+    added.id = rule;
+    added.event = event_;
+    added.time = time_;
+    added.node = node;
+    added.incarnation = node < incarnations_.size() ? incarnations_[node] : 0;
+    added.place = place;
+    added.detail = id.substr(std::min(dot + 1, id.size()));
+    added.during = during_;
+    added.partition = breach.partition.value();
+    added.index = breach.index.value();
+    return &added;
+}
+
+}  // namespace brokersim

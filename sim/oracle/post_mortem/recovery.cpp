@@ -1,0 +1,52 @@
+// Compares what a start has read with the truth of the disk.
+#include "sim/oracle/post_mortem/recovery.h"
+
+#include "sim/oracle/post_mortem/storage.h"
+
+#include <algorithm>
+
+namespace brokersim {
+namespace {
+
+/// A broker that recovers has built a log that is not the one it wrote.
+Mechanisms misread_log(const Evidence& evidence, const Scene& scene, const Breach& breach) {
+    bool has_truncation = false;
+    for (const broker::PartitionInfo& info : evidence.topics.partitions()) {
+        const FoldedLog& log = evidence.truth.written_log(scene.number, info.id);
+        const Link* const last = log.at(log.last_index());
+        if (last != nullptr && last->term > evidence.truth.hard_state(scene.number, info.id).term) {
+            return {Mechanism::entries_before_term};
+        }
+        for (const Segment& segment : evidence.truth.files(scene.number, info.id).segments) {
+            has_truncation =
+                has_truncation || std::ranges::any_of(segment.frames, &Frame::truncate);
+        }
+    }
+    // An entry that no broker ever had can only come from a torn write.
+    bool const is_torn = breach.id == "R3" && !has_truncation;
+    return Mechanisms{}
+        .add_if(scene.read_wrong_bytes || is_torn, Mechanism::damage_accepted)
+        .add_if(has_truncation, Mechanism::truncation_not_replayed);
+}
+
+}  // namespace
+
+Mechanisms wrong_recovery(const Evidence& evidence, const Scene& scene, const Breach& breach) {
+    if (breach.id == "R24.damage") {
+        return scene.inherited;
+    }
+    if (breach.is_any_of({"CHECK", "R3", "R14.term", "R14.gap"})) {
+        return misread_log(evidence, scene, breach);
+    }
+    if (breach.is_any_of({"R24", "B16"})) {
+        if (Mechanisms const found = false_claim(evidence, scene); !found.empty()) {
+            return found;
+        }
+        return Mechanisms{Mechanism::recovery_drops_entries}
+            .add_if(scene.read_wrong_bytes, Mechanism::misread_taken_for_end)
+            .add_if(scene.read_damage, Mechanism::damage_taken_for_end);
+    }
+    return {};
+}
+
+}  // namespace brokersim

@@ -1,0 +1,166 @@
+// Looks at the message that the broker handles, and at its Raft state.
+#include "sim/oracle/post_mortem/step.h"
+
+#include "broker_core/protocol/frame.h"
+#include "broker_core/protocol/produce.h"
+#include "sim/clients/request_parts.h"
+#include "sim/oracle/invariants/message_rules.h"
+
+#include <algorithm>
+#include <variant>
+
+namespace brokersim {
+namespace {
+
+namespace raft = broker::raft;
+
+/// A message from a peer, and the replica that handles it.
+struct Handled {
+    raft::Message message;
+    const broker::Replica* replica = nullptr;  // nullptr: the broker handles no such message
+};
+
+Handled handled_by(const Scene& scene) {
+    const auto* const datagram = std::get_if<broker::DatagramReceived>(scene.event);
+    std::optional<PartitionId> const partition =
+        datagram == nullptr ? std::nullopt : datagram_partition(datagram->bytes);
+    raft::Received received;
+    if (!partition ||
+        !raft::decode(datagram->bytes.subspan(broker::datagram_header_bytes), received)) {
+        return {};
+    }
+    return {received.message, scene.serving(*partition)};
+}
+
+/// Whether the sender is a member only with another disk.
+bool is_from_new_disk(const Handled& handled) {
+    std::vector<broker::Member> const members = handled.replica->raft().configuration().members();
+    broker::Member const sender{handled.message.from, handled.message.from_disk};
+    return std::find(members.begin(), members.end(), sender) == members.end() &&
+           std::any_of(members.begin(), members.end(),
+                       [&](const broker::Member& member) { return member.id == sender.id; });
+}
+
+/// A leader has committed the entry without a quorum (R7), or has not although it has one (R20).
+Mechanisms miscount(const raft::Raft& leader, std::uint32_t node, LogIndex index, bool committed) {
+    const auto* const role = std::get_if<raft::Leader>(&leader.role());
+    if (role == nullptr) {
+        return {};
+    }
+    auto const is_self = [&](const broker::Member& voter) { return voter.id.value() == node; };
+    auto const has = [&](const broker::Member& voter) {
+        auto const peer = std::ranges::find(role->peers, voter, &raft::Leader::Peer::member);
+        return peer != role->peers.end() ? peer->progress.match() >= index
+                                         : is_self(voter) && leader.stable() >= index;
+    };
+    const raft::Configuration& members = leader.configuration();
+    bool const was_joint = index > leader.log().start() && index <= leader.log().last_index() &&
+                           leader.configuration_at(index).joint();
+    if (committed && members.is_quorum(has) && !was_joint) {
+        return {};  // it counts right what it was told
+    }
+    auto const copies = static_cast<std::size_t>(std::ranges::count_if(members.voters, has));
+    bool const with_self = members.is_quorum(
+        [&](const broker::Member& voter) { return is_self(voter) || has(voter); });
+    return Mechanisms{Mechanism::quorum_miscounted}
+        .add_if(members.joint() || was_joint, Mechanism::joint_quorum_miscounted)
+        .add_if(committed && with_self && leader.stable() < index,
+                Mechanism::leader_counts_itself_early)
+        .add_if(committed && 2 * copies == members.voters.size(),
+                Mechanism::half_counted_as_majority)
+        .add_if(!committed, Mechanism::leader_waits_for_all);
+}
+
+/// A follower has confirmed an entry that its log does not report as stored.
+Mechanisms early_confirmation(const Evidence& evidence, const Scene& scene, const Breach& breach) {
+    const broker::Replica* const replica = scene.serving(breach.partition);
+    if (replica == nullptr) {
+        return {};
+    }
+    if (breach.index <= replica->raft().log().start()) {
+        return {Mechanism::snapshot_confirmed_early};
+    }
+    bool const is_written =
+        evidence.truth.written_log(scene.number, breach.partition).last_index() >= breach.index;
+    bool const follows_sync = std::get_if<broker::DiskDone>(scene.event) != nullptr &&
+                              scene.disk->faults().answers.last_is_log_sync;
+    return Mechanisms{Mechanism::confirmed_ahead_of_log, Mechanism::message_before_log}.add_if(
+        is_written && !follows_sync, Mechanism::confirmed_at_write);
+}
+
+/// A node has sent a term that its disk lacks.
+Mechanisms early_term(const Evidence& evidence, const Scene& scene, PartitionId partition) {
+    const broker::Replica* const replica = scene.serving(partition);
+    bool const is_claimed =
+        replica != nullptr && replica->wal().hard_state_durable() &&
+        replica->raft().term() > evidence.truth.hard_state(scene.number, partition).term;
+    return Mechanisms{}.add_if(is_claimed, Mechanism::hard_state_not_synced);
+}
+
+/// A CHECK has failed. The node is in the middle of a step, so this looks at little of it.
+Mechanisms broken_step(const Evidence& evidence, const Scene& scene) {
+    if (Handled const handled = handled_by(scene); handled.replica != nullptr) {
+        return Mechanisms{}.add_if(handled.message.kind == raft::MessageKind::snapshot,
+                                   Mechanism::install_breaks_down);
+    }
+    const auto* const request = std::get_if<broker::RequestReceived>(scene.event);
+    if (request == nullptr) {
+        return {};
+    }
+    auto const frame = broker::protocol::decode_request_frame(request->frame);
+    if (!frame ||
+        frame->header.api_key != static_cast<std::int16_t>(broker::protocol::ApiKey::produce)) {
+        return {};
+    }
+    auto const produce =
+        broker::protocol::decode_produce_request(frame->body, frame->header.api_version);
+    bool follows = false;
+    for (const broker::PartitionInfo& info : evidence.topics.partitions()) {
+        if (part_about(produce, evidence.topics, info.id.value()) == nullptr) {
+            continue;
+        }
+        const broker::Replica* const replica = scene.serving(info.id);
+        follows = follows || (replica != nullptr && !replica->raft().accepts_proposals());
+    }
+    return Mechanisms{}.add_if(follows, Mechanism::produce_at_follower);
+}
+
+}  // namespace
+
+Mechanisms wrong_step(const Evidence& evidence, const Scene& scene, const Breach& breach) {
+    if (breach.id == "CHECK") {
+        return broken_step(evidence, scene);
+    }
+    Handled const handled = handled_by(scene);
+    if (handled.replica != nullptr) {
+        raft::MessageKind const kind = handled.message.kind;
+        if (is_from_new_disk(handled) &&
+            breach.is_any_of({"R7", "R12", "R26.votes", "L5.repeats", "B19.omitted"})) {
+            return {Mechanism::new_disk_counted_as_old};
+        }
+        if (breach.id == "R26.votes" && handled.message.term < handled.replica->raft().term()) {
+            return {Mechanism::vote_of_earlier_term};
+        }
+        if (breach.id == "R6" && !handled.replica->leads()) {
+            return Mechanisms{}
+                .add_if(kind == raft::MessageKind::heartbeat, Mechanism::commit_by_heartbeat)
+                .add_if(kind == raft::MessageKind::append, Mechanism::commit_by_append);
+        }
+    }
+    if (const broker::Replica* const replica = scene.serving(breach.partition);
+        replica != nullptr && breach.is_any_of({"R7", "R20"})) {
+        return miscount(replica->raft(), breach.node, breach.index, breach.id == "R7");
+    }
+    if (breach.id == "R3" && scene.read_wrong_bytes) {
+        return {Mechanism::damage_accepted};  // a start may leave reading an entry for later
+    }
+    if (breach.id == "R16.term") {
+        return early_term(evidence, scene, breach.partition);
+    }
+    if (breach.id == "R16.append") {
+        return early_confirmation(evidence, scene, breach);
+    }
+    return {};
+}
+
+}  // namespace brokersim

@@ -1,0 +1,28 @@
+// Symptoms: the different ways in which one run went wrong, in the order in which they showed.
+#pragma once
+
+#include "sim/oracle/post_mortem/mechanism.h"
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace brokersim {
+
+struct Symptom {
+    std::string rule;       // that showed it first, with its detail or place: "R9.vote"
+    Mechanisms mechanisms;  // that explain each of its violations; empty: none is known
+    Mechanisms at_first;    // that explained the first one
+
+    /// That of its most specific mechanism, or else the rule.
+    [[nodiscard]] std::string_view name() const {
+        return mechanisms.empty() ? std::string_view{rule} : name_of(mechanisms.first());
+    }
+};
+
+/// Adds a violation. If one mechanism can explain both it and an earlier symptom, it belongs to
+/// that symptom, and only such mechanisms remain there.
+void add_symptom(std::vector<Symptom>& symptoms, std::string_view rule,
+                 const Mechanisms& mechanisms);
+
+}  // namespace brokersim

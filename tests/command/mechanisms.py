@@ -1,0 +1,133 @@
+#!/usr/bin/env python3
+"""Each mechanism of the post-mortem is a symptom of a planted bug that works this way.
+
+usage: mechanisms.py BROKERSIM SOURCE_DIR --planted
+"""
+
+import json
+import os
+import re
+import subprocess
+from pathlib import Path
+
+from support import MUTANTS, ROOT, WORK, expect, main
+
+PLANTED_BUGS = {
+    "write_error_ignored": "write-error-ignored",
+    "sync_error_ignored": "sync-retried-and-believed",
+    "full_disk_ignored": "partial-frame-left-behind",
+    "short_write_ignored": "short-write-believed",
+    "segment_removed_early": "segments-removed-before-base",
+    "live_segment_removed": "compaction-removes-live-segment",
+    "frames_overwritten": "group-write-overwrites-segment",
+    "frames_garbled": "pending-group-dropped",
+    "replaced_entry_counted": "sync-completion-aba",
+    "write_not_completed": "write-skipped-promise-kept",
+    "segment_misnamed": "segment-name-mismatch",
+    "boot_name_not_synced": "tail-repair-not-synced",
+    "name_not_synced": "directory-not-synced",
+    "frontier_ahead": "frontier-claims-unsynced",
+    "cache_trusted": "boot-trusts-the-cache",
+    "sealed_segment_not_synced": "seal-not-synced",
+    "write_not_synced": "sync-opens-all-queued",
+    "frames_behind_gap": "append-behind-torn-tail",
+    "hard_state_not_synced": "vote-reply-before-sync",
+    "snapshot_confirmed_early": "install-confirmed-unsynced",
+    "confirmed_at_write": "ack-on-write",
+    "confirmed_ahead_of_log": "ack-own-last-index",
+    "term_not_own": "prevote-refusal-without-term",
+    "message_before_term": "message-outruns-its-term",
+    "message_before_log": "empty-append-acks-unsynced",
+    "vote_after_its_term": "promise-outlives-its-term",
+    "new_disk_counted_as_old": "wiped-voter-accepted",
+    "vote_of_earlier_term": "late-vote-counts",
+    "joint_quorum_miscounted": "joint-quorum-of-union",
+    "leader_counts_itself_early": "leader-counts-unsynced-self",
+    "half_counted_as_majority": "commit-needs-half",
+    "leader_waits_for_all": "commit-waits-for-everybody",
+    "quorum_miscounted": "quorum-list-unsorted",
+    "follower_not_counted": "confirmed-probe-counts-late",
+    "follower_not_announced": "all-clear-is-no-news",
+    "commit_by_heartbeat": "heartbeat-commit-unclamped",
+    "commit_by_append": "commit-before-prev-check",
+    "resent_at_rejection": "rejection-repeats-window",
+    "install_breaks_down": "install-keeps-conflicting-tail",
+    "produce_at_follower": "leader-known-means-leader",
+    "damage_accepted": "payload-checksum-ignored",
+    "damage_taken_for_end": "first-bad-frame-ends-log",
+    "misread_taken_for_end": "cache-believed-twice",
+    "recovery_drops_entries": "last-frame-not-replayed",
+    "entries_before_term": "entries-before-their-term",
+    "truncation_not_replayed": "replay-keeps-cut-suffix",
+    "clean_mark_wrong": "mark-before-the-sync",
+    "completion_missed": "late-completion-dropped",
+    "sync_never_submitted": "last-group-never-synced",
+    "admitted_bytes_leak": "admission-leaks",
+    "lost_disk_stays_member": "disk-told-once",
+    "ack_after_leadership": "ack-by-offset-only",
+    "retry_acked_early": "duplicate-acked-early",
+    "ack_before_copies": "ack-counts-a-majority-only",
+    "success_before_commit": "acks-all-as-one",
+    "appended_again_at_stop": "shutdown-writes-twice",
+    "appended_again": "two-writers-one-batch",
+    "first_batch_skipped": "unknown-producer-overtakes",
+    "old_epoch_accepted": "idle-epoch-forgotten",
+    "epoch_begins_late": "new-epoch-begins-anywhere",
+    "sequence_skipped": "later-sequence-overtakes",
+    "last_batch_repeated": "idle-producer-forgotten",
+    "earlier_batch_repeated": "dedup-window-of-one",
+    "producers_missing": "new-leader-forgets-producers",
+    "snapshot_lacks_producers": "snapshot-without-producers",
+    "snapshot_unreadable": "snapshot-refuses-wrapped-batch",
+    "size_wrong_after_install": "size-survives-snapshot",
+    "size_miscounted": "retained-bytes-never-fall",
+    "old_watermark_shown": "read-before-own-commit",
+    "deleted_record_found": "lookup-finds-deleted",
+    "wrong_record_of_batch": "compressed-batch-unopened",
+    "wrong_batch_found": "append-time-ignored",
+}
+# Their own scenarios break another rule first, and stop the broker.
+IN_SWARM = {"commit-before-prev-check", "sync-completion-aba"}
+
+
+def scenario_of(bug):
+    """(file, seeds at most)."""
+    header = Path(ROOT, "faults/mutants", f"{bug}.patch").read_text()
+    library = Path(ROOT, "scenarios/library")
+    if bug not in IN_SWARM:
+        return library / re.search(r"# scenario: (\S+)", header).group(1), 12
+    path = WORK / f"{bug}.json"
+    path.write_text(json.dumps({
+        "format": 1, "name": bug, "why": "A test.", "plant": [bug],
+        "extends": os.path.relpath(library / "swarm/quick-swarm.json", WORK),
+        "expect": {"holds": None, "violates": "safety", "sometimes": None}}))
+    return path, 2000
+
+
+def symptoms_of(bug, wanted):
+    """Those of some runs, up to the first run with the wanted one."""
+    scenario, seeds = scenario_of(bug)
+    found = set()
+    with subprocess.Popen([MUTANTS / f"brokersim-{bug}", "run", scenario, "--seeds", str(seeds),
+                           "--json", "-q", "--out", WORK / bug], text=True,
+                          stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as run:
+        for line in run.stdout:
+            found.update(json.loads(line).get("symptoms", []))
+            if wanted in found:
+                run.kill()
+                break
+    return found
+
+
+def test_mechanisms():
+    header = Path(ROOT, "sim/oracle/post_mortem/mechanism.h").read_text()
+    listed = re.findall(r"^    X\((\w+),", header, flags=re.MULTILINE)
+    expect("each mechanism has its planted bug", listed == list(PLANTED_BUGS),
+           set(listed) ^ set(PLANTED_BUGS))
+    for mechanism, bug in PLANTED_BUGS.items():
+        if (MUTANTS / f"brokersim-{bug}").exists():
+            found = symptoms_of(bug, mechanism)
+            expect(f"{bug} shows {mechanism}", mechanism in found, found)
+
+
+main([], [test_mechanisms])
