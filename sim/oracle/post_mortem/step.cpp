@@ -88,8 +88,10 @@ Mechanisms early_confirmation(const Evidence& evidence, const Scene& scene, cons
         is_written && !follows_sync, Mechanism::confirmed_at_write);
 }
 
-/// A node has sent a term that its disk lacks.
-Mechanisms early_term(const Evidence& evidence, const Scene& scene, PartitionId partition) {
+/// A node has sent a term that its disk lacks. The log is at fault if it reports that term as
+/// durable; otherwise the message did not wait, and MessageRules names the mechanism.
+Mechanisms term_claimed_durable(const Evidence& evidence, const Scene& scene,
+                                PartitionId partition) {
     const broker::Replica* const replica = scene.serving(partition);
     bool const is_claimed =
         replica != nullptr && replica->wal().hard_state_durable() &&
@@ -138,6 +140,7 @@ Mechanisms wrong_step(const Evidence& evidence, const Scene& scene, const Breach
             breach.is_any_of({"R7", "R12", "R26.votes", "L5.repeats", "B19.omitted"})) {
             return {Mechanism::new_disk_counted_as_old};
         }
+        // MessageRules knows the late votes before this one, which has made the node a leader.
         if (breach.id == "R26.votes" && handled.message.term < handled.replica->raft().term()) {
             return {Mechanism::vote_of_earlier_term};
         }
@@ -155,7 +158,7 @@ Mechanisms wrong_step(const Evidence& evidence, const Scene& scene, const Breach
         return {Mechanism::damage_accepted};  // a start may leave reading an entry for later
     }
     if (breach.id == "R16.term") {
-        return early_term(evidence, scene, breach.partition);
+        return term_claimed_durable(evidence, scene, breach.partition);
     }
     if (breach.id == "R16.append") {
         return early_confirmation(evidence, scene, breach);
