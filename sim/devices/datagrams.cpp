@@ -148,10 +148,10 @@ void Datagrams::delivered(const DatagramInFlight& datagram) {
     }
     if (datagram.copied_by != UINT32_MAX) {
         Half const half{datagram.copied_by, link, datagram.number};
-        if (std::erase(halves_, half) > 0) {
+        if (halves_.erase(half) > 0) {
             links_.mark_effective(datagram.copied_by);
         } else {
-            halves_.push_back(half);
+            halves_.insert(half);
         }
     }
     Order& order = orders_[link];

@@ -12,6 +12,7 @@
 #include "sim/engine/scheduler.h"
 
 #include <cstdint>
+#include <set>
 #include <vector>
 
 namespace brokersim {
@@ -77,7 +78,7 @@ private:
         std::size_t link;
         std::uint32_t number;
 
-        friend bool operator==(const Half&, const Half&) = default;
+        friend auto operator<=>(const Half&, const Half&) = default;
     };
 
     std::uint64_t seed_;
@@ -90,7 +91,7 @@ private:
     std::uint32_t queue_max_ = 0;
     std::vector<std::vector<std::uint32_t>> queues_;  // if there was a limit: slots, by two brokers
     std::vector<Order> orders_;                       // by link
-    std::vector<Half> halves_;
+    std::set<Half> halves_;                           // those whose twin is lost stay
     std::uint64_t lost_ = 0;
 };
 
