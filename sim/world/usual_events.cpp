@@ -23,6 +23,11 @@ std::uint64_t usual_events(const Setting& setting) {
                                       room);
 }
 
+bool is_livelocked(const Setting& setting, std::uint64_t events) {
+    constexpr std::uint64_t margin = 4;  // a burst early in a run is no livelock
+    return events > margin * usual_events(setting);
+}
+
 void check_events(const Setting& setting, std::uint64_t events, Violations& violations) {
     std::uint64_t const usual = usual_events(setting);
     violations.checked(Rule::l5);

@@ -13,6 +13,9 @@ namespace brokersim {
 /// leaders), and what each request can cause on every replica.
 [[nodiscard]] std::uint64_t usual_events(const Setting& setting);
 
+/// Whether the run has had so many more events than that, that it need not go on to its limit.
+[[nodiscard]] bool is_livelocked(const Setting& setting, std::uint64_t events);
+
 /// L5: work without progress. The run is over, and its brokers and clients had this many events.
 void check_events(const Setting& setting, std::uint64_t events, Violations& violations);
 

@@ -14,7 +14,8 @@
 namespace brokersim {
 namespace {
 
-constexpr Duration look_every{25'000'000};  // while settling and draining
+constexpr Duration look_every{25'000'000};                 // while settling and draining
+constexpr std::uint64_t livelock_check_every = 1U << 17U;  // events
 
 /// The disks that the cluster is formed with.
 std::vector<broker::DiskUuid> disks_of(const RunConfig& config) {
@@ -58,7 +59,9 @@ void World::run() {
     begin();
     while (phase_ != Phase::done) {
         ended_by_watch_ = watch_ != nullptr && watch_->ends_run();
-        if (scheduler_.empty() || scheduler_.events() >= config_.max_events || ended_by_watch_) {
+        std::uint64_t const events = scheduler_.events();
+        if (scheduler_.empty() || events >= config_.max_events || ended_by_watch_ ||
+            (events % livelock_check_every == 0 && is_livelocked(setting_, cluster_events()))) {
             cut_off_ = !scheduler_.empty() && cluster_events() <= usual_events(setting_);
             hung_ = !cut_off_;
             finish();

@@ -333,6 +333,19 @@ def test_slow_run():
         r"cut off after \d+ events \(run.wall_limit.*at \d+ of 3600 s", alone.stderr), alone.stderr)
 
 
+def test_livelock():
+    """Brokers that answer each other forever end the run long before its limit of events."""
+    bug = "equal-reassignments-answered-for-ever"
+    canary = Path(ROOT, "scenarios/library/canaries", f"{bug}.json")
+    path = WORK / "livelock.json"
+    path.write_text(json.dumps({
+        "format": 1, "name": path.stem, "why": "A test.", "plant": [bug],
+        "extends": os.path.relpath(canary, WORK), "run": {"max_events": 5_000_000}}))
+    done = run("run", path, "--seeds", 1, "--json", "--out", WORK / "last")
+    line = json.loads(done.stdout.splitlines()[0])
+    expect("L5, early", line["violated"] == ["L5"] and line["events"] < 1_000_000, line)
+
+
 def test_hang():
     """A broker that does not end a step is found, and its bundle replays."""
     hang = "torn-tail-searched-for-ever"
@@ -647,4 +660,4 @@ main([test_kill_and_resume, test_truncated_results, test_damaged_results,
       test_seeds_are_the_products, test_few_seeds, test_disk_full, test_idle_faults, test_interrupt,
       test_reasons_of_idle_faults, test_event_limit, test_state_on_demand, test_plan,
       test_budget_and_bad_input, test_hostile_names, test_scenarios_without_seeds],
-     [test_campaign_over_plants, test_planted_bugs_apart, test_hang])
+     [test_campaign_over_plants, test_planted_bugs_apart, test_livelock, test_hang])
