@@ -98,8 +98,31 @@ void Steps::step(Host& host, const broker::Event& event) {
     if (host.limits.memory.any()) {
         credit_memory(host);
     }
-    after_step(host, done);
+    if (host.node()->facts().empty() || keeps_new_entries(host)) {
+        after_step(host, done);
+    } else {
+        processes_.end_tripped(host, false);
+    }
     host.process.event = nullptr;
+}
+
+bool Steps::keeps_new_entries(const Host& host) {
+    for (const broker::Fact& fact : host.node()->facts()) {
+        const broker::Replica* const replica =
+            fact.kind == broker::FactKind::appended ? host.serving(fact.partition) : nullptr;
+        if (replica != nullptr && fact.index <= replica->raft().log().start()) {
+            checks_.violations()
+                .by({Mechanism::write_not_completed})
+                .add("R25.compacted", host.number, [&] {
+                    return fmt::format(
+                        "n{} compacted entry {} of {} in the step that appended it, before any "
+                        "write could complete",
+                        host.number, fact.index.value(), setting_.topics.label(fact.partition));
+                });
+            return false;
+        }
+    }
+    return true;
 }
 
 void Steps::on_tripped_check(Host& host, const broker::CheckFailure& failure) {

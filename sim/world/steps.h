@@ -31,6 +31,9 @@ private:
     /// What the node sent leaves its machine.
     void release_effects(Host& host);
     void on_tripped_check(Host& host, const broker::CheckFailure& failure);
+    /// R25: the rules read the entries of a step after it, so they cannot follow a node that has
+    /// compacted them already.
+    [[nodiscard]] bool keeps_new_entries(const Host& host);
     /// Credits the memory limit that made a request wait.
     void credit_memory(Host& host);
     /// A step of a node: what it got, when by its own clocks, and the disk operations before it.

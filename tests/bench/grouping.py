@@ -22,6 +22,7 @@ import tempfile
 import threading
 
 TOP = pathlib.Path(__file__).resolve().parents[2]
+INTERNAL_ERROR = 70
 
 
 def scenario_text(folder, base, bug):
@@ -57,6 +58,8 @@ def failures_of(program, name, base, seeds, most):
                     run.kill()
                     break
             patience.cancel()
+    if run.returncode == INTERNAL_ERROR:
+        raise RuntimeError(f"{name}: the harness failed after {len(found)} failures")
     return name, found
 
 

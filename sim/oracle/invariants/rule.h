@@ -86,10 +86,10 @@
 //     A node recovers all that could be read on its disk when it started (entries, term and vote),
 //     and its disk then holds just that durably. Only where the disk is damaged, and with a floor
 //     that says so, may it recover less: all that stood before the first damage.
-// R25 AsyncCompletionSafe: beliefs.h
+// R25 AsyncCompletionSafe: beliefs.h, sim/world/steps.cpp
 //     What a node counts as stable of its own log is stored on its disk, entry for entry. A
 //     completion of an earlier log, or of a sync that was submitted before the write completed,
-//     proves nothing.
+//     proves nothing. So a node never compacts an entry in the step that appends it.
 // R26 RightToLead: message_rules.h, quorum_contact.h, successors.h, beliefs.h, topic_lives.h
 //     A new leader has the votes of a quorum. It is a voter in the last configuration of its log,
 //     in the one before it, as the last one may not be committed yet, or in that of a candidate
