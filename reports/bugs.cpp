@@ -50,7 +50,7 @@ double likeness(const Bug& large, const Bug& small) {
     std::set<std::string> telling = large.first_symptoms;
     telling.erase("stuck");  // follows from any bug that stops a broker
     double const leading = share(small.showing(telling, true));
-    return is_rare && leading >= 0.5 ? leading : 0;
+    return 4 * few <= many && leading >= 0.5 ? leading : 0;
 }
 
 /// Lets each bug join the larger one that is most like it.

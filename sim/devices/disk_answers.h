@@ -24,6 +24,7 @@ struct DiskAnswers {
     /// Inode and offset of the last write that found no space, until one there succeeds.
     std::optional<std::pair<std::uint32_t, std::uint64_t>> refused_write;
     bool last_is_log_sync = false;  // the last completion is that of a sync of a file of a log
+    bool last_is_read = false;
 
     /// end: of the bytes that the write was to write.
     void note_write(const DiskOperation& write, std::uint64_t end, const broker::DiskDone& done) {

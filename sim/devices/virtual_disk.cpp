@@ -162,6 +162,7 @@ DiskDone VirtualDisk::complete(std::uint32_t slot) {
     DiskDone done = runner_.complete(op);
     DiskAnswers& answers = faults_.answers;
     answers.last_is_log_sync = op.kind == Kind::sync && !files_.contents().at(op.inode).spared;
+    answers.last_is_read = op.kind == Kind::read;
     if (done.outcome == DiskOutcome::io_error && (op.is_write() || op.kind == Kind::sync)) {
         answers.first_error = answers.first_error.value_or(op.kind);
     }

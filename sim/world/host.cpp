@@ -27,11 +27,12 @@ bool Host::met_permanent_damage() const {
     return disk->damage().met_for_good() > process.trouble_before.permanent_damage;
 }
 
-Scene Host::scene() const {
+Scene Host::scene(Time now) const {
     return {number,
             up() ? node() : nullptr,
             disk.get(),
             process.event,
+            clock.at(now).monotonic,
             process.recovered ? std::optional{process.files_at_recovery} : std::nullopt,
             disk->faults().damage.met() > process.trouble_before.damage,
             met_permanent_damage(),

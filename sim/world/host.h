@@ -205,7 +205,7 @@ struct Host {
     [[nodiscard]] bool met_trouble(const broker::WalTuning& tuning) const;
     /// Whether it met damage that the next process will meet, too.
     [[nodiscard]] bool met_permanent_damage() const;
-    [[nodiscard]] Scene scene() const;
+    [[nodiscard]] Scene scene(Time now) const;
 };
 using Hosts = std::deque<Host>;  // never moved: nodes refer to them
 

@@ -24,8 +24,9 @@ Parts::Parts(const Setting& setting, const Checks& enabled, EventHandler& handle
       core{setting, cluster, lives, machines, processes},
       standstill{setting, cluster, checks.losses(), lives, core, faults},
       settlement{setting, checks, cluster, processes, clients, lives, core, standstill},
-      post_mortem{evidence_of(checks, setting.topics),
-                  [this](std::uint32_t node) { return cluster[node - 1].scene(); }} {
+      post_mortem{evidence_of(checks, setting.topics), [this](std::uint32_t node) {
+                      return cluster[node - 1].scene(checks.violations().now());
+                  }} {
     checks.violations().examine_with(post_mortem);
 }
 

@@ -104,7 +104,8 @@ bool Processes::start(std::uint32_t index) {
 Processes::BootFailure Processes::boot(Host& host, bool expected_clean) {
     checks_.on_start(host.number, disks_.unreadable_on(host));
     if (host.inherited.empty()) {
-        host.inherited = flawed_files(evidence_of(checks_, setting_.topics), host.scene());
+        host.inherited =
+            flawed_files(evidence_of(checks_, setting_.topics), host.scene(setting_.now()));
     }
     try {
         auto const booted = host.node()->boot();
@@ -212,7 +213,7 @@ void Processes::release(Host& host) {
 }
 
 void Processes::tear_down(Host& host, HostState state) {
-    host.inherited = false_claim(evidence_of(checks_, setting_.topics), host.scene());
+    host.inherited = false_claim(evidence_of(checks_, setting_.topics), host.scene(setting_.now()));
     release(host);
     host.network.effects.clear();
     host.state = state;

@@ -161,6 +161,7 @@ void LongPolls::check(std::uint32_t node, const broker::Node& broker, const Requ
     } else if (clock >= tag.wait_ends) {
         complain("B18.overdue", "its time is over");
     } else if (broker.next_deadline() > tag.wait_ends) {
+        violations_.by({Mechanism::fetch_wakeup_wrong});
         complain("B18.asleep", "the broker asks for no wake-up when its time is over");
     }
 }

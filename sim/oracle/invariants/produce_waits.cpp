@@ -33,6 +33,7 @@ void ProduceWaits::check_newest(std::uint32_t node, const broker::Node& broker) 
     const RequestTag* const tag = oldest(last);
     violations_.checked(Rule::b20);
     if (tag != nullptr && broker.next_deadline() > last.ends && !may_be_stored(broker, *tag)) {
+        violations_.by({Mechanism::request_deadline_late});
         complain("B20.asleep", node, *tag,
                  "asks for no wake-up when the time of a request is over");
     }
@@ -46,6 +47,8 @@ void ProduceWaits::check_overdue(std::uint32_t node, const broker::Node& broker,
         waiting.first_end = std::min(waiting.first_end, each.ends);
         const RequestTag* const tag = clock < each.ends ? nullptr : oldest(each);
         if (tag != nullptr && !may_be_stored(broker, *tag)) {
+            violations_.by({broker.next_deadline() <= clock ? Mechanism::expired_request_kept
+                                                            : Mechanism::request_deadline_late});
             complain("B20.overdue", node, *tag, "has not answered a request whose time is over");
         }
     }

@@ -81,6 +81,7 @@ void SendInvariants::on_fetch(std::uint32_t node, const RequestTag& tag,
         bool const follows =
             next < 0 ? base <= tag.fetch_offset && tag.fetch_offset < end : base == next;
         if (!follows) {
+            violations_.by(Mechanisms{}.add_if(next < 0, Mechanism::fetch_offset_misplaced));
             complain("B7", "a batch that does not follow", base);
         }
         next = end;
@@ -136,6 +137,8 @@ void SendInvariants::check_left_out(std::uint32_t node, const RequestTag& tag,
     bool const fits = next->batch_bytes <= part_bytes_max_ &&
                       fetched_bytes_ + next->batch_bytes <= fetch_bytes_max_;
     if (fetched_bytes_ == 0 || fits) {
+        violations_.by(Mechanisms{Mechanism::fetch_offset_misplaced}.add_if(
+            !fits, Mechanism::large_batch_left_out));
         violations_.add("B7.left_out", node, [&] {
             return fmt::format(
                 "n{} served nothing of {} from offset {} on, with watermark {}: the next batch has "

@@ -21,7 +21,9 @@ Violation* Violations::note(std::string_view id, const std::string& place, std::
     });
     if (known == list_.end() || known->times < examined_max) {
         Mechanisms const found = examine(breach);
-        add_symptom(symptoms_, place.empty() ? std::string{id} : std::string{id} + "." + place,
+        // One bug often fails several CHECKs of a file.
+        std::string const file = place.substr(0, place.find('.'));
+        add_symptom(symptoms_, file.empty() ? std::string{id} : std::string{id} + "." + file,
                     found.empty() ? told : found);
     }
     if (known != list_.end()) {

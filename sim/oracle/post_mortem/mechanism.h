@@ -59,21 +59,28 @@ namespace brokersim {
     X(commit_by_heartbeat, "a follower commits an entry of another history on a heartbeat")        \
     X(commit_by_append, "a follower commits an entry of another history on an append")             \
     X(resent_at_rejection, "a leader sends its window again at the first rejection")               \
+    X(read_back_breaks_down, "a broker fails a check on entries that it read from its log")        \
     X(install_breaks_down, "a follower fails a check while it installs a snapshot")                \
     X(produce_at_follower, "a broker that may not append fails a check on a produce request")      \
     /* Recovery */                                                                                 \
+    X(role_survives_restart, "a node does not restart as a follower")                              \
     X(damage_accepted, "recovery takes torn or damaged bytes for entries")                         \
     X(damage_taken_for_end, "recovery ends the log at damaged bytes, and reports no damage")       \
     X(misread_taken_for_end, "recovery believes a wrong read of bytes that the disk holds intact") \
     X(recovery_drops_entries, "recovery drops entries or a vote that the disk holds")              \
     X(entries_before_term, "the disk holds entries of a later term than its hard state")           \
     X(truncation_not_replayed, "recovery misreads an intact log that holds a truncation")          \
+    X(stop_incomplete, "a graceful stop ends before its log is synced and marked")                 \
     X(clean_mark_wrong, "the clean-shutdown mark names an end that the disk does not hold")        \
     /* Standstill */                                                                               \
-    X(completion_missed, "the disk has completed a write, and the log still waits for it")         \
     X(sync_never_submitted, "the log has written entries, and submits no sync for them")           \
+    X(completion_missed, "the disk has completed a write, and the log still waits for it")         \
+    X(fetch_wakeup_wrong, "a broker's timer does not match the deadlines of its parked fetches")   \
+    X(expired_request_kept, "a broker wakes up for an expired request, and does not answer it")    \
+    X(request_deadline_late, "a broker sets a later deadline than the producer's timeout")         \
     X(admitted_bytes_leak, "a broker holds admitted bytes without a request that they belong to")  \
     X(lost_disk_stays_member, "the members still name a disk that was replaced")                   \
+    X(follower_not_repaired, "a leader hears a follower that lacks entries, and never repairs it") \
     /* Producers and consumers */                                                                  \
     X(ack_after_leadership, "a broker acknowledges a batch after its leadership has ended")        \
     X(retry_acked_early, "a leader acknowledges a retry before its original is committed")         \
@@ -93,6 +100,8 @@ namespace brokersim {
     X(size_wrong_after_install, "a replica miscounts its bytes after it installed a snapshot")     \
     X(size_miscounted, "a replica miscounts the bytes that retention decides by")                  \
     X(old_watermark_shown, "a leader shows a watermark below one that clients have seen")          \
+    X(large_batch_left_out, "a leader leaves out a first batch that exceeds the fetch's limit")    \
+    X(fetch_offset_misplaced, "a leader looks for the offset of a fetch in the wrong entry")       \
     X(deleted_record_found, "a look-up by time finds a record below the log start")                \
     X(wrong_record_of_batch, "a look-up by time finds the right batch, and a wrong record in it")  \
     X(wrong_batch_found, "a look-up by time does not find the right batch")
@@ -126,6 +135,9 @@ public:
         return *this;
     }
     [[nodiscard]] bool empty() const { return bits_.none(); }
+    [[nodiscard]] bool contains(Mechanism mechanism) const {
+        return bits_.test(static_cast<std::size_t>(mechanism));
+    }
     /// The most specific one. Requires !empty().
     [[nodiscard]] Mechanism first() const;
     [[nodiscard]] std::vector<Mechanism> all() const;

@@ -3,6 +3,7 @@
 
 #include "broker_core/wal/clean_mark.h"
 #include "sim/oracle/post_mortem/recovery.h"
+#include "sim/oracle/post_mortem/standstill.h"
 #include "sim/oracle/post_mortem/step.h"
 #include "sim/oracle/post_mortem/storage.h"
 
@@ -29,30 +30,7 @@ Mechanisms wrong_mark(const Evidence& evidence, const Scene& scene) {
             return evidence.truth.files(scene.number, info.id).segments.empty() ||
                    scene.disk->files().inode_named(broker::wal::clean_mark_name(info.id));
         });
-    return Mechanisms{}.add_if(all_marked, Mechanism::clean_mark_wrong);
-}
-
-Mechanisms leaked_bytes(const Evidence& /*evidence*/, const Scene& scene) {
-    bool const leaks =
-        scene.node != nullptr && scene.node->admitted_bytes() > 0 &&
-        scene.node->metrics().requests_unanswered ==
-            scene.node->metrics().requests_waiting + scene.node->metrics().fetches_parked;
-    return Mechanisms{}.add_if(leaks, Mechanism::admitted_bytes_leak);
-}
-
-Mechanisms lost_member(const Evidence& evidence, const Scene& scene) {
-    for (const broker::PartitionInfo& info : evidence.topics.partitions()) {
-        const broker::Replica* const replica = scene.serving(info.id);
-        if (replica == nullptr || !replica->leads()) {
-            continue;
-        }
-        for (const broker::Member& member : replica->raft().configuration().members()) {
-            if (member.disk != evidence.truth.disk_of(member.id.value())) {
-                return {Mechanism::lost_disk_stays_member};
-            }
-        }
-    }
-    return {};
+    return {all_marked ? Mechanism::clean_mark_wrong : Mechanism::stop_incomplete};
 }
 
 Mechanisms wrong_size(const Evidence& evidence, const Scene& scene) {
@@ -108,6 +86,11 @@ Mechanisms PostMortem::examine(const Breach& breach) const {
             return found;
         }
     }
+    if (Mechanisms const found =
+            breach.id == "CHECK" ? missing_file(evidence_, scene) : Mechanisms{};
+        !found.empty()) {
+        return found;
+    }
     if (breach.id == "R17" && scene.node == nullptr) {
         return scene.inherited;
     }
@@ -135,12 +118,17 @@ Mechanisms PostMortem::on_any_broker(const Breach& breach,
 }
 
 Mechanisms PostMortem::of_standstill(const Breach& breach) const {
-    for (auto* const ask : {&stalled_log, &leaked_bytes}) {
-        if (Mechanisms const found = on_any_broker(breach, ask); !found.empty()) {
-            return found;
+    Mechanisms found = on_any_broker(breach, &stalled_log);
+    auto const or_ask = [&](auto* ask, std::initializer_list<std::string_view> ids) {
+        if (found.empty() && breach.is_any_of(ids)) {
+            found = on_any_broker(breach, ask);
         }
-    }
-    return breach.id == "L3" ? on_any_broker(breach, &lost_member) : Mechanisms{};
+    };
+    or_ask(&overdue_timer, {"L5", "L5.work"});
+    or_ask(&leaked_bytes, {breach.id});
+    or_ask(&lost_member, {"L3"});
+    or_ask(&lagging_follower, {"L2", "L3", "L9"});
+    return found;
 }
 
 }  // namespace brokersim

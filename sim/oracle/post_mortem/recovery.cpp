@@ -4,6 +4,7 @@
 #include "sim/oracle/post_mortem/storage.h"
 
 #include <algorithm>
+#include <variant>
 
 namespace brokersim {
 namespace {
@@ -29,11 +30,23 @@ Mechanisms misread_log(const Evidence& evidence, const Scene& scene, const Breac
         .add_if(has_truncation, Mechanism::truncation_not_replayed);
 }
 
+/// Whether a replica is a candidate or a leader.
+bool has_role(const Evidence& evidence, const Scene& scene) {
+    return std::ranges::any_of(evidence.topics.partitions(), [&](const auto& info) {
+        const broker::Replica* const replica = scene.serving(info.id);
+        return replica != nullptr &&
+               !std::holds_alternative<broker::raft::Follower>(replica->raft().role());
+    });
+}
+
 }  // namespace
 
 Mechanisms wrong_recovery(const Evidence& evidence, const Scene& scene, const Breach& breach) {
     if (breach.id == "R24.damage") {
         return scene.inherited;
+    }
+    if (breach.is_any_of({"R14", "R19.role"})) {
+        return Mechanisms{}.add_if(has_role(evidence, scene), Mechanism::role_survives_restart);
     }
     if (breach.is_any_of({"CHECK", "R3", "R14.term", "R14.gap"})) {
         return misread_log(evidence, scene, breach);

@@ -15,6 +15,7 @@ struct Scene {
     const broker::Node* node = nullptr;  // nullptr: it is down
     const VirtualDisk* disk = nullptr;
     const broker::Event* event = nullptr;  // that the node handles; nullptr: none
+    broker::Time clock;                    // its monotonic one
     /// How many files its disk had created when the process finished its recovery; nothing: it
     /// still recovers.
     std::optional<std::uint32_t> files_at_recovery;

@@ -99,11 +99,28 @@ Mechanisms term_claimed_durable(const Evidence& evidence, const Scene& scene,
     return Mechanisms{}.add_if(is_claimed, Mechanism::hard_state_not_synced);
 }
 
+/// Whether the last entry that a replica has committed differs from that of the cluster.
+bool commits_other_entry(const Evidence& evidence, const broker::Replica& replica) {
+    const raft::Log& log = replica.raft().log();
+    LogIndex const commit = replica.raft().commit();
+    const EntryInfo* const truth = evidence.logs.committed(replica.partition()).at(commit);
+    return truth != nullptr && commit > log.start() && commit <= log.last_index() &&
+           !log.matches(commit, truth->term);
+}
+
 /// A CHECK has failed. The node is in the middle of a step, so this looks at little of it.
 Mechanisms broken_step(const Evidence& evidence, const Scene& scene) {
     if (Handled const handled = handled_by(scene); handled.replica != nullptr) {
-        return Mechanisms{}.add_if(handled.message.kind == raft::MessageKind::snapshot,
-                                   Mechanism::install_breaks_down);
+        raft::MessageKind const kind = handled.message.kind;
+        return Mechanisms{}
+            .add_if(kind == raft::MessageKind::append &&
+                        commits_other_entry(evidence, *handled.replica),
+                    Mechanism::commit_by_append)
+            .add_if(kind == raft::MessageKind::snapshot, Mechanism::install_breaks_down);
+    }
+    if (std::get_if<broker::DiskDone>(scene.event) != nullptr) {
+        return Mechanisms{}.add_if(scene.disk->faults().answers.last_is_read,
+                                   Mechanism::read_back_breaks_down);
     }
     const auto* const request = std::get_if<broker::RequestReceived>(scene.event);
     if (request == nullptr) {
@@ -154,7 +171,7 @@ Mechanisms wrong_step(const Evidence& evidence, const Scene& scene, const Breach
         replica != nullptr && breach.is_any_of({"R7", "R20"})) {
         return miscount(replica->raft(), breach.node, breach.index, breach.id == "R7");
     }
-    if (breach.id == "R3" && scene.read_wrong_bytes) {
+    if (breach.is_any_of({"R3", "B12"}) && scene.read_wrong_bytes) {
         return {Mechanism::damage_accepted};  // a start may leave reading an entry for later
     }
     if (breach.id == "R16.term") {

@@ -96,8 +96,10 @@ Mechanism why_unwritten(const Missing& missing) {
     }
     for (const EarlyRemoval& removal : missing.files.early_removals) {
         if (removal.first <= missing.index && missing.index <= removal.last) {
-            return removal.base_under_way ? Mechanism::segment_removed_early
-                                          : Mechanism::live_segment_removed;
+            // The write that went wrong may be that of the snapshot.
+            return ignored_answer(missing, false)
+                .value_or(removal.base_under_way ? Mechanism::segment_removed_early
+                                                 : Mechanism::live_segment_removed);
         }
     }
     if (missing.replaces) {
@@ -284,6 +286,18 @@ Mechanisms lost_write(const Evidence& evidence, const Scene& scene) {
     return {};
 }
 
+Mechanisms missing_file(const Evidence& evidence, const Scene& scene) {
+    bool const has_removed =
+        std::ranges::any_of(logs_in_use(evidence, scene), [&](const broker::Replica* replica) {
+            return std::ranges::any_of(
+                evidence.truth.files(scene.number, replica->partition()).early_removals,
+                &EarlyRemoval::base_under_way);
+        });
+    return Mechanisms{}
+        .add_if(has_removed, Mechanism::segment_removed_early)
+        .add_if(has_misnamed_segment(scene.disk->files()), Mechanism::segment_misnamed);
+}
+
 Mechanisms stalled_log(const Evidence& evidence, const Scene& scene) {
     if (scene.node == nullptr || !scene.disk->operations().none_in_flight()) {
         return {};
@@ -298,7 +312,9 @@ Mechanisms stalled_log(const Evidence& evidence, const Scene& scene) {
         const broker::Probes& probes = scene.node->probes();
         bool const knows_writes = probes.count(broker::Probe::wal_append_done) >=
                                   probes.count(broker::Probe::wal_append_submitted);
-        return {knows_writes ? Mechanism::sync_never_submitted : Mechanism::completion_missed};
+        // The probes count for all logs of the broker, so they can hide a missed completion.
+        return Mechanisms{Mechanism::completion_missed}.add_if(knows_writes,
+                                                               Mechanism::sync_never_submitted);
     }
     return {};
 }

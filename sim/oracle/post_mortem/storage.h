@@ -14,6 +14,9 @@ namespace brokersim {
 /// there, or on its way.
 [[nodiscard]] Mechanisms lost_write(const Evidence& evidence, const Scene& scene);
 
+/// Why a segment is not where a log of this broker looks for it. Empty: all are.
+[[nodiscard]] Mechanisms missing_file(const Evidence& evidence, const Scene& scene);
+
 /// Why a log of this broker has entries to store and waits for nothing. Empty: none does.
 [[nodiscard]] Mechanisms stalled_log(const Evidence& evidence, const Scene& scene);
 

@@ -10,7 +10,7 @@
 namespace brokersim {
 
 struct Symptom {
-    std::string rule;       // that showed it first, with its detail or place: "R9.vote"
+    std::string rule;       // that showed it first, with its detail or file: "R9.vote"
     Mechanisms mechanisms;  // that explain each of its violations; empty: none is known
     Mechanisms at_first;    // that explained the first one
 
