@@ -159,6 +159,9 @@ ExitCode shrink_command(const ShrinkCommand& command, const std::vector<std::str
     Progress progress{command.json};
     ShrinkOptions how;
     how.path = (files::path{subject->scenario.path}.parent_path() / "shrunk.json").string();
+    if (const Mechanisms& found = original.symptoms.front().mechanisms; !found.empty()) {
+        how.mechanism = found.first();
+    }
     how.sum = &sum_on_all_cores;
     how.stop = [&] {
         return stop.asked() || progress.seconds() > static_cast<double>(command.budget_seconds);

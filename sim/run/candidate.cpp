@@ -143,6 +143,9 @@ bool Candidates::attempt_with(Scenario candidate, std::uint64_t seed, Grow grow)
         result_.others.emplace(run.signature, std::pair{std::move(*file.scenario), seed});
         return false;
     }
+    if (options_.mechanism && !run.symptoms.front().at_first.contains(*options_.mechanism)) {
+        return false;
+    }
     best_ = std::move(*file.scenario);
     run_ = std::move(run);
     seed_ = seed;

@@ -1,4 +1,4 @@
-// Shrink: the smallest scenario that still fails with the same signature.
+// Shrink: the smallest scenario that still fails with the same signature and mechanism.
 //
 // Delta debugging over data, never over streams of draws: elements of the plan first, then messages
 // and clients, then partitions and brokers, then time, then knobs back to their defaults, then
@@ -8,6 +8,7 @@
 #pragma once
 
 #include "scenarios/scenario.h"
+#include "sim/oracle/post_mortem/mechanism.h"
 #include "sim/run/summing.h"
 
 #include <cstdint>
@@ -46,6 +47,8 @@ struct ShrinkOptions {
     std::function<bool()> stop;
     /// Called after each successful reduction.
     std::function<void(const ShrinkResult&)> progress;
+    /// Must explain the first violation of every candidate, since two bugs can share a signature.
+    std::optional<Mechanism> mechanism;
     Summing sum;       // empty: candidates run one after the other, with the same result
     std::string path;  // where the file would be stored; files that it refers to are beside it
 };

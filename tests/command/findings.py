@@ -63,6 +63,8 @@ def test_findings():
         shrunk = json.loads(lines[0])
         expect(f"{plant}: it fails by itself, in the same way", shrunk["signature"] == signature,
                shrunk)
+        expect(f"{plant}: and by the same mechanism",
+               line["symptoms"][0] in [shrunk["symptoms"][0], *shrunk["resembles"]], shrunk)
         factors.append(line["events"] / shrunk["events"])
         pins = WORK / "pins"
         expect(f"{plant}: pinned", run("regress", "--pin", bundle, "--pins", pins).returncode == 0)

@@ -18,6 +18,7 @@ brokersim_test(test_sim
             oracle/message_rules_test.cpp oracle/recovered_log_test.cpp oracle/violations_test.cpp
             oracle/shown_records_test.cpp oracle/stall_watch_test.cpp
             run/released_headers_test.cpp run/run_test.cpp run/scripted_plan_test.cpp
+            run/shrink_test.cpp
             world/accounting_test.cpp world/core_heal_test.cpp
             clients/batch_compression_test.cpp oracle/offset_lookups_test.cpp
             oracle/in_sync_rule_test.cpp oracle/long_polls_test.cpp oracle/produce_waits_test.cpp
@@ -26,7 +27,7 @@ brokersim_test(test_sim
 target_compile_definitions(test_sim PRIVATE
     BROKERSIM_LIBRARY_DIR="scenarios/library")
 # The broker's CHECK must be defined before that of Catch2, which then replaces it.
-set_target_properties(test_sim PROPERTIES
+set_target_properties(test_sim PROPERTIES UNITY_BUILD_BATCH_SIZE 20
     UNITY_BUILD_CODE_BEFORE_INCLUDE "#include \"broker_core/base/check.h\"")
 
 # The calls that the compiler adds for `locate`, in a program of its own.

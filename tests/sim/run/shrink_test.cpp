@@ -1,0 +1,30 @@
+// What a shrunk scenario keeps of its failure.
+#include "sim/run/shrink.h"
+
+#include "sim/run/run.h"
+#include "tests/support/written_scenario.h"
+
+#include <catch2/catch.hpp>
+
+namespace brokersim {
+
+TEST_CASE("shrink: a run with the signature and without the mechanism is not kept", "[sim]") {
+    Scenario const scenario = test::written_scenario("no-time-to-settle", R"({
+        "format": 1, "name": "no-time-to-settle", "why": "A test.",
+        "cluster": {"brokers": 3, "topics": [{"name": "orders", "partitions": 1}]},
+        "workload": {"messages": 20, "rate": "20/s"},
+        "faults": {"script": [{"id": "power", "at": "500ms", "do": "crash", "target": "all",
+                               "args": {"kind": "power"}}]},
+        "run": {"virtual_time": "1s", "settle": "20ms"},
+        "expect": {"holds": ["safety", "liveness"]}})");
+    RunResult const run = run_once(scenario, 5);
+    REQUIRE(run.verdict == RunVerdict::fail);
+    ShrinkOptions options;
+    options.path = "shrunk.json";
+    CHECK(shrink(scenario, run.plan, 5, run.signature, options).started);
+
+    options.mechanism = Mechanism::short_write_ignored;
+    CHECK_FALSE(shrink(scenario, run.plan, 5, run.signature, options).started);
+}
+
+}  // namespace brokersim
