@@ -10,7 +10,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from support import EXE, ROOT, WORK, expect, main, summary
+from support import EXE, ROOT, SMALL, WORK, expect, main, summary
 
 try:
     import yaml
@@ -20,11 +20,16 @@ except ImportError:
 
 READY = Path(ROOT, "sim/campaign/ready")
 TREE = WORK / "tree"  # stands for a checkout
-SHORT = """#!/bin/sh
+# Budgets become a second. Nights, which have many parts, play small scenarios, since a worker ends
+# its chunk of seeds whatever the budget.
+SHORT = f"""#!/bin/sh
 for word; do
     shift
-    case $word in [1-9]h | [1-9]m) word=1s ;; esac
-    set -- "$@" "$word"
+    case $word in
+        [1-9]h) set -- "$@" 1s "{SMALL[0]}" ;;
+        [1-9]m) set -- "$@" 1s ;;
+        *) set -- "$@" "$word" ;;
+    esac
 done
 """
 
@@ -47,7 +52,7 @@ def shell(script, **variables):
     environment = {name: value for name, value in os.environ.items()
                    if not name.startswith(("CI", "GITHUB_", "SLURM_", "BROKERSIM_"))}
     # Planted bugs need a build folder.
-    environment |= {"HOME": str(WORK), "BROKERSIM_NO_CANARIES": "true",
+    environment |= {"HOME": str(WORK), "BROKERSIM_NO_CANARIES": "true", "BROKERSIM_JOBS": "1",
                     "PATH": f"{TREE}/bin:{os.environ['PATH']}", **variables}
     return subprocess.run(["sh", "-ec", script], cwd=TREE, env=environment, capture_output=True,
                           text=True, timeout=200, check=False)

@@ -11,19 +11,21 @@ set -euo pipefail
 
 what=$1
 brokersim=$(realpath -- "$2")
-library=$(realpath -- "$(dirname -- "${BASH_SOURCE[0]}")/../../scenarios/library")
+here=$(realpath -- "$(dirname -- "${BASH_SOURCE[0]}")")
+library=$(realpath -- "$here/../../scenarios/library")
 times=${BROKERSIM_DETERMINISM_SEEDS:-1}
 scratch=$(mktemp -d)
 trap 'rm -rf -- "$scratch"' EXIT
 
-# Scenarios, each with its number of seeds. A build without optimisation and with sanitizers takes
-# fifty times as long.
+# Scenarios, each with its number of seeds; logs, each behind the recoveries that crash too. A build
+# without optimisation and with sanitizers takes sixty times as long.
+logs=$library/enumerate
 if [ "$what" = environments ]; then
     scenarios=("swarm/quick-swarm 20" "swarm/nightly-swarm 5" "bench/standard 5")
-    enumerated=(enumerate/small-log-cut-and-rolled enumerate/small-log-behind-a-base)
+    enumerated=("shaped $logs/small-log-cut-and-rolled" "shaped $logs/small-log-behind-a-base")
 else
     scenarios=("swarm/quick-swarm 10" "swarm/nightly-swarm 2" "bench/standard 2")
-    enumerated=(enumerate/small-log-cut-and-rolled)
+    enumerated=("none $logs/small-log-cut-and-rolled" "shaped $here/two-records")
 fi
 
 line='"type":"seed","scenario":"([^"]*)".*"seed":"([^"]*)","verdict":"([^"]*)"'
@@ -45,7 +47,8 @@ hashes() {
             2>"$scratch/stderr" || true
     done | sed -nE "s/.*$line.*/\\1 \\2 \\4 \\5 \\3/p" >"$scratch/$name"
     for scenario in "${enumerated[@]}"; do
-        "$@" enumerate "$library/$scenario.json" --seed 1 --json 2>"$scratch/stderr" || true
+        "$@" enumerate "${scenario#* }.json" --nested "${scenario%% *}" --seed 1 --json \
+            2>"$scratch/stderr" || true
     done | sed -nE "s/.*$states.*/\\1 \\2 \\4 \\3/p" >>"$scratch/$name"
 }
 
