@@ -18,7 +18,7 @@ endif()
 # as one. A planted bug replaces a whole unit, so sources with planted bugs form small units of
 # their own. The tests build all planted bugs, so there those sources are compiled alone.
 set(CMAKE_UNITY_BUILD ON)
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 10)
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 20)
 set(BROKERSIM_REPLACED_UNIT_SIZE 5)
 if(NOT BROKERSIM_PLANTS)
     # Builds for comparison and lint, which nobody waits for after each edit.
@@ -108,6 +108,7 @@ set(BROKERSIM_HEADERS <algorithm> <array> <charconv> <cstdint> <deque> <filesyst
     <map> <memory> <optional> <set> <span> <string> <string_view> <utility> <variant> <vector>
     <fmt/format.h>)
 
+# Optimises little, which takes g++ about half the time.
 function(brokersim_compile_fast target)
     if(CMAKE_CXX_FLAGS MATCHES "-O2" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
         target_compile_options(${target} PRIVATE -Og)
@@ -137,11 +138,13 @@ function(brokersim_units name size)
     endwhile()
 endfunction()
 
-# brokersim_library(NAME ALIAS [NOT_IN_RUNS] SOURCES... LINK libraries...): one static library per
-# folder. Dependencies between folders run one way; tests/house checks every #include against the
-# table. NOT_IN_RUNS: runs do not wait for this code, which is compiled in half the time instead.
+# brokersim_library(NAME ALIAS [NOT_IN_RUNS] [HEADER path] SOURCES... LINK libraries...): one static
+# library per folder. Dependencies between folders run one way; tests/house checks every #include
+# against the table. NOT_IN_RUNS: runs do not wait for this code, which is compiled in half the time
+# instead. HEADER: most sources include it, so it is precompiled if they are compiled alone. The
+# global property "headers of FOLDER" then names this library.
 function(brokersim_library name alias)
-    cmake_parse_arguments(ARG "NOT_IN_RUNS" "" "SOURCES;LINK" ${ARGN})
+    cmake_parse_arguments(ARG "NOT_IN_RUNS" "HEADER" "SOURCES;LINK" ${ARGN})
     add_library(${name} STATIC ${ARG_SOURCES})
     set_target_properties(${name} PROPERTIES UNITY_BUILD_MODE GROUP)
     set(plain "")
@@ -172,6 +175,10 @@ function(brokersim_library name alias)
     endif()
     if(name STREQUAL broker_base)
         target_precompile_headers(${name} PRIVATE ${BROKERSIM_HEADERS})
+    elseif(ARG_HEADER AND BROKERSIM_REPLACED_UNIT_SIZE EQUAL 1)
+        target_precompile_headers(${name} PRIVATE ${BROKERSIM_HEADERS} "\"${ARG_HEADER}\"")
+        file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
+        set_property(GLOBAL PROPERTY "headers of ${folder}" ${name})
     else()
         target_precompile_headers(${name} REUSE_FROM broker_base)
     endif()

@@ -10,11 +10,7 @@ function(brokersim_test name)
     add_executable(${name} ${ARG_SOURCES} ${PROJECT_SOURCE_DIR}/tests/support/rapidcheck_seed.cpp)
     target_link_libraries(${name} PRIVATE
         brokersim_flags ${ARG_LINK} Catch2::Catch2WithMain ${RAPIDCHECK_LIBRARY})
-    # The tested code keeps the flags of its build; the tests themselves are compiled for fast
-    # builds.
-    if(CMAKE_CXX_FLAGS MATCHES "-O2")
-        target_compile_options(${name} PRIVATE -O1)
-    endif()
+    brokersim_compile_fast(${name})  # the tested code keeps the flags of its build
     if(name STREQUAL test_base)
         # Without Catch2, whose CHECK must be defined after that of the broker.
         target_precompile_headers(${name} PRIVATE ${BROKERSIM_HEADERS} <rapidcheck.h>)

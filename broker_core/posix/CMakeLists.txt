@@ -11,5 +11,6 @@ brokersim_library(broker_daemon broker::daemon
 # A brokerd with a planted bug has these objects, too.
 add_library(brokerd_main OBJECT command_line.cpp)
 target_link_libraries(brokerd_main PUBLIC broker::daemon CLI11::CLI11)
+brokersim_compile_fast(brokerd_main)
 add_executable(brokerd brokerd.cpp)
 target_link_libraries(brokerd PRIVATE brokerd_main)

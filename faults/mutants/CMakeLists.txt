@@ -205,18 +205,6 @@ function(brokersim_plant patch result)
     set(${result} ${planted} PARENT_SCOPE)
 endfunction()
 
-# The headers of the broker are half of the work for a planted bug. Precompiling them pays where all
-# planted bugs are built.
-set(planted_headers broker_base)
-if(BROKERSIM_PLANTS AND BROKERSIM_TESTS)
-    set(planted_headers brokersim_planted_headers)
-    file(CONFIGURE OUTPUT headers.cpp CONTENT "")
-    add_library(${planted_headers} OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/headers.cpp)
-    target_link_libraries(${planted_headers} PRIVATE brokersim_flags)
-    target_precompile_headers(${planted_headers} PRIVATE ${BROKERSIM_HEADERS}
-        [["broker_core/broker/node.h"]])
-endif()
-
 add_custom_target(mutants)
 set(mutant_rows "")
 # Loading the precompiled headers would take ten times as long as compiling this file.
@@ -238,7 +226,15 @@ foreach(name IN LISTS mutant_names)
     target_compile_definitions(${target} PRIVATE
         BROKERSIM_MUTANT="${name}" BROKERSIM_MUTANT_ID="${id}")
     target_link_libraries(${target} PRIVATE brokersim_main)
-    target_precompile_headers(${target} REUSE_FROM ${planted_headers})
+    string(REGEX MATCH "broker_core/[a-z]+" folder "${planted}")
+    get_property(headers GLOBAL PROPERTY "headers of ${folder}")
+    if(NOT headers)
+        set(headers broker_base)
+    endif()
+    target_precompile_headers(${target} REUSE_FROM ${headers})
+    if(BROKERSIM_TESTS)  # which build all planted bugs, and run each one briefly
+        brokersim_compile_fast(${target})
+    endif()
     # Without line tables they link in half the time.
     if(NOT BROKERSIM_LOCATE)
         target_link_options(${target} PRIVATE -Wl,--strip-debug)

@@ -3,6 +3,7 @@ add_executable(brokersim_bench bench_main.cpp)
 target_link_libraries(brokersim_bench PRIVATE brokersim::command)
 add_executable(brokersim_bugs bugs_main.cpp)
 target_link_libraries(brokersim_bugs PRIVATE brokersim::reports)
+brokersim_compile_fast(brokersim_bugs)
 
 # Speed must not leak away unnoticed. Debug builds and other compilers need other counts.
 find_program(VALGRIND valgrind)

@@ -24,8 +24,9 @@ brokersim_test(test_wal
     LINK broker::wal brokersim::sim)
 target_compile_definitions(test_wal PRIVATE
     BROKERSIM_DATADRIVEN_DIR="tests/datadriven")
-# Some of these files use the broker's CHECK, others that of Catch2.
-set_target_properties(test_wal PROPERTIES UNITY_BUILD OFF)
+# It names its disk as another of these files does.
+set_source_files_properties(wal/power_loss_test.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_target_properties(test_wal PROPERTIES UNITY_BUILD_BATCH_SIZE 20)
 # Without broker::wal: a substitute opens sealed messages, so that Raft is tested without a log.
 brokersim_test(test_raft
     SOURCES raft/configuration_test.cpp raft/log_test.cpp raft/message_test.cpp
@@ -34,7 +35,7 @@ brokersim_test(test_raft
 target_compile_definitions(test_raft PRIVATE
     BROKERSIM_DATADRIVEN_DIR="tests/datadriven")
 # The broker's CHECK must be defined before that of Catch2, which then replaces it.
-set_target_properties(test_raft PROPERTIES
+set_target_properties(test_raft test_wal PROPERTIES
     UNITY_BUILD_CODE_BEFORE_INCLUDE "#include \"broker_core/base/check.h\"")
 brokersim_test(test_broker
     SOURCES broker/admission_test.cpp broker/catch_up_test.cpp broker/cluster_bench.cpp

@@ -4,6 +4,9 @@
 #include <catch2/catch.hpp>
 #include <rapidcheck/catch.h>
 
+#include <functional>
+#include <string>
+
 using namespace broker;
 using namespace broker::protocol;
 
@@ -12,6 +15,11 @@ namespace {
 template <class Message>
 using Decode = Result<Message> (*)(ByteSpan, std::int16_t);
 
+/// Takes a std::function, since rapidcheck instantiates many templates for each type of callable.
+void for_all(const std::string& fact, const std::function<void()>& check) {
+    rc::prop(fact, [&] { check(); });
+}
+
 /// A copy that ends where its allocation ends, so that the sanitizer sees a read past it.
 Bytes exact_copy(ByteSpan bytes) {
     return {bytes.begin(), bytes.end()};
@@ -19,7 +27,7 @@ Bytes exact_copy(ByteSpan bytes) {
 
 template <class Message>
 void must_round_trip(Decode<Message> decode, std::int16_t version) {
-    rc::prop("decode of encode is identity, at version " + std::to_string(version), [&] {
+    for_all("decode of encode is identity, at version " + std::to_string(version), [&] {
         Message message;
         test::draw(message, version);
 
@@ -35,7 +43,7 @@ void must_round_trip(Decode<Message> decode, std::int16_t version) {
 
 template <class Message>
 void must_refuse_every_cut(Decode<Message> decode, std::int16_t version) {
-    rc::prop("every proper prefix is malformed, at version " + std::to_string(version), [&] {
+    for_all("every proper prefix is malformed, at version " + std::to_string(version), [&] {
         Message message;
         test::draw(message, version);
         Bytes whole;
@@ -55,33 +63,33 @@ void must_refuse_every_cut(Decode<Message> decode, std::int16_t version) {
 
 template <class Message>
 void must_survive_damage(Decode<Message> decode, std::int16_t version) {
-    rc::prop("damaged bytes are refused or mean something, at version " + std::to_string(version),
-             [&] {
-                 Message message;
-                 test::draw(message, version);
-                 Bytes bytes;
-                 encode(bytes, message, version);
-                 auto const noise = *rc::gen::arbitrary<std::vector<std::uint8_t>>();
-                 for (std::size_t i = 0; i < noise.size() && !bytes.empty(); ++i) {
-                     bytes[*rc::gen::inRange<std::size_t>(0, bytes.size())] =
-                         static_cast<std::byte>(noise[i]);
-                 }
+    for_all("damaged bytes are refused or mean something, at version " + std::to_string(version),
+            [&] {
+                Message message;
+                test::draw(message, version);
+                Bytes bytes;
+                encode(bytes, message, version);
+                auto const noise = *rc::gen::arbitrary<std::vector<std::uint8_t>>();
+                for (std::size_t i = 0; i < noise.size() && !bytes.empty(); ++i) {
+                    bytes[*rc::gen::inRange<std::size_t>(0, bytes.size())] =
+                        static_cast<std::byte>(noise[i]);
+                }
 
-                 Result<Message> const decoded = decode(bytes, version);
+                Result<Message> const decoded = decode(bytes, version);
 
-                 if (decoded) {
-                     Bytes again;
-                     encode(again, *decoded, version);
-                     bool const same = decode(again, version) == decoded;
-                     RC_ASSERT(same);
-                 }
-             });
-    rc::prop("random bytes are refused or mean something, at version " + std::to_string(version),
-             [&] {
-                 auto const noise = *rc::gen::arbitrary<std::vector<std::uint8_t>>();
-                 Bytes const bytes = exact_copy(std::as_bytes(std::span{noise}));
-                 static_cast<void>(decode(bytes, version));
-             });
+                if (decoded) {
+                    Bytes again;
+                    encode(again, *decoded, version);
+                    bool const same = decode(again, version) == decoded;
+                    RC_ASSERT(same);
+                }
+            });
+    for_all("random bytes are refused or mean something, at version " + std::to_string(version),
+            [&] {
+                auto const noise = *rc::gen::arbitrary<std::vector<std::uint8_t>>();
+                Bytes const bytes = exact_copy(std::as_bytes(std::span{noise}));
+                static_cast<void>(decode(bytes, version));
+            });
 }
 
 template <class Message>
