@@ -60,7 +60,7 @@ std::uint16_t free_port(std::random_device& random) {
 
 LocalBrokers::LocalBrokers(const Setting& setting, Proxies& proxies, std::string executable,
                            std::string folder, std::vector<std::string> more)
-    : setting_{setting}, folder_{std::move(folder)}, locals_(setting.config.brokers) {
+    : folder_{std::move(folder)}, locals_(setting.config.brokers) {
     choose_ports(proxies);
     for (std::uint32_t i = 0; i < locals_.size(); ++i) {
         Local& local = locals_[i];

@@ -47,7 +47,6 @@ private:
     void choose_ports(Proxies& proxies);
     [[nodiscard]] std::string path_of(std::uint32_t broker, const std::string& what) const;
 
-    Setting setting_;
     std::string folder_;
     std::vector<Local> locals_;
 };
