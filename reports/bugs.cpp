@@ -11,13 +11,24 @@ namespace brokersim::reports {
 namespace {
 
 struct Bug {
-    std::string name;  // its most frequent first symptom
-    std::set<std::string> first_symptoms;
+    std::string name;                                   // its most frequent first symptom
+    std::map<std::string, std::size_t> first_symptoms;  // and their numbers of failures
     std::vector<const SeedResult*> failures;
 
     void take(Bug other) {
         failures.insert(failures.end(), other.failures.begin(), other.failures.end());
         first_symptoms.merge(other.first_symptoms);
+    }
+    /// The first symptoms of at least a fifth of its failures. A rare one that has joined must not
+    /// draw another bug after it.
+    [[nodiscard]] std::set<std::string> usual_symptoms() const {
+        std::set<std::string> usual;
+        for (const auto& [symptom, count] : first_symptoms) {
+            if (5 * count >= failures.size()) {
+                usual.insert(symptom);
+            }
+        }
+        return usual;
     }
     /// How many of its runs show one of these symptoms. loosely: or resemble one.
     [[nodiscard]] std::size_t showing(const std::set<std::string>& symptoms, bool loosely) const {
@@ -39,18 +50,22 @@ double likeness(const Bug& large, const Bug& small) {
     auto const share = [&](std::size_t runs) {
         return static_cast<double>(runs) / static_cast<double>(few);
     };
+    std::set<std::string> of_large = large.usual_symptoms();
+    std::set<std::string> const of_small = small.usual_symptoms();
     bool const is_rare = 2 * few <= many;
-    std::size_t const to_large = small.showing(large.first_symptoms, true);
-    bool const is_mutual = 2 * small.showing(large.first_symptoms, false) > few &&
-                           2 * large.showing(small.first_symptoms, false) > many;
-    if (is_mutual ||
-        (is_rare && to_large > 0 && 2 * large.showing(small.first_symptoms, true) >= few)) {
+    std::size_t const to_large = small.showing(of_large, true);
+    std::size_t const to_small = large.showing(of_small, false);
+    bool const is_mutual = 2 * small.showing(of_large, false) > few && 2 * to_small > many;
+    if (is_mutual || (is_rare && to_large > 0 && 2 * large.showing(of_small, true) >= few)) {
         return 1 + share(to_large);
     }
-    std::set<std::string> telling = large.first_symptoms;
-    telling.erase("stuck");  // follows from any bug that stops a broker
-    double const leading = share(small.showing(telling, true));
-    return 4 * few <= many && leading >= 0.5 ? leading : 0;
+    of_large.erase("stuck");  // follows from any bug that stops a broker
+    double const leading = share(small.showing(of_large, false));
+    if (leading >= 0.75 && 4 * to_small >= many) {
+        return 1;
+    }
+    double const resembling = share(small.showing(of_large, true));
+    return (is_rare && leading >= 0.5) || (4 * few <= many && resembling >= 0.5) ? resembling : 0;
 }
 
 /// Lets each bug join the larger one that is most like it.
@@ -91,7 +106,7 @@ std::map<std::string, std::string> bugs_of(const std::vector<const SeedResult*>&
     }
     std::vector<Bug> bugs;
     for (auto& [symptom, seeds] : by_symptom) {
-        bugs.push_back(Bug{symptom, {symptom}, std::move(seeds)});
+        bugs.push_back(Bug{symptom, {{symptom, seeds.size()}}, std::move(seeds)});
     }
     for (std::size_t before = 0; before != bugs.size();) {
         before = bugs.size();
@@ -99,7 +114,7 @@ std::map<std::string, std::string> bugs_of(const std::vector<const SeedResult*>&
     }
     std::map<std::string, std::string> names;
     for (const Bug& bug : bugs) {
-        for (const std::string& symptom : bug.first_symptoms) {
+        for (const auto& [symptom, count] : bug.first_symptoms) {
             names[symptom] = bug.name;
         }
     }

@@ -4,11 +4,11 @@
 // post-mortem of the run found (sim/oracle/post_mortem/mechanism.h), or else the first broken rule.
 // How a bug shows first depends on the run, and its other symptoms often follow in the same run. So
 // the failures of two first symptoms are one bug, too, if
-//  - most runs of each also show the symptom of the other, or
-//  - one has at most half the failures of the other, some of its runs show the other's symptom, and
-//    the other's runs show its own at least half as often as it stands first, or
-//  - one has at most a quarter of them, and half of its runs show the other's symptom.
-// In the last two cases a run also shows the other mechanisms that explain its first violation.
+//  - the runs of each show the other's symptom: most of each, or three quarters and a quarter; or
+//  - one has at most half the failures of the other, and half of its runs show the other's symptom,
+//    or some do and the other's runs show its own at least half as often as it stands first.
+// The other mechanisms that explain a run's first violation count as its symptoms, too: in the last
+// case, and in the one before it if the rarer bug has at most a quarter of the failures.
 // A frequent bug can so hide a rare one that leads to its symptom, until it is fixed: lists of
 // findings still name every signature.
 #pragma once

@@ -37,9 +37,10 @@ TEST_CASE("bugs: first symptoms are one bug if their runs show each other", "[su
     add(2, {"R12"});          // rare, and a consequence of the first bug: yet it may be another one
     add(15, {"R20", "R25"});  // as frequent, and the others never show it
     add(3, {"R13", "R25"});   // rare, and it leads to the first bug's symptom
-    add(8, {"R14", "R25"});   // the same, and not rare enough for evidence in one direction only
-    add(1, {"R9.vote"});      // rare, and unrelated
-    add(1, {});               // of a campaign that recorded no symptoms
+    add(8, {"R14"}, {"R25"});  // only resembles the first bug, and is not rare enough for that
+    add(1, {"R15", "R13"});    // leads only to a rare symptom of the first bug
+    add(1, {"R9.vote"});       // rare, and unrelated
+    add(1, {});                // of a campaign that recorded no symptoms
     add(10, {"general"}, {"special"});
     add(5, {"special"}, {"general"});  // later violations have not ruled it out in these runs
     std::vector<const SeedResult*> failures;
@@ -50,7 +51,7 @@ TEST_CASE("bugs: first symptoms are one bug if their runs show each other", "[su
         {"R25", "R25"},         {"R7", "R25"},          {"R12", "R12"},
         {"R20", "R20"},         {"R13", "R25"},         {"R9.vote", "R9.vote"},
         {"R16/old", "R16/old"}, {"general", "general"}, {"special", "general"},
-        {"R14", "R14"}};
+        {"R14", "R14"},         {"R15", "R15"}};
 
     CHECK(bugs_of(failures) == wanted);
     std::reverse(failures.begin(), failures.end());

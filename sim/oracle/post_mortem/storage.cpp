@@ -88,19 +88,28 @@ bool has_other_frame(const Missing& missing) {
     });
 }
 
+/// Why the segment of the entry was removed, if it was.
+std::optional<Mechanism> removal_of(const Missing& missing, bool had_successor) {
+    for (const EarlyRemoval& removal : missing.files.early_removals) {
+        if (removal.first <= missing.index && missing.index <= removal.last &&
+            had_successor == (removal.last != LogIndex{UINT64_MAX})) {
+            // The write that went wrong may be that of the snapshot.
+            return ignored_answer(missing, false)
+                .value_or(removal.base_under_way ? Mechanism::segment_removed_early
+                                                 : Mechanism::live_segment_removed);
+        }
+    }
+    return std::nullopt;
+}
+
 /// No segment holds the frame of the entry.
 Mechanism why_unwritten(const Missing& missing) {
     const DiskFiles& files = missing.scene.disk->files();
     if (has_misnamed_segment(files)) {
         return Mechanism::segment_misnamed;
     }
-    for (const EarlyRemoval& removal : missing.files.early_removals) {
-        if (removal.first <= missing.index && missing.index <= removal.last) {
-            // The write that went wrong may be that of the snapshot.
-            return ignored_answer(missing, false)
-                .value_or(removal.base_under_way ? Mechanism::segment_removed_early
-                                                 : Mechanism::live_segment_removed);
-        }
+    if (std::optional<Mechanism> const removal = removal_of(missing, true)) {
+        return *removal;
     }
     if (missing.replaces) {
         return Mechanism::replaced_entry_counted;
@@ -117,8 +126,10 @@ Mechanism why_unwritten(const Missing& missing) {
             return Mechanism::frames_garbled;
         }
     }
-    return has_other_frame(missing) ? Mechanism::replaced_entry_counted
-                                    : Mechanism::write_not_completed;
+    // A sound log also removes segments without a successor, such as those that it never used.
+    return removal_of(missing, false)
+        .value_or(has_other_frame(missing) ? Mechanism::replaced_entry_counted
+                                           : Mechanism::write_not_completed);
 }
 
 /// Whether a frame states that more of the log is durable than is.
