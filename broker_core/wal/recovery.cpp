@@ -183,11 +183,12 @@ bool is_complete(const SegmentScan& segment) {
     return true;
 }
 
-/// Notes the zeros after the last frame of a segment, which ends at `end`, if they are worth the
-/// truncation. Zeros before it may be part of a payload.
-void note_unused(const SegmentScan& segment, std::uint64_t end, std::vector<UnusedEnd>& unused) {
+/// Notes the zeros after the last frame of a segment, if they are worth the truncation. Zeros
+/// before it may be part of a payload. Frames behind the end that a successor defines stay whole,
+/// too: a power loss may take that successor's name, and its copies of them.
+void note_unused(const SegmentScan& segment, std::vector<UnusedEnd>& unused) {
     constexpr std::uint64_t least_part = 8;
-    std::uint64_t const needed = sector_end(std::max(end, segment.content_end));
+    std::uint64_t const needed = sector_end(std::max(segment.end, segment.content_end));
     if (!segment.has_holes && needed + segment.size_bytes / least_part < segment.size_bytes) {
         unused.push_back(UnusedEnd{segment.name, needed});
     }
@@ -404,7 +405,7 @@ Result<RecoveredLog> recover_log(const std::vector<SegmentScan>& segments,
             !replay_sealed(segment, successor, replay, proven, log.report)) {
             return fail(ErrorCode::damaged, "wal: bad frame inside a sealed segment");
         }
-        note_unused(segment, successor.previous_length, log.unused);
+        note_unused(segment, log.unused);
     }
 
     // The last segment: classify the end of its valid frames.
@@ -463,7 +464,7 @@ Result<RecoveredLog> recover_log(const std::vector<SegmentScan>& segments,
         log.segments.pop_back();
         log.superseded = last.name;
     } else {
-        note_unused(last, last.end, log.unused);
+        note_unused(last, log.unused);
     }
     if (base.index != LogIndex{} && !replay.holds(base.index, base.term)) {
         if (!base.installed) {

@@ -264,4 +264,22 @@ TEST_CASE("wal space: a log that starts on a full disk drops unfinished files, a
     CHECK(bench.disk.content("p0-0000000000000003.log").size() < 4096);
 }
 
+TEST_CASE("wal boot: a copied frame that ends in zeros stays whole in its old segment", "[wal]") {
+    // A power loss may take the name of the segment with the copy, and keep the truncation.
+    LogBench bench;
+    bench.append_group();
+    bench.settle();
+    bench.log().append(bench.now, LogIndex{2}, Term{1}, false, Bytes(2000));
+    bench.log().flush();
+    bench.settle();
+
+    REQUIRE(bench.restart().report.frames_copied == 1);
+    bench.restart();
+
+    FileImage old;
+    old.name = segment_name(PartitionId{}, SegmentId{1});
+    old.bytes = bench.disk.content(old.name);
+    CHECK(scan_segment(old).frames.size() == 2);
+}
+
 }  // namespace broker::wal
