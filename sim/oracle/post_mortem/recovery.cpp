@@ -23,12 +23,8 @@ Mechanisms misread_log(const Evidence& evidence, const Scene& scene, const Breac
                 has_truncation || std::ranges::any_of(segment.frames, &Frame::truncate);
         }
     }
-    // An entry that no broker ever had can only come from a torn write. Recovery copies the frames
-    // that may be torn.
-    bool const has_copied = scene.node != nullptr &&
-                            scene.node->probes().count(broker::Probe::recovery_copied_tail) > 0;
-    bool const is_torn =
-        !has_truncation && (breach.id == "R3" || (breach.id == "CHECK" && has_copied));
+    // An entry that no broker ever had can only come from a torn write.
+    bool const is_torn = breach.id == "R3" && !has_truncation;
     return Mechanisms{}
         .add_if(scene.read_wrong_bytes || is_torn, Mechanism::damage_accepted)
         .add_if(has_truncation, Mechanism::truncation_not_replayed);
