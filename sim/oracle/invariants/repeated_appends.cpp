@@ -56,7 +56,18 @@ void RepeatedAppends::count_single(PartitionId partition, const Message& append,
     bool const could_take_next = append.count == 1 && sent != nullptr && next != nullptr &&
                                  append.index.next() < link.leader_end &&
                                  bytes_of(*sent) + bytes_of(*next) <= append_bytes_;
-    link.singles = could_take_next ? link.singles + 1 : 0;
+    // A read ends with its segment, and each start of a broker begins one, however short.
+    auto const begins_segment = [&](LogIndex index) {
+        return std::ranges::any_of(truth_.files(append.from.value(), partition).segments,
+                                   [&](const Segment& segment) {
+                                       return segment.linked && segment.header.first_index == index;
+                                   });
+    };
+    if (!could_take_next) {
+        link.singles = 0;
+    } else if (!begins_segment(append.index.next().next())) {
+        ++link.singles;
+    }
     link.leader_end = memory.last_index();
     violations_.checked(Rule::l5);
     if (link.singles == most) {
