@@ -80,7 +80,7 @@ struct SealedMessage {
 };
 
 /// Entries that a follower needs but whose payloads are not in memory: the caller reads `first` and
-/// as many up to `last` as fit into one append from the disk, and passes them to
+/// as many up to `last` as are stored and fit into one append from the disk, and passes them to
 /// Raft::take_read_back().
 struct ReadBack {
     std::uint64_t number = 0;
