@@ -1,6 +1,8 @@
 // The order of appends, per leader and follower.
 #include "sim/oracle/invariants/repeated_appends.h"
 
+#include "broker_core/wal/frame.h"
+
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -50,7 +52,8 @@ void RepeatedAppends::count_single(PartitionId partition, const Message& append,
     const EntryInfo* const next = memory.at(append.index.next().next());
     auto const bytes_of = [](const EntryInfo& entry) {
         constexpr std::uint64_t largest_control = 256;
-        return entry.control ? largest_control : entry.batch_bytes;
+        // A leader that reads entries back counts their whole frames.
+        return broker::wal::frame_bytes(entry.control ? largest_control : entry.batch_bytes);
     };
     // The next one was there before the leader sent anything else.
     bool const could_take_next = append.count == 1 && sent != nullptr && next != nullptr &&

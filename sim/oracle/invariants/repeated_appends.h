@@ -57,7 +57,7 @@ private:
                   const broker::Member& leader, const broker::Member& follower);
 
     broker::Duration patience_;
-    std::uint64_t append_bytes_;                   // of payload that surely fit into an append
+    std::uint64_t append_bytes_;                   // of frames that surely fit into an append
     PerReplica<std::vector<Follower>> followers_;  // of each leader
 };
 

@@ -265,9 +265,10 @@ TEST_CASE("L5: a leader sends old entries one by one, though several fit", "[sim
         cluster.produce(1, "a");
     }
     cluster.settle();
-    bool const fit = GENERATE(true, false);
+    // In 200 bytes there is room for two of these batches, but not for their frames.
     broker::Tuning tuning;
-    tuning.raft.max_append_bytes = fit ? tuning.raft.max_append_bytes : 1;
+    tuning.raft.max_append_bytes = GENERATE(1U, 200U, 1000U);
+    bool const fit = tuning.raft.max_append_bytes == 1000;
     RepeatedAppends appends{cluster.evidence(), tuning};
     for (std::uint64_t behind = 0; behind < 10; ++behind) {
         CHECK(cluster.fired_all().empty());
