@@ -135,6 +135,10 @@ public:
     [[nodiscard]] std::uint64_t chunk_offset() const { return offset_; }
     [[nodiscard]] bool may_send_chunk() const { return mode_ == Mode::installing && !waiting_; }
     void chunk_sent() { waiting_ = true; }
+    /// Whether the chunk at `offset` is in flight.
+    [[nodiscard]] bool awaits_reply_to(std::uint64_t offset) const {
+        return waiting_ && offset == offset_;
+    }
     /// The member requested the chunk at `offset`.
     void chunk_wanted(std::uint64_t offset) {
         idle_heartbeats_ = offset > offset_ ? 0 : idle_heartbeats_;
