@@ -3,18 +3,29 @@
 #include "sim/faults/active_fault.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace brokersim {
 namespace {
 
 constexpr Duration until_stopped{10'000'000};
 
-CrashKind drawn_kind(FaultScene& scene) {
-    CrashKind& kind = scene.element.crash;
+/// The kind of one crash.
+CrashKind next_kind(FaultScene& scene) {
+    CrashKind const kind = scene.element.crash;
     if (kind == CrashKind::mixed) {
-        kind = scene.random.below(2) == 0 ? CrashKind::process : CrashKind::power;
+        return scene.random.below(2) == 0 ? CrashKind::process : CrashKind::power;
     }
     return kind == CrashKind::serve_then_power ? CrashKind::power : kind;
+}
+
+/// The kind of all crashes of the element, which keeps it for reports.
+CrashKind drawn_kind(FaultScene& scene) {
+    CrashKind const kind = next_kind(scene);
+    if (scene.element.crash == CrashKind::mixed) {
+        scene.element.crash = kind;
+    }
+    return kind;
 }
 
 /// All nodes go down at once and restart in a drawn order, with gaps up to `by`.
@@ -145,11 +156,12 @@ private:
     bool started_ = false;  // and is restarting
 };
 
-/// Crashes that each hit the recovery from the previous one.
+/// Crashes that each hit the recovery from the previous one, in any of its steps. With `mixed`,
+/// each draws its own kind: a power loss can then take what a crashed recovery left in the cache.
 class CrashLoop final : public ActiveFault {
 public:
     bool begin(FaultScene& scene) override {
-        CrashKind const kind = drawn_kind(scene);
+        CrashKind const kind = next_kind(scene);
         for (std::uint32_t const host : scene.hosts) {
             if (scene.processes.crash(host, kind)) {
                 victims_.push_back(Victim{host, scene.element.times});
@@ -166,8 +178,9 @@ public:
             if (!scene.cluster.is_running(victim.host)) {
                 victim.steps = 0;
                 victim.recovered = false;
+                victim.recovers = false;
+                victim.crash_at = scene.random.below(recovery_steps(scene.cluster, victim.host));
                 scene.processes.start(victim.host);
-                victim.crash_at = scene.random.below(crash_within_steps);
             }
             more = more || victim.left > 0;
         }
@@ -182,19 +195,21 @@ public:
         if (at == victims_.end() || at->left == 0 || !scene.cluster.is_running(host)) {
             return;
         }
-        bool const recovers = !scene.cluster.is_serving(host);
-        at->recovered = at->recovered || recovers;
+        // A recovery with fewer steps than were drawn is hit in its last one.
+        bool const was_recovering = std::exchange(at->recovers, !scene.cluster.is_serving(host));
+        bool const is_in_recovery = was_recovering || at->recovers;
+        at->recovered = at->recovered || is_in_recovery;
         ++at->steps;
-        if ((recovers && at->steps <= at->crash_at) || !scene.allowed) {
+        if ((at->recovers && at->steps <= at->crash_at) || !scene.allowed) {
             return;
         }
-        CrashKind const kind = drawn_kind(scene);
+        CrashKind const kind = next_kind(scene);
         if (!scene.processes.crash(host, kind)) {
             return;
         }
         --at->left;
         at->crashes += at->recovered ? 1U : 0U;
-        ended_in_recovery_ += recovers ? 1U : 0U;
+        ended_in_recovery_ += is_in_recovery ? 1U : 0U;
         scene.effective = ended_in_recovery_ >= 2;
         scene.stage_in(start_after);
     }
@@ -223,13 +238,24 @@ public:
 
 private:
     static constexpr Duration start_after{1'000'000};
-    static constexpr std::uint64_t crash_within_steps = 6;
+
+    /// About as many as a start takes: one for each disk operation of each log.
+    static std::uint64_t recovery_steps(const ClusterView& cluster, std::uint32_t host) {
+        constexpr std::uint64_t steps_per_log = 14;
+        std::uint64_t logs = 0;
+        for (std::uint32_t partition = 0; partition < cluster.partitions(); ++partition) {
+            logs += static_cast<std::uint64_t>(
+                std::ranges::count(cluster.replicas_of(partition), broker::BrokerId{host + 1}));
+        }
+        return steps_per_log * std::max<std::uint64_t>(logs, 1);
+    }
 
     struct Victim {
         std::uint32_t host = 0;
         std::uint32_t left = 0;      // crashes to come
         std::uint64_t steps = 0;     // of this incarnation
         std::uint64_t crash_at = 0;  // after so many of them
+        bool recovers = false;       // after its latest step
         bool recovered = false;      // this incarnation had a log to recover
         std::uint64_t crashes = 0;   // of such incarnations
     };
