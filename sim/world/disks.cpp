@@ -265,8 +265,16 @@ CrashReport Disks::lose_power(Host& host, const Survival& loss) {
         bool const most = *loss.remains == Remains::keep_all || *loss.remains == Remains::max_torn;
         names = most ? NamesFate::kept : NamesFate::lost;
     }
+    bool const is_checked =
+        checks_.enabled() && !syncs_may_lie(traits) && host.disk->damage().met() == 0;
+    if (is_checked) {
+        checks_.raft().before_honest_power_loss(host.number);
+    }
     CrashReport const report =
         host.disk->crash_power(shape, lost ? LieFate::lost : LieFate::come_true, names);
+    if (is_checked) {
+        checks_.raft().after_honest_power_loss(host.number);
+    }
     if (report.lies_lost) {
         losses_.disk(host.number).lost_synced_data = true;
     }

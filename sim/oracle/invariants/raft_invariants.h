@@ -38,6 +38,8 @@ public:
     /// Something became durable on this node.
     void on_disk(std::uint32_t node, PartitionId partition) { elections_.on_disk(node, partition); }
     void on_clean_stop(std::uint32_t node) { recovery_.on_clean_stop(node); }
+    void before_honest_power_loss(std::uint32_t node) { recovery_.before_honest_power_loss(node); }
+    void after_honest_power_loss(std::uint32_t node) { recovery_.after_honest_power_loss(node); }
     /// The node's memory is gone.
     void on_down(std::uint32_t node);
     /// Its disk is another one, and so it is another voter.

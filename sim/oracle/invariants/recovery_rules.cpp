@@ -6,6 +6,8 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+
 namespace brokersim {
 
 RecoveryRules::RecoveryRules(const Evidence& evidence)
@@ -110,6 +112,43 @@ void RecoveryRules::on_clean_stop(std::uint32_t node) {
     for (const broker::PartitionInfo& info : topics_.partitions()) {
         if (logs_.memory(node, info.id).last_index() != LogIndex{} && !logs_.has_ended(info.id)) {
             compare_with_disk(Rule::b15, node, info.id, "stopped gracefully, leaving");
+        }
+    }
+}
+
+void RecoveryRules::before_honest_power_loss(std::uint32_t node) {
+    synced_.assign(topics_.partitions().size(), End{});
+    for (const broker::PartitionInfo& info : topics_.partitions()) {
+        if (logs_.has_ended(info.id) || losses_.lost_any(info.id)) {
+            continue;  // the node may be removing committed entries, legally
+        }
+        const InfoLog& committed = logs_.committed(info.id);
+        const FoldedLog& durable = truth_.durable_log(node, info.id);
+        LogIndex last = std::min(committed.last_index(), durable.last_index());
+        while (last != LogIndex{} && !durable.holds(last, committed.at(last)->chain)) {
+            last = last.previous();
+        }
+        if (last != LogIndex{}) {
+            synced_[info.id.value()] = End{last, committed.at(last)->chain};
+        }
+    }
+}
+
+void RecoveryRules::after_honest_power_loss(std::uint32_t node) {
+    for (const broker::PartitionInfo& info : topics_.partitions()) {
+        End const synced = synced_[info.id.value()];
+        if (synced.index == LogIndex{}) {
+            continue;
+        }
+        const FoldedLog& left = truth_.durable_log(node, info.id);
+        violations_.checked(Rule::r24);
+        if (!left.holds(synced.index, synced.chain)) {
+            violations_.about(info.id, synced.index).add("R24.synced", node, [&] {
+                return fmt::format(
+                    "n{} had synced the committed entry {} of {}; after a power loss its log ends "
+                    "at {}, although its disk lost nothing that was synced",
+                    node, synced.index.value(), topics_.label(info.id), left.last_index().value());
+            });
         }
     }
 }

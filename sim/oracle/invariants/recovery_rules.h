@@ -21,6 +21,10 @@ public:
     void on_recovered(std::uint32_t node, const broker::Replica& current, bool damage_met);
     /// The node stopped gracefully: what its memory holds must be durable.
     void on_clean_stop(std::uint32_t node);
+    /// The node is about to lose power, and its disk has never lied or shown damage.
+    void before_honest_power_loss(std::uint32_t node);
+    /// The disk must still hold the committed entries that were durable before.
+    void after_honest_power_loss(std::uint32_t node);
 
 private:
     struct End {
@@ -45,6 +49,7 @@ private:
     void compare_with_disk(Rule rule, std::uint32_t node, PartitionId partition, const char* when);
 
     std::vector<Found> found_;  // by replica
+    std::vector<End> synced_;   // by partition, during a power loss
 };
 
 }  // namespace brokersim

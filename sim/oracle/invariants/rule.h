@@ -85,7 +85,9 @@
 // R24 RecoverSound: recovery_rules.h
 //     A node recovers all that could be read on its disk when it started (entries, term and vote),
 //     and its disk then holds just that durably. Only where the disk is damaged, and with a floor
-//     that says so, may it recover less: all that stood before the first damage.
+//     that says so, may it recover less: all that stood before the first damage. A node does
+//     not destroy what it has synced: a power loss of an honest disk takes no committed entry that
+//     was durable there.
 // R25 AsyncCompletionSafe: beliefs.h, sim/world/steps.cpp
 //     What a node counts as stable of its own log is stored on its disk, entry for entry. A
 //     completion of an earlier log, or of a sync that was submitted before the write completed,

@@ -45,6 +45,27 @@ TEST_CASE("R24: a recovery truncates too much, and its disk agrees", "[sim]") {
     }
 }
 
+TEST_CASE("R24: a power loss of an honest disk takes a committed entry that was synced", "[sim]") {
+    for (bool const takes : {false, true}) {
+        WatchedCluster cluster{0, 1, 1};
+        cluster.elect(1);
+        cluster.settle();
+        DiskImage const older = cluster.disk(1).files().image();
+        cluster.produce(1, "a");
+        cluster.settle();
+
+        cluster.raft.before_honest_power_loss(1);
+        if (takes) {
+            cluster.disk(1).replace(older);
+        } else {
+            cluster.disk(1).crash_power();
+        }
+        cluster.raft.after_honest_power_loss(1);
+
+        CHECK(cluster.fired_all() == (takes ? "R24" : ""));
+    }
+}
+
 TEST_CASE("R24: only a damaged disk may count as damaged", "[sim]") {
     for (bool const is : {false, true}) {
         WatchedCluster cluster{0, 1, 1};
