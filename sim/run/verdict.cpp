@@ -92,6 +92,12 @@ std::string_view why_idle(const ElementState& state) {
                             : "it fired, and there was nothing in flight that it could change";
 }
 
+/// Why the judge found neither a violation nor a proof.
+std::string_view why_unproven(const reports::Judgement& judgement) {
+    return judgement.count(Code::unseen) > 0 ? "no client read where an acknowledged message lies"
+                                             : "nothing was acknowledged, and nothing was read";
+}
+
 }  // namespace
 
 void add_void(RunResult& result, VoidReason kind, std::string text) {
@@ -204,8 +210,9 @@ void decide(RunResult& result, const Ending& ending) {
                (result.judgement.verdict == reports::Verdict::inconclusive &&
                 !(ending.all_excused && result.judgement.count(Code::vacuous) > 0))) {
         result.verdict = RunVerdict::inconclusive;
-        result.inconclusive_reasons.emplace_back(
-            ending.drained ? "the judge could not say" : "not every partition was read to its end");
+        result.inconclusive_reasons.emplace_back(ending.drained
+                                                     ? why_unproven(result.judgement)
+                                                     : "not every partition was read to its end");
     } else {
         result.verdict = RunVerdict::pass;
     }
