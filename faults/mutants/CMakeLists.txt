@@ -22,6 +22,7 @@ set(mutant_names
     boot-trusts-the-cache
     cache-believed-twice
     candidate-shows-unsynced-tail
+    chunk-offset-only-grows
     commit-before-prev-check
     commit-needs-half
     commit-waits-for-everybody
@@ -30,6 +31,7 @@ set(mutant_names
     compressed-batch-unopened
     confirmed-probe-counts-late
     conflict-replaces-one-entry
+    copied-frame-cut-short
     cut-keeps-stable
     damage-forgotten-by-restart
     dedup-window-of-one
