@@ -6,6 +6,7 @@
 #include "sim/engine/check_tripped.h"
 #include "sim/faults/fault_engine.h"
 #include "sim/oracle/observer.h"
+#include "sim/oracle/post_mortem/step.h"
 #include "sim/world/announcements.h"
 #include "sim/world/cluster.h"
 #include "sim/world/processes.h"
@@ -128,6 +129,7 @@ bool Steps::keeps_new_entries(const Host& host) {
 void Steps::on_tripped_check(Host& host, const broker::CheckFailure& failure) {
     bool const excused = failure.takes_quorum && checks_.losses().silently_exceeded();
     if (!excused) {
+        checks_.violations().by(failed_precondition(failure));
         checks_.violations().add_check(place_of(failure), host.number, [&] {
             return fmt::format("{}:{}: {} failed in {}", file_of(failure), failure.line,
                                failure.condition, failure.function);

@@ -93,7 +93,7 @@ PLANTED_BUGS = {
     "fetch_offset_misplaced": "fetch-offset-of-32-bits",
     "deleted_record_found": "lookup-finds-deleted",
     "wrong_record_of_batch": "compressed-batch-unopened",
-    "wrong_batch_found": "append-time-ignored",
+    "wrong_answer_by_time": "append-time-ignored",
 }
 # Their own scenarios break another rule first, and stop the broker.
 IN_SWARM = {"commit-before-prev-check", "sync-completion-aba"}

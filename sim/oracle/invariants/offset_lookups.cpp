@@ -72,7 +72,7 @@ void OffsetLookups::on_answer(const RequestTag& tag,
     }
     bool const is_in_batch = committed.index_of(given.offset) == committed.index_of(right.offset);
     violations_.by(
-        Mechanisms{Mechanism::wrong_batch_found}
+        Mechanisms{Mechanism::wrong_answer_by_time}
             .add_if(given.offset >= 0 && given.offset < committed.at(last)->log_start,
                     Mechanism::deleted_record_found)
             .add_if(is_in_batch && given.offset < right.offset, Mechanism::wrong_record_of_batch));

@@ -125,8 +125,15 @@ void SnapshotRules::check_producers(std::uint32_t node, const broker::Replica& r
     fold->term = log.last_term();
     violations_.checked(Rule::b10);
     if (fold->state.hash() != replica.producers().hash()) {
-        violations_.by(Mechanisms{}.add_if(replica.producers().producers().empty(),
-                                           Mechanism::producers_missing));
+        auto const base =
+            broker::decode_partition_state(log.snapshot().state, log.start(), producer_options_);
+        bool const has_none = replica.producers().producers().empty();
+        bool const base_has_none =
+            log.start() > LogIndex{} && base && base->producers.producers().empty();
+        violations_.by(
+            Mechanisms{}
+                .add_if(has_none, Mechanism::producers_missing)
+                .add_if(!has_none && base_has_none, Mechanism::snapshot_lacks_producers));
         violations_.add("B10", node, [&] {
             return fmt::format("n{}: the producer table of {} is not the fold of its log", node,
                                topics_.label(partition));

@@ -104,7 +104,7 @@ namespace brokersim {
     X(fetch_offset_misplaced, "a leader looks for the offset of a fetch in the wrong entry")       \
     X(deleted_record_found, "a look-up by time finds a record below the log start")                \
     X(wrong_record_of_batch, "a look-up by time finds the right batch, and a wrong record in it")  \
-    X(wrong_batch_found, "a look-up by time does not find the right batch")
+    X(wrong_answer_by_time, "a look-up by time returns a wrong offset or timestamp")
 // clang-format on
 
 enum class Mechanism : std::uint8_t {

@@ -1,12 +1,10 @@
 // Looks at the message that the broker handles, and at its Raft state.
 #include "sim/oracle/post_mortem/step.h"
 
-#include "broker_core/protocol/frame.h"
-#include "broker_core/protocol/produce.h"
-#include "sim/clients/request_parts.h"
 #include "sim/oracle/invariants/message_rules.h"
 
 #include <algorithm>
+#include <string_view>
 #include <variant>
 
 namespace brokersim {
@@ -84,8 +82,13 @@ Mechanisms early_confirmation(const Evidence& evidence, const Scene& scene, cons
         evidence.truth.written_log(scene.number, breach.partition).last_index() >= breach.index;
     bool const follows_sync = std::get_if<broker::DiskDone>(scene.event) != nullptr &&
                               scene.disk->faults().answers.last_is_log_sync;
+    // No completed write explains a reply that names more entries than its append had.
+    Handled const handled = handled_by(scene);
+    bool const exceeds_append = handled.replica == replica &&
+                                handled.message.kind == raft::MessageKind::append &&
+                                breach.index > handled.message.index + handled.message.count;
     return Mechanisms{Mechanism::confirmed_ahead_of_log, Mechanism::message_before_log}.add_if(
-        is_written && !follows_sync, Mechanism::confirmed_at_write);
+        is_written && !follows_sync && !exceeds_append, Mechanism::confirmed_at_write);
 }
 
 /// A node has sent a term that its disk lacks. The log is at fault if it reports that term as
@@ -118,33 +121,19 @@ Mechanisms broken_step(const Evidence& evidence, const Scene& scene) {
                     Mechanism::commit_by_append)
             .add_if(kind == raft::MessageKind::snapshot, Mechanism::install_breaks_down);
     }
-    if (std::get_if<broker::DiskDone>(scene.event) != nullptr) {
-        return Mechanisms{}.add_if(scene.disk->faults().answers.last_is_read,
-                                   Mechanism::read_back_breaks_down);
-    }
-    const auto* const request = std::get_if<broker::RequestReceived>(scene.event);
-    if (request == nullptr) {
-        return {};
-    }
-    auto const frame = broker::protocol::decode_request_frame(request->frame);
-    if (!frame ||
-        frame->header.api_key != static_cast<std::int16_t>(broker::protocol::ApiKey::produce)) {
-        return {};
-    }
-    auto const produce =
-        broker::protocol::decode_produce_request(frame->body, frame->header.api_version);
-    bool follows = false;
-    for (const broker::PartitionInfo& info : evidence.topics.partitions()) {
-        if (part_about(produce, evidence.topics, info.id.value()) == nullptr) {
-            continue;
-        }
-        const broker::Replica* const replica = scene.serving(info.id);
-        follows = follows || (replica != nullptr && !replica->raft().accepts_proposals());
-    }
-    return Mechanisms{}.add_if(follows, Mechanism::produce_at_follower);
+    return Mechanisms{}.add_if(std::get_if<broker::DiskDone>(scene.event) != nullptr &&
+                                   scene.disk->faults().answers.last_is_read,
+                               Mechanism::read_back_breaks_down);
 }
 
 }  // namespace
+
+Mechanisms failed_precondition(const broker::CheckFailure& failure) {
+    // Only the path of a produce request has these, whichever event lets the request go on.
+    std::string_view const condition = failure.condition;
+    return Mechanisms{}.add_if(condition == "leads()" || condition == "accepts_proposals()",
+                               Mechanism::produce_at_follower);
+}
 
 Mechanisms wrong_step(const Evidence& evidence, const Scene& scene, const Breach& breach) {
     if (breach.id == "CHECK") {

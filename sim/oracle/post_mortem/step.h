@@ -1,6 +1,7 @@
 // The post-mortem of one step: what a broker has miscounted, or sent too early.
 #pragma once
 
+#include "broker_core/base/check.h"
 #include "sim/oracle/invariants/checker.h"
 #include "sim/oracle/post_mortem/scene.h"
 
@@ -9,5 +10,8 @@ namespace brokersim {
 /// Requires that the logs of all brokers tell the truth (storage.h). Empty: nothing fits.
 [[nodiscard]] Mechanisms wrong_step(const Evidence& evidence, const Scene& scene,
                                     const Breach& breach);
+
+/// What the condition of a failed CHECK says by itself.
+[[nodiscard]] Mechanisms failed_precondition(const broker::CheckFailure& failure);
 
 }  // namespace brokersim

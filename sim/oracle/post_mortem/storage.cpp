@@ -243,7 +243,8 @@ std::optional<Mechanism> flaw_of(const ReplicaFiles& files, const FileContents& 
             return Mechanism::frames_behind_gap;
         }
     }
-    bool const is_claimed = claims_torn_tail(*chain.back(), contents.at(chain.back()->inode));
+    bool const is_claimed = frontier_is_ahead(*chain.back()) ||
+                            claims_torn_tail(*chain.back(), contents.at(chain.back()->inode));
     return is_claimed ? std::optional{Mechanism::frontier_ahead} : std::nullopt;
 }
 
