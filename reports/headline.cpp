@@ -4,6 +4,7 @@
 #include <fmt/core.h>
 
 #include <array>
+#include <utility>
 
 namespace brokersim::reports {
 namespace {
@@ -42,6 +43,19 @@ constexpr std::array<Words, anomaly_count> words = {{
 
 constexpr std::size_t kinds_max = 2;
 
+/// What the settings and the faults of the run allow, such as a copy without idempotence.
+std::string legal_damage(const Judgement& judgement) {
+    std::string text;
+    for (auto const& [code, verb] :
+         {std::pair{Code::lost_excused, "lost"}, std::pair{Code::duplicate_allowed, "doubled"}}) {
+        if (std::size_t const count = judgement.count(code); count > 0) {
+            text += fmt::format("{}{} {} {} legally", text.empty() ? "" : ", ", count,
+                                count == 1 ? "message" : "messages", verb);
+        }
+    }
+    return text;
+}
+
 }  // namespace
 
 std::string client_damage(const Judgement& judgement) {
@@ -59,10 +73,15 @@ std::string client_damage(const Judgement& judgement) {
 }
 
 std::string client_headline(const Judgement& judgement, RunIs run) {
-    std::string const damage = client_damage(judgement);
-    return !damage.empty()       ? damage
-           : run == RunIs::sound ? "no acknowledged message lost or doubled"
-                                 : "no client saw a message lost or doubled";
+    if (std::string damage = client_damage(judgement); !damage.empty()) {
+        return damage;
+    }
+    if (std::string legal = legal_damage(judgement); !legal.empty()) {
+        return legal;
+    }
+    bool const is_proven = run == RunIs::sound && judgement.count(Code::unseen) == 0;
+    return is_proven ? "no acknowledged message lost or doubled"
+                     : "no client saw a message lost or doubled";
 }
 
 }  // namespace brokersim::reports

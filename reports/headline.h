@@ -15,8 +15,9 @@ std::string client_damage(const Judgement& judgement);
 /// Whether an invariant is broken, of which clients may have seen nothing.
 enum class RunIs : std::uint8_t { sound, broken };
 
-/// The same, and a sentence if the judge found nothing: "no acknowledged message lost or doubled",
-/// or of a broken run "no client saw a message lost or doubled".
+/// The same, and a sentence if the judge found no anomaly: "61 messages lost legally", "no
+/// acknowledged message lost or doubled", or, if the run is broken or a message was never read, "no
+/// client saw a message lost or doubled".
 std::string client_headline(const Judgement& judgement, RunIs run);
 
 }  // namespace brokersim::reports

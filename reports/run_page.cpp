@@ -4,7 +4,6 @@
 #include "files/installation.h"
 #include "reports/escape.h"
 #include "reports/explain.h"
-#include "reports/headline.h"
 #include "reports/lanes.h"
 #include "reports/page.h"
 #include "reports/run_chart.h"
@@ -87,7 +86,7 @@ std::string head(const RunPage& page) {
     const Repro& repro = page.repro;
     bool const failed = !repro.violated.empty();
     std::string headline = page.damage.empty() ? repro.scenario_name : page.damage;
-    if (failed && page.damage == client_headline(Judgement{}, RunIs::broken)) {
+    if (failed && page.is_harmless) {
         headline = fmt::format("{} broken, {}", repro.violated.front(), page.damage);
     }
     std::string out = fmt::format("<h1><span class=\"verdict {}\">{}</span> {}</h1>\n",

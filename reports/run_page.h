@@ -19,7 +19,8 @@ struct RunPage {
     std::string subject;  // bundle, or scenario and seed, as typed on a command line
     std::string damage;   // client_headline(); empty if the run was not judged
     const FutureCurve* futures = nullptr;  // nullptr: not asked for
-    std::string suspects;  // the functions that `locate` ranked; empty: it was not asked
+    std::string suspects;      // the functions that `locate` ranked; empty: it was not asked
+    bool is_harmless = false;  // the judge found no anomaly
 };
 
 /// The same run gives the same bytes.

@@ -129,9 +129,10 @@ std::string page_of(const BundleOf& of, const RunResult& result, const reports::
     }
     auto const run = result.violated.empty() ? reports::RunIs::sound : reports::RunIs::broken;
     std::string const damage = result.judged ? reports::client_headline(result.judgement, run) : "";
+    bool const is_harmless = result.judged && result.judgement.anomalies.empty();
     return reports::run_page(reports::RunPage{repro, timeline, result.diagnosis, story,
                                               report_text(result), subject, damage, extras.futures,
-                                              extras.suspects});
+                                              extras.suspects, is_harmless});
 }
 
 namespace {

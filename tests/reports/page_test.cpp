@@ -182,8 +182,9 @@ TEST_CASE("the line of committed entries ends at the last one") {
 TEST_CASE("a failure that no client noticed begins with the broken rule") {
     Timeline const timeline = fail_over();
     Repro const repro = repro_of("one");
-    std::string const page = run_page(RunPage{repro, timeline, Diagnosis{}, "", "", "runs/x",
-                                              client_headline(Judgement{}, RunIs::broken)});
+    std::string const page =
+        run_page(RunPage{repro, timeline, Diagnosis{}, "", "", "runs/x",
+                         client_headline(Judgement{}, RunIs::broken), nullptr, "", true});
     CHECK(page.find("</span> R4 broken, no client saw a message lost or doubled</h1>") !=
           std::string::npos);
 }
@@ -283,6 +284,19 @@ TEST_CASE("the headline counts what clients saw") {
     judgement.anomalies = {Finding{Code::lost_acked, {}}, Finding{Code::lost_acked, {}},
                            Finding{Code::duplicate, {}}};
     CHECK(client_damage(judgement) == "2 acknowledged messages lost, 1 message doubled");
+}
+
+TEST_CASE("the headline denies no loss that is legal or unproven") {
+    Judgement judgement;
+    judgement.notes = {Finding{Code::unseen, {}}};
+    CHECK(client_headline(judgement, RunIs::sound) == "no client saw a message lost or doubled");
+    judgement.notes = {Finding{Code::duplicate_allowed, {}}, Finding{Code::lost_excused, {}},
+                       Finding{Code::lost_excused, {}}};
+    for (RunIs const run : {RunIs::sound, RunIs::broken}) {
+        CHECK(client_headline(judgement, run) ==
+              "2 messages lost legally, 1 message doubled legally");
+    }
+    CHECK(client_damage(judgement).empty());
 }
 
 TEST_CASE("the same run gives the same page") {
