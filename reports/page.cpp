@@ -37,7 +37,7 @@ svg .soft{fill:var(--soft)}.leads{fill:var(--leads)}.follows{fill:var(--follows)
 .station{fill:var(--paper);stroke:var(--ink)}.commit{fill:none;stroke:var(--leads);stroke-width:1.6}
 .commit.b1{stroke-dasharray:6 3}.commit.b2{stroke-dasharray:2 2}.commit.b3{stroke-dasharray:8 2 2 2}
 @media(max-width:600px){body{padding:8px 12px}}
-@media print{body{max-width:none}details{display:block}svg{min-width:0}
+@media print{body{max-width:none}details{display:block}svg{min-width:0}h2{break-after:avoid}
 pre{white-space:pre-wrap;overflow-wrap:anywhere;font-size:10px}td{overflow-wrap:anywhere}}
 )";
 

@@ -10,6 +10,12 @@ class Picture {
         this.select();
         this.frame(this.range || this.closeUp());
         window.addEventListener("resize", () => this.draw());
+        for (const name of ["beforeprint", "afterprint"]) {
+            window.addEventListener(name, () => {
+                this.printing = name === "beforeprint";
+                this.draw();
+            });
+        }
         window.addEventListener("hashchange", () => {
             if (location.hash !== this.written) {
                 this.readLink();
@@ -171,7 +177,9 @@ class Picture {
 
     draw() {
         this.view.event = this.choice.event;
-        this.drawing = draw(this.run, Math.max(this.canvas.clientWidth, 280), this.view);
+        // Paper is finer than a screen, and a wide drawing fits on the page of the headline.
+        const width = this.printing ? 1100 : Math.max(this.canvas.clientWidth, 280);
+        this.drawing = draw(this.run, width, this.view);
         this.canvas.replaceChildren(this.drawing.svg);
     }
 

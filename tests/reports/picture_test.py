@@ -104,6 +104,17 @@ class Failure(unittest.TestCase):
         self.assertEqual(seen["found"], seen["mark"])
         self.assertIn("broken rule", seen["texts"])
 
+    def test_a_print_is_drawn_wide_whatever_the_window(self):
+        seen = self.see("""
+            const width = () => document.querySelector(".canvas svg").viewBox.baseVal.width;
+            return ["resize", "beforeprint", "resize", "afterprint"].map((name) => {
+                window.dispatchEvent(new Event(name));
+                return width();
+            });
+        """, width=600)
+        self.assertLess(seen[0], 600)
+        self.assertEqual(seen[1:], [1100, 1100, seen[0]])
+
     def test_a_link_opens_the_same_event_and_filters(self):
         first = self.see("""
             press("ArrowRight"); press("ArrowRight"); press("+");
