@@ -11,6 +11,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include <algorithm>
 #include <cstdio>
 #include <unistd.h>
 
@@ -78,6 +79,7 @@ struct FindingWords {
                             "for git bisect: exit 0 if the failure is gone, 1 if its signature is "
                             "the same, else 125");
         replay_app.add_flag("--watch", replay.watch, "replay after every build, until Ctrl-C");
+        replay_app.add_flag("--watched", watched)->group("");
         locate_app
             .add_option("subject", locate.subject,
                         "a bundle (folder or repro.json), or a scenario; needs the build of "
@@ -137,6 +139,7 @@ struct FindingWords {
     std::string seed;
     std::string log = "none";
     std::string until;
+    bool watched = false;  // by the process that started this one
     std::string break_at;
     std::string branch_at;
 };
@@ -182,13 +185,17 @@ ExitCode FindingCli::run(const std::vector<std::string>& arguments) const {
     replay.words.break_at = event_or_throw("--break-at", words_->break_at);
     replay.words.branch_at = event_or_throw("--branch-at", words_->branch_at);
     if (!replay.watch) {
+        replay.watch = words_->watched;
         return replay_command(replay, arguments);
     }
     NextBuild const next;
     if (isatty(STDERR_FILENO) != 0) {
         std::fputs("\x1b[H\x1b[2J", stderr);  // one screen for each build
     }
-    ExitCode const code = replay_command(replay, arguments);
+    // The executable of a planted bug replays once: this one waits, and has it built again.
+    std::vector<std::string> once = arguments;
+    std::ranges::replace(once, std::string{"--watch"}, std::string{"--watched"});
+    ExitCode const code = replay_command(replay, once);
     std::fputs("\nwaiting for the next build; Ctrl-C stops\n", stderr);
     next.become(arguments);
     return code;

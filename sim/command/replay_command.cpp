@@ -268,6 +268,9 @@ void number_events(const Subject& subject, ReplayCommand& command) {
     std::uint64_t const fail = from_failure ? failed_at(subject) : 0;
     command.until = parse_event(words.until, fail);
     command.break_at = parse_event(words.break_at, fail);
+    if (command.break_at == 0U) {
+        command.break_at = 1;  // the first event; FAIL-200 may lie before it
+    }
     command.branch_at = parse_event(words.branch_at, fail);
 }
 

@@ -89,6 +89,8 @@ def test_failure_in_time():
         before = run(*one, "--break-at", "FAIL-5")
         expect("--break-at counts back from the failure", before.returncode == -signal.SIGTRAP
                and re.search(r"--break-at \d+, then run", before.stderr), before.stderr)
+        expect("--break-at stops at the first event if it counts back beyond it",
+               run(*one, "--break-at", "FAIL-99999999").returncode == -signal.SIGTRAP)
         debugged = re.search(r"gdb --args (\S+)", before.stderr).group(1)
         expect("the program for the debugger has source lines",
                b".debug_line\0" in Path(debugged).read_bytes(), debugged)
@@ -250,12 +252,10 @@ def test_exports():
            run("export", "standard", "--format", "jepsen").returncode == 2)
 
 
-def test_watch():
+def watch_two_builds(program, scenario, seed):
     """A replay begins anew when the program was built again: here, when it is replaced."""
-    program = WORK / "watched" / "brokersim"
-    program.parent.mkdir()
     shutil.copy(EXE, program)
-    with subprocess.Popen([program, "replay", "standard", "--seed", "1", "--watch"], cwd=ROOT,
+    with subprocess.Popen([program, "replay", scenario, "--seed", seed, "--watch"], cwd=ROOT,
                           stderr=subprocess.PIPE, stdout=subprocess.DEVNULL, text=True) as watch:
         def seen(words):
             return any(words in line for line in iter(watch.stderr.readline, ""))
@@ -267,5 +267,20 @@ def test_watch():
         watch.kill()
 
 
+def test_watch():
+    (WORK / "watched").mkdir()
+    watch_two_builds(WORK / "watched" / "brokersim", "standard", "1")
+
+
+def test_watch_planted():
+    """`./dev run` builds the clean program only, so that is the one to watch."""
+    for scenario, _, line in planted(["canaries/ack-on-write"]):
+        folder = WORK / "watched-planted"
+        (folder / "mutants").mkdir(parents=True)
+        shutil.copy(Path(EXE).with_name("mutants") / "brokersim-ack-on-write", folder / "mutants")
+        watch_two_builds(folder / "brokersim", scenario, line["seed"])
+
+
 main([test_replay_options, test_exports, test_watch],
-     [test_findings, test_failure_in_time, test_last_lines, test_changed_source])
+     [test_findings, test_failure_in_time, test_last_lines, test_changed_source,
+      test_watch_planted])
