@@ -16,9 +16,9 @@ std::string findings_of(const Summary& summary) {
     std::string out;
     for (const SummaryFinding& finding : summary.findings) {
         out += fmt::format(
-            "<h3><code>{}</code> <span class=\"{}\">{}</span></h3>\n<p>{}{} seeds. "
-            "{}</p>\n",
-            escape_xml(title_of(finding.row)),
+            "<{0}><code>{1}</code> <span class=\"{2}\">{3}</span></{0}>\n<p>{4}{5} seeds. "
+            "{6}</p>\n",
+            finding.is_repeated ? "h4" : "h3", escape_xml(title_of(finding.row)),
             finding.state == SummaryFinding::State::known ? "soft" : "bad", name_of(finding.state),
             finding.is_repeated ? "Probably the same bug as above. " : "", finding.row.seeds,
             escape_xml(finding.note));

@@ -149,9 +149,10 @@ std::string summary_markdown(const Summary& summary) {
     for (const SummaryFinding& finding : summary.findings) {
         const SeedResult& shortest = finding.row.shortest.front();
         sections.push_back(fmt::format(
-            "## {}\n\n{}{}{}; {} seeds; scenario {}; {} events\n\n{}\n\n{}"
+            "{} {}\n\n{}{}{}; {} seeds; scenario {}; {} events\n\n{}\n\n{}"
             "```sh\n{}\n```\n\n",
-            escape_markdown(title_of(finding.row)), name_of(finding.state),
+            finding.is_repeated ? "###" : "##", escape_markdown(title_of(finding.row)),
+            name_of(finding.state),
             finding.note.empty() ? "" : ": " + escape_markdown(finding.note),
             finding.is_repeated ? ", probably the same bug as above" : "", finding.row.seeds,
             escape_markdown(shortest.scenario), shortest.events, escape_markdown(shortest.summary),
@@ -256,9 +257,11 @@ std::string closing_text(const Summary& summary, std::string_view folder) {
         text += "NOT DETERMINISTIC  " + difference + "\n";
     }
     for (const Canary& canary : summary.canaries) {
-        broker::append_text(text, "{} {:<36} {} in {} of {} seeds\n",
-                            canary.mutant.empty() ? "control" : "canary", canary.scenario,
-                            canary.is_found() ? "found" : "NOT FOUND", canary.found, canary.seeds);
+        broker::append_text(
+            text, "{} {:<36} {} {} seeds\n", canary.mutant.empty() ? "control" : "canary",
+            canary.scenario,
+            canary.is_found() ? fmt::format("found in {} of", canary.found) : "NOT FOUND in",
+            canary.seeds);
         for (const std::string& signature : canary.signatures) {
             text += "  " + signature + "\n";
         }

@@ -1,6 +1,7 @@
 // Which failures a campaign lists as one bug, in its summary and in JUnit.
 #include "reports/bugs.h"
 
+#include "reports/campaign_page.h"
 #include "reports/groups.h"
 #include "reports/merge.h"
 #include "reports/summary.h"
@@ -151,6 +152,8 @@ TEST_CASE("summary: signatures of one group stand together, and count as one bug
     std::string const text = closing_text(summary, "runs/x");
     CHECK(text.find("3 signatures that are not known, probably of 2 bugs") != std::string::npos);
     CHECK(text.find("probably the same bug: R20/") != std::string::npos);
+    CHECK(summary_markdown(summary).find("\n### R20/") != std::string::npos);
+    CHECK(campaign_page(summary).find("<h4><code>R20/") != std::string::npos);
 }
 
 TEST_CASE("junit: seeds that fail alike are one case", "[summary]") {
