@@ -43,7 +43,8 @@ std::vector<std::string> values_of(const std::string& type) {
 std::vector<Option> options_of(const CLI::App& app) {
     std::vector<Option> options;
     for (const CLI::Option* const option : app.get_options()) {
-        if (!option->get_lnames().empty()) {
+        bool const is_hidden = option->get_group().empty();
+        if (!option->get_lnames().empty() && !is_hidden) {
             options.push_back(Option{"--" + option->get_lnames().front(), option->get_description(),
                                      option->get_expected_max() > 0,
                                      values_of(option->get_type_name())});
