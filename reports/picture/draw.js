@@ -162,7 +162,7 @@ class Drawing {
 
     /// The life of a message: thick lines along the lanes, a point and a word at each station.
     life(stations) {
-        const {y} = this.layout;
+        const {y, gutter} = this.layout;
         const extent = new Map();
         const seen = new Set();
         const ends = new Map();
@@ -174,7 +174,8 @@ class Drawing {
         }
         for (const [node, [first, last]] of extent) {
             if (this.shows(first, last)) {
-                const line = `M${this.x(first)},${y(node)}H${this.x(last)}`;
+                const [from, to] = [first, last].map((at) => Math.max(this.x(at), gutter));
+                const line = `M${from},${y(node)}H${to}`;
                 this.add("path", {class: "life-edge", d: line});
                 this.add("path", {class: "life", d: line});
             }

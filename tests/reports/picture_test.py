@@ -104,6 +104,21 @@ class Failure(unittest.TestCase):
         self.assertEqual(seen["found"], seen["mark"])
         self.assertIn("broken rule", seen["texts"])
 
+    def test_the_life_of_a_message_leaves_the_names_of_the_lanes_free(self):
+        seen = self.see("""
+            const boxes = (place) => [...document.querySelectorAll(place)].map((one) =>
+                one.getBBox());
+            const gaps = [];
+            for (let step = 0; step < 12; ++step) {
+                press("+");
+                press("ArrowRight", {shiftKey: true});
+                const names = Math.max(...boxes(".lane").map((box) => box.x + box.width));
+                gaps.push(...boxes(".life").map((box) => box.x - names));
+            }
+            return gaps;
+        """)
+        self.assertGreaterEqual(min(seen), 0)
+
     def test_a_print_is_drawn_wide_whatever_the_window(self):
         seen = self.see("""
             const width = () => document.querySelector(".canvas svg").viewBox.baseVal.width;
