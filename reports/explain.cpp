@@ -287,10 +287,13 @@ std::string cause_sentence(const Timeline& timeline, const Diagnosis& diagnosis)
         }
         const Partition& partition =
             timeline.partitions[timeline.messages[ladder.message].partition];
+        // The partition may have got more members than it began with.
+        bool const has_grown = std::max(written, synced) > partition.replicas;
         text = fmt::format(
             "n{} sent success at event {}; by then the message was written on {} and synced on {} "
-            "of {} brokers",
-            promise->node, promise->event, written, synced, partition.replicas);
+            "{}brokers",
+            promise->node, promise->event, written, synced,
+            has_grown ? "" : fmt::format("of {} ", partition.replicas));
     } else if (const Rung* const furthest = furthest_station(ladder)) {
         text = fmt::format("no broker sent success; the message got as far as \"{}\"{} at event {}",
                            name_of(furthest->step),

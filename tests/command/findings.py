@@ -100,6 +100,19 @@ def test_failure_in_time():
                futures.returncode == 0 and len(shares) > 5 and shares[-1] > 0, futures.stdout)
 
 
+def test_copies_are_told_right():
+    """How far the leader's own copy had got, and how many brokers had one."""
+    for scenario, words in (("commit-needs-half", "brokers, synced to its own disk"),
+                            ("acks-all-as-one", "brokers, written but not synced to its own disk")):
+        for path, _, line in planted([f"canaries/{scenario}"]):
+            told = run("replay", path, "--seed", line["seed"]).stderr
+            expect(f"{scenario}: {words}", words in told, told)
+    for path, _, _ in planted(["canaries/duplicate-acked-early"]):
+        told = run("replay", path, "--seed", 1).stderr  # a voter was added
+        counts = re.search(r"synced on (\d)(?: of (\d))? brokers", told)
+        expect("no more copies than brokers", counts and counts[1] <= (counts[2] or "9"), told)
+
+
 def test_last_lines():
     """Commands end with the marked lanes, the verdict, the cause and a next command."""
     for scenario, _, line in planted(PLANTED[-1:]):
@@ -283,4 +296,4 @@ def test_watch_planted():
 
 main([test_replay_options, test_exports, test_watch],
      [test_findings, test_failure_in_time, test_last_lines, test_changed_source,
-      test_watch_planted])
+      test_watch_planted, test_copies_are_told_right])

@@ -105,6 +105,8 @@ void SendInvariants::check_ack_all(std::uint32_t node, const RequestTag& tag, st
         };
         bool const is_written =
             held != nullptr && truth_.written_log(node, partition).holds(own, held->chain);
+        bool const is_synced =
+            held != nullptr && truth_.durable_log(node, partition).holds(own, held->chain);
         violations_.by(early_ack()).add("R16", node, [&] {
             return fmt::format(
                 "n{} acknowledged offset {} of {} (acks=all) while it was stored on {} of {} "
@@ -112,6 +114,7 @@ void SendInvariants::check_ack_all(std::uint32_t node, const RequestTag& tag, st
                 node, offset, topics_.label(partition),
                 std::count_if(voters.begin(), voters.end(), is_durable_on), voters.size(),
                 held == nullptr ? "and its own log does not reach that offset"
+                : is_synced     ? "synced to its own disk"
                 : is_written    ? "written but not synced to its own disk"
                                 : "never written to its own disk");
         });
