@@ -20,7 +20,7 @@ CrashKind next_kind(FaultScene& scene) {
 }
 
 /// The kind of all crashes of the element, which keeps it for reports.
-CrashKind drawn_kind(FaultScene& scene) {
+CrashKind kind_for_all(FaultScene& scene) {
     CrashKind const kind = next_kind(scene);
     if (scene.element.crash == CrashKind::mixed) {
         scene.element.crash = kind;
@@ -38,7 +38,7 @@ public:
         if (ordered && scene.cluster.brokers() < 2) {
             return false;
         }
-        CrashKind const kind = drawn_kind(scene);
+        CrashKind const kind = kind_for_all(scene);
         bool acted = false;
         for (std::uint32_t const host : scene.hosts) {
             acted = scene.processes.crash(host, kind) || acted;
@@ -145,7 +145,7 @@ private:
         if (scene.element.graceful) {
             taken_ = scene.processes.stop(host);
         } else {
-            taken_ = scene.processes.crash(host, drawn_kind(scene));
+            taken_ = scene.processes.crash(host, kind_for_all(scene));
         }
         scene.stage_in(scene.element.by);
     }
@@ -178,7 +178,7 @@ public:
             if (!scene.cluster.is_running(victim.host)) {
                 victim.steps = 0;
                 victim.recovered = false;
-                victim.recovers = false;
+                victim.is_recovering = false;
                 victim.crash_at = scene.random.below(recovery_steps(scene.cluster, victim.host));
                 scene.processes.start(victim.host);
             }
@@ -196,11 +196,12 @@ public:
             return;
         }
         // A recovery with fewer steps than were drawn is hit in its last one.
-        bool const was_recovering = std::exchange(at->recovers, !scene.cluster.is_serving(host));
-        bool const is_in_recovery = was_recovering || at->recovers;
+        bool const was_recovering =
+            std::exchange(at->is_recovering, !scene.cluster.is_serving(host));
+        bool const is_in_recovery = was_recovering || at->is_recovering;
         at->recovered = at->recovered || is_in_recovery;
         ++at->steps;
-        if ((at->recovers && at->steps <= at->crash_at) || !scene.allowed) {
+        if ((at->is_recovering && at->steps <= at->crash_at) || !scene.allowed) {
             return;
         }
         CrashKind const kind = next_kind(scene);
@@ -255,7 +256,7 @@ private:
         std::uint32_t left = 0;      // crashes to come
         std::uint64_t steps = 0;     // of this incarnation
         std::uint64_t crash_at = 0;  // after so many of them
-        bool recovers = false;       // after its latest step
+        bool is_recovering = false;  // after its latest step
         bool recovered = false;      // this incarnation had a log to recover
         std::uint64_t crashes = 0;   // of such incarnations
     };
