@@ -5,19 +5,6 @@
 #include <cstring>
 
 namespace brokersim {
-namespace {
-
-bool equal(const std::byte* a, const std::byte* b, std::size_t count) {
-    return count == 0 || std::memcmp(a, b, count) == 0;
-}
-
-bool is_zero(ByteSpan bytes) {
-    // Each byte equals the next one, and the first one is zero.
-    return bytes.empty() || (bytes.front() == std::byte{} &&
-                             equal(bytes.data(), bytes.data() + 1, bytes.size() - 1));
-}
-
-}  // namespace
 
 void FileBytes::write(std::uint64_t offset, ByteSpan data) {
     if (data.empty()) {
@@ -30,19 +17,12 @@ void FileBytes::write(std::uint64_t offset, ByteSpan data) {
         written.reserve(size < end ? std::max(end, 2 * written.size())
                                    : std::min(size, end * growth));
     }
-    if (written.size() < offset) {
-        written.resize(offset);
-    }
-    std::size_t const replaced = std::min(data.size(), written.size() - offset);
-    std::copy_n(data.begin(), replaced, written.begin() + static_cast<std::ptrdiff_t>(offset));
-    broker::append(written, data.subspan(replaced));
+    written.write(offset, data);
     size = std::max(size, end);
 }
 
 void FileBytes::resize(std::uint64_t new_size) {
-    if (written.size() > new_size) {
-        written.resize(new_size);
-    }
+    written.truncate(new_size);
     size = new_size;
 }
 
@@ -55,7 +35,7 @@ void FileBytes::apply(const FileChange& change) {
 }
 
 Bytes FileBytes::part(std::uint64_t offset, std::uint64_t length) const {
-    ByteSpan const rest = ByteSpan{written}.subspan(std::min(offset, written.size()));
+    ByteSpan const rest = written.span().subspan(std::min(offset, written.size()));
     Bytes bytes;
     bytes.reserve(length);
     broker::append(bytes, rest.first(std::min(length, rest.size())));
@@ -106,7 +86,9 @@ void DiskFile::drop_cached() {
 }
 
 Bytes FileImage::content() const {
-    Bytes content = written;
+    Bytes content;
+    content.reserve(size);
+    broker::append(content, written.span());
     content.resize(size);
     return content;
 }
@@ -115,11 +97,11 @@ bool same_bytes(ByteSpan a, std::uint64_t a_size, ByteSpan b, std::uint64_t b_si
     // Logs grow, so two versions of a file usually differ at the end.
     std::size_t const both = std::min(a.size(), b.size());
     return a_size == b_size && is_zero(a.subspan(both)) && is_zero(b.subspan(both)) &&
-           equal(a.data(), b.data(), both);
+           is_equal(a.first(both), b.first(both));
 }
 
 bool operator==(const FileImage& a, const FileImage& b) {
-    return a.name == b.name && same_bytes(a.written, a.size, b.written, b.size);
+    return a.name == b.name && same_bytes(a.written.span(), a.size, b.written.span(), b.size);
 }
 
 }  // namespace brokersim

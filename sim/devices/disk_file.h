@@ -2,6 +2,7 @@
 #pragma once
 
 #include "broker_core/base/bytes.h"
+#include "sim/devices/shared_bytes.h"
 
 #include <cstdint>
 #include <optional>
@@ -18,7 +19,7 @@ struct FileChange;
 /// The bytes of a file: those that were written, and zeros from there to its size. Files are
 /// allocated long before they are written, so whole contents would be mostly zeros.
 struct FileBytes {
-    Bytes written;
+    SharedBytes written;
     std::uint64_t size = 0;  // Invariant: written.size() <= size, except inside a power loss.
 
     /// Extends the file if needed. Empty `data` changes nothing, whatever its offset.
@@ -33,7 +34,7 @@ struct FileBytes {
 /// A file with its name, as it is copied from one disk to another.
 struct FileImage {
     std::string name;
-    Bytes written;           // as in FileBytes
+    SharedBytes written;     // as in FileBytes
     std::uint64_t size = 0;  // bytes, at least those written
     [[nodiscard]] Bytes content() const;
 };

@@ -51,7 +51,7 @@ void DiskFiles::keep_named() {
     }
     for (const auto& [name, inode] : names()) {
         const FileBytes& durable = contents_.at(inode).durable;
-        watcher_.survived(node_, inode, name, durable.written, durable.size);
+        watcher_.survived(node_, inode, name, durable.written.span(), durable.size);
     }
     watcher_.survivors_told(node_);
 }
@@ -89,8 +89,8 @@ bool DiskFiles::is_like(const DiskImage& image) const {
                       [this](const auto& name, const FileImage& other) {
                           const FileBytes& durable = contents_.at(name.second).durable;
                           return name.first == other.name &&
-                                 same_bytes(durable.written, durable.size, other.written,
-                                            other.size);
+                                 same_bytes(durable.written.span(), durable.size,
+                                            other.written.span(), other.size);
                       });
 }
 
@@ -111,8 +111,9 @@ bool DiskFiles::is_damaged() const {
            });
 }
 
-std::vector<Bytes> DiskFiles::all_durable_bytes() const {
-    std::vector<Bytes> all;
+std::vector<SharedBytes> DiskFiles::all_durable_bytes() const {
+    std::vector<SharedBytes> all;
+    all.reserve(contents_.all().size());
     for (const DiskFile& file : contents_.all()) {
         all.push_back(file.durable.written);
     }

@@ -63,10 +63,10 @@ public:
     /// Whether some file reads as something else than was written to it.
     [[nodiscard]] bool is_damaged() const;
     [[nodiscard]] ByteSpan durable_bytes(std::uint32_t inode) const {
-        return contents_.at(inode).durable.written;
+        return contents_.at(inode).durable.written.span();
     }
     /// By inode; empty for files that were removed.
-    [[nodiscard]] std::vector<Bytes> all_durable_bytes() const;
+    [[nodiscard]] std::vector<SharedBytes> all_durable_bytes() const;
     /// Bytes of all files as a booting node would read them.
     [[nodiscard]] std::uint64_t image_bytes() const;
     [[nodiscard]] std::uint32_t files_count() const {

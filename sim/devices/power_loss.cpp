@@ -104,14 +104,14 @@ void PowerLoss::keep_changes(FileContents& contents, SurvivalShape shape, LieFat
         if (!draws.has_torn_shape() && shape != SurvivalShape::keep_all) {
             show_old_blocks(contents, file, draws.old_blocks, report);
         }
-        Bytes const synced =
-            spec_.traits.atomic_sectors || file.unsynced.empty() ? Bytes{} : file.durable.written;
+        SharedBytes const synced =
+            spec_.traits.atomic_sectors ? SharedBytes{} : file.durable.written;
         std::uint64_t first_lost = UINT64_MAX;
         for (const FileChange& change : file.unsynced) {
             unit = draws.is_by_time() ? in_time.at(change.sequence) : unit;
             bool const whole_write = random_.below(2) == 0;
             if (!change.resizes) {
-                Struck const struck{change, unit, whole_write, synced, lies};
+                Struck const struck{change, unit, whole_write, synced.span(), lies};
                 first_lost = std::min(first_lost, keep_sectors(file, struck, draws, report));
             } else if (survives(draws, unit, whole_write)) {
                 file.durable.resize(change.offset);

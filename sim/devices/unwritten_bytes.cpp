@@ -6,6 +6,21 @@
 #include <algorithm>
 
 namespace brokersim {
+namespace {
+
+/// Bytes that depend only on the seed and on their offset in the file.
+Bytes noise(std::uint64_t seed, std::uint64_t begin, std::uint64_t end) {
+    constexpr std::uint64_t word = sizeof(std::uint64_t);
+    Bytes bytes((end / word - begin / word + 1) * word);
+    for (std::uint64_t i = 0; i < bytes.size() / word; ++i) {
+        broker::store_le(bytes.data() + i * word, broker::mix64(seed ^ (begin / word + i)));
+    }
+    bytes.erase(bytes.begin(), bytes.begin() + static_cast<std::ptrdiff_t>(begin % word));
+    bytes.resize(end - begin);
+    return bytes;
+}
+
+}  // namespace
 
 Bytes PowerLoss::garbage(std::uint64_t length) {
     Bytes bytes(length);
@@ -47,29 +62,19 @@ void PowerLoss::show_old_blocks(const FileContents& contents, DiskFile& file,
     ByteSpan other;
     for (const DiskFile& from : contents.all()) {
         bool const longer = from.durable.written.size() > other.size() && &from != &file;
-        other = way == 1 && longer ? ByteSpan{from.durable.written} : other;
+        other = way == 1 && longer ? from.durable.written.span() : other;
     }
     report.old_blocks = true;
-    std::uint64_t at = file.durable.size;
-    file.durable.written.resize(end);  // zeros up to the size that it had
-    std::byte* const bytes = file.durable.written.data();
+    std::uint64_t const begin = file.durable.size;
+    Bytes blocks;
     if (way == 1) {
-        ByteSpan const shown = other.subspan(std::min(other.size(), at + spec_.sector));
-        std::byte* const rest =
-            std::copy_n(shown.begin(), std::min(shown.size(), end - at), bytes + at);
-        std::fill(rest, bytes + end, std::byte{0});
-        return;
+        ByteSpan const shown = other.subspan(std::min(other.size(), begin + spec_.sector));
+        broker::append(blocks, shown.first(std::min(shown.size(), end - begin)));
+        blocks.resize(end - begin);
+    } else {
+        blocks = noise(old_blocks, begin, end);
     }
-    while (at < end) {
-        std::uint64_t const word = broker::mix64(old_blocks ^ (at / 8));
-        if (at % 8 == 0 && at + 8 <= end) {
-            broker::store_le(bytes + at, word);
-            at += 8;
-        } else {
-            bytes[at] = static_cast<std::byte>(word >> (8 * (at % 8)));
-            ++at;
-        }
-    }
+    file.durable.written.write(begin, blocks);
 }
 
 }  // namespace brokersim

@@ -236,11 +236,12 @@ private:
         for (std::size_t i = 0; i < synced_before_.size(); ++i) {
             std::uint32_t const host = scene.hosts[i];
             bool const lied = scene.disks.disk(host).lies().synced_writes() > synced_before_[i];
-            BudgetAnswer const answer = scene.disks.peek_budget(host, DamageClass::silent);
-            if (lied && answer.allowed) {
+            BudgetAnswer answer = lied ? scene.disks.peek_budget(host, DamageClass::silent)
+                                       : BudgetAnswer{false, "nothing was synced meanwhile"};
+            if (answer.allowed) {
                 return true;
             }
-            scene.refusal = lied ? answer.why : "nothing was synced meanwhile";
+            scene.refusal = std::move(answer.why);
         }
         return false;
     }
@@ -264,6 +265,9 @@ public:
     }
     bool end(FaultScene& scene) override {
         over_ = over_ || !scene.running || proceed(scene);
+        if (over_) {
+            image_ = {};  // it would keep files that the disk has removed
+        }
         return over_;
     }
     void on_stage(FaultScene& scene) override {

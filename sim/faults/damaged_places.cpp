@@ -10,9 +10,7 @@
 namespace brokersim {
 
 ByteSpan bytes_at(const FaultScene& scene, std::uint32_t host, const Spot& spot) {
-    ByteSpan const all = scene.disks.disk(host).files().durable_bytes(spot.inode);
-    std::uint64_t const begin = std::min<std::uint64_t>(spot.offset, all.size());
-    return all.subspan(begin, std::min<std::uint64_t>(spot.length, all.size() - begin));
+    return part_of(scene.disks.disk(host).files().durable_bytes(spot.inode), spot);
 }
 
 namespace {

@@ -18,6 +18,11 @@ struct Spot {
     std::uint64_t length = 0;
 };
 
+/// The bytes of a file at this place, as far as the file reaches.
+inline ByteSpan part_of(ByteSpan file, const Spot& spot) {
+    std::uint64_t const begin = std::min<std::uint64_t>(spot.offset, file.size());
+    return file.subspan(begin, std::min<std::uint64_t>(spot.length, file.size() - begin));
+}
 /// The durable bytes at this place.
 ByteSpan bytes_at(const FaultScene& scene, std::uint32_t host, const Spot& spot);
 

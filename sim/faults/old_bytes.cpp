@@ -12,8 +12,7 @@
 #include "sim/oracle/disk_truth.h"
 
 #include <algorithm>
-#include <cstring>
-#include <map>
+#include <span>
 
 namespace brokersim {
 namespace {
@@ -21,7 +20,7 @@ namespace {
 constexpr std::uint64_t frames_max = 4;  // of one write
 
 /// From the start of the first of some adjoining places to the end of the last one.
-Spot run_of(const std::vector<Spot>& spots, std::size_t first, std::uint64_t count) {
+Spot run_of(std::span<const Spot> spots, std::size_t first, std::uint64_t count) {
     Spot run = spots[first];
     for (std::size_t i = first + 1; i < spots.size() && i < first + count; ++i) {
         if (spots[i].inode != run.inode) {
@@ -32,7 +31,19 @@ Spot run_of(const std::vector<Spot>& spots, std::size_t first, std::uint64_t cou
     return run;
 }
 
-/// Whole frames whose presence later frames prove.
+/// The whole sectors that a place touches.
+Spot sectors_of(const Spot& spot) {
+    std::uint64_t const begin = spot.offset / broker::wal::sector_bytes * broker::wal::sector_bytes;
+    return {spot.inode, begin, broker::wal::sector_end(spot.offset + spot.length) - begin};
+}
+
+/// The first places, as far as they are in one file. Requires that there are any.
+std::span<const Spot> first_file_of(std::span<const Spot> spots) {
+    auto const is_other = [&](const Spot& spot) { return spot.inode != spots.front().inode; };
+    return {spots.begin(), std::ranges::find_if(spots, is_other)};
+}
+
+/// Whole frames whose presence later frames prove, ascending within each file.
 std::vector<Spot> proven_spots(const FaultScene& scene, std::uint32_t host) {
     std::vector<Spot> spots;
     for (std::uint32_t number = 0; number < scene.cluster.partitions(); ++number) {
@@ -112,12 +123,10 @@ private:
         const VirtualDisk& disk = scene.disks.disk(host);
         DiskImage image = disk.files().image();
         for (FileImage& file : image) {
-            Bytes& content = file.written;
             std::uint64_t const begin = tail.frames[kept].offset;
-            std::uint64_t const end = std::min(tail.frames.back().end, content.size());
+            std::uint64_t const end = std::min(tail.frames.back().end, file.written.size());
             if (disk.files().inode_named(file.name) == tail.frames[kept].inode && begin < end) {
-                std::fill(content.begin() + static_cast<std::ptrdiff_t>(begin),
-                          content.begin() + static_cast<std::ptrdiff_t>(end), std::byte{0});
+                file.written.write(begin, Bytes(end - begin));
                 return image;
             }
         }
@@ -191,22 +200,17 @@ private:
                                                 before(scene, host, spot));
         return true;
     }
-    /// What the media held at this place; it ends where nothing was written yet.
-    [[nodiscard]] ByteSpan written_before(const FaultScene& scene, std::uint32_t host,
-                                          const Spot& spot) const {
+    /// What the media held of a file; it ends where nothing was written yet.
+    [[nodiscard]] ByteSpan file_before(const FaultScene& scene, std::uint32_t host,
+                                       std::uint32_t inode) const {
         auto const place = static_cast<std::size_t>(
             std::find(scene.hosts.begin(), scene.hosts.end(), host) - scene.hosts.begin());
         CHECK(place < before_.size());
-        if (spot.inode >= before_[place].size()) {
-            return {};
-        }
-        ByteSpan const file{before_[place][spot.inode]};
-        std::size_t const begin = std::min<std::size_t>(spot.offset, file.size());
-        return file.subspan(begin, std::min<std::size_t>(spot.length, file.size() - begin));
+        return inode < before_[place].size() ? before_[place][inode].span() : ByteSpan{};
     }
     [[nodiscard]] Bytes before(const FaultScene& scene, std::uint32_t host,
                                const Spot& spot) const {
-        ByteSpan const written = written_before(scene, host, spot);
+        ByteSpan const written = part_of(file_before(scene, host, spot.inode), spot);
         Bytes bytes{written.begin(), written.end()};
         bytes.resize(spot.length);
         return bytes;
@@ -214,39 +218,28 @@ private:
     /// Sectors that have changed since and are followed by a proven frame outside of them: the
     /// proof of that frame covers all frames before it.
     [[nodiscard]] std::vector<Spot> stale_spots(FaultScene& scene, std::uint32_t host) const {
-        namespace wal = broker::wal;
-        std::vector<Spot> const frames = proven_spots(scene, host);
-        std::map<std::uint32_t, std::uint64_t> last_frame;  // of each file
-        for (const Spot& frame : frames) {
-            std::uint64_t& last = last_frame[frame.inode];
-            last = std::max(last, frame.offset);
-        }
         std::vector<Spot> spots;
-        for (std::size_t i = 0; i < frames.size(); ++i) {
-            Spot const run = run_of(frames, i, 1 + scene.random.below(frames_max));
-            std::uint64_t const begin = run.offset / wal::sector_bytes * wal::sector_bytes;
-            Spot const whole{run.inode, begin, wal::sector_end(run.offset + run.length) - begin};
-            if (last_frame[run.inode] < begin + whole.length) {
-                continue;
-            }
-            ByteSpan const now = bytes_at(scene, host, whole);
-            if (now.size() < whole.length) {
-                continue;
-            }
-            ByteSpan const then = written_before(scene, host, whole);
-            ByteSpan const unwritten = now.subspan(then.size());
-            bool const changed =
-                (!then.empty() && std::memcmp(now.data(), then.data(), then.size()) != 0) ||
-                std::any_of(unwritten.begin(), unwritten.end(),
-                            [](std::byte byte) { return byte != std::byte{}; });
-            if (changed) {
-                spots.push_back(whole);
+        std::vector<Spot> const all = proven_spots(scene, host);
+        for (std::span<const Spot> left = all; !left.empty();) {
+            std::span<const Spot> const frames = first_file_of(left);
+            left = left.subspan(frames.size());
+            ByteSpan const now = scene.disks.disk(host).files().durable_bytes(frames[0].inode);
+            ByteSpan const then = file_before(scene, host, frames[0].inode);
+            for (std::size_t i = 0; i < frames.size(); ++i) {
+                Spot const whole =
+                    sectors_of(run_of(frames, i, 1 + scene.random.below(frames_max)));
+                std::uint64_t const end = whole.offset + whole.length;
+                if (end <= frames.back().offset && end <= now.size() &&
+                    !same_bytes(part_of(now, whole), whole.length, part_of(then, whole),
+                                whole.length)) {
+                    spots.push_back(whole);
+                }
             }
         }
         return spots;
     }
 
-    std::vector<std::vector<Bytes>> before_;  // by host of the scene, then by file
+    std::vector<std::vector<SharedBytes>> before_;  // by host of the scene, then by file
     std::uint32_t tried_ = 0;
     bool struck_ = false;
 };

@@ -4,7 +4,7 @@ brokersim_test(test_sim
             devices/disk_errors_test.cpp devices/disk_operations_test.cpp
             devices/disk_profiles_test.cpp devices/link_faults_test.cpp devices/links_test.cpp
             devices/open_files_test.cpp devices/owed_errors_test.cpp
-            devices/power_loss_test.cpp devices/virtual_disk_test.cpp
+            devices/power_loss_test.cpp devices/shared_bytes_test.cpp devices/virtual_disk_test.cpp
             devices/virtual_network_test.cpp engine/holds_test.cpp engine/host_clock_test.cpp
             engine/metrics_test.cpp engine/scheduler_test.cpp engine/strengths_test.cpp
             enumerate/crash_images_test.cpp enumerate/enumeration_test.cpp harness/bundle_test.cpp

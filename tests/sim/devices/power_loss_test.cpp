@@ -27,7 +27,7 @@ struct LooseFiles {
         return report;
     }
     char first_of(std::uint32_t inode) {
-        return static_cast<char>(contents.at(inode).durable.written.at(0));
+        return static_cast<char>(contents.at(inode).durable.written.span()[0]);
     }
 
     DiskSpec spec;

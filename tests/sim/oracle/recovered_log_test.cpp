@@ -103,7 +103,7 @@ TEST_CASE("R24: a start that was interrupted may have left its damage to the nex
         DiskImage image = cluster.disk(1).files().image();
         for (FileImage& file : image) {
             if (file.name.ends_with(".log")) {
-                file.written[20] ^= std::byte{1};
+                file.written.write(20, Bytes{file.written.span()[20] ^ std::byte{1}});
             }
         }
         cluster.disk(1).replace(image);

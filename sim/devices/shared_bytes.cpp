@@ -1,0 +1,63 @@
+// Copy on write, except for appends.
+#include "sim/devices/shared_bytes.h"
+
+#include <algorithm>
+#include <cstring>
+
+namespace brokersim {
+
+using broker::Bytes;
+using broker::ByteSpan;
+
+bool is_equal(ByteSpan a, ByteSpan b) {
+    return a.size() == b.size() &&
+           (a.empty() || a.data() == b.data() || std::memcmp(a.data(), b.data(), a.size()) == 0);
+}
+
+bool is_zero(ByteSpan bytes) {
+    // Each byte equals the next one, and the first one is zero.
+    return bytes.empty() || (bytes.front() == std::byte{} &&
+                             is_equal(bytes.first(bytes.size() - 1), bytes.subspan(1)));
+}
+
+void SharedBytes::reserve(std::size_t capacity) {
+    if (capacity > this->capacity()) {
+        move_to_own_buffer(capacity);
+    }
+}
+
+void SharedBytes::move_to_own_buffer(std::size_t capacity) {
+    auto own = std::make_shared<Bytes>();
+    own->reserve(capacity);
+    broker::append(*own, span());
+    buffer_ = std::move(own);
+}
+
+bool SharedBytes::disturbs_copies(std::size_t offset, ByteSpan data) const {
+    if (buffer_.use_count() == 1) {
+        return false;
+    }
+    if (size_ < buffer_->size()) {
+        return true;  // another copy has appended, or this one was truncated
+    }
+    // A log writes its last sector again when it adds a frame to it.
+    ByteSpan const old = span().subspan(std::min(offset, size_));
+    std::size_t const both = std::min(old.size(), data.size());
+    return !is_equal(old.first(both), data.first(both));
+}
+
+void SharedBytes::write(std::size_t offset, ByteSpan data) {
+    std::size_t const end = std::max(size_, offset + data.size());
+    if (!buffer_ || end > capacity() || disturbs_copies(offset, data)) {
+        move_to_own_buffer(std::max(end, capacity()));
+    }
+    Bytes& bytes = *buffer_;
+    bytes.resize(size_);  // drops what only a former copy read
+    bytes.resize(std::max(size_, offset));
+    std::size_t const replaced = std::min(data.size(), bytes.size() - offset);
+    std::copy_n(data.begin(), replaced, bytes.begin() + static_cast<std::ptrdiff_t>(offset));
+    broker::append(bytes, data.subspan(replaced));
+    size_ = end;
+}
+
+}  // namespace brokersim

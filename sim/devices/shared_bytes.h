@@ -1,0 +1,44 @@
+// SharedBytes: bytes with value semantics, whose copies share their memory.
+//
+// Faults keep images of whole disks, and a long run has dozens of them at a time. Logs mostly grow,
+// so a copy remains a prefix of its original: appending copies nothing. Only a write that changes
+// bytes which another copy reads gives the writer a buffer of its own.
+#pragma once
+
+#include "broker_core/base/bytes.h"
+
+#include <cstddef>
+#include <memory>
+
+namespace brokersim {
+
+class SharedBytes {
+public:
+    [[nodiscard]] std::size_t size() const { return size_; }
+    /// Valid until this object changes, whatever its copies do.
+    [[nodiscard]] broker::ByteSpan span() const {
+        return {buffer_ ? buffer_->data() : nullptr, size_};
+    }
+    /// How many bytes it can hold before it moves.
+    [[nodiscard]] std::size_t capacity() const { return buffer_ ? buffer_->capacity() : 0; }
+
+    void reserve(std::size_t capacity);
+    /// Fills a gap before `offset` with zeros. `data` must not point into this object.
+    void write(std::size_t offset, broker::ByteSpan data);
+    /// Drops the bytes behind `size`, if there are any.
+    void truncate(std::size_t size) { size_ = std::min(size_, size); }
+
+private:
+    /// Whether the write would change or move bytes that another copy may read.
+    [[nodiscard]] bool disturbs_copies(std::size_t offset, broker::ByteSpan data) const;
+    void move_to_own_buffer(std::size_t capacity);
+
+    std::shared_ptr<broker::Bytes> buffer_;
+    std::size_t size_ = 0;  // Invariant: at most that of the buffer, whose rest other copies read.
+};
+
+/// Whether the bytes are equal. Takes no time for those that two copies share.
+bool is_equal(broker::ByteSpan a, broker::ByteSpan b);
+bool is_zero(broker::ByteSpan bytes);
+
+}  // namespace brokersim

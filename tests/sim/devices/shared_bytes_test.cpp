@@ -1,0 +1,68 @@
+// SharedBytes: copies share memory, and still behave like values.
+#include "sim/devices/shared_bytes.h"
+
+#include "broker_core/base/random.h"
+
+#include <catch2/catch.hpp>
+
+#include <vector>
+
+namespace brokersim {
+namespace {
+
+using broker::as_bytes;
+using broker::Bytes;
+
+TEST_CASE("shared bytes: a copy stays shared while its original only grows", "[sim]") {
+    SharedBytes log;
+    log.reserve(100);
+    log.write(0, as_bytes("abcd"));
+    SharedBytes const image = log;
+
+    log.write(2, as_bytes("cdef"));
+    log.write(10, as_bytes("g"));
+    CHECK(log.span().data() == image.span().data());
+
+    log.write(0, as_bytes("x"));
+    CHECK(log.span().data() != image.span().data());
+    CHECK(is_equal(image.span(), as_bytes("abcd")));
+    CHECK(is_equal(log.span(), as_bytes({"xbcdef\0\0\0\0g", 11})));
+}
+
+TEST_CASE("shared bytes: no change of one copy changes or moves another", "[sim]") {
+    struct Copy {
+        SharedBytes shared;
+        Bytes model;
+        broker::ByteSpan taken;  // after its last change
+    };
+    std::vector<Copy> copies(4);
+    broker::Random random{1, "changes"};
+    for (int step = 0; step < 20'000; ++step) {
+        Copy& copy = copies[random.below(copies.size())];
+        std::uint64_t const choice = random.below(10);
+        std::size_t const place = random.below(copy.model.size() + 4);
+        if (choice < 3) {
+            copy = Copy{copies[random.below(copies.size())]};
+        } else if (choice == 3) {
+            copy.shared.truncate(place);
+            copy.model.resize(std::min(place, copy.model.size()));
+        } else if (choice == 4) {
+            copy.shared.reserve(3 * place);
+        } else {
+            std::size_t const offset = choice < 8 ? copy.model.size() : place;
+            std::size_t const length = 1 + random.below(4);
+            Bytes const data(length, static_cast<std::byte>(random.below(2)));
+            copy.shared.write(offset, data);
+            copy.model.resize(std::max(copy.model.size(), offset + length));
+            std::ranges::copy(data, copy.model.begin() + static_cast<std::ptrdiff_t>(offset));
+        }
+        copy.taken = copy.shared.span();
+        for (const Copy& each : copies) {
+            REQUIRE(each.taken.data() == each.shared.span().data());
+            REQUIRE(std::ranges::equal(each.shared.span(), each.model));
+        }
+    }
+}
+
+}  // namespace
+}  // namespace brokersim
