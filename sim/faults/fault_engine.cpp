@@ -16,6 +16,12 @@ namespace {
 
 constexpr Duration look_for_role_every{10'000'000};  // for two election timeouts
 
+/// Whether it waits for the nth disk operation, instead of for work in flight.
+bool counts_operations(const Trigger& trigger) {
+    return trigger.kind == Trigger::Kind::arm &&
+           (trigger.on == ArmOn::io_submit || trigger.on == ArmOn::io_done);
+}
+
 /// The kinds of work that a host has in flight. A long run has dozens of armed faults, which ask
 /// the same after every step.
 class WorkInFlight {
@@ -81,7 +87,7 @@ void FaultEngine::begin(Time now) {
 
 void FaultEngine::end(const std::vector<bool>& behind) {
     running_ = false;
-    std::erase_if(watchers_, [this](std::uint32_t i) { return states_[i].armed; });
+    std::erase_if(watchers_, [](const Watcher& watcher) { return !watcher.is_active; });
     for (std::uint32_t i = 0; i < states_.size(); ++i) {
         ElementState& state = states_[i];
         if (state.active) {
@@ -93,7 +99,6 @@ void FaultEngine::end(const std::vector<bool>& behind) {
         if (state.fate == ElementFate::scheduled) {
             state.fate = ElementFate::not_reached;
         }
-        state.armed = false;
         state.done = true;
     }
 }
@@ -126,12 +131,13 @@ void FaultEngine::on_fire(std::uint32_t element) {
     bool const needs_work = rules_of(state.element.kind).waits == Waits::always;
     if (state.element.trigger.kind == Trigger::Kind::arm ||
         (needs_work && is_by_chance(state.element))) {
-        state.armed = true;
         state.io_before.clear();
         for (std::uint32_t host = 0; host < reach_.cluster.brokers(); ++host) {
             state.io_before.push_back(io_count(state, host));
         }
-        add_watcher(element);
+        const Trigger& armed = state.element.trigger;
+        add_watcher(
+            {element, false, counts_operations(armed) ? std::nullopt : std::optional{armed.on}});
         for (std::uint32_t host = 0; host < reach_.cluster.brokers(); ++host) {
             look(host);
         }
@@ -145,57 +151,55 @@ std::uint64_t FaultEngine::io_count(const ElementState& state, std::uint32_t hos
                                                       : reach_.cluster.disk_activity(host);
 }
 
-std::size_t FaultEngine::place_behind(std::size_t place, std::uint32_t element) const {
-    if (place < watchers_.size() && watchers_[place] == element) {
-        return place + 1;
-    }
-    return static_cast<std::size_t>(std::ranges::upper_bound(watchers_, element) -
-                                    watchers_.begin());
+std::size_t FaultEngine::place_behind(std::uint32_t element) const {
+    return static_cast<std::size_t>(
+        std::ranges::upper_bound(watchers_, element, {}, &Watcher::element) - watchers_.begin());
 }
 
-void FaultEngine::add_watcher(std::uint32_t element) {
-    watchers_.insert(std::upper_bound(watchers_.begin(), watchers_.end(), element), element);
+void FaultEngine::add_watcher(const Watcher& watcher) {
+    watchers_.insert(watchers_.begin() + static_cast<std::ptrdiff_t>(place_behind(watcher.element)),
+                     watcher);
+}
+
+void FaultEngine::remove_watcher(std::uint32_t element) {
+    std::erase_if(watchers_, [=](const Watcher& watcher) { return watcher.element == element; });
 }
 
 void FaultEngine::look(std::uint32_t host) {
-    // A fault that acts may add and remove watchers, so no iterator outlives its turn.
     WorkInFlight in_flight{reach_.cluster, host};
-    std::uint32_t i = 0;
-    for (std::size_t place = 0; place < watchers_.size(); place = place_behind(place, i)) {
-        i = watchers_[place];
-        ElementState& state = states_[i];
-        if (state.active && state.fault->watches_steps()) {
-            FaultScene scene = scene_of(i);
-            state.fault->on_step(scene, host);
+    for (std::size_t place = 0; place < watchers_.size();) {
+        Watcher const watcher = watchers_[place++];
+        if (watcher.is_active) {
+            FaultScene scene = scene_of(watcher.element);
+            states_[watcher.element].fault->on_step(scene, host);
             settle(scene);
-            in_flight.forget();
-        }
-        if (!state.armed || state.done) {
+        } else if ((watcher.waits_for && !in_flight.has(*watcher.waits_for)) ||
+                   !try_armed(watcher.element, host)) {
             continue;
         }
-        const Trigger& armed = state.element.trigger;
-        bool const counts = armed.kind == Trigger::Kind::arm &&
-                            (armed.on == ArmOn::io_submit || armed.on == ArmOn::io_done);
-        if (counts ? io_count(state, host) < state.io_before[host] + armed.nth
-                   : !in_flight.has(armed.on)) {
-            continue;
-        }
-        // A role is resolved again each time; a drawn target is any broker with such work.
-        bool const any = state.element.target.kind == TargetKind::one;
-        if (!any) {
-            std::vector<std::uint32_t> const hosts = resolve(state.element.target, state.random);
-            if (std::find(hosts.begin(), hosts.end(), host) == hosts.end()) {
-                continue;
-            }
-            state.hosts = hosts;
-        } else {
-            state.hosts = {host};
-        }
-        state.armed = false;
-        std::erase(watchers_, i);
-        trigger(i);
+        // The fault has acted, and may have added or removed watchers.
         in_flight.forget();
+        place = place_behind(watcher.element);
     }
+}
+
+bool FaultEngine::try_armed(std::uint32_t element, std::uint32_t host) {
+    ElementState& state = states_[element];
+    const Trigger& armed = state.element.trigger;
+    if (counts_operations(armed) && io_count(state, host) < state.io_before[host] + armed.nth) {
+        return false;
+    }
+    // A role is resolved again each time; a drawn target is any broker with such work.
+    std::vector<std::uint32_t> hosts = state.element.target.kind == TargetKind::one
+                                           ? std::vector{host}
+                                           : resolve(state.element.target, state.random);
+    if (std::ranges::find(hosts, host) == hosts.end()) {
+        return false;
+    }
+    state.hosts = std::move(hosts);
+    remove_watcher(element);
+    trigger(element);
+    return true;
 }
 
 void FaultEngine::on_event(std::string_view event, std::uint32_t host, std::uint64_t times,
@@ -354,13 +358,13 @@ void FaultEngine::fire(std::uint32_t element) {
     }
     state.chances_before = chances_now(element);
     if (state.fault->watches_steps()) {
-        add_watcher(element);
+        add_watcher({element, true, std::nullopt});
     }
     std::uint32_t const host = state.hosts.empty() ? 0 : state.hosts.front();
     on_event("fault_started", host, 1, state.element.id);
     if (!state.fault->lasting()) {
         state.had_chance = state.fault->had_chance(state.element, 0);
-        std::erase(watchers_, element);
+        remove_watcher(element);
         state.active = false;
         end_at_once(element);
     } else if (state.element.lasts) {
@@ -405,7 +409,7 @@ void FaultEngine::finish(std::uint32_t element, Told told) {
         return;
     }
     state.had_chance = state.fault->had_chance(state.element, chances);
-    std::erase(watchers_, element);
+    remove_watcher(element);
     state.active = false;
     state.done = true;
     on_event("fault_ended", state.hosts.empty() ? 0 : state.hosts.front(), 1, state.element.id);

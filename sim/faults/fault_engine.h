@@ -39,7 +39,6 @@ struct ElementState {
     std::vector<std::uint32_t> hosts;      // resolved, 0-based
     std::vector<std::uint64_t> io_before;  // armed on an nth operation: counts when it was armed
     std::unique_ptr<ActiveFault> fault;    // once it fired
-    bool armed = false;                    // waiting for work in flight
     bool active = false;                   // the fault is in force
     bool done = false;
     bool told_over = false;  // fault_ended was reported; some faults need several attempts to end
@@ -94,7 +93,19 @@ public:
     }
 
 private:
-    void add_watcher(std::uint32_t element);
+    /// An element that looks at every step. Most steps concern none, which these fields tell
+    /// without a look at the much larger state.
+    struct Watcher {
+        std::uint32_t element = 0;
+        bool is_active = false;          // a fault that watches steps; else an armed element
+        std::optional<ArmOn> waits_for;  // the work in flight, unless it counts disk operations
+    };
+
+    void add_watcher(const Watcher& watcher);
+    void remove_watcher(std::uint32_t element);
+    /// Triggers an armed element if the host is its target and has made enough disk operations.
+    /// Returns whether it did.
+    bool try_armed(std::uint32_t element, std::uint32_t host);
     void trigger(std::uint32_t element);
     void fire(std::uint32_t element);
     void end_at_once(std::uint32_t element);
@@ -109,8 +120,8 @@ private:
     [[nodiscard]] std::uint64_t chances_now(std::uint32_t element);
     /// Returns whether anything in force was ended.
     bool heal(const std::string& id);
-    /// The place in watchers_ behind `element`, which was at `place` before faults acted.
-    [[nodiscard]] std::size_t place_behind(std::size_t place, std::uint32_t element) const;
+    /// The place in watchers_ behind `element`, which need not be among them.
+    [[nodiscard]] std::size_t place_behind(std::uint32_t element) const;
     [[nodiscard]] std::uint64_t io_count(const ElementState& state, std::uint32_t host) const;
     /// The limit that forbids taking the hosts of an element down; empty if none does.
     [[nodiscard]] std::string limit_of(const ElementState& state) const;
@@ -123,8 +134,8 @@ private:
     std::vector<ElementState> states_;
     Time began_;
     bool running_ = false;
-    // Ascending indexes into states_: a plan has thousands of elements, and a step concerns few.
-    std::vector<std::uint32_t> watchers_;   // armed elements, and faults that watch every step
+    // Ascending by element: a plan has thousands of elements, and a step concerns few.
+    std::vector<Watcher> watchers_;
     std::vector<std::uint32_t> listeners_;  // elements that a named event triggers
 };
 
