@@ -276,8 +276,7 @@ void ClientSet::happened(std::string_view event, std::uint32_t broker) {
 std::uint32_t ClientSet::break_connections(std::uint32_t client, std::optional<ResetPoint> point,
                                            broker::Random& random) {
     std::uint32_t broken = 0;
-    std::vector<std::uint32_t> const live = setting_.network.connections().live();
-    for (std::uint32_t const id : live) {
+    for (std::uint32_t const id : setting_.network.connections().live()) {
         Connection& connection = setting_.network.connections().at(id);
         if (connection.client != client || connection.expected.empty()) {
             continue;

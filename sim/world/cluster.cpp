@@ -58,6 +58,9 @@ std::pair<broker::Term, LogIndex> place_of(const broker::raft::Raft& raft) {
 Cluster::Cluster(const Setting& setting, RunChecks& checks, FaultEngine& faults)
     : setting_{setting}, checks_{checks}, past_roles_(setting.topics.partitions().size()) {
     const RunConfig& config = setting.config;
+    for (const broker::PartitionInfo& info : setting.topics.partitions()) {
+        first_configurations_.push_back(first_configuration(setting.topics, info.id));
+    }
     for (std::uint32_t i = 0; i < config.brokers; ++i) {
         Host& host = hosts_.emplace_back(i + 1, config.clocks[i], config.seed);
         host.timer = std::make_unique<HostTimer>(setting, host, faults);
@@ -120,20 +123,19 @@ const broker::raft::Raft* Cluster::furthest(PartitionId partition) const {
     return newest;
 }
 
-std::vector<broker::raft::Configuration> Cluster::configurations_of(PartitionId partition,
-                                                                    bool former) const {
+std::vector<const broker::raft::Configuration*> Cluster::configurations_of(PartitionId partition,
+                                                                           bool former) const {
     const InfoLog& committed = checks_.logs().committed(partition);
-    broker::raft::Configuration const first = first_configuration(setting_.topics, partition);
     LogIndex const since = former ? LogIndex{} : committed.last_index();
-    std::vector<broker::raft::Configuration> all;
-    (void)committed.any_configuration_since(since, first,
+    std::vector<const broker::raft::Configuration*> all;
+    (void)committed.any_configuration_since(since, first_configurations_[partition.value()],
                                             [&](const broker::raft::Configuration& configuration) {
-                                                all.push_back(configuration);
+                                                all.push_back(&configuration);
                                                 return false;
                                             });
     const broker::raft::Raft* const newest = furthest(partition);
-    if (newest != nullptr && newest->configuration() != all.back()) {
-        all.push_back(newest->configuration());
+    if (newest != nullptr && newest->configuration() != *all.back()) {
+        all.push_back(&newest->configuration());
     }
     return all;
 }
@@ -151,8 +153,7 @@ std::optional<broker::raft::Configuration> Cluster::newest_members(std::uint32_t
     }
     const broker::raft::Configuration* const changed =
         committed.configuration_at(committed.last_index());
-    return changed != nullptr ? *changed
-                              : first_configuration(setting_.topics, PartitionId{partition});
+    return changed != nullptr ? *changed : first_configurations_[partition];
 }
 
 bool Cluster::withholds_vote(const Host& host, PartitionId partition) const {

@@ -72,8 +72,9 @@ public:
     [[nodiscard]] Duration largest_election_timeout() const override;
 
     /// The configurations of a partition: that of the committed log, or all that it ever had
-    /// (`former`), and that of the running replica with the most advanced log.
-    [[nodiscard]] std::vector<broker::raft::Configuration> configurations_of(
+    /// (`former`), and that of the running replica with the most advanced log. Valid until the next
+    /// event.
+    [[nodiscard]] std::vector<const broker::raft::Configuration*> configurations_of(
         broker::PartitionId partition, bool former) const;
     /// Whether the broker withholds its vote in the partition because damage took entries from its
     /// log that the other replicas have not given back yet.
@@ -97,7 +98,8 @@ private:
         std::optional<std::uint32_t> last_leader;
         std::optional<std::uint32_t> former_leader;  // before that one
     };
-    std::vector<PastRoles> past_roles_;  // by partition
+    std::vector<PastRoles> past_roles_;                              // by partition
+    std::vector<broker::raft::Configuration> first_configurations_;  // by partition
 };
 
 /// What each broker believes about a partition, for readers of a stuck run.

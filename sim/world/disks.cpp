@@ -35,10 +35,9 @@ VirtualDisk& Disks::disk(std::uint32_t host) {
 // ---------------------------------------------------------------------------------------------
 // The state of a disk
 
-bool Disks::is_sound(const broker::Member& voter) const {
-    const Host& host = cluster_[voter.id.value() - 1];
-    return host.disk_uuid == voter.disk && host.state != HostState::refuses &&
-           !host.disk->files().is_damaged();
+bool Disks::can_vote(const Host& host, PartitionId partition) const {
+    return host.state != HostState::refuses && !host.disk->files().is_damaged() &&
+           !cluster_.withholds_vote(host, partition);
 }
 
 Unreadable Disks::unreadable_on(const Host& host) const {
@@ -84,26 +83,27 @@ CopiesView Disks::copies_of(std::uint32_t target, PartitionId partition, DamageC
     const Hosts& hosts = cluster_.hosts();
     CopiesView view;
     view.target = target;
-    view.damaged.assign(hosts.size(), false);
+    for (const Host& host : hosts) {
+        view.damaged.push_back(!can_vote(host, partition));
+    }
     view.holds.assign(hosts.size(), true);
     // A broker whose disk reverts may use a former configuration again, and vote in it with others
     // that never received the next one.
     bool const former = damage != DamageClass::detectable;
-    for (const broker::raft::Configuration& configuration :
+    std::vector<std::uint32_t> set;
+    for (const broker::raft::Configuration* const configuration :
          cluster_.configurations_of(partition, former)) {
         for (const std::vector<broker::Member>* const voters :
-             {&configuration.voters, &configuration.outgoing}) {
-            std::vector<std::uint32_t> set;
-            set.reserve(voters->size());
+             {&configuration->voters, &configuration->outgoing}) {
+            set.clear();
             for (const broker::Member& voter : *voters) {
-                std::uint32_t const index = voter.id.value() - 1;
-                // A replaced disk leaves a voter behind that never answers: is_sound() says so.
-                view.damaged[index] = view.damaged[index] || !is_sound(voter) ||
-                                      cluster_.withholds_vote(hosts[index], partition);
-                set.push_back(index);
+                set.push_back(voter.id.value() - 1);
+                if (hosts[set.back()].disk_uuid != voter.disk) {
+                    view.damaged[set.back()] = true;  // the voter of a replaced disk never answers
+                }
             }
-            if (!set.empty()) {
-                view.voter_sets.push_back(std::move(set));
+            if (!set.empty() && std::ranges::find(view.voter_sets, set) == view.voter_sets.end()) {
+                view.voter_sets.push_back(set);
             }
         }
     }

@@ -66,8 +66,8 @@ private:
     void note_reverting(const Host& host);
     [[nodiscard]] CopiesView copies_of(std::uint32_t target, broker::PartitionId partition,
                                        DamageClass damage) const;
-    /// Whether the voter still has the disk that made it a voter, and that disk can be trusted.
-    [[nodiscard]] bool is_sound(const broker::Member& voter) const;
+    /// Whether the disk of the host can be trusted with a vote in the partition.
+    [[nodiscard]] bool can_vote(const Host& host, broker::PartitionId partition) const;
     /// Whether the disk holds all that it ever held, or has caught up with that.
     [[nodiscard]] bool is_whole(const Host& host) const;
     /// Whether the host may still ask for or give a vote in a term up to this one.

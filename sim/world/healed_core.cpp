@@ -81,17 +81,17 @@ bool HealedCore::is_enough(const std::vector<bool>& core, const broker::Partitio
     std::uint32_t const needed = setting_.topics.topic_of(info.id).min_insync_replicas;
     // Also the configuration that only one of them uses: with the most advanced log, no other
     // replica is elected without it.
-    std::vector<broker::raft::Configuration> members = cluster_.configurations_of(info.id, false);
+    std::vector<const broker::raft::Configuration*> members =
+        cluster_.configurations_of(info.id, false);
     for (const Host& host : cluster_.hosts()) {
         const broker::Replica* const replica = host.serving(info.id);
         if (core[host.index()] && replica != nullptr) {
-            members.push_back(replica->raft().configuration());
+            members.push_back(&replica->raft().configuration());
         }
     }
-    return std::all_of(members.begin(), members.end(), [&](const auto& configuration) {
-        return has_quorum(configuration, usable) &&
-               std::count_if(configuration.voters.begin(), configuration.voters.end(), usable) >=
-                   needed;
+    return std::all_of(members.begin(), members.end(), [&](const auto* configuration) {
+        return has_quorum(*configuration, usable) &&
+               std::ranges::count_if(configuration->voters, usable) >= needed;
     });
 }
 

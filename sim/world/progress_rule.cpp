@@ -88,7 +88,7 @@ std::uint32_t ProgressRule::able_quorum(PartitionId partition) const {
     }
     Time const now = setting_.now();
     std::uint32_t const able = watch_.steady(now);
-    std::vector<broker::raft::Configuration> const members =
+    std::vector<const broker::raft::Configuration*> const members =
         cluster_.configurations_of(partition, false);
     for (std::uint32_t set = able; set != 0; set = (set - 1) & able) {
         auto const takes_part = [&](const broker::Member& member) {
@@ -97,10 +97,9 @@ std::uint32_t ProgressRule::able_quorum(PartitionId partition) const {
                    host.replica(partition) != nullptr;
         };
         bool const enough =
-            std::all_of(members.begin(), members.end(), [&](const auto& configuration) {
-                auto const in_sync = std::count_if(configuration.voters.begin(),
-                                                   configuration.voters.end(), takes_part);
-                return has_quorum(configuration, takes_part) &&
+            std::all_of(members.begin(), members.end(), [&](const auto* configuration) {
+                auto const in_sync = std::ranges::count_if(configuration->voters, takes_part);
+                return has_quorum(*configuration, takes_part) &&
                        static_cast<std::uint64_t>(in_sync) >=
                            setting_.topics.topic_of(partition).min_insync_replicas;
             });

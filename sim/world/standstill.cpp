@@ -97,7 +97,7 @@ std::string Standstill::excuse_for(PartitionId partition) const {
     if (!deadlocks_[partition.value()].empty()) {
         return deadlocks_[partition.value()];
     }
-    for (const broker::raft::Configuration& configuration :
+    for (const broker::raft::Configuration* const configuration :
          cluster_.configurations_of(partition, false)) {
         std::string damage;
         auto const votes = [&](const broker::Member& voter) {
@@ -111,7 +111,7 @@ std::string Standstill::excuse_for(PartitionId partition) const {
             damage += damage.find(told) == std::string::npos ? told : "";
             return why.empty();
         };
-        if (!has_quorum(configuration, votes)) {
+        if (!has_quorum(*configuration, votes)) {
             return fmt::format("{}: fewer than a quorum of its voters have a trustworthy disk{}",
                                setting_.topics.label(partition), damage);
         }
@@ -121,7 +121,7 @@ std::string Standstill::excuse_for(PartitionId partition) const {
             bool const lost = host.disk_uuid != voter.disk || host.state == HostState::refuses;
             return !lost || damage_of(host).empty();
         };
-        if (std::count_if(configuration.voters.begin(), configuration.voters.end(), stores) <
+        if (std::ranges::count_if(configuration->voters, stores) <
             setting_.topics.topic_of(partition).min_insync_replicas) {
             return fmt::format("{}: fewer voters store it than min_insync_replicas asks for",
                                setting_.topics.label(partition));
