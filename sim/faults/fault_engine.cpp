@@ -87,7 +87,7 @@ void FaultEngine::begin(Time now) {
 
 void FaultEngine::end(const std::vector<bool>& behind) {
     running_ = false;
-    std::erase_if(watchers_, [](const Watcher& watcher) { return !watcher.is_active; });
+    watchers_.remove_armed();
     for (std::uint32_t i = 0; i < states_.size(); ++i) {
         ElementState& state = states_[i];
         if (state.active) {
@@ -136,7 +136,7 @@ void FaultEngine::on_fire(std::uint32_t element) {
             state.io_before.push_back(io_count(state, host));
         }
         const Trigger& armed = state.element.trigger;
-        add_watcher(
+        watchers_.add(
             {element, false, counts_operations(armed) ? std::nullopt : std::optional{armed.on}});
         for (std::uint32_t host = 0; host < reach_.cluster.brokers(); ++host) {
             look(host);
@@ -151,36 +151,20 @@ std::uint64_t FaultEngine::io_count(const ElementState& state, std::uint32_t hos
                                                       : reach_.cluster.disk_activity(host);
 }
 
-std::size_t FaultEngine::place_behind(std::uint32_t element) const {
-    return static_cast<std::size_t>(
-        std::ranges::upper_bound(watchers_, element, {}, &Watcher::element) - watchers_.begin());
-}
-
-void FaultEngine::add_watcher(const Watcher& watcher) {
-    watchers_.insert(watchers_.begin() + static_cast<std::ptrdiff_t>(place_behind(watcher.element)),
-                     watcher);
-}
-
-void FaultEngine::remove_watcher(std::uint32_t element) {
-    std::erase_if(watchers_, [=](const Watcher& watcher) { return watcher.element == element; });
-}
-
 void FaultEngine::look(std::uint32_t host) {
     WorkInFlight in_flight{reach_.cluster, host};
-    for (std::size_t place = 0; place < watchers_.size();) {
-        Watcher const watcher = watchers_[place++];
+    watchers_.for_each([&](const StepWatcher& watcher) {
         if (watcher.is_active) {
             FaultScene scene = scene_of(watcher.element);
             states_[watcher.element].fault->on_step(scene, host);
             settle(scene);
         } else if ((watcher.waits_for && !in_flight.has(*watcher.waits_for)) ||
                    !try_armed(watcher.element, host)) {
-            continue;
+            return false;
         }
-        // The fault has acted, and may have added or removed watchers.
         in_flight.forget();
-        place = place_behind(watcher.element);
-    }
+        return true;
+    });
 }
 
 bool FaultEngine::try_armed(std::uint32_t element, std::uint32_t host) {
@@ -197,7 +181,7 @@ bool FaultEngine::try_armed(std::uint32_t element, std::uint32_t host) {
         return false;
     }
     state.hosts = std::move(hosts);
-    remove_watcher(element);
+    watchers_.remove(element);
     trigger(element);
     return true;
 }
@@ -358,13 +342,13 @@ void FaultEngine::fire(std::uint32_t element) {
     }
     state.chances_before = chances_now(element);
     if (state.fault->watches_steps()) {
-        add_watcher({element, true, std::nullopt});
+        watchers_.add({element, true, std::nullopt});
     }
     std::uint32_t const host = state.hosts.empty() ? 0 : state.hosts.front();
     on_event("fault_started", host, 1, state.element.id);
     if (!state.fault->lasting()) {
         state.had_chance = state.fault->had_chance(state.element, 0);
-        remove_watcher(element);
+        watchers_.remove(element);
         state.active = false;
         end_at_once(element);
     } else if (state.element.lasts) {
@@ -409,7 +393,7 @@ void FaultEngine::finish(std::uint32_t element, Told told) {
         return;
     }
     state.had_chance = state.fault->had_chance(state.element, chances);
-    remove_watcher(element);
+    watchers_.remove(element);
     state.active = false;
     state.done = true;
     on_event("fault_ended", state.hosts.empty() ? 0 : state.hosts.front(), 1, state.element.id);

@@ -13,6 +13,7 @@
 #include "scenarios/scenario.h"
 #include "sim/engine/trace.h"
 #include "sim/faults/active_fault.h"
+#include "sim/faults/step_watchers.h"
 
 #include <cstdint>
 #include <memory>
@@ -93,16 +94,6 @@ public:
     }
 
 private:
-    /// An element that looks at every step. Most steps concern none, which these fields tell
-    /// without a look at the much larger state.
-    struct Watcher {
-        std::uint32_t element = 0;
-        bool is_active = false;          // a fault that watches steps; else an armed element
-        std::optional<ArmOn> waits_for;  // the work in flight, unless it counts disk operations
-    };
-
-    void add_watcher(const Watcher& watcher);
-    void remove_watcher(std::uint32_t element);
     /// Triggers an armed element if the host is its target and has made enough disk operations.
     /// Returns whether it did.
     bool try_armed(std::uint32_t element, std::uint32_t host);
@@ -120,8 +111,6 @@ private:
     [[nodiscard]] std::uint64_t chances_now(std::uint32_t element);
     /// Returns whether anything in force was ended.
     bool heal(const std::string& id);
-    /// The place in watchers_ behind `element`, which need not be among them.
-    [[nodiscard]] std::size_t place_behind(std::uint32_t element) const;
     [[nodiscard]] std::uint64_t io_count(const ElementState& state, std::uint32_t host) const;
     /// The limit that forbids taking the hosts of an element down; empty if none does.
     [[nodiscard]] std::string limit_of(const ElementState& state) const;
@@ -134,9 +123,8 @@ private:
     std::vector<ElementState> states_;
     Time began_;
     bool running_ = false;
-    // Ascending by element: a plan has thousands of elements, and a step concerns few.
-    std::vector<Watcher> watchers_;
-    std::vector<std::uint32_t> listeners_;  // elements that a named event triggers
+    StepWatchers watchers_;
+    std::vector<std::uint32_t> listeners_;  // ascending: elements that a named event triggers
 };
 
 }  // namespace brokersim
