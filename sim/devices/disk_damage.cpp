@@ -126,12 +126,15 @@ bool DiskDamage::read(std::uint32_t inode, std::uint64_t offset, Bytes& content)
         return false;
     }
     content.resize(length);
-    Bytes const right = content;  // every overlay is compared with it, because any one of several
-                                  // would have sufficed
+    Bytes
+        right;  // every overlay is compared with it, because any one of several would have sufficed
     for (Overlay& one : overlays_) {
         Range const shared = common(one.offset, one.length, offset, content.size());
         if (one.inode != inode || one.covered || shared.begin >= shared.end) {
             continue;
+        }
+        if (right.empty()) {
+            right = content;
         }
         bool differs = false;
         for (std::uint64_t at = shared.begin; at < shared.end; ++at) {

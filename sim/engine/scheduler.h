@@ -104,7 +104,7 @@ private:
         }
     };
 
-    void insert(Time at, std::uint64_t tie, const Work& work) {
+    [[gnu::flatten]] void insert(Time at, std::uint64_t tie, const Work& work) {
         ++sequence_;
         Item const item{std::max(at, now_), tie | sequence_, work};
         if (item.at - now_ > soon_within || soon_.size() == soon_max) {

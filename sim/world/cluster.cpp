@@ -48,6 +48,14 @@ private:
     FaultEngine& faults_;
 };
 
+Hosts hosts_of(const RunConfig& config) {
+    std::vector<HostSpec> specs;
+    for (std::uint32_t i = 0; i < config.brokers; ++i) {
+        specs.push_back(HostSpec{i + 1, config.clocks[i], config.seed});
+    }
+    return {specs.begin(), specs.end()};
+}
+
 /// Place of a log in the order by which voters compare logs (Raft paper, 5.4.1).
 std::pair<broker::Term, LogIndex> place_of(const broker::raft::Raft& raft) {
     return {raft.log().last_term(), raft.log().last_index()};
@@ -56,13 +64,16 @@ std::pair<broker::Term, LogIndex> place_of(const broker::raft::Raft& raft) {
 }  // namespace
 
 Cluster::Cluster(const Setting& setting, RunChecks& checks, FaultEngine& faults)
-    : setting_{setting}, checks_{checks}, past_roles_(setting.topics.partitions().size()) {
+    : setting_{setting},
+      checks_{checks},
+      hosts_{hosts_of(setting.config)},
+      past_roles_(setting.topics.partitions().size()) {
     const RunConfig& config = setting.config;
     for (const broker::PartitionInfo& info : setting.topics.partitions()) {
         first_configurations_.push_back(first_configuration(setting.topics, info.id));
     }
     for (std::uint32_t i = 0; i < config.brokers; ++i) {
-        Host& host = hosts_.emplace_back(i + 1, config.clocks[i], config.seed);
+        Host& host = hosts_[i];
         host.timer = std::make_unique<HostTimer>(setting, host, faults);
         host.disk = std::make_unique<VirtualDisk>(
             config.seed, i + 1, *host.timer, checks.truth(),

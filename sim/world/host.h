@@ -145,14 +145,20 @@ struct HostLimits {
     std::vector<AddressTaken> address_taken;
 };
 
+struct HostSpec {
+    std::uint32_t number;  // 1-based
+    NodeClock clock;
+    std::uint64_t seed;
+};
+
 struct Host {
-    Host(std::uint32_t host_number, const NodeClock& host_clock, std::uint64_t seed)
-        : number{host_number},
-          clock{host_clock},
-          draws{{seed, "disk.latency", host_number},
-                {seed, "disk.boot", host_number},
-                {seed, "timers.late", host_number},
-                {seed, "crash.step", host_number}} {}
+    explicit Host(const HostSpec& spec)
+        : number{spec.number},
+          clock{spec.clock},
+          draws{{spec.seed, "disk.latency", number},
+                {spec.seed, "disk.boot", number},
+                {spec.seed, "timers.late", number},
+                {spec.seed, "crash.step", number}} {}
 
     std::uint32_t number;  // 1-based
     HostClock clock;
@@ -207,7 +213,7 @@ struct Host {
     [[nodiscard]] bool met_permanent_damage() const;
     [[nodiscard]] Scene scene(Time now) const;
 };
-using Hosts = std::deque<Host>;  // never moved: nodes refer to them
+using Hosts = std::vector<Host>;  // cannot grow or move, since nodes refer to them
 
 class FaultEngine;
 
