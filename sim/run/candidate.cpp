@@ -5,6 +5,7 @@
 #include "scenarios/parser.h"
 #include "scenarios/writer.h"
 #include "sim/engine/run_watch.h"
+#include "sim/run/diagnose.h"
 
 #include <utility>
 
@@ -28,6 +29,11 @@ private:
 
 bool has_failed(const RunResult& run) {
     return run.verdict == RunVerdict::fail && !run.ended_by_watch;
+}
+
+void add_signature(const Scenario& scenario, RunResult& failed) {
+    reports::Timeline timeline = observe(scenario, failed.seed, {}, failed);
+    diagnose(scenario, failed.seed, {}, timeline, failed);
 }
 
 /// The seeds number `first` to `last` that follow `from`.
@@ -79,83 +85,122 @@ bool Candidates::begin(const Scenario& original) {
     return true;
 }
 
-bool Candidates::attempt_same_seed(Scenario candidate, Grow grow) {
-    return attempt_with(std::move(candidate), seed_, grow);
+bool Candidates::attempt_same_seed(const Scenario& candidate, Grow grow) {
+    return attempt_seeds(candidate, {seed_}, grow);
 }
 
 bool Candidates::attempt(const Scenario& candidate, Grow grow) {
-    constexpr std::uint64_t others = 6;
-    return attempt_with(candidate, seed_, grow) ||
-           attempt_seeds(candidate, other_seeds(seed_, 1, others), grow);
+    constexpr std::uint64_t others = 7;
+    std::vector<std::uint64_t> seeds = other_seeds(seed_, 1, others);
+    seeds.insert(seeds.begin(), seed_);
+    return attempt_seeds(candidate, std::move(seeds), grow);
 }
 
-Candidates::Written Candidates::written(Scenario candidate, std::uint64_t seed) const {
-    candidate.run.seed_list = {seed};
-    Written file{write_scenario(candidate), std::nullopt};
-    file.scenario = parse_scenario_text(options_.path, file.text).scenario;
-    return file;
-}
-
-RunResult Candidates::run_within(const Scenario& scenario, std::uint64_t seed, Grow grow,
-                                 RunOptions options) const {
+RunResult Candidates::run_within(const Scenario& scenario, std::uint64_t seed, Grow grow) const {
     EventLimit limit{run_.events};
+    RunOptions options;
+    options.diagnose = false;
     options.watch = grow == Grow::no ? &limit : nullptr;
     return run_once(scenario, seed, options);
 }
 
-bool Candidates::attempt_seeds(const Scenario& candidate, const std::vector<std::uint64_t>& seeds,
-                               Grow grow) {
-    // Most seeds pass. All cores find those, and only the others run here, for their signatures.
-    auto const bit_if_passed = [&](std::uint64_t place) -> std::uint64_t {
-        Written const file = written(candidate, seeds[place]);
-        RunOptions options;
-        options.diagnose = false;
-        bool const fails =
-            file.scenario && has_failed(run_within(*file.scenario, seeds[place], grow, options));
-        return fails ? 0 : std::uint64_t{1} << place;
+Candidates::Match Candidates::match(const Scenario& scenario, RunResult& run) const {
+    if (!has_failed(run)) {
+        return Match::none;
+    }
+    // A diagnosis takes two more runs. Of failures under another rule, one example is enough.
+    if (other_rules_.contains(run.violated.front())) {
+        return Match::none;
+    }
+    add_signature(scenario, run);
+    if (run.signature != signature_) {
+        return result_.others.contains(run.signature) ? Match::none : Match::other;
+    }
+    bool const is_explained =
+        !options_.mechanism || run.symptoms.front().at_first.contains(*options_.mechanism);
+    return is_explained ? Match::same : Match::none;
+}
+
+std::vector<Candidates::Match> Candidates::match_seeds(
+    const Scenario& scenario, const std::vector<std::uint64_t>& seeds, Grow grow,
+    std::map<std::uint64_t, RunResult>& runs) const {
+    constexpr std::uint64_t bits = 2;
+    std::uint64_t first_same = seeds.size();  // of this process: later seeds cannot win
+    auto const match_at = [&](std::uint64_t place) -> std::uint64_t {
+        if (place > first_same) {
+            return 0;
+        }
+        RunResult run = run_within(scenario, seeds[place], grow);
+        Match const found = match(scenario, run);
+        if (found != Match::none) {
+            first_same = found == Match::same ? place : first_same;
+            runs.emplace(seeds[place], std::move(run));
+        }
+        return static_cast<std::uint64_t>(found) << (bits * place);
     };
-    std::uint64_t const passed =
-        options_.sum && !stopped() ? options_.sum(seeds.size(), bit_if_passed) : 0;
-    for (std::size_t place = 0; place < seeds.size(); ++place) {
-        if ((passed >> place & 1U) != 0) {
-            ++result_.tries;
-        } else if (attempt_with(candidate, seeds[place], grow)) {
+    std::uint64_t all = options_.sum ? options_.sum(seeds.size(), match_at) : 0;
+    for (std::uint64_t place = 0; !options_.sum && place < seeds.size(); ++place) {
+        all += match_at(place);
+    }
+    std::vector<Match> matches;
+    for (; matches.size() < seeds.size() && (matches.empty() || matches.back() != Match::same);
+         all >>= bits) {
+        matches.push_back(static_cast<Match>(all % (1U << bits)));
+    }
+    return matches;
+}
+
+bool Candidates::attempt_seeds(const Scenario& candidate, std::vector<std::uint64_t> seeds,
+                               Grow grow) {
+    // As it would be read from its file. None: it refers to a removed part, or the format forbids
+    // it.
+    std::optional<Scenario> scenario =
+        stopped() ? std::nullopt
+                  : parse_scenario_text(options_.path, write_scenario(candidate)).scenario;
+    if (!scenario) {
+        return false;
+    }
+    auto const key_of = [&](std::uint64_t seed) {
+        return broker::fold64(broker::fold64(scenario->hash, seed), grow == Grow::yes ? 1 : 0);
+    };
+    std::erase_if(seeds, [&](std::uint64_t seed) { return rejected_.contains(key_of(seed)); });
+    std::map<std::uint64_t, RunResult> runs;
+    std::vector<Match> const matches = match_seeds(*scenario, seeds, grow, runs);
+    result_.tries += matches.size();
+    for (std::size_t place = 0; place < matches.size(); ++place) {
+        std::uint64_t const seed = seeds[place];
+        if (matches[place] == Match::none) {
+            rejected_.insert(key_of(seed));
+            continue;
+        }
+        scenario->run.seed_list = {seed};
+        bool const ran_here = runs.contains(seed);
+        RunResult run = ran_here ? std::move(runs.at(seed)) : run_within(*scenario, seed, grow);
+        if (matches[place] == Match::same) {
+            keep(std::move(*scenario), std::move(run));
             return true;
         }
+        if (!ran_here) {
+            add_signature(*scenario, run);
+        }
+        if (!run_.violated.empty() && run.violated.front() != run_.violated.front()) {
+            other_rules_.insert(run.violated.front());
+        }
+        result_.others.emplace(run.signature, std::pair{*scenario, seed});
     }
     return false;
 }
 
-bool Candidates::attempt_with(Scenario candidate, std::uint64_t seed, Grow grow) {
-    if (stopped()) {
-        return false;
-    }
-    ++result_.tries;
-    Written file = written(std::move(candidate), seed);
-    if (!file.scenario) {
-        return false;
-    }
-    RunResult run = run_within(*file.scenario, seed, grow);
-    if (!has_failed(run)) {
-        return false;
-    }
-    if (run.signature != signature_) {
-        result_.others.emplace(run.signature, std::pair{std::move(*file.scenario), seed});
-        return false;
-    }
-    if (options_.mechanism && !run.symptoms.front().at_first.contains(*options_.mechanism)) {
-        return false;
-    }
-    best_ = std::move(*file.scenario);
+void Candidates::keep(Scenario scenario, RunResult run) {
+    best_ = std::move(scenario);
     run_ = std::move(run);
-    seed_ = seed;
-    result_.seed = seed;
-    result_.file = std::move(file.text);
+    seed_ = run_.seed;
+    result_.seed = seed_;
+    result_.file = write_scenario(best_);
     result_.after = size_of(best_, run_);
     if (options_.progress) {
         options_.progress(result_);
     }
-    return true;
 }
 
 }  // namespace brokersim

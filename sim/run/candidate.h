@@ -4,7 +4,8 @@
 #include "sim/run/run.h"
 #include "sim/run/shrink.h"
 
-#include <optional>
+#include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -22,7 +23,7 @@ public:
     enum class Grow : std::uint8_t { no, yes };
     bool attempt(const Scenario& candidate, Grow grow = Grow::no);
     /// The same, with the seed of the best one only.
-    bool attempt_same_seed(Scenario candidate, Grow grow = Grow::yes);
+    bool attempt_same_seed(const Scenario& candidate, Grow grow = Grow::yes);
     /// The same for the original scenario.
     bool begin(const Scenario& original);
 
@@ -32,21 +33,22 @@ public:
     [[nodiscard]] bool stopped();
 
 private:
-    /// A candidate as it would be read from its file.
-    struct Written {
-        std::string text;
-        std::optional<Scenario>
-            scenario;  // none: it refers to a removed part, or the format forbids it
-    };
+    /// How a run of a candidate ends, in two bits.
+    enum class Match : std::uint8_t { none, same, other };  // other: with a new signature
 
-    [[nodiscard]] Written written(Scenario candidate, std::uint64_t seed) const;
     /// Ends a run that may not grow once it takes more events than the best one.
-    [[nodiscard]] RunResult run_within(const Scenario& scenario, std::uint64_t seed, Grow grow,
-                                       RunOptions options = {}) const;
+    [[nodiscard]] RunResult run_within(const Scenario& scenario, std::uint64_t seed,
+                                       Grow grow) const;
+    /// Diagnoses the run if its signature matters.
+    [[nodiscard]] Match match(const Scenario& scenario, RunResult& run) const;
     /// Tries the seeds in their order until one fails in the same way.
-    bool attempt_seeds(const Scenario& candidate, const std::vector<std::uint64_t>& seeds,
-                       Grow grow);
-    bool attempt_with(Scenario candidate, std::uint64_t seed, Grow grow);
+    bool attempt_seeds(const Scenario& candidate, std::vector<std::uint64_t> seeds, Grow grow);
+    /// The matches of the seeds up to the first `same`, from all cores. runs: those that failed in
+    /// this process, by seed.
+    [[nodiscard]] std::vector<Match> match_seeds(const Scenario& scenario,
+                                                 const std::vector<std::uint64_t>& seeds, Grow grow,
+                                                 std::map<std::uint64_t, RunResult>& runs) const;
+    void keep(Scenario scenario, RunResult run);
     [[nodiscard]] static ShrinkSize size_of(const Scenario& scenario, const RunResult& run);
 
     std::uint64_t seed_;
@@ -55,6 +57,8 @@ private:
     ShrinkResult& result_;
     Scenario best_;
     RunResult run_;
+    std::set<std::uint64_t> rejected_;   // hashes of scenario, seed and Grow
+    std::set<std::string> other_rules_;  // first violations of ShrinkResult::others
     bool stopped_ = false;
 };
 

@@ -1,10 +1,11 @@
 // The order of reductions, coarse to fine.
 #include "sim/run/shrink.h"
 
-#include "faults/kinds.h"
 #include "scenarios/run_config.h"
 #include "sim/run/candidate.h"
 #include "sim/run/scripted_plan.h"
+#include "sim/run/shrink_search.h"
+#include "sim/run/shrink_time.h"
 
 #include <algorithm>
 
@@ -12,57 +13,6 @@ namespace brokersim {
 namespace {
 
 using Grow = Candidates::Grow;
-constexpr std::int64_t millisecond = 1'000'000;
-constexpr std::int64_t second = 1'000 * millisecond;
-
-/// ddmin over a list: drops parts as long as `holds` says that the rest still fails. The result is
-/// 1-minimal unless it was stopped.
-template <class T, class Holds>
-std::vector<T> minimised(std::vector<T> list, Candidates& candidates, Holds holds) {
-    std::size_t parts = 1;
-    while (!list.empty() && !candidates.stopped()) {
-        std::size_t const size = (list.size() + parts - 1) / parts;
-        bool reduced = false;
-        for (std::size_t first = 0; first < list.size(); first += size) {
-            std::vector<T> rest = list;
-            std::size_t const last = std::min(first + size, rest.size());
-            rest.erase(rest.begin() + static_cast<std::ptrdiff_t>(first),
-                       rest.begin() + static_cast<std::ptrdiff_t>(last));
-            if (holds(rest)) {
-                list = std::move(rest);
-                reduced = true;
-                break;
-            }
-        }
-        if (reduced) {
-            parts = std::max<std::size_t>(parts - 1, 1);
-            parts = std::min(parts, std::max<std::size_t>(list.size(), 1));
-        } else if (parts >= list.size()) {
-            break;
-        } else {
-            parts = std::min(parts * 2, list.size());
-        }
-    }
-    return list;
-}
-
-/// The smallest number between `low` and `high` for which `holds`, if it holds for all above; in
-/// any case one for which it was seen to hold, or `high`.
-template <class Holds>
-std::int64_t lowest(std::int64_t low, std::int64_t high, Candidates& candidates, Holds holds) {
-    if (low < high && holds(low)) {
-        return low;
-    }
-    while (low + 1 < high && !candidates.stopped()) {
-        std::int64_t const middle = low + (high - low) / 2;
-        if (holds(middle)) {
-            high = middle;
-        } else {
-            low = middle;
-        }
-    }
-    return high;
-}
 
 void reduce_plan(Candidates& candidates) {
     minimised(candidates.best().faults.script, candidates,
@@ -73,14 +23,21 @@ void reduce_plan(Candidates& candidates) {
               });
 }
 
-/// Sets one fixed number of a scenario to the lowest that still fails.
-template <class Set>
-void reduce_number(Candidates& candidates, std::int64_t low, std::int64_t now, Set set) {
-    lowest(low, now, candidates, [&](std::int64_t value) {
+/// Sends fewer messages in the same time, so that every fault still meets some.
+void reduce_rate(Candidates& candidates) {
+    if (!candidates.best().workload.steps.empty()) {
+        return;
+    }
+    for (std::int64_t divisor = 8; divisor > 1;) {
+        StepConfig const stream = draw_run(candidates.best(), candidates.seed()).steps.front();
+        std::int64_t const rate_mhz = 1'000'000'000'000 / stream.interval.nanoseconds() / divisor;
         Scenario candidate = candidates.best();
-        set(candidate, value);
-        return candidates.attempt(candidate);
-    });
+        candidate.workload.messages = Distribution::fixed(stream.messages / divisor);
+        candidate.workload.rate_mhz = Distribution::fixed(rate_mhz / 1000 * 1000);
+        if (stream.messages < divisor || rate_mhz < 1000 || !candidates.attempt(candidate)) {
+            divisor /= 2;
+        }
+    }
 }
 
 void reduce_workload(Candidates& candidates) {
@@ -145,32 +102,6 @@ void reduce_cluster(Candidates& candidates) {
     });
 }
 
-void reduce_time(Candidates& candidates) {
-    RunConfig const config = draw_run(candidates.best(), candidates.seed());
-    std::int64_t const unit = 100 * millisecond;
-    reduce_number(
-        candidates, 1, config.virtual_time.nanoseconds() / unit,
-        [](Scenario& scenario, std::int64_t value) {
-            scenario.run.virtual_time = Distribution::fixed(value * 100 * millisecond);
-            if (scenario.faults.limits.stop_before_end.nanoseconds() >= value * 100 * millisecond) {
-                scenario.faults.limits.stop_before_end = Duration{};
-            }
-        });
-    reduce_number(candidates, 1, config.warm_up.nanoseconds() / unit,
-                  [](Scenario& scenario, std::int64_t value) {
-                      scenario.run.warm_up = Distribution::fixed(value * 100 * millisecond);
-                  });
-    // A cluster that the bug has broken uses the whole settle phase. Any other needs a few election
-    // timeouts; this leaves more than ten of the longest.
-    Duration const timeout =
-        config.tuning.raft.election_timeout + config.tuning.raft.election_jitter;
-    Scenario candidate = candidates.best();
-    candidate.run.settle = std::max(Duration{10 * second}, timeout * 12);
-    if (!candidates.best().run.settle) {
-        candidates.attempt(candidate);
-    }
-}
-
 /// Resets every setting to its default that the failure does not need.
 void reduce_noise(Candidates& candidates) {
     if (candidates.best().tuning.swarm) {
@@ -222,77 +153,6 @@ void reduce_noise(Candidates& candidates) {
     }
 }
 
-/// Rounds the times of the plan as far as the failure allows, so that a reader sees which digits
-/// matter.
-template <class Get, class Set>
-void round_time(Candidates& candidates, std::size_t element, Get get, Set set) {
-    for (std::int64_t const unit : {second, 100 * millisecond, 10 * millisecond, millisecond}) {
-        Scenario candidate = candidates.best();
-        ScriptElement& one = candidate.faults.script[element];
-        std::int64_t const now = get(one);
-        std::int64_t const rounded = (now + unit / 2) / unit * unit;
-        if (now % unit == 0) {
-            return;
-        }
-        set(one, rounded);
-        if (candidates.attempt_same_seed(std::move(candidate))) {
-            return;
-        }
-    }
-}
-
-void round_values(Candidates& candidates) {
-    for (std::size_t i = 0; i < candidates.best().faults.script.size(); ++i) {
-        round_time(
-            candidates, i,
-            [](const ScriptElement& element) { return element.trigger.at.nanoseconds(); },
-            [](ScriptElement& element, std::int64_t value) {
-                element.trigger.at = Duration{value};
-            });
-        round_time(
-            candidates, i,
-            [](const ScriptElement& element) {
-                return element.lasts ? element.lasts->nanoseconds() : 0;
-            },
-            [](ScriptElement& element, std::int64_t value) {
-                element.lasts = Duration{std::max(value, millisecond)};
-            });
-    }
-}
-
-/// Replaces triggers and roles by the times and brokers that they resolved to, where the failure
-/// allows it.
-void place_faults(Candidates& candidates) {
-    for (std::size_t i = 0; i < candidates.best().faults.script.size(); ++i) {
-        std::int64_t const began =
-            draw_run(candidates.best(), candidates.seed()).warm_up.nanoseconds();
-        std::string const id = candidates.best().faults.script[i].id;
-        const std::vector<FaultLine>& lines = candidates.run().faults;
-        auto const line = std::find_if(lines.begin(), lines.end(),
-                                       [&](const FaultLine& one) { return one.id == id; });
-        if (line == lines.end() || line->fired_at.nanoseconds() < began) {
-            continue;
-        }
-        Scenario timed = candidates.best();
-        ScriptElement& element = timed.faults.script[i];
-        bool const single = line->target.size() == 2 && element.target.kind != TargetKind::node &&
-                            rules_of(element.kind).target == TargetUse::brokers;
-        std::string const target = line->target;
-        if (element.trigger.kind != Trigger::Kind::at) {
-            element.trigger = Trigger{.at = Duration{line->fired_at.nanoseconds() - began}};
-            candidates.attempt_same_seed(std::move(timed));
-        }
-        if (single) {
-            Scenario named = candidates.best();
-            Target& whom = named.faults.script[i].target;
-            whom = Target{.kind = TargetKind::node,
-                          .number = static_cast<std::uint32_t>(target[1] - '0'),
-                          .text = target};
-            candidates.attempt_same_seed(std::move(named));
-        }
-    }
-}
-
 /// Replaces values that are drawn per run by fixed numbers, if the failure stays the same.
 void fix_draws(Candidates& candidates) {
     RunConfig const config = draw_run(candidates.best(), candidates.seed());
@@ -306,7 +166,7 @@ void fix_draws(Candidates& candidates) {
     if (fixed.workload.steps.empty()) {
         fixed.workload.messages = Distribution::fixed(config.steps.front().messages);
     }
-    candidates.attempt_same_seed(std::move(fixed));
+    candidates.attempt_same_seed(fixed);
 }
 
 Scenario as_starting_point(const Scenario& scenario, const std::vector<Element>& plan,
@@ -345,8 +205,12 @@ ShrinkResult shrink(const Scenario& scenario, const std::vector<Element>& plan, 
     for (int round = 0; round < rounds_max && !candidates.stopped(); ++round) {
         std::uint64_t const before = candidates.run().events;
         std::size_t const faults = candidates.best().faults.script.size();
+        // These two come first, because they make all later attempts cheaper.
+        end_after_violation(candidates);
+        reduce_rate(candidates);
         reduce_plan(candidates);
         place_faults(candidates);
+        shorten_gaps(candidates);
         reduce_workload(candidates);
         reduce_cluster(candidates);
         reduce_time(candidates);

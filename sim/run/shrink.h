@@ -1,8 +1,9 @@
 // Shrink: the smallest scenario that still fails with the same signature and mechanism.
 //
-// Delta debugging over data, never over streams of draws: elements of the plan first, then messages
-// and clients, then partitions and brokers, then time, then knobs back to their defaults, then
-// values rounded. Each candidate is written as a file, read back and run, so a candidate that is
+// Delta debugging over data, never over streams of draws: the time after the violation and the rate
+// of messages first, then elements of the plan and the gaps between them, then messages and
+// clients, then partitions and brokers, then time, then knobs back to their defaults, then values
+// rounded. Each candidate is written as a file, read back and run, so a candidate that is
 // kept is known to fail from the file alone. A candidate that fails in another way is not followed.
 // Source: Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (2002): ddmin.
 #pragma once

@@ -1,0 +1,72 @@
+// The searches that reductions share: for a shorter list, and for a lower number.
+#pragma once
+
+#include "sim/run/candidate.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <vector>
+
+namespace brokersim {
+
+/// ddmin over a list: drops parts as long as `holds` says that the rest still fails. The result is
+/// 1-minimal unless it was stopped.
+template <class T, class Holds>
+std::vector<T> minimised(std::vector<T> list, Candidates& candidates, Holds holds) {
+    std::size_t parts = 1;
+    while (!list.empty() && !candidates.stopped()) {
+        std::size_t const size = (list.size() + parts - 1) / parts;
+        bool reduced = false;
+        for (std::size_t first = 0; first < list.size(); first += size) {
+            std::vector<T> rest = list;
+            std::size_t const last = std::min(first + size, rest.size());
+            rest.erase(rest.begin() + static_cast<std::ptrdiff_t>(first),
+                       rest.begin() + static_cast<std::ptrdiff_t>(last));
+            if (holds(rest)) {
+                list = std::move(rest);
+                reduced = true;
+                break;
+            }
+        }
+        if (reduced) {
+            parts = std::max<std::size_t>(parts - 1, 1);
+            parts = std::min(parts, std::max<std::size_t>(list.size(), 1));
+        } else if (parts >= list.size()) {
+            break;
+        } else {
+            parts = std::min(parts * 2, list.size());
+        }
+    }
+    return list;
+}
+
+/// About the smallest number between `low` and `high` for which `holds`, if it holds for all above;
+/// in any case one for which it was seen to hold, or `high`. Small numbers are exact.
+template <class Holds>
+std::int64_t lowest(std::int64_t low, std::int64_t high, Candidates& candidates, Holds holds) {
+    if (low < high && holds(low)) {
+        return low;
+    }
+    constexpr std::int64_t precision = 16;
+    while (high - low > std::max<std::int64_t>(high / precision, 1) && !candidates.stopped()) {
+        std::int64_t const middle = low + (high - low) / 2;
+        if (holds(middle)) {
+            high = middle;
+        } else {
+            low = middle;
+        }
+    }
+    return high;
+}
+
+/// Sets one fixed number of a scenario to the lowest that still fails.
+template <class Set>
+void reduce_number(Candidates& candidates, std::int64_t low, std::int64_t now, Set set) {
+    lowest(low, now, candidates, [&](std::int64_t value) {
+        Scenario candidate = candidates.best();
+        set(candidate, value);
+        return candidates.attempt(candidate);
+    });
+}
+
+}  // namespace brokersim

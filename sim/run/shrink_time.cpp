@@ -1,0 +1,175 @@
+// Shorter phases, and earlier and rounder times of faults.
+#include "sim/run/shrink_time.h"
+
+#include "faults/kinds.h"
+#include "scenarios/run_config.h"
+#include "sim/run/shrink_search.h"
+
+#include <algorithm>
+#include <set>
+
+namespace brokersim {
+namespace {
+
+constexpr std::int64_t millisecond = 1'000'000;
+constexpr std::int64_t tenth = 100 * millisecond;
+constexpr std::int64_t second = 1'000 * millisecond;
+
+void set_run_phase(Scenario& scenario, Duration length) {
+    scenario.run.virtual_time = Distribution::fixed(length.nanoseconds());
+    if (scenario.faults.limits.stop_before_end >= length) {
+        scenario.faults.limits.stop_before_end = Duration{};
+    }
+}
+
+/// The times at which faults fire, or are armed, from the start of the run phase on.
+std::vector<Duration> times_of(const std::vector<ScriptElement>& script) {
+    std::set<Duration> times{Duration{}};
+    for (const ScriptElement& element : script) {
+        times.insert(element.trigger.at);
+    }
+    return {times.begin(), times.end()};
+}
+
+/// Moves everything from `from` on to an earlier time.
+void advance(Scenario& scenario, Duration from, Duration by, Duration run_phase) {
+    for (ScriptElement& element : scenario.faults.script) {
+        Duration& at = element.trigger.at;
+        if (at >= from) {
+            at = at - by;
+        } else if (element.lasts && at + *element.lasts >= from) {
+            element.lasts = *element.lasts - by;
+        }
+    }
+    set_run_phase(scenario, std::max(run_phase - by, Duration{tenth}));
+}
+
+template <class Get, class Set>
+void round_time(Candidates& candidates, std::size_t element, Get get, Set set) {
+    for (std::int64_t const unit : {second, 100 * millisecond, 10 * millisecond, millisecond}) {
+        Scenario candidate = candidates.best();
+        ScriptElement& one = candidate.faults.script[element];
+        std::int64_t const now = get(one);
+        std::int64_t const rounded = (now + unit / 2) / unit * unit;
+        if (now % unit == 0) {
+            return;
+        }
+        set(one, rounded);
+        if (candidates.attempt_same_seed(candidate)) {
+            return;
+        }
+    }
+}
+
+}  // namespace
+
+void end_after_violation(Candidates& candidates) {
+    if (candidates.run().violations.empty()) {
+        return;  // only the complete history shows the failure
+    }
+    RunConfig const config = draw_run(candidates.best(), candidates.seed());
+    Duration const violated = candidates.run().violations.front().time - (Time{} + config.warm_up);
+    Duration const end{std::max<std::int64_t>(violated.nanoseconds() / tenth + 1, 1) * tenth};
+    if (end >= config.virtual_time) {
+        return;
+    }
+    Scenario candidate = candidates.best();
+    std::erase_if(candidate.faults.script,
+                  [=](const ScriptElement& element) { return element.trigger.at > violated; });
+    candidate.faults.limits.stop_before_end = Duration{};
+    set_run_phase(candidate, end);
+    candidates.attempt_same_seed(candidate, Candidates::Grow::no);
+}
+
+void shorten_gaps(Candidates& candidates) {
+    constexpr Duration shortest{3 * tenth};  // about an election
+    for (std::size_t gap = 0; gap + 1 < times_of(candidates.best().faults.script).size(); ++gap) {
+        std::vector<Duration> const times = times_of(candidates.best().faults.script);
+        Duration const spare = times[gap + 1] - times[gap] - shortest;
+        Duration const run_phase = draw_run(candidates.best(), candidates.seed()).virtual_time;
+        for (Duration const by : {spare, spare / 2}) {
+            if (by < shortest) {
+                break;
+            }
+            Scenario candidate = candidates.best();
+            advance(candidate, times[gap + 1], Duration{by.nanoseconds() / tenth * tenth},
+                    run_phase);
+            if (candidates.attempt(candidate)) {
+                break;
+            }
+        }
+    }
+}
+
+void reduce_time(Candidates& candidates) {
+    RunConfig const config = draw_run(candidates.best(), candidates.seed());
+    reduce_number(candidates, 1, config.virtual_time.nanoseconds() / tenth,
+                  [](Scenario& scenario, std::int64_t value) {
+                      set_run_phase(scenario, Duration{value * tenth});
+                  });
+    reduce_number(candidates, 1, config.warm_up.nanoseconds() / tenth,
+                  [](Scenario& scenario, std::int64_t value) {
+                      scenario.run.warm_up = Distribution::fixed(value * tenth);
+                  });
+    // A cluster that the bug has broken uses the whole settle phase. Any other needs a few election
+    // timeouts; this leaves more than ten of the longest.
+    Duration const timeout =
+        config.tuning.raft.election_timeout + config.tuning.raft.election_jitter;
+    Scenario candidate = candidates.best();
+    candidate.run.settle = std::max(Duration{10 * second}, timeout * 12);
+    if (!candidates.best().run.settle) {
+        candidates.attempt(candidate);
+    }
+}
+
+void round_values(Candidates& candidates) {
+    for (std::size_t i = 0; i < candidates.best().faults.script.size(); ++i) {
+        round_time(
+            candidates, i,
+            [](const ScriptElement& element) { return element.trigger.at.nanoseconds(); },
+            [](ScriptElement& element, std::int64_t value) {
+                element.trigger.at = Duration{value};
+            });
+        round_time(
+            candidates, i,
+            [](const ScriptElement& element) {
+                return element.lasts ? element.lasts->nanoseconds() : 0;
+            },
+            [](ScriptElement& element, std::int64_t value) {
+                element.lasts = Duration{std::max(value, millisecond)};
+            });
+    }
+}
+
+void place_faults(Candidates& candidates) {
+    for (std::size_t i = 0; i < candidates.best().faults.script.size(); ++i) {
+        std::int64_t const began =
+            draw_run(candidates.best(), candidates.seed()).warm_up.nanoseconds();
+        std::string const id = candidates.best().faults.script[i].id;
+        const std::vector<FaultLine>& lines = candidates.run().faults;
+        auto const line = std::find_if(lines.begin(), lines.end(),
+                                       [&](const FaultLine& one) { return one.id == id; });
+        if (line == lines.end() || line->fired_at.nanoseconds() < began) {
+            continue;
+        }
+        Scenario timed = candidates.best();
+        ScriptElement& element = timed.faults.script[i];
+        bool const single = line->target.size() == 2 && element.target.kind != TargetKind::node &&
+                            rules_of(element.kind).target == TargetUse::brokers;
+        std::string const target = line->target;
+        if (element.trigger.kind != Trigger::Kind::at) {
+            element.trigger = Trigger{.at = Duration{line->fired_at.nanoseconds() - began}};
+            candidates.attempt_same_seed(timed);
+        }
+        if (single) {
+            Scenario named = candidates.best();
+            Target& whom = named.faults.script[i].target;
+            whom = Target{.kind = TargetKind::node,
+                          .number = static_cast<std::uint32_t>(target[1] - '0'),
+                          .text = target};
+            candidates.attempt_same_seed(named);
+        }
+    }
+}
+
+}  // namespace brokersim

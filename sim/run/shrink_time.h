@@ -1,0 +1,21 @@
+// Reductions of time: when a scenario ends, and when its faults fire.
+#pragma once
+
+#include "sim/run/candidate.h"
+
+namespace brokersim {
+
+/// Ends the run phase soon after the first violation, and drops the faults that fire later.
+void end_after_violation(Candidates& candidates);
+/// Moves faults closer to the start and to each other.
+void shorten_gaps(Candidates& candidates);
+/// Shortens the warm-up, the run phase and the time for settling.
+void reduce_time(Candidates& candidates);
+/// Replaces triggers and roles by the times and brokers that they resolved to, where the failure
+/// allows it.
+void place_faults(Candidates& candidates);
+/// Rounds the times of the plan as far as the failure allows, so that a reader sees which digits
+/// matter.
+void round_values(Candidates& candidates);
+
+}  // namespace brokersim
