@@ -113,6 +113,8 @@ void draw_producers(Draws& draws, const WorkloadSpec& workload, RunConfig& run) 
     common.retry_backoff = Duration{draw("retry_backoff", workload.retry_backoff, 0)};
     common.retry_attempts =
         static_cast<std::uint32_t>(draw("retry_attempts", workload.retry_attempts, 0));
+    common.retry_budget =
+        static_cast<std::uint64_t>(draw("retry_budget", workload.retry_budget, 0));
     common.request_timeout = Duration{draw("request_timeout", workload.request_timeout, 0)};
     common.ack_timeout = Duration{draw("ack_timeout", workload.ack_timeout, 0)};
     common.delivery_timeout = Duration{draw("delivery_timeout", workload.delivery_timeout, 0)};

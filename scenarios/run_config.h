@@ -33,6 +33,7 @@ struct ProducerConfig {
     Duration linger;
     Duration retry_backoff;
     std::uint32_t retry_attempts = INT32_MAX;
+    std::uint64_t retry_budget = 0;  // bytes of retries that may store a copy; 0: no limit
     Duration request_timeout;
     Duration ack_timeout;  // for which brokers may wait for replicas; 0: as long as the producer
     Duration delivery_timeout;

@@ -136,6 +136,7 @@ struct WorkloadSpec {
     Distribution pause_for = Distribution::fixed(0);    // per producer; 0: it never pauses
     Distribution retry_backoff = Distribution::fixed(100'000'000);
     Distribution retry_attempts = Distribution::fixed(INT32_MAX);
+    Distribution retry_budget = Distribution::fixed(0);  // bytes per producer; 0: no limit
     Distribution request_timeout = Distribution::fixed(1'000'000'000);
     Distribution ack_timeout = Distribution::fixed(0);  // 0: as request_timeout
     Distribution delivery_timeout = Distribution::fixed(30'000'000'000);

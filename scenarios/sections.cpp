@@ -168,6 +168,7 @@ void read_workload(ObjectReader& scenario, const std::vector<TopicSpec>& topics,
     object.read("pause_for", workload.pause_for);
     object.read("retry_backoff", workload.retry_backoff);
     object.read("retry_attempts", workload.retry_attempts);
+    object.read("retry_budget", workload.retry_budget);
     object.read("request_timeout", workload.request_timeout);
     object.read("ack_timeout", workload.ack_timeout);
     object.read("delivery_timeout", workload.delivery_timeout);

@@ -172,6 +172,10 @@ constexpr Row table[] = {
         .range(0, minute).or_else("100ms").drawn(),
     key("workload", "retry_attempts", integer, "retries of one batch")
         .range(0, 2'147'483'647).or_else("2147483647").drawn(),
+    key("workload", "retry_budget", size,
+        "bytes that each producer without idempotence may send again after an unknown outcome, at "
+        "least 1KiB a batch; beyond that it gives such batches up. 0B: no limit")
+        .range(0, 1'073'741'824).or_else("0B").drawn(),
     key("workload", "request_timeout", duration,
         "time after which a client gives up a request without a response")
         .range(ms, 10 * minute).or_else("1s").drawn(),

@@ -128,6 +128,9 @@ std::string write_workload(const WorkloadSpec& workload, bool everything) {
     }
     object.drawn("retry_backoff", workload.retry_backoff);
     object.drawn("retry_attempts", workload.retry_attempts);
+    if (everything || !is_default(workload.retry_budget)) {
+        object.drawn("retry_budget", workload.retry_budget);
+    }
     object.drawn("request_timeout", workload.request_timeout);
     if (everything || !is_default(workload.ack_timeout)) {
         object.drawn("ack_timeout", workload.ack_timeout);

@@ -73,6 +73,9 @@ void Producer::on_unknown_fate(std::uint32_t partition, Batch& batch) {
     if (producer_.flavour == ProducerFlavour::naive_bump && producer_.idempotent) {
         bump_epoch(partition);
     }
+    if (!producer_.idempotent && !retry_budget_.take(batch.records.size())) {
+        batch.expires = now();
+    }
 }
 
 void Producer::bump_epoch(std::uint32_t partition) {

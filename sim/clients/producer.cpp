@@ -61,7 +61,8 @@ Producer::Producer(const ClientConfig& config, const ProducerConfig& producer, s
       payload_random_{config.seed, "producer.payload", number},
       age_random_{config.seed, "producer.record_age", number},
       request_random_{config.seed, "producer.request", number},
-      pauses_{producer.pause_for, config.seed, number} {
+      pauses_{producer.pause_for, config.seed, number},
+      retry_budget_{producer.retry_budget} {
     partitions_.resize(topics.partitions().size());
     for (Partition& partition : partitions_) {
         partition.next_sequence = producer.first_sequence;

@@ -36,6 +36,7 @@
 #include "sim/clients/client.h"
 #include "sim/clients/producer_pauses.h"
 #include "sim/clients/recorder.h"
+#include "sim/clients/retry_budget.h"
 #include "sim/clients/send_history.h"
 
 #include <deque>
@@ -154,6 +155,7 @@ private:
     broker::Random age_random_;
     broker::Random request_random_;
     ProducerPauses pauses_;
+    RetryBudget retry_budget_;
     std::vector<Partition> partitions_;
     std::vector<std::uint32_t> payload_sizes_;  // by message
     std::vector<Duration> ages_;                // likewise: when its batch is formed

@@ -243,6 +243,9 @@ Adapted adapt_to_machines(const Scenario& scenario, RunConfig config, LivePlace 
     if (adapted.config.heal == HealMode::core) {
         adapter.note("all brokers heal, not only a majority");
     }
+    if (scenario.workload.retry_budget.largest() > 0) {
+        adapter.note("producers have no retry budget");
+    }
     if (adapted.config.lookup_every > Duration{}) {
         adapter.note("no client looks up offsets");
     }

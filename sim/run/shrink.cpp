@@ -135,6 +135,7 @@ void reduce_noise(Candidates& candidates) {
                                                      &WorkloadSpec::compression,
                                                      &WorkloadSpec::pause_for,
                                                      &WorkloadSpec::retry_backoff,
+                                                     &WorkloadSpec::retry_budget,
                                                      &WorkloadSpec::request_timeout,
                                                      &WorkloadSpec::ack_timeout,
                                                      &WorkloadSpec::delivery_timeout,

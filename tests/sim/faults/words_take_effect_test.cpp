@@ -264,4 +264,23 @@ TEST_CASE("words: a producer that was replaced while it paused is refused", "[si
     CHECK(refused_with("500ms") > refused_with("0s"));
 }
 
+TEST_CASE("words: a retry budget ends a storm of copies", "[sim]") {
+    auto const retries_with = [](const std::string& budget) {
+        // Replication takes longer than the leader may wait for it.
+        Scenario const scenario = scenario_with("base-three-brokers.json", R"(,
+            "faults": {"script": [{"id": "slow", "at": "100ms", "do": "delay", "for": "5s",
+                                   "args": {"by": "40ms"}}]},
+            "run": {"virtual_time": "6s"},
+            "workload": {"producers": 1, "idempotent": false, "messages": 100, "payload": "100B",
+                         "ack_timeout": "50ms", "retry_budget": ")" + budget + "\"}");
+        RunResult const run = run_once(scenario, 1);
+        INFO(budget);
+        CHECK(run.verdict == RunVerdict::pass);
+        return run.retries;
+    };
+
+    CHECK(retries_with("0B") > 100);
+    CHECK(retries_with("20KiB") == 20);
+}
+
 }  // namespace brokersim
