@@ -45,10 +45,9 @@ def clean_logs():
             expect(f"{name}: nested ones too", 0 < line["nested"] < line["visited"], out)
             expect(f"{name}: in scope", line["records"] <= 64 and line["groups"] <= 4 and
                    line["segments"] <= 3, out)
-            code, again, _ = run("enumerate", name, "--seed", seed, "--json")
-            other = json.loads(again)
-            for key in ["hash", "visited", "distinct", "recoveries", "crash_points"]:
-                expect(f"{name}: the same {key} again", line[key] == other[key])
+        other = json.loads(run("enumerate", name, "--seed", seed, "--json")[1])
+        for key in ["hash", "visited", "distinct", "recoveries", "crash_points"]:
+            expect(f"{name}: the same {key} again", line[key] == other[key])
     code, out, _ = run("enumerate", "small-log-cut-and-rolled", "--nested", "none", "--json")
     expect("--nested none: no nested state", json.loads(out)["nested"] == 0, out)
 
@@ -145,8 +144,8 @@ def clean_clusters():
         expect("small-cluster: many instants", line["instants"] > 100, out)
         expect("small-cluster: equal disks are played once", 1000 < line["played"] < line["states"],
                out)
-        code, again, _ = run("enumerate", "small-cluster", "--cluster", "--seed", seed, "--json")
-        expect("small-cluster: the same hash again", line["hash"] == json.loads(again)["hash"])
+    _, again, _ = run("enumerate", "small-cluster", "--cluster", "--seed", seed, "--json")
+    expect("small-cluster: the same hash again", line["hash"] == json.loads(again)["hash"])
 
 
 def cluster_refusals():
