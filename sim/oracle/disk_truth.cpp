@@ -113,11 +113,13 @@ void DiskTruth::written(std::uint32_t node, std::uint32_t inode, std::uint64_t o
     if (segment == nullptr) {
         ByteSpan const head = grow_head(entry.head, offset, data);
         std::optional<wal::SegmentHeader> const header = wal::decode_segment_header(head);
-        if (!header) {
-            return;  // a partial first write: nothing that a recovery could use
-        }
-        if (header->segment == entry.remade_of) {
-            return;  // the write of the new header failed, and left the old one
+        // A partial first write leaves no header, and a failed one of a new header the old one.
+        if (!header || header->segment == entry.remade_of) {
+            // Only a write into the header can change that, and it replaces what follows. The rest
+            // may be a whole segment of zeros.
+            entry.head.resize(std::min<std::size_t>(entry.head.size(), wal::segment_header_bytes));
+            entry.head.shrink_to_fit();
+            return;
         }
         if (std::optional<SegmentId> const former = std::exchange(entry.remade_of, std::nullopt)) {
             log.unlink_segment(*former, false);
