@@ -90,10 +90,10 @@ bool Candidates::attempt_same_seed(const Scenario& candidate, Grow grow) {
 }
 
 bool Candidates::attempt(const Scenario& candidate, Grow grow) {
-    constexpr std::uint64_t others = 7;
-    std::vector<std::uint64_t> seeds = other_seeds(seed_, 1, others);
-    seeds.insert(seeds.begin(), seed_);
-    return attempt_seeds(candidate, std::move(seeds), grow);
+    // The same seed runs alone: it matches most often, and the others would be waited for in vain.
+    constexpr std::uint64_t others = 6;
+    return attempt_same_seed(candidate, grow) ||
+           attempt_seeds(candidate, other_seeds(seed_, 1, others), grow);
 }
 
 RunResult Candidates::run_within(const Scenario& scenario, std::uint64_t seed, Grow grow) const {
@@ -127,7 +127,7 @@ std::vector<Candidates::Match> Candidates::match_seeds(
     constexpr std::uint64_t bits = 2;
     std::uint64_t first_same = seeds.size();  // of this process: later seeds cannot win
     auto const match_at = [&](std::uint64_t place) -> std::uint64_t {
-        if (place > first_same) {
+        if (place > first_same || (options_.stop && options_.stop())) {
             return 0;
         }
         RunResult run = run_within(scenario, seeds[place], grow);

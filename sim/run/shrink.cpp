@@ -23,7 +23,7 @@ void reduce_plan(Candidates& candidates) {
               });
 }
 
-/// Sends fewer messages in the same time, so that every fault still meets some.
+/// Sends fewer messages at a lower rate, so that every fault still meets some.
 void reduce_rate(Candidates& candidates) {
     if (!candidates.best().workload.steps.empty()) {
         return;

@@ -39,7 +39,7 @@ struct ShrinkResult {
     bool finished = false;  // every reduction was tried; else it was stopped
     /// Faults of the original: id, and whether the failure needs it.
     std::vector<std::pair<std::string, bool>> faults;
-    /// Other signatures that appeared, with the scenario and seed that showed them.
+    /// Examples of other failures that appeared, by signature: the scenario and seed of each.
     std::map<std::string, std::pair<Scenario, std::uint64_t>> others;
 };
 
