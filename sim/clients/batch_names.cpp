@@ -73,7 +73,8 @@ void Producer::on_unknown_fate(std::uint32_t partition, Batch& batch) {
     if (producer_.flavour == ProducerFlavour::naive_bump && producer_.idempotent) {
         bump_epoch(partition);
     }
-    if (!producer_.idempotent && !retry_budget_.take(batch.records.size())) {
+    bool const may_copy = !producer_.idempotent && batch.expires > now();
+    if (may_copy && !retry_budget_.take(batch.records.size())) {
         batch.expires = now();
     }
 }

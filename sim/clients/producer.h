@@ -2,11 +2,12 @@
 //
 // Per partition the unanswered batches stand in a queue in sequence order. A batch that failed with
 // a retriable code, or whose fate is unknown, is sent again; with an idempotent producer no later
-// batch overtakes one that waits for its retry. A batch whose delivery time is over is given up:
-// failed if every attempt was definitely not appended, else of unknown fate. After giving up a
-// batch that may have been appended, an idempotent producer takes a new producer id, or (flavour
-// bump) the next epoch of the one it has, so that no sequence number ever names two batches. It
-// uses the new id or epoch once every batch of the old one has an outcome.
+// batch overtakes one that waits for its retry. A batch is given up once its delivery time,
+// its attempts or the retry budget are used up: failed if every attempt was definitely not
+// appended, else of unknown fate. After giving up a batch that may have been appended, an
+// idempotent producer takes a new producer id, or (flavour bump) the next epoch of the one it has,
+// so that no sequence number ever names two batches. It uses the new id or epoch once every batch
+// of the old one has an outcome.
 //
 // A request carries the next batches of several partitions that one broker leads, if the producer
 // may name so many (partitions_per_request). As in Kafka's, the first one that is due takes the
