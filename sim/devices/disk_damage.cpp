@@ -126,8 +126,9 @@ bool DiskDamage::read(std::uint32_t inode, std::uint64_t offset, Bytes& content)
         return false;
     }
     content.resize(length);
-    Bytes
-        right;  // every overlay is compared with it, because any one of several would have sufficed
+    // Every overlay is compared with the right bytes, because any one of several would have
+    // sufficed.
+    Bytes right;
     for (Overlay& one : overlays_) {
         Range const shared = common(one.offset, one.length, offset, content.size());
         if (one.inode != inode || one.covered || shared.begin >= shared.end) {

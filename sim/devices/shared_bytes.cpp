@@ -30,6 +30,7 @@ void SharedBytes::move_to_own_buffer(std::size_t capacity) {
     auto own = std::make_shared<Bytes>();
     own->reserve(capacity);
     broker::append(*own, span());
+    size_ = own->size();
     buffer_ = std::move(own);
 }
 
@@ -47,7 +48,7 @@ bool SharedBytes::disturbs_copies(std::size_t offset, ByteSpan data) const {
 }
 
 void SharedBytes::write(std::size_t offset, ByteSpan data) {
-    std::size_t const end = std::max(size_, offset + data.size());
+    std::size_t const end = std::max(size(), offset + data.size());
     if (!buffer_ || end > capacity() || disturbs_copies(offset, data)) {
         move_to_own_buffer(std::max(end, capacity()));
     }

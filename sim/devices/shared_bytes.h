@@ -7,6 +7,7 @@
 
 #include "broker_core/base/bytes.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <memory>
 
@@ -14,10 +15,10 @@ namespace brokersim {
 
 class SharedBytes {
 public:
-    [[nodiscard]] std::size_t size() const { return size_; }
+    [[nodiscard]] std::size_t size() const { return buffer_ ? size_ : 0; }
     /// Valid until this object changes, whatever its copies do.
     [[nodiscard]] broker::ByteSpan span() const {
-        return {buffer_ ? buffer_->data() : nullptr, size_};
+        return buffer_ ? broker::ByteSpan{buffer_->data(), size_} : broker::ByteSpan{};
     }
     /// How many bytes it can hold before it moves.
     [[nodiscard]] std::size_t capacity() const { return buffer_ ? buffer_->capacity() : 0; }
@@ -33,7 +34,7 @@ private:
     [[nodiscard]] bool disturbs_copies(std::size_t offset, broker::ByteSpan data) const;
     void move_to_own_buffer(std::size_t capacity);
 
-    std::shared_ptr<broker::Bytes> buffer_;
+    std::shared_ptr<broker::Bytes> buffer_;  // none: empty, also after a move
     std::size_t size_ = 0;  // Invariant: at most that of the buffer, whose rest other copies read.
 };
 

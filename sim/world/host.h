@@ -213,7 +213,7 @@ struct Host {
     [[nodiscard]] bool met_permanent_damage() const;
     [[nodiscard]] Scene scene(Time now) const;
 };
-using Hosts = std::vector<Host>;  // cannot grow or move, since nodes refer to them
+using Hosts = std::vector<Host>;  // must not grow, since nodes refer to them
 
 class FaultEngine;
 
