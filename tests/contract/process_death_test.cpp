@@ -87,15 +87,15 @@ private:
 class Shadow {
 public:
     explicit Shadow(std::uint64_t completions) {
-        Script script{recording, ops};
+        Script script{recording_, ops_};
         for (int round = 0; round < rounds; ++round) {
             script.submit(round);
-            while (manual.pending() > 0) {
+            while (manual_.pending() > 0) {
                 if (completions == 0) {
                     return;
                 }
                 --completions;
-                recording.completed(manual.complete_at(0).op);
+                recording_.completed(manual_.complete_at(0).op);
             }
         }
     }
@@ -103,21 +103,21 @@ public:
     bool reaches(const std::map<std::string, Bytes>& files) {
         DiskState state;
         state.start_from(Image{});
-        for (const IoEvent& event : trace.events()) {
-            state.apply(trace, event);
+        for (const IoEvent& event : trace_.events()) {
+            state.apply(trace_, event);
         }
         // What was performed has the order of submission, so at most one operation is in flight.
         std::vector<std::uint32_t> fates(state.in_flight().size(), 0);
-        std::uint32_t const ways = fates.empty() ? 1 : state.process_fates(trace, 0);
-        CrashImages images{names, 1};
+        std::uint32_t const ways = fates.empty() ? 1 : state.process_fates(trace_, 0);
+        CrashImages images{names_, 1};
         for (std::uint32_t fate = 0; fate < ways; ++fate) {
             DiskState dead;
             dead.copy_from(state);
             if (!fates.empty()) {
                 fates[0] = fate;
-                dead.process_dies(trace, fates);
+                dead.process_dies(trace_, fates);
             }
-            images.look_at(dead, trace);
+            images.look_at(dead, trace_);
             images.choose_all();
             if (same(images.image(), files)) {
                 partial = partial || fate > 1;
@@ -135,7 +135,7 @@ private:
             return false;
         }
         for (const ImageFile& row : image.files) {
-            auto const at = files.find(names.text(row.name));
+            auto const at = files.find(names_.text(row.name));
             if (at == files.end() || at->second.size() != row.size) {
                 return false;
             }
@@ -148,11 +148,11 @@ private:
         return true;
     }
 
-    NameTable names;
-    IoTrace trace;
-    broker::OpIds ops;
-    ManualDisk manual{1};
-    RecordingDisk recording{manual.disk, trace, names};
+    NameTable names_;
+    IoTrace trace_;
+    broker::OpIds ops_;
+    ManualDisk manual_{1};
+    RecordingDisk recording_{manual_.disk, trace_, names_};
 };
 
 }  // namespace

@@ -25,16 +25,16 @@ public:
 class ManualDisk {
 public:
     explicit ManualDisk(std::uint64_t seed, const DiskSpec& spec = {})
-        : disk{seed, 1, timer, nobody, spec} {}
+        : disk{seed, 1, timer_, nobody_, spec} {}
     ManualDisk(std::uint64_t seed, DiskWatcher& watcher) : ManualDisk{seed, 1, watcher} {}
     ManualDisk(std::uint64_t seed, std::uint32_t node, DiskWatcher& watcher,
                const DiskSpec& spec = {})
-        : disk{seed, node, timer, watcher, spec} {}
+        : disk{seed, node, timer_, watcher, spec} {}
 
-    [[nodiscard]] std::size_t pending() const { return timer.slots.size(); }
+    [[nodiscard]] std::size_t pending() const { return timer_.slots.size(); }
     broker::DiskDone complete_at(std::size_t place) {
-        std::uint32_t const slot = timer.slots.at(place);
-        timer.slots.erase(timer.slots.begin() + static_cast<std::ptrdiff_t>(place));
+        std::uint32_t const slot = timer_.slots.at(place);
+        timer_.slots.erase(timer_.slots.begin() + static_cast<std::ptrdiff_t>(place));
         return disk.complete(slot);
     }
     void complete_all() {
@@ -43,18 +43,18 @@ public:
         }
     }
     CrashReport crash_process() {
-        timer.slots.clear();
+        timer_.slots.clear();
         return disk.crash_process();
     }
     CrashReport crash_power(std::optional<SurvivalShape> shape = std::nullopt,
                             LieFate lies = LieFate::come_true) {
-        timer.slots.clear();
+        timer_.slots.clear();
         return disk.crash_power(shape, lies);
     }
 
 private:
-    ManualTimer timer;
-    NobodyWatches nobody;
+    ManualTimer timer_;
+    NobodyWatches nobody_;
 
 public:
     VirtualDisk disk;
