@@ -3,12 +3,15 @@
   instructions.py BROKERSIM [--accept] [--growth]
 
 Prints a JSON line for a standard run and one for `check`, and fails if either takes 5 % more than
-accepted. --accept stores the figures. --growth also counts runs that are larger in one dimension,
-and fails if one of them grows faster than its limit.
+accepted, or if a heavy seed of a swarm takes too much memory. --accept stores the figures. --growth
+also prints the memory of a message, counts runs that are larger in one dimension, and fails if one
+of them grows faster than its limit.
 """
 
 import collections
+import contextlib
 import json
+import os
 import pathlib
 import re
 import subprocess
@@ -19,6 +22,10 @@ TOP = pathlib.Path(__file__).resolve().parents[2]
 ACCEPTED = pathlib.Path(__file__).with_name("instructions.json")
 LIMIT = 1.05
 FEW, MANY = 1, 4  # seeds: the difference is free of the start of the program
+SEED_MIB_MAX = 256
+# Seeds of nightly-swarm that have exceeded it, by what took the memory.
+HEAVY_SEEDS = {"images of disks": "0x792ccc0b253e6ba2", "retries": "0x7cb90d7e3a2c44bf",
+               "segments without a header": "0xc9604b8490a9f2a1"}
 
 # The first that a function's source file contains. Code of the C++ library that was not inlined
 # belongs to no part.
@@ -98,20 +105,55 @@ def checked_history(brokersim):
     return {"name": "check", "instructions_per_message": round((many - few) / messages)}
 
 
-def sized_run(brokersim, seconds=5, messages=500, topics=1, brokers=3):
-    """Instructions of a run without faults, less the start of the program."""
+@contextlib.contextmanager
+def sized_scenario(seconds=5, messages=500, topics=1, partitions=16, brokers=3):
+    """The path of a scenario without faults."""
     scenario = {
         "format": 1, "name": "growth", "why": "Measures how the cost of a run grows.",
         "cluster": {"brokers": brokers, "topics": [
-            {"name": f"t{i}", "partitions": 16, "replication_factor": 3} for i in range(topics)]},
+            {"name": f"t{i}", "partitions": partitions, "replication_factor": 3}
+            for i in range(topics)]},
         "workload": {"messages": messages, "rate": f"{messages // seconds}/s"},
         "run": {"virtual_time": f"{seconds}s", "wall_limit": "10m"},
         "expect": {"holds": ["safety", "liveness"]}}
     with tempfile.TemporaryDirectory() as folder:
         path = pathlib.Path(folder, "growth.json")
         path.write_text(json.dumps(scenario))
+        yield path
+
+
+def sized_run(brokersim, **size):
+    """Instructions of a run, less the start of the program."""
+    with sized_scenario(**size) as path:
         return (measure(brokersim, "run", path, "--seed", 7)[0].total()
                 - measure(brokersim, "scenario", "check", path)[0].total())
+
+
+def resident(brokersim, scenario, seed):
+    """The largest resident memory of a run in bytes, and the line of its seed."""
+    child = subprocess.Popen([brokersim, "run", scenario, "--seed", seed, "--json"], cwd=TOP,
+                             stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
+    line = json.loads(child.stdout.read().splitlines()[0])
+    return os.wait4(child.pid, 0)[2].ru_maxrss * 1024, line
+
+
+def memory(brokersim):
+    def peak(messages):
+        with sized_scenario(seconds=messages // 200, messages=messages, partitions=2) as path:
+            size, line = resident(brokersim, path, "7")
+        if line["acked"] < messages:
+            sys.exit(f"only {line['acked']} of {messages} messages were acknowledged")
+        return size
+
+    few, many = 10_000, 100_000
+    return {"name": "memory", "bytes_per_message": (peak(many) - peak(few)) // (many - few)}
+
+
+def heavy_seeds_fit(brokersim):
+    sizes = {name: resident(brokersim, "nightly-swarm", seed)[0] >> 20
+             for name, seed in HEAVY_SEEDS.items()}
+    print(json.dumps({"name": "heavy seeds", "MiB": sizes, "limit": SEED_MIB_MAX}))
+    return max(sizes.values()) <= SEED_MIB_MAX
 
 
 def growth_is_bounded(brokersim):
@@ -129,8 +171,13 @@ def growth_is_bounded(brokersim):
 def main():
     brokersim, *flags = sys.argv[1:]
     accepted, passed = json.loads(ACCEPTED.read_text()), True
-    if "--growth" in flags and not growth_is_bounded(brokersim):
-        print("the cost of a run grows faster than its limit", file=sys.stderr)
+    if "--growth" in flags:
+        print(json.dumps(memory(brokersim)))
+        if not growth_is_bounded(brokersim):
+            print("the cost of a run grows faster than its limit", file=sys.stderr)
+            passed = False
+    if not heavy_seeds_fit(brokersim):
+        print(f"a seed of nightly-swarm takes more than {SEED_MIB_MAX} MiB", file=sys.stderr)
         passed = False
     for key, figures in (("instructions_per_message", checked_history(brokersim)),
                          ("million_instructions", standard_run(brokersim))):
