@@ -9,6 +9,7 @@
 #include "scenarios/writer.h"
 #include "sim/command/hang_report.h"
 #include "sim/harness/bundle.h"
+#include "sim/harness/hard_deadline.h"
 #include "sim/harness/on_all_cores.h"
 #include "sim/harness/run_text.h"
 #include "sim/harness/scenario_files.h"
@@ -93,20 +94,48 @@ void save_others(const Subject& subject, const ShrinkResult& result) {
     }
 }
 
-/// Checks that the scenario, named after its file, still fails, then writes it.
-struct NotWritten {
-    ExitCode code;
-    std::string why;
-};
-
-tl::expected<RunResult, NotWritten> write_shrunk(const ShrinkResult& result, const std::string& out,
-                                                 const std::string& signature) {
+/// The smallest scenario so far, named after its file.
+std::string text_for(const ShrinkResult& result, const std::string& out) {
     files::path const beside = files::path{out}.parent_path() / "shrunk.json";
     ParseOutcome draft = parse_scenario_text(beside.string(), result.file);
     if (draft.scenario) {
         draft.scenario->name = name_for(file_for(out));
     }
-    std::string const text = draft.scenario ? write_scenario(*draft.scenario) : result.file;
+    return draft.scenario ? write_scenario(*draft.scenario) : result.file;
+}
+
+/// Shrinks, and ends the process if a run outlasts the budget by far. The file then holds the last
+/// result that was stored on the way.
+ShrinkResult shrink_or_exit(const Subject& subject, const RunResult& original, ShrinkOptions how,
+                            const std::string& out, std::int64_t seconds) {
+    // A stream, a pipe or a link to one of them would receive every result.
+    std::error_code error;
+    files::file_status const status = files::symlink_status(out, error);
+    bool const is_stored =
+        out != standard_output && (!files::exists(status) || files::is_regular_file(status));
+    HardDeadline const deadline{
+        seconds,
+        fmt::format("brokersim: a run does not end within the budget, so shrinking stops{}\n",
+                    is_stored ? "; if there is a result so far, it is in " + out : ""),
+        ExitCode::inconclusive};
+    how.progress = [&, tell = how.progress](const ShrinkResult& result) {
+        tell(result);
+        if (is_stored) {
+            (void)write_file(out, text_for(result, out));  // the last write reports an error
+        }
+    };
+    return shrink(subject.scenario, original.plan, subject.seed, original.signature, how);
+}
+
+struct NotWritten {
+    ExitCode code;
+    std::string why;
+};
+
+/// Checks that the scenario, named after its file, still fails, then writes it.
+tl::expected<RunResult, NotWritten> write_shrunk(const ShrinkResult& result, const std::string& out,
+                                                 const std::string& signature) {
+    std::string const text = text_for(result, out);
     ParseOutcome const read = parse_scenario_text(file_for(out).string(), text);
     if (!read.scenario) {
         return tl::unexpected(NotWritten{ExitCode::internal, "the shrunk scenario is not valid:\n" +
@@ -118,8 +147,6 @@ tl::expected<RunResult, NotWritten> write_shrunk(const ShrinkResult& result, con
             NotWritten{ExitCode::internal,
                        fmt::format("the shrunk scenario fails with \"{}\"", run.signature)});
     }
-    std::error_code error;
-    files::create_directories(files::absolute(out).parent_path(), error);
     if (auto const written = write_file(out, text); !written) {
         return tl::unexpected(NotWritten{ExitCode::environment,
                                          fmt::format("cannot write {}: {}", out, written.error())});
@@ -149,7 +176,10 @@ ExitCode shrink_command(const ShrinkCommand& command, const std::vector<std::str
     }
     RunOptions options;
     options.plan = subject->recorded_plan();
+    auto const began = Clock::now();
     RunResult const original = run_subject(*subject, options);
+    // An attempt that begins within the budget has time for some runs like this one.
+    std::int64_t const grace_seconds = 5 + (Clock::now() - began) * 10 / std::chrono::seconds{1};
     if (original.verdict != RunVerdict::fail) {
         say(fmt::format("brokersim: nothing to shrink: the verdict is {}\n",
                         name_of(original.verdict)));
@@ -167,8 +197,10 @@ ExitCode shrink_command(const ShrinkCommand& command, const std::vector<std::str
         return stop.asked() || progress.seconds() > static_cast<double>(command.budget_seconds);
     };
     how.progress = [&](const ShrinkResult& result) { progress.tell(result); };
+    std::error_code error;
+    files::create_directories(files::absolute(out).parent_path(), error);
     ShrinkResult const result =
-        shrink(subject->scenario, original.plan, subject->seed, original.signature, how);
+        shrink_or_exit(*subject, original, how, out, command.budget_seconds + grace_seconds);
     if (!result.started) {
         say(
             fmt::format("brokersim: with its faults as a script the run does not fail with {}; the "

@@ -4,8 +4,10 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <csignal>
 #include <fcntl.h>
 #include <optional>
+#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 #include <vector>
@@ -20,6 +22,7 @@ struct Child {
 
 /// An exception ends the child, so that it never returns into the code of its parent.
 [[noreturn]] void be_child(const std::function<std::uint64_t()>& work, int output) noexcept {
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
     std::uint64_t const sum = work();
     _exit(write(output, &sum, sizeof sum) == sizeof sum ? 0 : 1);
 }

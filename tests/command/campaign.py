@@ -388,6 +388,24 @@ def test_hang():
            and "IN ANOTHER WAY" in other.stderr, other.stderr)
 
 
+def test_hang_while_shrinking():
+    """The broker hangs only in runs that the shrinker tries; a campaign would wait forever."""
+    path = WORK / "hangs.json"
+    path.write_text(json.dumps({
+        **json.loads(stuck_scenario().read_text()), "name": path.stem,
+        "plant": ["torn-tail-searched-for-ever"], "workload": {"messages": 400, "rate": "400/s"},
+        "run": {"virtual_time": "1s", "settle": "20ms", "wall_limit": "1s"},
+        "expect": {"violates": "liveness"}}))
+    small = WORK / "hangs-shrunk.json"
+    for seed in range(4, 60):  # about one in ten meets the hang
+        ended = run("shrink", path, "--seed", seed, "--budget", 2, "--out", small)
+        if ended.returncode == 6:
+            break
+    expect("it ends, and says why", ended.returncode == 6 and "shrinking stops" in ended.stderr,
+           ended.stderr)
+    expect("the result so far fails", '"verdict":"fail"' in run("run", small, "--json").stdout)
+
+
 def test_seeds_are_the_products():
     out = WORK / "canaries-apart"
     # One canary that is named stands for all those of the library.
@@ -660,4 +678,5 @@ main([test_kill_and_resume, test_truncated_results, test_damaged_results,
       test_seeds_are_the_products, test_few_seeds, test_disk_full, test_idle_faults, test_interrupt,
       test_reasons_of_idle_faults, test_event_limit, test_state_on_demand, test_plan,
       test_budget_and_bad_input, test_hostile_names, test_scenarios_without_seeds],
-     [test_campaign_over_plants, test_planted_bugs_apart, test_livelock, test_hang])
+     [test_campaign_over_plants, test_planted_bugs_apart, test_livelock, test_hang,
+      test_hang_while_shrinking])
