@@ -5,6 +5,7 @@
 #include "files/output.h"
 #include "files/text_input.h"
 #include "files/write_file.h"
+#include "reports/merge.h"
 #include "sim/harness/mutant.h"
 #include "sim/harness/mutant_build.h"
 #include "sim/harness/on_all_cores.h"
@@ -162,8 +163,10 @@ private:
             return;
         }
         score.repro = repro_of(one, found->first.seed);
-        // A bundle names the planted bug, so only a bug of the catalogue can have one.
-        if (command_.shrink && one.patch.is_catalogued() && !stop_.asked()) {
+        // A bundle names the planted bug, so only a bug of the catalogue can have one. A run that
+        // hangs or kills its process would do so again.
+        bool const can_shrink = one.patch.is_catalogued() && !reports::is_unseen(found->first);
+        if (command_.shrink && can_shrink && !stop_.asked()) {
             score.figures.minimal = shrunk(one, command_, found->first.seed);
         }
     }

@@ -40,6 +40,12 @@ def tree(name):
     return folder
 
 
+def test_hang_is_not_shrunk():
+    result = run("run", "torn-tail-searched-for-ever", "--shrink", "--campaigns", 1,
+                 "--out", WORK / "hang")
+    expect("--shrink ends for a bug that hangs", result.returncode == 0, result.stderr)
+
+
 def test_list():
     everything = lines_of(run("list", "--json"))
     rows = [row for row in everything if row["type"] == "mutant"]
@@ -276,7 +282,7 @@ if not MUTANTS.is_dir() or not any(MUTANTS.iterdir()):
 try:
     for test in (test_list, test_found, test_swarm_with_needs, test_one_scenario,
                  test_line_per_scenario, test_stale, test_wrong_headers, test_scoreboard,
-                 test_built_on_demand, test_outside, test_selection):
+                 test_built_on_demand, test_outside, test_selection, test_hang_is_not_shrunk):
         test()
 finally:
     shutil.rmtree(WORK, ignore_errors=True)
