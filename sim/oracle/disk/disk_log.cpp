@@ -138,9 +138,10 @@ void DiskLog::begin_with_base(Fold& fold, LogIndex base, std::size_t segment) co
 
 bool DiskLog::meets(const BaseFile& base, const Fold& fold, bool durably) const {
     std::size_t const start = files_.chain_start(base.index, durably);
-    // A chain that begins right behind the base says what it follows.
+    // A chain that begins right behind the base says what it follows, unless it truncates that.
     if (start < files_.segments.size() &&
-        files_.segments[start].header.first_index == base.index.next()) {
+        files_.segments[start].header.first_index == base.index.next() &&
+        !files_.truncates(start, base.index, durably)) {
         return files_.segments[start].header.term_before == base.term;
     }
     const Link* const held = fold.log.at(base.index);

@@ -83,6 +83,17 @@ std::size_t ReplicaFiles::chain_start(LogIndex base, bool durably) const {
     return segments.size();
 }
 
+bool ReplicaFiles::truncates(std::size_t start, LogIndex index, bool durably) const {
+    auto const removes = [&](const Frame& frame) {
+        return frame.truncate && frame.index <= index && (frame.durable || !durably);
+    };
+    return std::any_of(segments.begin() + static_cast<std::ptrdiff_t>(start), segments.end(),
+                       [&](const Segment& segment) {
+                           return segment.usable(durably) &&
+                                  std::ranges::any_of(segment.frames, removes);
+                       });
+}
+
 std::size_t ReplicaFiles::chain_behind(LogIndex base) const {
     for (std::size_t i = segments.size(); i > 0; --i) {
         const Segment& segment = segments[i - 1];

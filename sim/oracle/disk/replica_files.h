@@ -61,6 +61,8 @@ struct ReplicaFiles {
     [[nodiscard]] std::size_t chain_start(LogIndex base, bool durably) const;
     /// The place of the segment that begins a new chain behind the base. It may have no name yet.
     [[nodiscard]] std::size_t chain_behind(LogIndex base) const;
+    /// Whether a segment from the place `start` on has a frame that truncates the entry at `index`.
+    [[nodiscard]] bool truncates(std::size_t start, LogIndex index, bool durably) const;
     [[nodiscard]] std::vector<const Segment*> durable_chain() const;
     /// Call before the segment loses its name.
     void note_removal(const Segment& segment);
