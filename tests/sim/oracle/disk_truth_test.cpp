@@ -405,6 +405,59 @@ TEST_CASE("disk truth: truncated entries are not owed, even if the truncation is
     CHECK(owed_end(truth.files(1, PartitionId{}), LogIndex{1}, truncation) == LogIndex{1});
 }
 
+TEST_CASE("disk truth: an installed base replaces a log that has truncated its last entry",
+          "[sim]") {
+    std::vector<Link> const committed{{Term{1}, 11}, {Term{1}, 12}, {Term{1}, 13}};
+    DiskTruth truth{1, 1, [&](PartitionId, LogIndex last) {
+                        return std::vector<Link>(
+                            committed.begin(),
+                            committed.begin() + static_cast<std::ptrdiff_t>(last.value()));
+                    }};
+    ManualDisk disk{1, truth};
+    broker::OpIds ops;
+    broker::Probes probes;
+    std::optional<wal::Wal> log;
+    auto const complete_all = [&] {
+        log->flush();
+        while (disk.pending() > 0) {
+            log->on_disk_done(Time{}, disk.complete_at(0));
+        }
+    };
+    auto const restart = [&] {
+        log.reset();
+        disk.crash_process();
+        log.emplace(broker::WalTuning{}, identity, PartitionId{}, disk.disk, ops, probes);
+        auto const booted = log->boot();
+        REQUIRE(booted.has_value());
+        complete_all();
+        return booted->base.index;
+    };
+    restart();
+    log->store(HardState{Term{1}, broker::BrokerId{1}});
+    Bytes const payload(30'000);  // a start copies a small segment whole
+    for (std::uint64_t index = 1; index <= 4; ++index) {
+        log->append(Time{}, LogIndex{index}, Term{1}, false, payload);
+        complete_all();
+    }
+    restart();  // copies the last group into a new segment
+    REQUIRE(truth.files(1, PartitionId{}).segments.back().header.first_index == LogIndex{4});
+    log->truncate(Time{}, LogIndex{2}, Term{1});
+    complete_all();
+
+    log->install(wal::Base{LogIndex{3}, Term{1}, true, Bytes(20)});
+
+    while (disk.pending() > 0) {
+        log->on_disk_done(Time{}, disk.complete_at(0));
+        for (bool const durably : {false, true}) {
+            const FoldedLog& folded =
+                durably ? truth.durable_log(1, PartitionId{}) : truth.written_log(1, PartitionId{});
+            bool const has_base = truth.files(1, PartitionId{}).newest_base(durably) != nullptr;
+            CHECK(folded.holds(LogIndex{3}, committed.back().chain) == has_base);
+        }
+    }
+    CHECK(restart() == LogIndex{3});
+}
+
 namespace {
 
 /// A segment file with one entry.
