@@ -2,6 +2,7 @@
 #include "sim/oracle/disk_truth.h"
 
 #include "broker_core/wal/base_file.h"
+#include "sim/oracle/disk/intact_bytes.h"
 
 #include <algorithm>
 #include <utility>
@@ -178,7 +179,7 @@ void DiskTruth::read_state(std::uint32_t node, const File& file) {
     wal::SyncedEnd& synced = of.log.files().synced;
     synced = wal::SyncedEnd{};
     for (const broker::Bytes& bytes : file.slots) {
-        std::optional<wal::HardStateSlot> const slot = wal::decode_hard_state_slot(bytes);
+        std::optional<wal::HardStateSlot> const slot = intact_slot(bytes);
         if (slot && slot->synced.end > synced.end) {
             synced = slot->synced;
         }

@@ -9,6 +9,7 @@
 #include "broker_core/partition/record_batch.h"
 #include "broker_core/wal/frame.h"
 #include "sim/clients/batch_compression.h"
+#include "sim/oracle/disk/intact_bytes.h"
 
 #include <algorithm>
 
@@ -42,8 +43,8 @@ void collect(const InfoLog& log, SegmentId segment, ByteSpan content, Batches& b
     std::uint64_t at = wal::frame_start(wal::segment_header_bytes);
     while (at + wal::frame_header_bytes <= content.size()) {
         std::optional<wal::FrameHeader> const header =
-            wal::decode_frame_header(content, segment, at);
-        if (!header || !wal::payload_intact(content, *header, at)) {
+            intact_frame(content.subspan(at), segment, at);
+        if (!header) {
             at = wal::frame_start(at + 1);
             continue;
         }

@@ -2,6 +2,7 @@
 #include "sim/oracle/disk/segment.h"
 
 #include "sim/oracle/disk/folded_log.h"
+#include "sim/oracle/disk/intact_bytes.h"
 #include "sim/oracle/search_from_end.h"
 
 #include <algorithm>
@@ -82,8 +83,8 @@ std::uint64_t Segment::parse(std::uint64_t offset, ByteSpan data, bool durable) 
             continue;
         }
         std::optional<wal::FrameHeader> const frame_header =
-            wal::decode_frame_at(rest, header.segment, start);
-        if (!frame_header || !wal::payload_intact(rest, *frame_header, 0)) {
+            intact_frame(rest, header.segment, start);
+        if (!frame_header) {
             return at;
         }
         at = wal::frame_end(start, *frame_header);
@@ -114,10 +115,8 @@ void Segment::revert(ByteSpan content) {
         if (frame.durable || frame.end > content.size()) {
             return frame.durable;
         }
-        ByteSpan const bytes = content.subspan(frame.offset);
-        std::optional<wal::FrameHeader> const found =
-            wal::decode_frame_at(bytes, header.segment, frame.offset);
-        return found && wal::payload_intact(bytes, *found, 0);
+        return intact_frame(content.subspan(frame.offset), header.segment, frame.offset)
+            .has_value();
     };
     std::erase_if(frames, [&](const Frame& frame) { return !stands(frame); });
     written_in_part_.clear();
