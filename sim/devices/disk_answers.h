@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -19,12 +20,18 @@ struct DiskAnswers {
         std::uint64_t missing;
     };
 
+    struct Read {
+        std::string name;
+        std::uint64_t offset;
+        std::uint64_t end;
+    };
+
     std::vector<ShortWrite> short_writes;            // whose rest the process has not written yet
     std::optional<DiskOperation::Kind> first_error;  // of a write or a sync, other than no space
     /// Inode and offset of the last write that found no space, until one there succeeds.
     std::optional<std::pair<std::uint32_t, std::uint64_t>> refused_write;
     bool last_is_log_sync = false;  // the last completion is that of a sync of a file of a log
-    bool last_is_read = false;
+    std::optional<Read> last_read;  // nothing: the last completion is not that of a read
 
     /// end: of the bytes that the write was to write.
     void note_write(const DiskOperation& write, std::uint64_t end, const broker::DiskDone& done) {

@@ -16,7 +16,7 @@ brokersim_library(brokersim_oracle brokersim::oracle
             invariants/lagging_followers.cpp invariants/relayed_sync.cpp
             invariants/idle_tails.cpp invariants/append_bytes.cpp invariants/snapshot_transfers.cpp
             invariants/violation.cpp loss_ledger.cpp node_records.cpp
-            post_mortem/mechanism.cpp post_mortem/post_mortem.cpp post_mortem/recovery.cpp
-            post_mortem/standstill.cpp
+            post_mortem/mechanism.cpp post_mortem/post_mortem.cpp post_mortem/producers.cpp
+            post_mortem/recovery.cpp post_mortem/standstill.cpp
             post_mortem/step.cpp post_mortem/storage.cpp post_mortem/symptoms.cpp
     LINK brokersim::clients)

@@ -49,7 +49,8 @@ void collect_symptoms(const Violations& violations, bool hung, RunResult& result
         add_symptom(result.symptoms, "stuck", violations.examine(standstill));
     }
     for (const reports::Finding& finding : result.judgement.anomalies) {
-        add_symptom(result.symptoms, reports::code_name(finding.code), {});
+        std::string_view const code = reports::code_name(finding.code);
+        add_symptom(result.symptoms, code, violations.examine(Breach{code}));
     }
     if (result.symptoms.empty() && !result.violated.empty()) {
         add_symptom(result.symptoms, result.violated.front(), {});

@@ -28,6 +28,10 @@ bool Host::met_permanent_damage() const {
 }
 
 Scene Host::scene(Time now) const {
+    bool const has_misread =
+        process.recovered && disk->faults().damage.met() > process.damage_at_recovery;
+    ReadHistory const reads =
+        node() == nullptr ? inherited.reads : inherited.reads.with(node()->probes(), has_misread);
     return {number,
             up() ? node() : nullptr,
             disk.get(),
@@ -36,7 +40,7 @@ Scene Host::scene(Time now) const {
             process.recovered ? std::optional{process.files_at_recovery} : std::nullopt,
             disk->faults().damage.met() > process.trouble_before.damage,
             met_permanent_damage(),
-            inherited};
+            {inherited.mistakes, reads}};
 }
 
 bool Host::runs_freely() const {

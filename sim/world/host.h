@@ -101,6 +101,7 @@ struct Process {
     bool replied = false;                  // it has answered a client
     bool recovered = false;                // it has served everything that it recovered
     std::uint32_t files_at_recovery = 0;   // that its disk had created by then
+    std::uint64_t damage_at_recovery = 0;  // wrong reads of its disk by then
     // The timer event on its way: when it comes, the deadline of the node that it serves, and when
     // it would come without a fault that delays timers.
     Time armed = Time::never();
@@ -177,7 +178,7 @@ struct Host {
     bool stopped_cleanly = false;  // the last process ended by a graceful stop in time
     bool left_behind = false;      // the heal phase leaves it as the faults left it
 
-    Mechanisms inherited;  // Scene::inherited
+    Inheritance inherited;
 
     Inbox inbox;
     HostLimits limits;

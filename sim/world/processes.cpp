@@ -103,8 +103,8 @@ bool Processes::start(std::uint32_t index) {
 
 Processes::BootFailure Processes::boot(Host& host, bool expected_clean) {
     checks_.on_start(host.number, disks_.unreadable_on(host));
-    if (host.inherited.empty()) {
-        host.inherited =
+    if (host.inherited.mistakes.empty()) {
+        host.inherited.mistakes =
             flawed_files(evidence_of(checks_, setting_.topics), host.scene(setting_.now()));
     }
     try {
@@ -213,7 +213,9 @@ void Processes::release(Host& host) {
 }
 
 void Processes::tear_down(Host& host, HostState state) {
-    host.inherited = false_claim(evidence_of(checks_, setting_.topics), host.scene(setting_.now()));
+    Scene const scene = host.scene(setting_.now());
+    host.inherited = {false_claim(evidence_of(checks_, setting_.topics), scene),
+                      scene.inherited.reads};
     release(host);
     host.network.effects.clear();
     host.state = state;

@@ -275,6 +275,7 @@ void Steps::note_recovered(Host& host) {
     host.process.recovered = true;
     host.process.files_at_recovery =
         static_cast<std::uint32_t>(host.disk->files().contents().all().size());
+    host.process.damage_at_recovery = host.disk->faults().damage.met();
     checks_.losses().recovered(host.number);
     announcements_.tell("node_recovered", host.index());
 }

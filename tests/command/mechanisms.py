@@ -46,15 +46,21 @@ PLANTED_BUGS = {
     "half_counted_as_majority": "commit-needs-half",
     "leader_waits_for_all": "commit-waits-for-everybody",
     "quorum_miscounted": "quorum-list-unsorted",
-    "follower_not_counted": "confirmed-probe-counts-late",
+    "confirmation_not_recorded": "confirmed-probe-counts-late",
+    "follower_not_counted": "in-sync-by-the-newest-check",
     "follower_not_announced": "all-clear-is-no-news",
     "commit_by_heartbeat": "heartbeat-commit-unclamped",
     "commit_by_append": "commit-before-prev-check",
     "resent_at_rejection": "rejection-repeats-window",
+    "uncommitted_entry_read": "read-back-past-commit",
+    "truncated_entry_read": "places-survive-cut",
     "read_back_breaks_down": "places-survive-cut",
     "install_breaks_down": "install-keeps-conflicting-tail",
     "produce_at_follower": "leader-known-means-leader",
     "role_survives_restart": "restart-as-leader",
+    "hard_state_misread": "hard-state-slot-unchecked",
+    "damaged_header_accepted": "frame-header-unprotected",
+    "damage_read_back": "read-back-unchecked",
     "damage_accepted": "payload-checksum-ignored",
     "damage_taken_for_end": "first-bad-frame-ends-log",
     "misread_taken_for_end": "cache-believed-twice",
@@ -69,6 +75,8 @@ PLANTED_BUGS = {
     "expired_request_kept": "request-never-expires",
     "request_deadline_late": "producer-timeout-ignored",
     "admitted_bytes_leak": "admission-leaks",
+    "snapshot_never_arrives": "chunk-offset-only-grows",
+    "damage_met_again": "damage-forgotten-by-restart",
     "lost_disk_stays_member": "disk-told-once",
     "follower_not_repaired": "heartbeat-commit-unclamped",
     "ack_after_leadership": "ack-by-offset-only",
@@ -77,17 +85,24 @@ PLANTED_BUGS = {
     "success_before_commit": "acks-all-as-one",
     "appended_again_at_stop": "shutdown-writes-twice",
     "appended_again": "two-writers-one-batch",
+    "producer_clock_ahead": "timestamps-expire-producers",
+    "producer_forgotten_early": "idle-producer-forgotten",
+    "mistaken_for_duplicate": "idle-epoch-forgotten",
     "first_batch_skipped": "unknown-producer-overtakes",
     "old_epoch_accepted": "idle-epoch-forgotten",
     "epoch_begins_late": "new-epoch-begins-anywhere",
     "sequence_skipped": "later-sequence-overtakes",
-    "last_batch_repeated": "idle-producer-forgotten",
+    "last_batch_repeated": "two-writers-one-batch",
     "earlier_batch_repeated": "dedup-window-of-one",
     "producers_missing": "new-leader-forgets-producers",
     "snapshot_lacks_producers": "snapshot-without-producers",
+    "producer_not_restored": "expiry-not-undone",
+    "table_not_rolled_back": "producer-state-survives-cut",
     "snapshot_unreadable": "snapshot-refuses-wrapped-batch",
     "size_wrong_after_install": "size-survives-snapshot",
     "size_miscounted": "retained-bytes-never-fall",
+    "old_round_confirms_read": "read-joins-round",
+    "read_not_confirmed": "read-index-unconfirmed",
     "old_watermark_shown": "read-before-own-commit",
     "large_batch_left_out": "big-batch-never-fetched",
     "fetch_offset_misplaced": "fetch-offset-of-32-bits",
@@ -114,14 +129,15 @@ def scenario_of(bug):
 
 
 def symptoms_of(bug, wanted):
-    """Those of some runs, up to the first run with the wanted one."""
+    """Those of some runs, with what they resemble, up to the first run with the wanted one."""
     scenario, seeds = scenario_of(bug)
     found = set()
     with subprocess.Popen([MUTANTS / f"brokersim-{bug}", "run", scenario, "--seeds", str(seeds),
                            "--json", "-q", "--out", WORK / bug], text=True,
                           stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as run:
         for line in run.stdout:
-            found.update(json.loads(line).get("symptoms", []))
+            seed = json.loads(line)
+            found.update(seed.get("symptoms", []) + seed.get("resembles", []))
             if wanted in found:
                 run.kill()
                 break

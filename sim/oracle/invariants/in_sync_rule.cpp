@@ -114,8 +114,15 @@ void InSyncRule::check_counted(std::uint32_t node, const Leadership& leadership,
     const broker::raft::Raft& raft = leader.raft();
     violations_.checked(Rule::b19);
     if (raft.standing_of(follower.member) != broker::raft::Raft::Standing::in_sync) {
-        report_omitted(node, leader.partition(), follower, Mechanism::follower_not_counted,
-                       "does not count it");
+        const auto& peers = std::get<broker::raft::Leader>(raft.role()).peers;
+        bool const lags = std::ranges::any_of(peers, [&](const auto& peer) {
+            return peer.member == follower.member &&
+                   peer.progress.match() < follower.still_confirmed;
+        });
+        report_omitted(
+            node, leader.partition(), follower,
+            lags ? Mechanism::confirmation_not_recorded : Mechanism::follower_not_counted,
+            "does not count it");
     } else if (demands_copies_) {
         bool const votes = broker::raft::is_among(raft.configuration().voters,
                                                   {broker::BrokerId{node}, truth_.disk_of(node)});

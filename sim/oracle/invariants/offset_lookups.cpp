@@ -70,12 +70,15 @@ void OffsetLookups::on_answer(const RequestTag& tag,
         }
         right = *by_then;
     }
+    bool const is_by_time = tag.timestamp_ms >= 0;
     bool const is_in_batch = committed.index_of(given.offset) == committed.index_of(right.offset);
     violations_.by(
-        Mechanisms{Mechanism::wrong_answer_by_time}
-            .add_if(given.offset >= 0 && given.offset < committed.at(last)->log_start,
+        Mechanisms{}
+            .add_if(is_by_time, Mechanism::wrong_answer_by_time)
+            .add_if(is_by_time && given.offset >= 0 && given.offset < committed.at(last)->log_start,
                     Mechanism::deleted_record_found)
-            .add_if(is_in_batch && given.offset < right.offset, Mechanism::wrong_record_of_batch));
+            .add_if(is_by_time && is_in_batch && given.offset < right.offset,
+                    Mechanism::wrong_record_of_batch));
     violations_.add("B17", node, [&] {
         return fmt::format(
             "n{} was asked for the offset of {} at timestamp {} and returned {} (timestamp {}); "

@@ -70,7 +70,9 @@ void SendInvariants::check_ack_all(std::uint32_t node, const RequestTag& tag, st
                 node, offset, topics_.label(partition), committed.end_offset());
         });
     } else if (entry->batch_crc != tag.batch_crc) {
-        violations_.by(early_ack() & Mechanisms{Mechanism::ack_after_leadership})
+        bool const has_led = tag.arrival_epoch == epoch && leads;
+        violations_
+            .by({has_led ? Mechanism::mistaken_for_duplicate : Mechanism::ack_after_leadership})
             .add("B5", node, [&] {
                 return fmt::format(
                     "n{} acknowledged a batch at offset {} of {}, where the log has another one",
@@ -174,6 +176,7 @@ void SendInvariants::check_duplicate(std::uint32_t node, const RequestTag& tag) 
     bool const is_promised = tag.acks == 1 || (is_stored_by_quorum(node, partition, index) &&
                                                has_demanded_copies(node, partition, index));
     if (index == LogIndex{} || !is_promised) {
+        violations_.by(Mechanisms{}.add_if(index == LogIndex{}, Mechanism::mistaken_for_duplicate));
         violations_.add("B9", node, [&] {
             return fmt::format("n{} answered a batch for {} as already appended; {}", node,
                                topics_.label(partition),

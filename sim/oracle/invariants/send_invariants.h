@@ -102,9 +102,11 @@ private:
     void on_watermark(std::uint32_t node, const RequestTag& tag, std::int64_t watermark,
                       std::int64_t epoch);
     /// The end of the records, which must include all that any client was shown.
-    void on_end(std::uint32_t node, const RequestTag& tag, std::int64_t end, std::int64_t epoch);
+    void on_end(std::uint32_t node, const RequestTag& tag, std::int64_t end, std::int64_t epoch,
+                const broker::Node& broker);
+    /// confirmer: the broker, if it had to confirm its leadership for this answer; else nullptr.
     void check_floor(std::uint32_t node, const RequestTag& tag, std::int64_t shown,
-                     std::int64_t since);
+                     std::int64_t since, const broker::Node* confirmer);
     void check_ack_all(std::uint32_t node, const RequestTag& tag, std::int64_t offset,
                        std::int64_t epoch, bool leads);
     void check_ack_one(std::uint32_t node, const RequestTag& tag, std::int64_t offset);

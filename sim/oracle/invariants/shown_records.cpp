@@ -1,6 +1,7 @@
 // What readers are shown: records, watermarks, and where the records begin and end.
 #include "broker_core/partition/record_batch.h"
 #include "sim/oracle/invariants/send_invariants.h"
+#include "sim/oracle/post_mortem/step.h"
 
 #include <fmt/core.h>
 
@@ -158,7 +159,7 @@ void SendInvariants::on_list_offsets(std::uint32_t node, const RequestTag& tag,
     if (tag.timestamp_ms == protocol::timestamp_earliest) {
         on_log_start(node, tag, part.offset.value(), epoch);
     } else if (tag.timestamp_ms == protocol::timestamp_latest) {
-        on_end(node, tag, part.offset.value(), epoch);
+        on_end(node, tag, part.offset.value(), epoch, broker);
     }
     PartitionId const partition{tag.partition};
     std::int64_t const since = earliest_epoch(tag, epoch);
@@ -212,23 +213,27 @@ void SendInvariants::on_log_start(std::uint32_t node, const RequestTag& tag, std
 }
 
 void SendInvariants::check_floor(std::uint32_t node, const RequestTag& tag, std::int64_t shown,
-                                 std::int64_t since) {
+                                 std::int64_t since, const broker::Node* confirmer) {
     // A former leader that has not noticed its successor may show an older watermark, and an answer
     // may have waited in its connection's queue while a larger one was shown elsewhere.
     PartitionId const partition{tag.partition};
     auto const falls_behind = [&](std::int64_t floor, std::int64_t epoch) {
         return shown < floor && since >= epoch && !of_former_lineage(partition, epoch);
     };
+    auto const mechanisms = [&] {
+        return confirmer == nullptr ? Mechanisms{Mechanism::old_watermark_shown}
+                                    : unconfirmed_read(confirmer->replica(partition));
+    };
     violations_.checked(Rule::b6);
     if (falls_behind(tag.watermark_floor, tag.floor_epoch)) {
-        violations_.by({Mechanism::old_watermark_shown}).add("B6.fell", node, [&] {
+        violations_.by(mechanisms()).add("B6.fell", node, [&] {
             return fmt::format(
                 "n{} showed watermark {} of {} in epoch {}; before the request {} had been shown "
                 "in epoch {}",
                 node, shown, topics_.label(partition), since, tag.watermark_floor, tag.floor_epoch);
         });
     } else if (falls_behind(tag.acked_floor, tag.acked_epoch)) {
-        violations_.by({Mechanism::old_watermark_shown}).add("B6.stale", node, [&] {
+        violations_.by(mechanisms()).add("B6.stale", node, [&] {
             return fmt::format(
                 "n{} showed watermark {} of {} in epoch {}; before the request all up to {} had "
                 "been acknowledged in epoch {}",
@@ -238,12 +243,12 @@ void SendInvariants::check_floor(std::uint32_t node, const RequestTag& tag, std:
 }
 
 void SendInvariants::on_end(std::uint32_t node, const RequestTag& tag, std::int64_t end,
-                            std::int64_t epoch) {
+                            std::int64_t epoch, const broker::Node& broker) {
     on_watermark(node, tag, end, epoch);
     std::int64_t const since = earliest_epoch(tag, epoch);
     if (linearizable_ && !of_former_lineage(PartitionId{tag.partition}, since)) {
         // Since the request came, the node that answers has proved that no other node leads.
-        check_floor(node, tag, end, std::max({since, tag.floor_epoch, tag.acked_epoch}));
+        check_floor(node, tag, end, std::max({since, tag.floor_epoch, tag.acked_epoch}), &broker);
     }
 }
 
@@ -262,7 +267,7 @@ void SendInvariants::on_watermark(std::uint32_t node, const RequestTag& tag, std
                                watermark, topics_.label(partition), committed.end_offset());
         });
     }
-    check_floor(node, tag, watermark, since);
+    check_floor(node, tag, watermark, since, nullptr);
     promises_.push_back(Promise{partition, watermark, epoch, true});
     Shown& shown = shown_[partition.value()];
     if (of_former_lineage(partition, shown.epoch)) {

@@ -3,6 +3,7 @@
 
 #include "broker_core/base/hash.h"
 #include "broker_core/broker/partition_state.h"
+#include "sim/oracle/post_mortem/producers.h"
 
 #include <fmt/core.h>
 
@@ -127,13 +128,9 @@ void SnapshotRules::check_producers(std::uint32_t node, const broker::Replica& r
     if (fold->state.hash() != replica.producers().hash()) {
         auto const base =
             broker::decode_partition_state(log.snapshot().state, log.start(), producer_options_);
-        bool const has_none = replica.producers().producers().empty();
-        bool const base_has_none =
-            log.start() > LogIndex{} && base && base->producers.producers().empty();
-        violations_.by(
-            Mechanisms{}
-                .add_if(has_none, Mechanism::producers_missing)
-                .add_if(!has_none && base_has_none, Mechanism::snapshot_lacks_producers));
+        bool const has_base = log.start() > LogIndex{} && base;
+        violations_.by(table_difference(replica.producers(), fold->state,
+                                        has_base ? &base->producers : nullptr));
         violations_.add("B10", node, [&] {
             return fmt::format("n{}: the producer table of {} is not the fold of its log", node,
                                topics_.label(partition));

@@ -27,7 +27,7 @@ namespace brokersim {
     X(live_segment_removed, "the log removed a segment that no snapshot covers")                   \
     X(frames_overwritten, "the log wrote over frames that it had written before")                  \
     X(frames_garbled, "the log wrote bytes that are not the frames of its entries")                \
-    X(replaced_entry_counted, "the log counts an entry as stored where the disk has the old one")  \
+    X(replaced_entry_counted, "the log counts an index as stored by a write that it truncated")    \
     X(write_not_completed, "the log counts entries as stored that no completed write holds")       \
     X(segment_misnamed, "the entries are in a file that lacks the name of their segment")          \
     X(boot_name_not_synced, "recovery created a segment, and no sync covers its name")             \
@@ -54,16 +54,22 @@ namespace brokersim {
     X(half_counted_as_majority, "a leader takes half of the voters for a majority")                \
     X(leader_waits_for_all, "a leader waits for more voters than a majority")                      \
     X(quorum_miscounted, "a leader's commit index does not follow from its match indexes")         \
+    X(confirmation_not_recorded, "a leader's match index lags behind what a follower confirmed")   \
     X(follower_not_counted, "a leader does not count a follower that is in sync")                  \
     X(follower_not_announced, "a leader counts a follower as in sync, and says otherwise")         \
     X(commit_by_heartbeat, "a follower commits an entry of another history on a heartbeat")        \
     X(commit_by_append, "a follower commits an entry of another history on an append")             \
     X(resent_at_rejection, "a leader sends its window again at the first rejection")               \
+    X(uncommitted_entry_read, "a broker reads entries beyond its commit index for a client")       \
+    X(truncated_entry_read, "a broker reads an entry from a place that it has truncated")          \
     X(read_back_breaks_down, "a broker fails a check on entries that it read from its log")        \
     X(install_breaks_down, "a follower fails a check while it installs a snapshot")                \
     X(produce_at_follower, "a broker that may not append fails a check on a produce request")      \
     /* Recovery */                                                                                 \
     X(role_survives_restart, "a node does not restart as a follower")                              \
+    X(hard_state_misread, "recovery reads a term or a vote that the node has not stored last")     \
+    X(damaged_header_accepted, "recovery accepts an entry of a term that no node has reached")     \
+    X(damage_read_back, "a running broker reads damaged bytes, and takes them for entries")        \
     X(damage_accepted, "recovery takes torn or damaged bytes for entries")                         \
     X(damage_taken_for_end, "recovery ends the log at damaged bytes, and reports no damage")       \
     X(misread_taken_for_end, "recovery believes a wrong read of bytes that the disk holds intact") \
@@ -79,6 +85,8 @@ namespace brokersim {
     X(expired_request_kept, "a broker wakes up for an expired request, and does not answer it")    \
     X(request_deadline_late, "a broker sets a later deadline than the producer's timeout")         \
     X(admitted_bytes_leak, "a broker holds admitted bytes without a request that they belong to")  \
+    X(snapshot_never_arrives, "a leader sends chunks of a snapshot without end")                   \
+    X(damage_met_again, "a broker stops at damage after each start, and no recovery finds it")     \
     X(lost_disk_stays_member, "the members still name a disk that was replaced")                   \
     X(follower_not_repaired, "a leader hears a follower that lacks entries, and never repairs it") \
     /* Producers and consumers */                                                                  \
@@ -88,6 +96,9 @@ namespace brokersim {
     X(success_before_commit, "a broker answers acks=all with success after its own append")        \
     X(appended_again_at_stop, "a broker that stops appends batches a second time")                 \
     X(appended_again, "a leader appends a batch a second time")                                    \
+    X(producer_clock_ahead, "the clock that expires producers is ahead of the log's marks")        \
+    X(producer_forgotten_early, "a table forgets producers although it has room for them")         \
+    X(mistaken_for_duplicate, "a leader answers a batch that its log lacks as a duplicate")        \
     X(first_batch_skipped, "a leader accepts a producer that does not begin at sequence 0")        \
     X(old_epoch_accepted, "a leader accepts a batch of a fenced producer epoch")                   \
     X(epoch_begins_late, "a leader accepts a new epoch that does not begin at sequence 0")         \
@@ -96,9 +107,13 @@ namespace brokersim {
     X(earlier_batch_repeated, "a leader accepts a retry of an earlier batch as new")               \
     X(producers_missing, "the table of producers is empty, and the log has producers")             \
     X(snapshot_lacks_producers, "a snapshot has no producers, and the log has some")               \
+    X(producer_not_restored, "the table of producers lacks one that the log has")                  \
+    X(table_not_rolled_back, "the table of producers holds changes that the log lacks")            \
     X(snapshot_unreadable, "a broker cannot read the state in a snapshot")                         \
     X(size_wrong_after_install, "a replica miscounts its bytes after it installed a snapshot")     \
     X(size_miscounted, "a replica miscounts the bytes that retention decides by")                  \
+    X(old_round_confirms_read, "a deposed leader confirms a read by heartbeats sent before it")    \
+    X(read_not_confirmed, "a deposed leader answers a read without asking a quorum")               \
     X(old_watermark_shown, "a leader shows a watermark below one that clients have seen")          \
     X(large_batch_left_out, "a leader leaves out a first batch that exceeds the fetch's limit")    \
     X(fetch_offset_misplaced, "a leader looks for the offset of a fetch in the wrong entry")       \

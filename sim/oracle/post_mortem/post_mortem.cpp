@@ -2,6 +2,7 @@
 #include "sim/oracle/post_mortem/post_mortem.h"
 
 #include "broker_core/wal/clean_mark.h"
+#include "sim/oracle/post_mortem/producers.h"
 #include "sim/oracle/post_mortem/recovery.h"
 #include "sim/oracle/post_mortem/standstill.h"
 #include "sim/oracle/post_mortem/step.h"
@@ -21,6 +22,16 @@ bool is_about_disks(const Breach& breach) {
 
 bool is_about_progress(const Breach& breach) {
     return breach.is_any_of({"L1", "L2", "L3", "L4", "L5", "L5.work", "L6", "L7", "L9"});
+}
+
+bool is_about_contents(const Breach& breach) {
+    return breach.is_any_of(
+        {"R3", "B5.record", "B6.record", "B7", "B12", "B17", "CORRUPT_RECORD", "LOST_ACKED"});
+}
+
+bool is_about_producers(const Breach& breach) {
+    return breach.is_any_of(
+        {"B3", "B9", "B9.refused", "R22.producers", "DUPLICATE", "PRODUCER_REORDER"});
 }
 
 /// A graceful stop has not left a whole log with its mark.
@@ -62,6 +73,9 @@ PostMortem::PostMortem(const Evidence& evidence, std::function<Scene(std::uint32
     : evidence_{evidence}, scene_of_{std::move(scene_of)} {}
 
 Mechanisms PostMortem::examine(const Breach& breach) const {
+    if (Mechanisms const found = of_whole_cluster(breach); !found.empty()) {
+        return found;
+    }
     if (is_about_progress(breach)) {
         return of_standstill(breach);
     }
@@ -86,13 +100,15 @@ Mechanisms PostMortem::examine(const Breach& breach) const {
             return found;
         }
     }
-    if (Mechanisms const found =
-            breach.id == "CHECK" ? missing_file(evidence_, scene) : Mechanisms{};
-        !found.empty()) {
-        return found;
+    if (breach.id == "CHECK") {
+        for (auto* const ask : {&missing_file, &overstated_end}) {
+            if (Mechanisms const found = ask(evidence_, scene); !found.empty()) {
+                return found;
+            }
+        }
     }
     if (breach.id == "R17" && scene.node == nullptr) {
-        return scene.inherited;
+        return scene.inherited.mistakes;
     }
     if (breach.is_any_of({"B11.early", "B11.size", "B11.kept"})) {
         return on_any_broker(breach, &wrong_size);
@@ -117,6 +133,17 @@ Mechanisms PostMortem::on_any_broker(const Breach& breach,
     return found;
 }
 
+Mechanisms PostMortem::of_whole_cluster(const Breach& breach) const {
+    Mechanisms found = on_any_broker(breach, &garbled_hard_state);
+    if (found.empty() && is_about_contents(breach)) {
+        found = on_any_broker(breach, &missed_damage);
+    }
+    if (found.empty() && is_about_producers(breach)) {
+        found = on_any_broker(breach, &early_expiry);
+    }
+    return found;
+}
+
 Mechanisms PostMortem::of_standstill(const Breach& breach) const {
     Mechanisms found = on_any_broker(breach, &stalled_log);
     auto const or_ask = [&](auto* ask, std::initializer_list<std::string_view> ids) {
@@ -125,7 +152,9 @@ Mechanisms PostMortem::of_standstill(const Breach& breach) const {
         }
     };
     or_ask(&overdue_timer, {"L5", "L5.work"});
+    or_ask(&endless_snapshot, {"L5", "L5.work"});
     or_ask(&leaked_bytes, {breach.id});
+    or_ask(&recurring_damage, {breach.id});
     or_ask(&lost_member, {"L3"});
     or_ask(&lagging_follower, {"L2", "L3", "L9"});
     return found;

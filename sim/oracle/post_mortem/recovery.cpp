@@ -9,12 +9,24 @@
 namespace brokersim {
 namespace {
 
+/// The largest term that any broker has stored.
+Term latest_term(const Evidence& evidence, PartitionId partition) {
+    Term latest;
+    for (std::uint32_t node = 1; node <= evidence.topics.brokers(); ++node) {
+        latest = std::max(latest, evidence.truth.hard_state(node, partition).term);
+    }
+    return latest;
+}
+
 /// A broker that recovers has built a log that is not the one it wrote.
 Mechanisms misread_log(const Evidence& evidence, const Scene& scene, const Breach& breach) {
     bool has_truncation = false;
     for (const broker::PartitionInfo& info : evidence.topics.partitions()) {
         const FoldedLog& log = evidence.truth.written_log(scene.number, info.id);
         const Link* const last = log.at(log.last_index());
+        if (last != nullptr && last->term > latest_term(evidence, info.id)) {
+            return {Mechanism::damaged_header_accepted, Mechanism::damage_accepted};
+        }
         if (last != nullptr && last->term > evidence.truth.hard_state(scene.number, info.id).term) {
             return {Mechanism::entries_before_term};
         }
@@ -41,9 +53,32 @@ bool has_role(const Evidence& evidence, const Scene& scene) {
 
 }  // namespace
 
+Mechanisms garbled_hard_state(const Evidence& evidence, const Scene& scene) {
+    auto const is_garbled = [&](const HardState& state) {
+        // Record batches name terms as leader epochs, so no election goes beyond 31 bits.
+        return std::max(state.term, state.floor) > Term{INT32_MAX} ||
+               state.vote.value() > evidence.topics.brokers();
+    };
+    bool const has_one = std::ranges::any_of(evidence.topics.partitions(), [&](const auto& info) {
+        const broker::Replica* const replica = scene.serving(info.id);
+        return is_garbled(evidence.truth.hard_state(scene.number, info.id)) ||
+               (replica != nullptr && is_garbled(replica->raft().hard_state()));
+    });
+    return Mechanisms{}.add_if(has_one, Mechanism::hard_state_misread);
+}
+
+Mechanisms missed_damage(const Evidence& /*evidence*/, const Scene& scene) {
+    return scene.inherited.reads.missed_damage
+               ? Mechanisms{Mechanism::damage_read_back, Mechanism::damage_accepted}
+               : Mechanisms{};
+}
+
 Mechanisms wrong_recovery(const Evidence& evidence, const Scene& scene, const Breach& breach) {
     if (breach.id == "R24.damage") {
-        return scene.inherited;
+        return scene.inherited.mistakes;
+    }
+    if (breach.id == "R9.vote") {  // a start copies what it has read to a new file
+        return {Mechanism::hard_state_misread};
     }
     if (breach.is_any_of({"R14", "R19.role"})) {
         return Mechanisms{}.add_if(has_role(evidence, scene), Mechanism::role_survives_restart);

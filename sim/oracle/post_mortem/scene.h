@@ -10,6 +10,29 @@
 
 namespace brokersim {
 
+/// What the processes of one broker have made of wrong reads after their recoveries.
+struct ReadHistory {
+    bool missed_damage = false;          // one has read wrong bytes, and has not noticed
+    std::uint32_t stops_for_damage = 0;  // since a recovery last reported damage
+
+    /// With one more process. read_wrong_bytes: since its recovery.
+    [[nodiscard]] ReadHistory with(const broker::Probes& probes, bool read_wrong_bytes) const {
+        bool const stops = probes.count(broker::Probe::log_damage_met) > 0;
+        bool const has_noticed = stops || probes.count(broker::Probe::log_read_again) > 0 ||
+                                 probes.count(broker::Probe::wal_failed) > 0;
+        bool const has_found = probes.count(broker::Probe::wal_damage_found) > 0;
+        return {missed_damage || (read_wrong_bytes && !has_noticed),
+                has_found ? 0 : stops_for_damage + (stops ? 1 : 0)};
+    }
+};
+
+/// What a post-mortem knows of the processes of a broker that have ended.
+struct Inheritance {
+    /// What the last one had done wrong: false_claim() at its end, or flawed_files() since.
+    Mechanisms mistakes;
+    ReadHistory reads;
+};
+
 struct Scene {
     std::uint32_t number = 0;            // from 1
     const broker::Node* node = nullptr;  // nullptr: it is down
@@ -21,8 +44,7 @@ struct Scene {
     std::optional<std::uint32_t> files_at_recovery;
     bool read_wrong_bytes = false;  // this process did
     bool read_damage = false;       // and the next one will, too
-    /// What its last process had done wrong: false_claim() at its end, or flawed_files() since.
-    Mechanisms inherited;
+    Inheritance inherited;          // whose reads include those of this process
 
     /// nullptr: it is down, holds no replica of the partition, or still recovers that one.
     [[nodiscard]] const broker::Replica* serving(broker::PartitionId partition) const {

@@ -26,12 +26,32 @@ Mechanisms overdue_timer(const Evidence& evidence, const Scene& scene) {
                                Mechanism::fetch_wakeup_wrong);
 }
 
-Mechanisms leaked_bytes(const Evidence& /*evidence*/, const Scene& scene) {
-    bool const leaks =
-        scene.node != nullptr && scene.node->admitted_bytes() > 0 &&
-        scene.node->metrics().requests_unanswered ==
-            scene.node->metrics().requests_waiting + scene.node->metrics().fetches_parked;
-    return Mechanisms{}.add_if(leaks, Mechanism::admitted_bytes_leak);
+Mechanisms endless_snapshot(const Evidence& evidence, const Scene& scene) {
+    // Each chunk takes two events or more.
+    bool const fills_run = scene.node != nullptr &&
+                           8 * scene.node->probes().count(broker::Probe::snapshot_chunk_sent) >
+                               evidence.violations.event();
+    return Mechanisms{}.add_if(fills_run, Mechanism::snapshot_never_arrives);
+}
+
+Mechanisms leaked_bytes(const Evidence& evidence, const Scene& scene) {
+    if (scene.node == nullptr || scene.node->admitted_bytes() == 0) {
+        return {};
+    }
+    bool const has_work = std::ranges::any_of(evidence.topics.partitions(), [&](const auto& info) {
+        const broker::Replica* const replica = scene.serving(info.id);
+        return replica != nullptr && (replica->has_waiters() || !replica->wal().idle());
+    });
+    broker::NodeMetrics const metrics = scene.node->metrics();
+    bool const has_requests =
+        metrics.requests_unanswered > metrics.requests_waiting + metrics.fetches_parked;
+    return Mechanisms{}.add_if(!has_work || !has_requests, Mechanism::admitted_bytes_leak);
+}
+
+Mechanisms recurring_damage(const Evidence& /*evidence*/, const Scene& scene) {
+    // After one such stop, the next start must find the damage. Two may have met different damage.
+    return Mechanisms{}.add_if(scene.inherited.reads.stops_for_damage > 2,
+                               Mechanism::damage_met_again);
 }
 
 Mechanisms lost_member(const Evidence& evidence, const Scene& scene) {

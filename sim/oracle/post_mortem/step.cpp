@@ -111,6 +111,50 @@ bool commits_other_entry(const Evidence& evidence, const broker::Replica& replic
            !log.matches(commit, truth->term);
 }
 
+/// A broker has failed a check on the entries of this read.
+Mechanisms wrong_read(const Evidence& evidence, const Scene& scene, const DiskAnswers::Read& read) {
+    Mechanisms found{Mechanism::read_back_breaks_down};
+    std::optional<std::uint32_t> const inode = scene.disk->files().inode_named(read.name);
+    for (const broker::PartitionInfo& info : evidence.topics.partitions()) {
+        const broker::Replica* const replica = scene.serving(info.id);
+        const std::vector<Segment>& segments = evidence.truth.files(scene.number, info.id).segments;
+        auto const segment =
+            std::ranges::find_if(segments, [&](const Segment& one) { return one.inode == inode; });
+        if (replica == nullptr || segment == segments.end()) {
+            continue;
+        }
+        const InfoLog& memory = evidence.logs.memory(scene.number, info.id);
+        for (const Frame& frame : segment->frames) {
+            if (!frame.truncate && read.offset <= frame.offset && frame.offset < read.end) {
+                const EntryInfo* const entry = memory.at(frame.index);
+                bool const is_in_log = entry != nullptr && entry->term == frame.term;
+                found.add_if(!is_in_log, Mechanism::truncated_entry_read)
+                    .add_if(is_in_log && frame.index > replica->raft().commit(),
+                            Mechanism::uncommitted_entry_read);
+            }
+        }
+    }
+    return found;
+}
+
+/// Whether a leader does not count a voter that it hears, and whose log is recent by its own
+/// measure.
+bool omits_recent_follower(const Evidence& evidence, const Scene& scene) {
+    return std::ranges::any_of(evidence.topics.partitions(), [&](const auto& info) {
+        const broker::Replica* const replica = scene.serving(info.id);
+        if (replica == nullptr || !replica->leads()) {
+            return false;
+        }
+        const raft::Raft& leader = replica->raft();
+        const auto& role = std::get<raft::Leader>(leader.role());
+        return std::ranges::any_of(role.peers, [&](const raft::Leader::Peer& peer) {
+            return leader.configuration().is_voter(peer.member) && leader.hears(peer.member) &&
+                   peer.progress.match() >= role.in_sync_end &&
+                   leader.standing_of(peer.member) != raft::Raft::Standing::in_sync;
+        });
+    });
+}
+
 /// A CHECK has failed. The node is in the middle of a step, so this looks at little of it.
 Mechanisms broken_step(const Evidence& evidence, const Scene& scene) {
     if (Handled const handled = handled_by(scene); handled.replica != nullptr) {
@@ -121,9 +165,10 @@ Mechanisms broken_step(const Evidence& evidence, const Scene& scene) {
                     Mechanism::commit_by_append)
             .add_if(kind == raft::MessageKind::snapshot, Mechanism::install_breaks_down);
     }
-    return Mechanisms{}.add_if(std::get_if<broker::DiskDone>(scene.event) != nullptr &&
-                                   scene.disk->faults().answers.last_is_read,
-                               Mechanism::read_back_breaks_down);
+    const std::optional<DiskAnswers::Read>& read = scene.disk->faults().answers.last_read;
+    return std::get_if<broker::DiskDone>(scene.event) != nullptr && read
+               ? wrong_read(evidence, scene, *read)
+               : Mechanisms{};
 }
 
 }  // namespace
@@ -133,6 +178,19 @@ Mechanisms failed_precondition(const broker::CheckFailure& failure) {
     std::string_view const condition = failure.condition;
     return Mechanisms{}.add_if(condition == "leads()" || condition == "accepts_proposals()",
                                Mechanism::produce_at_follower);
+}
+
+Mechanisms unconfirmed_read(const broker::Replica* deposed) {
+    if (deposed == nullptr || !deposed->leads()) {
+        return {Mechanism::read_not_confirmed, Mechanism::old_round_confirms_read};
+    }
+    const auto& role = std::get<raft::Leader>(deposed->raft().role());
+    bool const has_quorum =
+        deposed->raft().configuration().is_quorum([&](const broker::Member& voter) {
+            auto const peer = std::ranges::find(role.peers, voter, &raft::Leader::Peer::member);
+            return peer == role.peers.end() || peer->progress.confirmed_round >= role.read_round;
+        });
+    return {has_quorum ? Mechanism::old_round_confirms_read : Mechanism::read_not_confirmed};
 }
 
 Mechanisms wrong_step(const Evidence& evidence, const Scene& scene, const Breach& breach) {
@@ -162,6 +220,9 @@ Mechanisms wrong_step(const Evidence& evidence, const Scene& scene, const Breach
     }
     if (breach.is_any_of({"R3", "B12"}) && scene.read_wrong_bytes) {
         return {Mechanism::damage_accepted};  // a start may leave reading an entry for later
+    }
+    if (breach.id == "B19.omitted" && omits_recent_follower(evidence, scene)) {
+        return {Mechanism::follower_not_counted};
     }
     if (breach.id == "R16.term") {
         return term_claimed_durable(evidence, scene, breach.partition);

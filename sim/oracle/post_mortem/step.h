@@ -11,6 +11,10 @@ namespace brokersim {
 [[nodiscard]] Mechanisms wrong_step(const Evidence& evidence, const Scene& scene,
                                     const Breach& breach);
 
+/// A node has answered a linearizable read although another one leads. deposed: its replica;
+/// nullptr: it has none any more.
+[[nodiscard]] Mechanisms unconfirmed_read(const broker::Replica* deposed);
+
 /// What the condition of a failed CHECK says by itself.
 [[nodiscard]] Mechanisms failed_precondition(const broker::CheckFailure& failure);
 

@@ -15,8 +15,9 @@ struct Missing {
     const ReplicaFiles& files;
     LogIndex index;
     Term term;
-    bool durably = false;   // the log reports it as synced, not only as written
-    bool replaces = false;  // the disk has another entry at that index
+    bool durably = false;       // the log reports it as synced, not only as written
+    bool replaces = false;      // the disk has another entry at that index
+    bool is_compacted = false;  // the log in memory has a snapshot in its place
 };
 
 LogIndex first_missing(const InfoLog& memory, const FoldedLog& disk, LogIndex last) {
@@ -110,6 +111,9 @@ Mechanism why_unwritten(const Missing& missing) {
     }
     if (std::optional<Mechanism> const removal = removal_of(missing, true)) {
         return *removal;
+    }
+    if (missing.is_compacted && missing.files.newest_base(missing.durably) == nullptr) {
+        return Mechanism::segment_removed_early;
     }
     if (missing.replaces) {
         return Mechanism::replaced_entry_counted;
@@ -205,7 +209,8 @@ std::optional<Mechanism> why_lacking(const Evidence& evidence, const Scene& scen
     }
     LogIndex const index = first_missing(memory, disk, last);
     return why_missing(Missing{scene, evidence.truth.files(scene.number, partition), index,
-                               memory.at(index)->term, durably, disk.at(index) != nullptr});
+                               memory.at(index)->term, durably, disk.at(index) != nullptr,
+                               index <= scene.serving(partition)->raft().log().start()});
 }
 
 /// Whether a frame behind a torn one states that the torn one was durable.
@@ -296,6 +301,15 @@ Mechanisms lost_write(const Evidence& evidence, const Scene& scene) {
         }
     }
     return {};
+}
+
+Mechanisms overstated_end(const Evidence& evidence, const Scene& scene) {
+    bool const is_beyond =
+        std::ranges::any_of(logs_in_use(evidence, scene), [](const broker::Replica* replica) {
+            const wal::Wal& log = replica->wal();
+            return std::max(log.stored(), log.flushed()) > log.last_index();
+        });
+    return Mechanisms{}.add_if(is_beyond, Mechanism::replaced_entry_counted);
 }
 
 Mechanisms missing_file(const Evidence& evidence, const Scene& scene) {

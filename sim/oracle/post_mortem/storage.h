@@ -14,6 +14,9 @@ namespace brokersim {
 /// there, or on its way.
 [[nodiscard]] Mechanisms lost_write(const Evidence& evidence, const Scene& scene);
 
+/// Whether a log of this broker reports entries behind its own end as stored. Empty: none does.
+[[nodiscard]] Mechanisms overstated_end(const Evidence& evidence, const Scene& scene);
+
 /// Why a segment is not where a log of this broker looks for it. Empty: all are.
 [[nodiscard]] Mechanisms missing_file(const Evidence& evidence, const Scene& scene);
 
