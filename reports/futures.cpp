@@ -9,6 +9,21 @@
 
 namespace brokersim::reports {
 
+bool rises(const FuturesAfter& before, const FuturesAfter& after) {
+    // A z-test of two proportions. Chance exceeds this score once in a thousand comparisons.
+    constexpr double significant = 3.1;
+    if (after.failed * before.runs <= before.failed * after.runs) {
+        return false;
+    }
+    auto const share = [](std::uint64_t part, std::uint64_t whole) {
+        return static_cast<double>(part) / static_cast<double>(whole);
+    };
+    double const rise = share(after.failed, after.runs) - share(before.failed, before.runs);
+    double const pooled = share(before.failed + after.failed, before.runs + after.runs);
+    double const variance = pooled * (1 - pooled) * (share(1, before.runs) + share(1, after.runs));
+    return rise * rise >= significant * significant * variance;
+}
+
 std::string futures_table(const FutureCurve& curve) {
     constexpr std::uint64_t percent_per_sign = 4;
     std::string text = fmt::format("{:>10}  {:>12}  happens in\n", "after event", "time");
@@ -24,11 +39,13 @@ std::string futures_table(const FutureCurve& curve) {
 
 std::string futures_sentence(const FutureCurve& curve) {
     if (curve.step == 0) {
-        bool const always = !curve.points.empty() && curve.points.front().percent() > 50;
-        return always ? "no event decided it: this scenario fails like that in most runs"
-                      : "no event decided it: the share hardly changes up to the failure";
+        bool const always = std::ranges::all_of(
+            curve.points, [](const FuturesAfter& point) { return point.failed == point.runs; });
+        return always ? "no event decided it: it happens in every future"
+                      : "no event decided it: chance explains each rise, and more futures may show "
+                        "a small one";
     }
-    const FuturesAfter& before = curve.points[curve.step - 1];
+    const FuturesAfter& before = curve.points[curve.before];
     const FuturesAfter& after = curve.points[curve.step];
     return fmt::format("decided {} {}: it happens in {} % of the futures before, and in {} % after",
                        after.event - before.event == 1
@@ -57,7 +74,7 @@ std::string futures_chart(const FutureCurve& curve) {
             point.event, x, y, decides ? 7 : 4, seconds_text(point.time_ns), point.percent());
         if (decides) {
             points += fmt::format("<text class=\"bad-text\" x=\"{}\" y=\"{}\">event {}</text>\n",
-                                  std::min(x + 10, width - 80), y + 16, point.event);
+                                  x > width / 2 ? x - 90 : x + 10, y + 20, point.event);
         }
     }
     constexpr std::uint64_t label_width = 150;

@@ -19,9 +19,14 @@ struct FuturesAfter {
     [[nodiscard]] std::uint64_t percent() const { return runs == 0 ? 0 : failed * 100 / runs; }
 };
 
+/// Whether more futures fail at `after` than chance explains.
+bool rises(const FuturesAfter& before, const FuturesAfter& after);
+
 struct FutureCurve {
+    std::string what;                  // happens in the futures that count
     std::vector<FuturesAfter> points;  // ascending by event
-    /// The point behind the largest rise; 0: the share hardly changes.
+    // The points before and behind the largest rise. step 0: chance explains every rise.
+    std::size_t before = 0;
     std::size_t step = 0;
     std::string deciding_lines;  // the full log of the event that decided it, if a single one did
 };

@@ -41,8 +41,6 @@ constexpr std::array<Words, anomaly_count> words = {{
     {"message acknowledged by a deleted topic", "messages acknowledged by a deleted topic"},
 }};
 
-constexpr std::size_t kinds_max = 2;
-
 /// What the settings and the faults of the run allow, such as a copy without idempotence.
 std::string legal_damage(const Judgement& judgement) {
     std::string text;
@@ -56,9 +54,7 @@ std::string legal_damage(const Judgement& judgement) {
     return text;
 }
 
-}  // namespace
-
-std::string client_damage(const Judgement& judgement) {
+std::string damage_text(const Judgement& judgement, std::size_t kinds_max) {
     std::string text;
     std::size_t kinds = 0;
     for (std::size_t i = 0; i < anomaly_count && kinds < kinds_max; ++i) {
@@ -70,6 +66,16 @@ std::string client_damage(const Judgement& judgement) {
         }
     }
     return text;
+}
+
+}  // namespace
+
+std::string client_damage(const Judgement& judgement) {
+    return damage_text(judgement, 2);
+}
+
+std::string first_client_damage(const Judgement& judgement) {
+    return damage_text(judgement, 1);
 }
 
 std::string client_headline(const Judgement& judgement, RunIs run) {

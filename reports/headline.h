@@ -11,6 +11,8 @@ namespace brokersim::reports {
 /// "30 acknowledged messages lost, 2 messages doubled": the most serious kinds of damage, with how
 /// often each occurred. Empty if the judge found none.
 std::string client_damage(const Judgement& judgement);
+/// Only the most serious kind.
+std::string first_client_damage(const Judgement& judgement);
 
 /// Whether an invariant is broken, of which clients may have seen nothing.
 enum class RunIs : std::uint8_t { sound, broken };

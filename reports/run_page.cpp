@@ -170,9 +170,10 @@ std::string run_page(const RunPage& page) {
     if (page.futures != nullptr) {
         body += html_section(
             "When it became inevitable",
-            fmt::format("<p>{}. The curve: how often it happens if everything after an event is "
-                        "drawn anew.</p>\n{}",
-                        escape_xml(futures_sentence(*page.futures)), futures_chart(*page.futures)) +
+            fmt::format("<p>{}. How often does that happen if everything after an event is drawn "
+                        "anew?</p>\n{}<p>{}.</p>\n",
+                        escape_xml(page.futures->what), futures_chart(*page.futures),
+                        escape_xml(futures_sentence(*page.futures))) +
                 (page.futures->deciding_lines.empty() ? ""
                                                       : html_text(page.futures->deciding_lines)));
     }

@@ -118,8 +118,14 @@ struct FindingWords {
                         "a bundle, the folder of a campaign, or a scenario with --seed")
             ->required();
         report_app.add_option("--seed", seed, "the seed, if the subject is a scenario");
-        report_app.add_flag("--inevitable", report.inevitable,
-                            "add the event after which the run fails, whatever follows");
+        CLI::Option* const with_curve =
+            report_app.add_flag("--inevitable", report.inevitable,
+                                "add the event after which the run fails, whatever follows");
+        report_app
+            .add_option("--seeds", report.futures,
+                        "runs of --inevitable for each event (default 40)")
+            ->check(CLI::Range(std::uint64_t{1}, std::uint64_t{1'000'000}))
+            ->needs(with_curve);
         report_app.add_option("--out", report.out,
                               "output file (default: report.html in the folder)");
     }

@@ -33,8 +33,7 @@ private:
 
 /// What the full log says about the event that decided it; empty if no single one did.
 std::string deciding_lines(const Subject& subject, const reports::FutureCurve& curve) {
-    if (curve.step == 0 ||
-        curve.points[curve.step].event - curve.points[curve.step - 1].event > 1) {
+    if (curve.step == 0 || curve.points[curve.step].event - curve.points[curve.before].event > 1) {
         return "";
     }
     OneEvent sink{curve.points[curve.step].event};
@@ -52,24 +51,17 @@ std::string next_command(const Subject& subject, const reports::FutureCurve& cur
                            subject.as_typed());
     }
     return fmt::format("to look around there:\n    {} replay {} --log full --window {}..{}\n",
-                       program_call(), subject.as_typed(), curve.points[curve.step - 1].event,
+                       program_call(), subject.as_typed(), curve.points[curve.before].event,
                        curve.points[curve.step].event + 20);
 }
 
 }  // namespace
 
-std::optional<Decision> find_decision(const Subject& subject, std::uint64_t runs,
-                                      const StopSignal& stop) {
-    // What clients lost counts, if they lost anything: a rule may be broken long before that.
+std::optional<reports::FutureCurve> find_decision(const Subject& subject, std::uint64_t runs,
+                                                  const StopSignal& stop) {
     RunOptions once;
     once.plan = subject.recorded_plan();
-    once.checks.invariants = false;
-    RunResult result = run_subject(subject, once);
-    bool const harmed = !result.judgement.anomalies.empty();
-    if (!harmed) {
-        once.checks.invariants = true;
-        result = run_subject(subject, once);
-    }
+    RunResult const result = run_subject(subject, once);
     if (result.verdict != RunVerdict::fail) {
         return std::nullopt;
     }
@@ -77,32 +69,33 @@ std::optional<Decision> find_decision(const Subject& subject, std::uint64_t runs
     options.runs = runs;
     options.last = result.diagnosis.event > 0 ? result.diagnosis.event : result.events;
     options.plan = subject.recorded_plan();
-    options.checks = once.checks;
+    // What clients lost counts, if they lost anything: a rule may be broken long before that.
+    const std::vector<reports::Finding>& anomalies = result.judgement.anomalies;
     options.fails = [&](const RunResult& future) {
-        return harmed ? future.judgement.count(result.judgement.anomalies.front().code) > 0
-                      : future.verdict == RunVerdict::fail;
+        return anomalies.empty() ? future.violates(result.violated.front())
+                                 : future.judgement.count(anomalies.front().code) > 0;
     };
     options.sum = &sum_on_all_cores;
     options.stops = [&] { return stop.asked(); };
     reports::FutureCurve curve = draw_futures(subject.scenario, subject.seed, options);
     curve.deciding_lines = deciding_lines(subject, curve);
-    return Decision{harmed ? reports::client_damage(result.judgement) : failure_sentence(result),
-                    std::move(curve)};
+    curve.what = anomalies.empty() ? failure_sentence(result)
+                                   : reports::first_client_damage(result.judgement);
+    return curve;
 }
 
 ExitCode replay_inevitable(const Subject& subject, std::uint64_t runs) {
     StopSignal const stop;
-    std::optional<Decision> const found = find_decision(subject, runs, stop);
+    std::optional<reports::FutureCurve> const found = find_decision(subject, runs, stop);
     if (!found) {
         say("brokersim: --inevitable: this run does not fail\n");
         return ExitCode::usage;
     }
-    print_text(
-        fmt::format("{}\nhow often does that happen if everything after an event is drawn "
-                    "anew, in {} futures each?\n{}{}\n{}{}",
-                    found->what, runs, reports::futures_table(found->curve),
-                    reports::futures_sentence(found->curve), found->curve.deciding_lines,
-                    next_command(subject, found->curve)));
+    print_text(fmt::format(
+        "{}\nhow often does that happen if everything after an event is drawn "
+        "anew, in {} futures each?\n{}{}\n{}{}",
+        found->what, runs, reports::futures_table(*found), reports::futures_sentence(*found),
+        found->deciding_lines, next_command(subject, *found)));
     return stop.asked() ? stop.exit_code() : ExitCode::ok;
 }
 

@@ -8,21 +8,15 @@
 
 #include <cstdint>
 #include <optional>
-#include <string>
 
 namespace brokersim {
 
 /// Futures for each event, unless the command line says how many.
 inline constexpr std::uint64_t usual_futures = 40;
 
-struct Decision {
-    std::string what;  // happened: what clients lost, else the broken rule
-    reports::FutureCurve curve;
-};
-
 /// Draws `runs` futures for each event that it looks at. Nothing: the run does not fail.
-std::optional<Decision> find_decision(const Subject& subject, std::uint64_t runs,
-                                      const StopSignal& stop);
+std::optional<reports::FutureCurve> find_decision(const Subject& subject, std::uint64_t runs,
+                                                  const StopSignal& stop);
 
 /// Prints how often the run fails if everything after an event is drawn anew, for events up to the
 /// failure, and the event at which that share rises most. runs: futures for each event.

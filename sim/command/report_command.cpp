@@ -98,10 +98,11 @@ ExitCode report_command(const ReportCommand& command, const std::vector<std::str
     BundleOf const of{subject->scenario, subject->repro ? subject->repro->scenario_path : again,
                       subject->seed, subject->recorded_plan()};
     StopSignal const stop;
-    std::optional<Decision> const decision =
-        command.inevitable ? find_decision(*subject, usual_futures, stop) : std::nullopt;
+    std::optional<reports::FutureCurve> const decision =
+        command.inevitable ? find_decision(*subject, command.futures.value_or(usual_futures), stop)
+                           : std::nullopt;
     PageExtras extras;
-    extras.futures = decision ? &decision->curve : nullptr;
+    extras.futures = decision ? &*decision : nullptr;
     extras.suspects = suspects_of(*subject);
     if (result.verdict == RunVerdict::fail) {
         say(failure_text(result));

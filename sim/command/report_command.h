@@ -13,10 +13,11 @@
 namespace brokersim {
 
 struct ReportCommand {
-    std::string subject;                // a bundle, the folder of a campaign, or a scenario
-    std::optional<std::uint64_t> seed;  // of a scenario
-    bool inevitable = false;            // add the curve of futures
-    std::string out;                    // empty: report.html in the folder, or here
+    std::string subject;                   // a bundle, the folder of a campaign, or a scenario
+    std::optional<std::uint64_t> seed;     // of a scenario
+    bool inevitable = false;               // add the curve of futures
+    std::optional<std::uint64_t> futures;  // for each point of that curve
+    std::string out;                       // empty: report.html in the folder, or here
 };
 
 /// Writes the file and prints its path. Exit codes: ok, even if the page shows a failure; usage,

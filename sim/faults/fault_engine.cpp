@@ -103,6 +103,17 @@ void FaultEngine::end(const std::vector<bool>& behind) {
     }
 }
 
+void FaultEngine::withdraw_random(std::size_t count) {
+    for (std::uint32_t i = 0; i < std::min(count, states_.size()); ++i) {
+        ElementState& state = states_[i];
+        if (!state.element.scripted && state.fate == ElementFate::scheduled && !state.active) {
+            watchers_.remove(i);
+            state.fate = ElementFate::not_reached;
+            state.done = true;
+        }
+    }
+}
+
 bool FaultEngine::is_done() const {
     return std::all_of(states_.begin(), states_.end(),
                        [](const ElementState& state) { return state.done; });

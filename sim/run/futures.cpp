@@ -1,4 +1,5 @@
-// Begins with points at equal distances, then halves the distance at the largest rise.
+// Begins with points at equal distances, then halves the distance at the largest rise for as long
+// as chance cannot explain that rise.
 #include "sim/run/futures.h"
 
 #include "broker_core/base/hash.h"
@@ -48,9 +49,8 @@ public:
             std::uint64_t const drawn = broker::fold64(seed_, future + 1);
             std::vector<Element> const plan = plan_after(point, drawn);
             RunOptions options;
-            options.checks = options_.checks;
             options.plan = &plan;
-            options.branch = Branch{event, drawn};
+            options.branch = Branch{event, drawn, past_.plan.size()};
             return options_.fails(play(scenario_, seed_, options, nullptr));
         };
         if (options_.sum) {
@@ -64,28 +64,14 @@ public:
     }
 
 private:
-    /// The plan up to there, then random faults of another seed. An element that has not begun
-    /// keeps its place and gets a time that never comes, so that the others keep their numbers.
+    /// The plan of the run, which makes the past the same, then the random faults of another seed
+    /// that come later. The branch withdraws those of the run.
     [[nodiscard]] std::vector<Element> plan_after(const FuturesAfter& point,
                                                   std::uint64_t drawn) const {
-        constexpr Duration never{std::int64_t{1'000'000} * 1'000'000'000};
         Duration const now = Duration{point.time_ns} - begins_;
         std::vector<Element> plan = past_.plan;
-        for (Element& element : plan) {
-            auto const line =
-                std::find_if(past_.faults.begin(), past_.faults.end(),
-                             [&](const FaultLine& fault) { return fault.id == element.id; });
-            bool const began =
-                line != past_.faults.end() &&
-                (line->fate == ElementFate::fired || line->fate == ElementFate::effective) &&
-                line->fired_at.nanoseconds() <= point.time_ns;
-            if (!element.scripted && !began) {
-                element.trigger = Trigger{};
-                element.trigger.at = never;
-            }
-        }
         for (Element& element : draw_other_faults(scenario_, seed_, drawn)) {
-            if (element.trigger.at > now) {
+            if (element.trigger.at - element.age > now) {
                 element.id = "later-" + element.id;
                 plan.push_back(std::move(element));
             }
@@ -101,47 +87,82 @@ private:
     Duration begins_;
 };
 
-/// The point behind the largest rise; 0: none rises by a fifth of the runs.
-std::size_t largest_rise(const std::vector<FuturesAfter>& points) {
-    std::size_t best = 0;
-    std::uint64_t most = 0;
-    for (std::size_t i = 1; i < points.size(); ++i) {
-        std::uint64_t const rise =
-            points[i].failed - std::min(points[i].failed, points[i - 1].failed);
-        if (rise > most) {
-            best = i;
-            most = rise;
+/// The points of a curve while it grows.
+class Points {
+public:
+    Points(const Futures& futures, const FutureOptions& options)
+        : futures_{futures}, options_{options} {}
+
+    /// Adds `count` points at equal distances, behind the last one and up to event `last`.
+    void extend(std::uint64_t last, std::uint64_t count) {
+        std::vector<FuturesAfter>& points = curve_.points;
+        if (points.empty() && !stops()) {
+            points.push_back(futures_.after(0));
+        }
+        std::uint64_t const first = points.empty() ? 0 : points.back().event;
+        for (std::uint64_t i = 1; i <= count && !stops(); ++i) {
+            std::uint64_t const event = first + (last - first) * i / count;
+            if (event > points.back().event) {
+                points.push_back(futures_.after(event));
+            }
         }
     }
-    return !points.empty() && most * 5 >= points.front().runs ? best : 0;
-}
+    [[nodiscard]] bool ends_certain() const {
+        return curve_.points.empty() || curve_.points.back().failed == curve_.points.back().runs;
+    }
+    /// Finds the largest rise, and adds points inside it.
+    void narrow() {
+        std::vector<FuturesAfter>& points = curve_.points;
+        choose_rise();
+        while (curve_.step == curve_.before + 1 && points.size() < points_max && !stops()) {
+            std::uint64_t const from = points[curve_.before].event;
+            std::uint64_t const to = points[curve_.step].event;
+            if (to - from < 2) {
+                break;
+            }
+            points.insert(points.begin() + static_cast<std::ptrdiff_t>(curve_.step),
+                          futures_.after(from + (to - from) / 2));
+            choose_rise();
+        }
+    }
+    FutureCurve take() { return std::move(curve_); }
+
+private:
+    [[nodiscard]] bool stops() const { return options_.stops && options_.stops(); }
+
+    /// The largest significant rise between two points that are as few points apart as possible.
+    void choose_rise() {
+        const std::vector<FuturesAfter>& points = curve_.points;
+        std::uint64_t most = 0;
+        for (std::size_t apart = 1; most == 0 && apart < points.size(); ++apart) {
+            for (std::size_t i = 0; i + apart < points.size(); ++i) {
+                const FuturesAfter& after = points[i + apart];
+                if (reports::rises(points[i], after) && after.failed - points[i].failed > most) {
+                    most = after.failed - points[i].failed;
+                    curve_.before = i;
+                    curve_.step = i + apart;
+                }
+            }
+        }
+    }
+
+    const Futures& futures_;
+    const FutureOptions& options_;
+    FutureCurve curve_;
+};
 
 }  // namespace
 
 reports::FutureCurve draw_futures(const Scenario& scenario, std::uint64_t seed,
                                   const FutureOptions& options) {
     Futures const futures{scenario, seed, options};
-    std::uint64_t const last = std::min(options.last, futures.events());
-    auto const stops = [&] { return options.stops && options.stops(); };
-    FutureCurve curve;
-    for (std::uint64_t i = 0; i <= first_points && !stops(); ++i) {
-        std::uint64_t const event = last * i / first_points;
-        if (curve.points.empty() || event > curve.points.back().event) {
-            curve.points.push_back(futures.after(event));
-        }
+    Points points{futures, options};
+    points.extend(std::min(options.last, futures.events()), first_points);
+    if (!points.ends_certain()) {  // clients can lose a message long after the first broken rule
+        points.extend(futures.events(), first_points / 2);
     }
-    curve.step = largest_rise(curve.points);
-    while (curve.step > 0 && curve.points.size() < points_max && !stops()) {
-        std::uint64_t const from = curve.points[curve.step - 1].event;
-        std::uint64_t const to = curve.points[curve.step].event;
-        if (to - from < 2) {
-            break;
-        }
-        curve.points.insert(curve.points.begin() + static_cast<std::ptrdiff_t>(curve.step),
-                            futures.after(from + (to - from) / 2));
-        curve.step = largest_rise(curve.points);
-    }
-    return curve;
+    points.narrow();
+    return points.take();
 }
 
 }  // namespace brokersim

@@ -13,17 +13,17 @@
 namespace brokersim {
 
 struct FutureOptions {
-    std::uint64_t runs = 40;                     // futures for each point
-    std::uint64_t last = 0;                      // the event of the failure: no point is behind it
-    const std::vector<Element>* plan = nullptr;  // the recorded plan; nullptr: drawn
-    Checks checks;
+    std::uint64_t runs = 40;                      // futures for each point
+    std::uint64_t last = 0;                       // the event of the failure
+    const std::vector<Element>* plan = nullptr;   // the recorded plan; nullptr: drawn
     std::function<bool(const RunResult&)> fails;  // whether a future counts as failed
     std::function<bool()> stops;                  // asked before each point; true: that is enough
     Summing sum;                                  // empty: the futures run one after the other
 };
 
 /// Draws anew, after each point: latencies, the order of simultaneous events, and random faults
-/// that had not begun. Scripted faults stay. The points are closest around the largest rise.
+/// that had not begun. Scripted faults stay. The points are closest around the largest rise, and
+/// go on behind the failure until all futures fail.
 reports::FutureCurve draw_futures(const Scenario& scenario, std::uint64_t seed,
                                   const FutureOptions& options);
 

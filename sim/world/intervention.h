@@ -4,6 +4,7 @@
 #include "sim/engine/run_watch.h"
 #include "sim/world/power_cut.h"
 
+#include <cstddef>
 #include <cstdint>
 #include <vector>
 
@@ -18,6 +19,8 @@ struct Checks {
 struct Branch {
     std::uint64_t event = UINT64_MAX;
     std::uint64_t seed = 0;
+    /// Among so many first elements of the plan, the random faults that have not begun never do.
+    std::size_t withdrawn = 0;
 };
 
 struct Intervention {

@@ -93,6 +93,7 @@ void World::next_event() {
     if (scheduler_.events() == branch_.event) {
         scheduler_.take_other_ties(branch_.seed);
         network_.take_other_times(branch_.seed);
+        parts_.faults.withdraw_random(branch_.withdrawn);
     }
     Work const work = scheduler_.pop();
     Time const now = scheduler_.now();

@@ -267,6 +267,7 @@ TEST_CASE("the curve of futures names the event behind the largest rise") {
     FutureCurve curve;
     curve.points = {{0, 0, 40, 10}, {500, 500 * ms, 40, 12}, {501, 501 * ms, 40, 40}};
     CHECK(futures_sentence(curve).starts_with("no event decided it"));
+    curve.before = 1;
     curve.step = 2;
     CHECK(futures_sentence(curve) ==
           "decided by event 501: it happens in 30 % of the futures before, and in 100 % after");
@@ -274,6 +275,19 @@ TEST_CASE("the curve of futures names the event behind the largest rise") {
           std::string::npos);
     CHECK(futures_chart(curve).find("<a href=\"#event=501\">") != std::string::npos);
     CHECK(futures_chart(FutureCurve{}).find("<svg") != std::string::npos);
+}
+
+TEST_CASE("a rise of the curve counts only if chance cannot explain it") {
+    auto const rise = [](std::uint64_t before, std::uint64_t after, std::uint64_t runs) {
+        return rises(FuturesAfter{1, 0, runs, before}, FuturesAfter{2, 0, runs, after});
+    };
+    CHECK(rise(16, 40, 40));
+    CHECK(rise(0, 5, 5));
+    CHECK(rise(300, 500, 1000));
+    CHECK_FALSE(rise(3, 5, 10));
+    CHECK_FALSE(rise(20, 33, 40));
+    CHECK_FALSE(rise(40, 40, 40));
+    CHECK_FALSE(rise(40, 0, 40));
 }
 
 TEST_CASE("the headline counts what clients saw") {
@@ -284,6 +298,7 @@ TEST_CASE("the headline counts what clients saw") {
     judgement.anomalies = {Finding{Code::lost_acked, {}}, Finding{Code::lost_acked, {}},
                            Finding{Code::duplicate, {}}};
     CHECK(client_damage(judgement) == "2 acknowledged messages lost, 1 message doubled");
+    CHECK(first_client_damage(judgement) == "2 acknowledged messages lost");
 }
 
 TEST_CASE("the headline denies no loss that is legal or unproven") {

@@ -17,8 +17,8 @@ brokersim_test(test_sim
             oracle/progress_watch_test.cpp oracle/raft_invariants_test.cpp
             oracle/message_rules_test.cpp oracle/recovered_log_test.cpp oracle/violations_test.cpp
             oracle/shown_records_test.cpp oracle/stall_watch_test.cpp
-            run/released_headers_test.cpp run/run_test.cpp run/scripted_plan_test.cpp
-            run/shrink_test.cpp
+            run/futures_test.cpp run/released_headers_test.cpp run/run_test.cpp
+            run/scripted_plan_test.cpp run/shrink_test.cpp
             world/accounting_test.cpp world/core_heal_test.cpp
             clients/batch_compression_test.cpp oracle/offset_lookups_test.cpp
             oracle/in_sync_rule_test.cpp oracle/long_polls_test.cpp oracle/produce_waits_test.cpp

@@ -1,0 +1,76 @@
+// Tests of futures: they share the past with their run, and only a significant rise decides.
+#include "sim/run/futures.h"
+
+#include "scenarios/parser.h"
+
+#include <catch2/catch.hpp>
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+namespace brokersim {
+namespace {
+
+Scenario scenario_in_library(const std::string& path) {
+    ParseOutcome const outcome = parse_scenario(std::string{BROKERSIM_LIBRARY_DIR} + "/" + path);
+    REQUIRE(outcome.scenario.has_value());
+    return *outcome.scenario;
+}
+
+}  // namespace
+
+TEST_CASE("futures: they repeat the run up to their event, with the faults that wait", "[sim]") {
+    Scenario const swarm = scenario_in_library("swarm/quick-swarm.json");
+    int compared = 0;
+    for (std::uint64_t seed = 1; seed <= 6; ++seed) {
+        RunResult const run = run_once(swarm, seed, RunOptions{});
+        if (run.checkpoints.empty()) {
+            continue;
+        }
+        FutureOptions options;
+        options.runs = 1;
+        options.last = Trace::checkpoint_every;
+        options.fails = [&](const RunResult& future) {
+            return !future.checkpoints.empty() && future.checkpoints[0] == run.checkpoints[0];
+        };
+
+        reports::FutureCurve const curve = draw_futures(swarm, seed, options);
+
+        INFO("seed " << seed);
+        CHECK(curve.points.front().failed == 0);
+        CHECK(curve.points.back().event == options.last);
+        CHECK(curve.points.back().failed == 1);
+        ++compared;
+    }
+    CHECK(compared >= 3);
+}
+
+TEST_CASE("futures: the curve goes on until all fail, and narrows down a rise", "[sim]") {
+    Scenario const scenario = scenario_in_library("base/base-one-broker.json");
+    RunResult const run = run_once(scenario, 1, RunOptions{});
+    // Stands in for the runs: so many of 40 futures fail, in the order of the questions.
+    std::vector<std::uint64_t> shares;
+    std::size_t asked = 0;
+    FutureOptions options;
+    options.last = run.events / 2;
+    options.sum = [&](std::uint64_t /*runs*/, const auto& /*fails*/) {
+        return shares[std::min(asked++, shares.size() - 1)];
+    };
+
+    SECTION("chance") {
+        shares = {30, 24, 33, 25, 31, 28, 34, 30, 33, 31, 34, 33, 32};
+        reports::FutureCurve const curve = draw_futures(scenario, 1, options);
+        CHECK(curve.points.back().event == run.events);
+        CHECK(curve.step == 0);
+    }
+    SECTION("a step") {
+        shares.assign(13, 4);
+        shares.push_back(40);
+        reports::FutureCurve const curve = draw_futures(scenario, 1, options);
+        CHECK(curve.points[curve.before].event == options.last);
+        CHECK(curve.points[curve.step].event == options.last + 1);
+    }
+}
+
+}  // namespace brokersim
