@@ -176,6 +176,24 @@ private:
     const std::optional<std::vector<std::uint64_t>>& only_;
 };
 
+/// The command line for gdb, and one with which `back` replays the run to the event before.
+std::string debugger_text(const Subject& subject, std::uint64_t event) {
+    std::string const replay =
+        fmt::format("replay {} --seed {} --break-at ", reports::shell_quoted(subject.name),
+                    seed_text(subject.seed));
+    std::string format;  // for the command eval of gdb
+    for (char const c : replay) {
+        format += c == '%' ? "%" : c == '"' || c == '\\' ? "\\" : "";
+        format += c;
+    }
+    std::string const alias = fmt::format(R"(alias back = eval "run {}%d", --$event)", format);
+    return fmt::format(
+        "to look around: gdb --args {0} {1}{2}, then run\n"
+        "to step back, an event with each `back`:\n"
+        "    gdb -ex 'set confirm off' -ex 'set $event = {2}' -ex {3} -ex run --args {0} {1}{2}\n",
+        reports::shell_quoted(own_executable()), replay, event, reports::shell_quoted(alias));
+}
+
 /// Runs with --log full, --break-at or --until. Returns false if --until stopped the run early.
 bool run_loudly(const Subject& subject, const ReplayCommand& command, const EventWindow& window,
                 const std::optional<std::vector<std::uint64_t>>& only) {
@@ -193,9 +211,7 @@ bool run_loudly(const Subject& subject, const ReplayCommand& command, const Even
         }
     }
     if (command.break_at) {
-        say(fmt::format("to look around: gdb --args {} {} {} --seed {} --break-at {}, then run\n",
-                        own_executable(), "replay", reports::shell_quoted(subject.name),
-                        seed_text(subject.seed), *command.break_at));
+        say(debugger_text(subject, *command.break_at));
         events.break_at(*command.break_at);
     }
     if (command.until) {
@@ -205,7 +221,9 @@ bool run_loudly(const Subject& subject, const ReplayCommand& command, const Even
         run_subject(subject, options);
     } catch (const RunLeft& left) {
         flush_text();
-        say(fmt::format("stopped after event {}\n", left.event));
+        say(fmt::format(
+            "stopped after event {}{}\n", left.event,
+            command.log == LogKind::none ? "; --log full prints the events up to it" : ""));
         return false;
     }
     flush_text();

@@ -84,6 +84,9 @@ bool Tally::add(const RunResult& result) {
         say(verdict_text(result));  // of other runs, print_findings() says it
     }
     if (expects_violation() && !expected && !result.violated.empty()) {
+        if (other_violations_.empty()) {
+            first_unexpected_.clear();  // a run that passed explains less
+        }
         ++other_violations_[result.violated.front()];
     }
     if (expects_violation() && expected && first_found_.empty()) {
@@ -144,6 +147,9 @@ void Tally::print_findings(const ScenarioOutcome& outcome) const {
             fmt::format("{} of them violated {} first; `{} scenario doc {}` lists its "
                         "properties\n",
                         runs, id, program_call(), id));
+    }
+    if (!other_violations_.empty() && !command_.json && !command_.quiet) {
+        say("the first of these:\n" + first_unexpected_);
     }
 }
 

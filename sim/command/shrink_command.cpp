@@ -225,8 +225,9 @@ ExitCode shrink_command(const ShrinkCommand& command, const std::vector<std::str
             result.after.faults, result.after.brokers, result.after.messages,
             result.after.virtual_ns, result.tries, ms, result.finished));
     }
-    for (const auto& [id, needed] : result.faults) {
-        say(fmt::format("  fault {:<20} {}\n", id, needed ? "needed" : "not needed"));
+    const char* const kept = result.finished ? "needed" : "kept, perhaps not needed";
+    for (const auto& [id, is_kept] : result.faults) {
+        say(fmt::format("  fault {:<20} {}\n", id, is_kept ? kept : "not needed"));
     }
     say(
         fmt::format("{}: {} tries in {}.{} s\n  from {}\n  to   {}\n"

@@ -146,6 +146,10 @@ void diagnose(const Scenario& scenario, std::uint64_t seed, const RunOptions& op
     }
     result.signature = result.diagnosis.signature;
     result.diagnosis.why = reports::cause_sentence(timeline, result.diagnosis);
+    if (!result.diagnosis.why.empty()) {  // of several lost messages, the judge may name another
+        result.diagnosis.why +=
+            fmt::format(" (message {})", timeline.message_id(result.diagnosis.messages.front()));
+    }
     result.diagnosis.mechanism = mechanism_text(result);
     mark_anomaly(result, timeline);
     result.diagnosis.lanes = reports::lanes_before_failure(timeline);

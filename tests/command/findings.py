@@ -4,6 +4,7 @@ usage: findings.py BROKERSIM SOURCE_DIR [--planted | TEST...]
 """
 
 import json
+import os
 import re
 import shutil
 import signal
@@ -91,13 +92,16 @@ def test_failure_in_time():
                and re.search(r"--break-at \d+, then run", before.stderr), before.stderr)
         expect("--break-at stops at the first event if it counts back beyond it",
                run(*one, "--break-at", "FAIL-99999999").returncode == -signal.SIGTRAP)
+        expect("the line for gdb defines `back`",
+               re.search(r"set \$event = \d+' -ex 'alias back = eval \"run replay ", before.stderr),
+               before.stderr)
         debugged = re.search(r"gdb --args (\S+)", before.stderr).group(1)
         expect("the program for the debugger has source lines",
                b".debug_line\0" in Path(debugged).read_bytes(), debugged)
         futures = run(*one, "--inevitable", "--seeds", "5")
         shares = [int(share) for share in re.findall(r" s +(\d+) %", futures.stdout)]
         expect("--inevitable prints how often it happens, up to the failure",
-               futures.returncode == 0 and len(shares) > 5 and shares[-1] > 0, futures.stdout)
+               futures.returncode == 0 and len(shares) > 5 and shares[-1] == 100, futures.stdout)
 
 
 def test_copies_are_told_right():
@@ -111,6 +115,19 @@ def test_copies_are_told_right():
         told = run("replay", path, "--seed", 1).stderr  # a voter was added
         counts = re.search(r"synced on (\d)(?: of (\d))? brokers", told)
         expect("no more copies than brokers", counts and counts[1] <= (counts[2] or "9"), told)
+
+
+def test_other_rule_is_explained():
+    """A planted bug that breaks another rule than the file expects."""
+    for path, _, line in planted(["canaries/admission-leaks"]):
+        other = WORK / "other-rule.json"
+        other.write_text(json.dumps({"format": 1, "name": "other-rule", "why": "A test.",
+                                     "extends": os.path.relpath(Path(ROOT, path), WORK),
+                                     "expect": {"violates": "safety"}}))
+        done = run("run", other, "--seed", line["seed"], "--out", WORK / "other-rule")
+        expect("run ends with the failure and its commands",
+               done.returncode == 1 and re.search(r"the first of these:\n(.*\n)*FAIL (.*\n)*"
+                                                  r"to explain it:", done.stderr), done.stderr)
 
 
 def test_last_lines():
@@ -296,4 +313,4 @@ def test_watch_planted():
 
 main([test_replay_options, test_exports, test_watch],
      [test_findings, test_failure_in_time, test_last_lines, test_changed_source,
-      test_watch_planted, test_copies_are_told_right])
+      test_watch_planted, test_copies_are_told_right, test_other_rule_is_explained])

@@ -119,11 +119,12 @@ void Beliefs::check_role(std::uint32_t node, const broker::Replica& replica, See
     };
     if (changed(seen.leader, led_by) || changed(seen.vote, vote)) {
         violations_.add("R19.vote", node, [&] {
-            return fmt::format(
-                "n{} in term {} of {}: leader n{} and vote n{}, after leader n{} and "
-                "vote n{}",
-                node, raft.term().value(), topics_.label(replica.partition()), led_by.value(),
-                vote.value(), seen.leader.value(), seen.vote.value());
+            bool const of_vote = changed(seen.vote, vote);
+            return fmt::format("n{} changed its {} in term {} of {} from n{} to n{}", node,
+                               of_vote ? "vote" : "leader", raft.term().value(),
+                               topics_.label(replica.partition()),
+                               (of_vote ? seen.vote : seen.leader).value(),
+                               (of_vote ? vote : led_by).value());
         });
     }
     seen.leader = led_by == broker::BrokerId{} ? seen.leader : led_by;
