@@ -119,7 +119,9 @@ tl::expected<Subject, ExitCode> bundle_subject(const std::string& name) {
     }
     // Relative paths inside the scenario start at the folder that it came from.
     std::string const origin =
-        repro->scenario_path.empty() ? path.string() : split_child(repro->scenario_path).path;
+        repro->scenario_path.empty()
+            ? (path.parent_path() / (repro->scenario_name + ".json")).string()
+            : split_child(repro->scenario_path).path;
     ParseOutcome outcome = parse_scenario_text(origin, repro->scenario_json);
     if (!outcome.scenario) {
         say(fmt::format("brokersim: this build cannot read the scenario in {}\n{}", path.string(),

@@ -112,9 +112,15 @@ Candidates::Match Candidates::match(const Scenario& scenario, RunResult& run) co
     if (other_rules_.contains(run.violated.front())) {
         return Match::none;
     }
+    // Attempts limit the settle phase, so one that does not settle in it proves no other bug.
+    bool const may_lack_time =
+        scenario.run.settle && run.stuck && run.stuck->id == run.violated.front();
+    if (may_lack_time && !run_.violated.empty() && run.violated.front() != run_.violated.front()) {
+        return Match::none;
+    }
     add_signature(scenario, run);
     if (run.signature != signature_) {
-        return result_.others.contains(run.signature) ? Match::none : Match::other;
+        return may_lack_time || result_.others.contains(run.signature) ? Match::none : Match::other;
     }
     bool const is_explained =
         !options_.mechanism || run.symptoms.front().at_first.contains(*options_.mechanism);

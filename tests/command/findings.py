@@ -130,6 +130,16 @@ def test_other_rule_is_explained():
                                                   r"to explain it:", done.stderr), done.stderr)
 
 
+def test_bundle_without_file():
+    """Such as those of other failures that a shrink comes across."""
+    for scenario, _, line in planted(PLANTED[:1]):
+        run("run", scenario, "--seed", line["seed"], "--out", WORK / "no-file")
+        path = next((WORK / "no-file").rglob("repro.json"))
+        path.write_text(re.sub(r'("scenario_path": )"[^"]*"', r'\1""', path.read_text()))
+        done = run("replay", path.parent)
+        expect("a bundle without a scenario file replays", "identical" in done.stderr, done.stderr)
+
+
 def test_last_lines():
     """Commands end with the marked lanes, the verdict, the cause and a next command."""
     for scenario, _, line in planted(PLANTED[-1:]):
@@ -313,4 +323,5 @@ def test_watch_planted():
 
 main([test_replay_options, test_exports, test_watch],
      [test_findings, test_failure_in_time, test_last_lines, test_changed_source,
-      test_watch_planted, test_copies_are_told_right, test_other_rule_is_explained])
+      test_watch_planted, test_copies_are_told_right, test_other_rule_is_explained,
+      test_bundle_without_file])

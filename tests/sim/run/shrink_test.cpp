@@ -7,9 +7,10 @@
 #include <catch2/catch.hpp>
 
 namespace brokersim {
+namespace {
 
-TEST_CASE("shrink: a run with the signature and without the mechanism is not kept", "[sim]") {
-    Scenario const scenario = test::written_scenario("no-time-to-settle", R"({
+Scenario without_time_to_settle() {
+    return test::written_scenario("no-time-to-settle", R"({
         "format": 1, "name": "no-time-to-settle", "why": "A test.",
         "cluster": {"brokers": 3, "topics": [{"name": "orders", "partitions": 1}]},
         "workload": {"messages": 20, "rate": "20/s"},
@@ -17,6 +18,24 @@ TEST_CASE("shrink: a run with the signature and without the mechanism is not kep
                                "args": {"kind": "power"}}]},
         "run": {"virtual_time": "1s", "settle": "20ms"},
         "expect": {"holds": ["safety", "liveness"]}})");
+}
+
+}  // namespace
+
+TEST_CASE("shrink: an attempt that lacks the time to settle is no other failure", "[sim]") {
+    Scenario const scenario = without_time_to_settle();
+    RunResult const run = run_once(scenario, 5);
+    ShrinkOptions options;
+    options.path = "shrunk.json";
+
+    ShrinkResult const result = shrink(scenario, run.plan, 5, run.signature, options);
+
+    CHECK(result.started);
+    CHECK(result.others.empty());
+}
+
+TEST_CASE("shrink: a run with the signature and without the mechanism is not kept", "[sim]") {
+    Scenario const scenario = without_time_to_settle();
     RunResult const run = run_once(scenario, 5);
     REQUIRE(run.verdict == RunVerdict::fail);
     ShrinkOptions options;
