@@ -187,6 +187,9 @@ bool Producer::form_batch(std::uint32_t partition, Linger linger) {
     if (producer_.idempotent) {
         batch.pid = pid_;
         name_batch(state, batch);
+        if (memory_.expires_during_retries) {
+            history_.count_successor(partition, state.batches);
+        }
     }
     encode_batch(partition, batch);
     history_.on_send(now(), partition, batch);
@@ -392,6 +395,9 @@ void Producer::unanswered(const Request& request) {
     }
     for_each_part(request.tag, [this](const RequestTag& tag, std::size_t) {
         if (Batch* const batch = find(partitions_[tag.partition].batches, tag.batch)) {
+            if (memory_.expires_during_attempt && batch->base_sequence == 0) {
+                history_.allow_first_copies(tag.partition);
+            }
             on_unknown_fate(tag.partition, *batch);
         }
     });

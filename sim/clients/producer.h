@@ -62,6 +62,11 @@ struct BrokerMemory {
     bool accepts_any_sequence = false;
     /// Epochs are never forgotten, so another instance may take over while this one pauses.
     bool keeps_epochs = false;
+    // A broker lets an expired producer begin anew at sequence 0, even if it still remembers it. So
+    // it stores the first batch again if that comes behind a whole window of later ones: as a
+    // retry, or as an attempt that the producer has abandoned.
+    bool expires_during_retries = false;
+    bool expires_during_attempt = false;
 };
 
 class Producer final : public Client {

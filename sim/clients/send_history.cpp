@@ -1,6 +1,8 @@
 // Sends and their outcomes, as the judge reads them.
 #include "sim/clients/send_history.h"
 
+#include "broker_core/partition/producer_state.h"
+
 #include <algorithm>
 
 namespace brokersim {
@@ -17,6 +19,14 @@ std::vector<reports::SendMop> SendHistory::messages_of(std::uint32_t partition,
         ++offset;
     }
     return messages;
+}
+
+void SendHistory::count_successor(std::uint32_t partition, std::deque<ProducerBatch>& open) {
+    for (ProducerBatch& batch : open) {
+        if (batch.base_sequence == 0 && ++batch.successors == broker::partition::producer_window) {
+            allow_first_copies(partition);
+        }
+    }
 }
 
 void SendHistory::on_send(Time now, std::uint32_t partition, const ProducerBatch& batch) {
@@ -43,8 +53,8 @@ void SendHistory::on_outcome(Time now, std::uint32_t partition, const ProducerBa
     fields.attempts = std::max<std::uint32_t>(batch.attempts, 1);
     std::int64_t const with_first =
         std::int64_t{config_.max_in_flight} * std::int64_t{config_.batch_records};
-    if (copies_ == Copies::of_any ||
-        (copies_ == Copies::of_first && batch.base_sequence < with_first)) {
+    bool const copies_first = copies_ == Copies::of_first || with_first_copies_.contains(partition);
+    if (copies_ == Copies::of_any || (copies_first && batch.base_sequence < with_first)) {
         fields.max_copies = fields.attempts;
     } else if (batch.names_maybe_stored > 1) {
         fields.max_copies = batch.names_maybe_stored;

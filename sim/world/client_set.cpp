@@ -67,9 +67,12 @@ BrokerMemory memory_of(const ProducerConfig& producer, const Setting& setting) {
     BrokerMemory memory;
     memory.accepts_any_sequence = accepts_any_sequence(config.tuning.broker);
     memory.keeps_epochs = config.tuning.broker.idle_producers >= producers_of_a_run_max;
-    if (!memory.keeps_epochs && shortest_expiry(config) <= producer.delivery_timeout +
-                                                               producer.request_timeout +
-                                                               longest_way(setting)) {
+    Duration const expiry = shortest_expiry(config);
+    Duration const way = longest_way(setting);
+    memory.expires_during_retries =
+        expiry <= producer.delivery_timeout + producer.request_timeout + way;
+    memory.expires_during_attempt = expiry <= way;
+    if (!memory.keeps_epochs && memory.expires_during_retries) {
         memory.copies = memory.accepts_any_sequence ? Copies::of_any : Copies::of_first;
     }
     return memory;
