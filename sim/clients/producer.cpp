@@ -187,13 +187,13 @@ bool Producer::form_batch(std::uint32_t partition, Linger linger) {
     if (producer_.idempotent) {
         batch.pid = pid_;
         name_batch(state, batch);
-        if (memory_.expires_during_retries) {
-            history_.count_successor(partition, state.batches);
-        }
     }
     encode_batch(partition, batch);
     history_.on_send(now(), partition, batch);
     state.batches.push_back(std::move(batch));
+    if (memory_.expires_during_retries) {
+        allow_copies_if_overtaken(state.batches);
+    }
     return true;
 }
 
@@ -396,7 +396,8 @@ void Producer::unanswered(const Request& request) {
     for_each_part(request.tag, [this](const RequestTag& tag, std::size_t) {
         if (Batch* const batch = find(partitions_[tag.partition].batches, tag.batch)) {
             if (memory_.expires_during_attempt && batch->base_sequence == 0) {
-                history_.allow_first_copies(tag.partition);
+                // This attempt may still arrive after any number of later batches.
+                allow_copies_with_first(partitions_[tag.partition].batches);
             }
             on_unknown_fate(tag.partition, *batch);
         }

@@ -62,9 +62,8 @@ struct BrokerMemory {
     bool accepts_any_sequence = false;
     /// Epochs are never forgotten, so another instance may take over while this one pauses.
     bool keeps_epochs = false;
-    // A broker lets an expired producer begin anew at sequence 0, even if it still remembers it. So
-    // it stores the first batch again if that comes behind a whole window of later ones: as a
-    // retry, or as an attempt that the producer has abandoned.
+    // It may expire between two attempts of a batch, or even while one is under way: see
+    // allow_copies_with_first().
     bool expires_during_retries = false;
     bool expires_during_attempt = false;
 };
@@ -108,6 +107,7 @@ private:
         std::int64_t next_unwrapped = 0;  // the same without the wrap, for the history
         std::int64_t pid = -1;            // the id its next batch will carry
         std::int16_t epoch = 0;
+        std::uint32_t names = 0;    // that it has given to batches
         bool raises_epoch = false;  // with its next batch
         bool is_known = false;      // the log has a batch of this id
     };

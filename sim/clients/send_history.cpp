@@ -7,6 +7,22 @@
 
 namespace brokersim {
 
+void allow_copies_with_first(std::deque<ProducerBatch>& open) {
+    for (ProducerBatch& batch : open) {
+        batch.may_be_copied = true;
+    }
+}
+
+void allow_copies_if_overtaken(std::deque<ProducerBatch>& open) {
+    const ProducerBatch& last = open.back();
+    if (std::ranges::any_of(open, [&](const ProducerBatch& batch) {
+            return batch.base_sequence == 0 && batch.pid == last.pid && batch.epoch == last.epoch &&
+                   last.ordinal - batch.ordinal >= broker::partition::producer_window;
+        })) {
+        allow_copies_with_first(open);
+    }
+}
+
 std::vector<reports::SendMop> SendHistory::messages_of(std::uint32_t partition,
                                                        const ProducerBatch& batch,
                                                        std::int64_t base_offset) {
@@ -19,14 +35,6 @@ std::vector<reports::SendMop> SendHistory::messages_of(std::uint32_t partition,
         ++offset;
     }
     return messages;
-}
-
-void SendHistory::count_successor(std::uint32_t partition, std::deque<ProducerBatch>& open) {
-    for (ProducerBatch& batch : open) {
-        if (batch.base_sequence == 0 && ++batch.successors == broker::partition::producer_window) {
-            allow_first_copies(partition);
-        }
-    }
 }
 
 void SendHistory::on_send(Time now, std::uint32_t partition, const ProducerBatch& batch) {
@@ -53,8 +61,8 @@ void SendHistory::on_outcome(Time now, std::uint32_t partition, const ProducerBa
     fields.attempts = std::max<std::uint32_t>(batch.attempts, 1);
     std::int64_t const with_first =
         std::int64_t{config_.max_in_flight} * std::int64_t{config_.batch_records};
-    bool const copies_first = copies_ == Copies::of_first || with_first_copies_.contains(partition);
-    if (copies_ == Copies::of_any || (copies_first && batch.base_sequence < with_first)) {
+    if (copies_ == Copies::of_any || batch.may_be_copied ||
+        (copies_ == Copies::of_first && batch.base_sequence < with_first)) {
         fields.max_copies = fields.attempts;
     } else if (batch.names_maybe_stored > 1) {
         fields.max_copies = batch.names_maybe_stored;

@@ -12,7 +12,6 @@
 
 #include <cstdint>
 #include <deque>
-#include <set>
 #include <vector>
 
 namespace brokersim {
@@ -49,9 +48,17 @@ struct ProducerBatch {
     std::int32_t base_sequence = -1;
     std::int64_t unwrapped = -1;           // the sequence without the wrap, for the history
     bool maybe_under_name = false;         // an attempt under this name has an unknown fate
-    std::uint32_t successors = 0;          // batches formed since; counted for sequence 0 only
     std::uint32_t names_maybe_stored = 1;  // the present name, and earlier ones of that kind
+    std::uint32_t ordinal = 0;             // of its name, among those of its partition
+    bool may_be_copied = false;            // see allow_copies_with_first()
 };
+
+/// A broker lets an expired producer begin anew at sequence 0, even if it remembers that producer.
+/// So it stores the batch of sequence 0 again once five later ones have pushed it out of its
+/// window, and then the retries that continue it. Marks all open batches of a partition.
+void allow_copies_with_first(std::deque<ProducerBatch>& open);
+/// The same if the last batch is at least the fifth behind an open one of sequence 0.
+void allow_copies_if_overtaken(std::deque<ProducerBatch>& open);
 
 class SendHistory {
 public:
@@ -63,11 +70,6 @@ public:
     /// From here on these batches may legally be stored as often as they were sent, although the
     /// producer is idempotent.
     void allow_copies(Copies copies) { copies_ = copies; }
-    /// The same as Copies::of_first, for one partition.
-    void allow_first_copies(std::uint32_t partition) { with_first_copies_.insert(partition); }
-    /// A new batch follows the open ones. Allows first copies once that of sequence 0 has dropped
-    /// out of the window that brokers remember.
-    void count_successor(std::uint32_t partition, std::deque<ProducerBatch>& open);
     void on_send(Time now, std::uint32_t partition, const ProducerBatch& batch);
     /// base_offset: of a batch that was stored, if the broker said so; else -1.
     void on_outcome(Time now, std::uint32_t partition, const ProducerBatch& batch,
@@ -84,7 +86,6 @@ private:
     std::uint32_t client_;
     std::uint32_t producer_;
     Copies copies_ = Copies::of_none;
-    std::set<std::uint32_t> with_first_copies_;  // partitions
 };
 
 }  // namespace brokersim

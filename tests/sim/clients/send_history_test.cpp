@@ -1,0 +1,79 @@
+// Tests of SendHistory: which copies of an idempotent producer's batches it declares legal.
+#include "sim/clients/send_history.h"
+
+#include <catch2/catch.hpp>
+
+#include <deque>
+
+namespace brokersim {
+namespace {
+
+/// One partition of an idempotent producer, whose batches all took three attempts.
+class SendingProducer {
+public:
+    SendingProducer() { config_.idempotent = true; }
+
+    void form(std::int32_t sequence, std::int16_t epoch = 0) {
+        ProducerBatch batch;
+        batch.sequences = {messages_};
+        batch.ordinal = messages_++;
+        batch.attempts = 3;
+        batch.epoch = epoch;
+        batch.base_sequence = sequence;
+        history_.on_send(Time{}, 0, batch);
+        open.push_back(batch);
+        allow_copies_if_overtaken(open);
+    }
+    /// Ends the open batch at this place; returns whether the history allows copies of it.
+    bool finish(std::ptrdiff_t place) {
+        history_.on_outcome(Time{}, 0, *(open.begin() + place), reports::OpType::ok, -1);
+        open.erase(open.begin() + place);
+        const reports::History& history = recorder_.history();
+        return history.send_fields(history.ops().back()).max_copies == 3;
+    }
+
+    std::deque<ProducerBatch> open;
+
+private:
+    broker::Topics topics_{{broker::TopicConfig{.name = "orders"}}, 1};
+    Recorder recorder_{1, topics_, 1};
+    ProducerConfig config_;
+    SendHistory history_{recorder_, config_, 0, 1};
+    std::uint32_t messages_ = 0;
+};
+
+}  // namespace
+
+TEST_CASE("send history: a first batch may be copied only behind five later ones", "[sim]") {
+    SendingProducer producer;
+    producer.form(0);
+    for (std::int32_t sequence = 1; sequence <= 4; ++sequence) {
+        producer.form(sequence);
+        CHECK_FALSE(producer.finish(1));
+    }
+
+    SECTION("four") {
+        CHECK_FALSE(producer.finish(0));
+    }
+    SECTION("the fifth is of another epoch") {
+        producer.form(7, 1);
+        CHECK_FALSE(producer.finish(0));
+    }
+    SECTION("five: also the batches that are open with it, and no later ones") {
+        producer.form(5);
+        CHECK(producer.finish(0));
+        producer.form(6);
+        CHECK(producer.finish(0));
+        CHECK_FALSE(producer.finish(0));
+    }
+}
+
+TEST_CASE("send history: no batch behind the first is copied by being overtaken", "[sim]") {
+    SendingProducer producer;
+    for (std::int32_t sequence = 1; sequence <= 7; ++sequence) {
+        producer.form(sequence);
+    }
+    CHECK_FALSE(producer.finish(0));
+}
+
+}  // namespace brokersim
