@@ -39,8 +39,10 @@ std::string futures_table(const FutureCurve& curve) {
 
 std::string futures_sentence(const FutureCurve& curve) {
     if (curve.step == 0) {
-        bool const always = std::ranges::all_of(
-            curve.points, [](const FuturesAfter& point) { return point.failed == point.runs; });
+        bool const always = !curve.points.empty() &&
+                            std::ranges::all_of(curve.points, [](const FuturesAfter& point) {
+                                return point.failed == point.runs;
+                            });
         return always ? "no event decided it: it happens in every future"
                       : "no event decided it: chance explains each rise, and more futures may show "
                         "a small one";

@@ -23,9 +23,9 @@ struct FuturesAfter {
 bool rises(const FuturesAfter& before, const FuturesAfter& after);
 
 struct FutureCurve {
-    std::string what;                  // happens in the futures that count
+    std::string what;                  // the failure that is counted, in words
     std::vector<FuturesAfter> points;  // ascending by event
-    // The points before and behind the largest rise. step 0: chance explains every rise.
+    // The points before and behind the deciding rise. step 0: chance explains every rise.
     std::size_t before = 0;
     std::size_t step = 0;
     std::string deciding_lines;  // the full log of the event that decided it, if a single one did

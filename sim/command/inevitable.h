@@ -18,8 +18,8 @@ inline constexpr std::uint64_t usual_futures = 40;
 std::optional<reports::FutureCurve> find_decision(const Subject& subject, std::uint64_t runs,
                                                   const StopSignal& stop);
 
-/// Prints how often the run fails if everything after an event is drawn anew, for events up to the
-/// failure, and the event at which that share rises most. runs: futures for each event.
+/// Prints how often the run fails if everything after an event is drawn anew, for events along the
+/// run, and the event at which that share rises most. runs: futures for each event.
 /// Exit codes: ok; usage, if the run does not fail; interrupted or terminated, after printing what
 /// is known.
 ExitCode replay_inevitable(const Subject& subject, std::uint64_t runs);

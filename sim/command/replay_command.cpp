@@ -189,7 +189,7 @@ std::string debugger_text(const Subject& subject, std::uint64_t event) {
     std::string const alias = fmt::format(R"(alias back = eval "run {}%d", --$event)", format);
     return fmt::format(
         "to look around: gdb --args {0} {1}{2}, then run\n"
-        "to step back, an event with each `back`:\n"
+        "to step back (`back` replays to the previous event):\n"
         "    gdb -ex 'set confirm off' -ex 'set $event = {2}' -ex {3} -ex run --args {0} {1}{2}\n",
         reports::shell_quoted(own_executable()), replay, event, reports::shell_quoted(alias));
 }

@@ -65,7 +65,7 @@ public:
     /// the end of a fault that struck only such hosts is not reported. Empty: no host stays as it
     /// is.
     void end(const std::vector<bool>& behind = {});
-    /// Among the first `count` elements, the random ones that have not begun will not.
+    /// Cancels the pending random faults among the first `count` elements.
     void withdraw_random(std::size_t count);
 
     void on_fire(std::uint32_t element);

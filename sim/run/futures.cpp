@@ -71,12 +71,18 @@ private:
         Duration const now = Duration{point.time_ns} - begins_;
         std::vector<Element> plan = past_.plan;
         for (Element& element : draw_other_faults(scenario_, seed_, drawn)) {
-            if (element.trigger.at - element.age > now) {
+            if (element.trigger.at - element.age > now && !changes_past(element.kind)) {
                 element.id = "later-" + element.id;
                 plan.push_back(std::move(element));
             }
         }
         return plan;
+    }
+
+    /// Brokers are told at their start whether the plan may make a sync lie.
+    [[nodiscard]] bool changes_past(FaultKind kind) const {
+        return (kind == FaultKind::lost_fsync || kind == FaultKind::sync_error) &&
+               std::ranges::find(past_.plan, kind, &Element::kind) == past_.plan.end();
     }
 
     const Scenario& scenario_;

@@ -23,7 +23,7 @@ struct FutureOptions {
 
 /// Draws anew, after each point: latencies, the order of simultaneous events, and random faults
 /// that had not begun. Scripted faults stay. The points are closest around the largest rise, and
-/// go on behind the failure until all futures fail.
+/// go on to the end of the run unless all futures fail at the event of the failure.
 reports::FutureCurve draw_futures(const Scenario& scenario, std::uint64_t seed,
                                   const FutureOptions& options);
 

@@ -19,7 +19,7 @@ struct Checks {
 struct Branch {
     std::uint64_t event = UINT64_MAX;
     std::uint64_t seed = 0;
-    /// Among so many first elements of the plan, the random faults that have not begun never do.
+    /// The branch cancels the pending random faults among the first `withdrawn` plan elements.
     std::size_t withdrawn = 0;
 };
 

@@ -30,9 +30,11 @@ TEST_CASE("futures: they repeat the run up to their event, with the faults that 
         }
         FutureOptions options;
         options.runs = 1;
-        options.last = Trace::checkpoint_every;
+        std::size_t const middle = (run.checkpoints.size() - 1) / 2;
+        options.last = Trace::checkpoint_every * (middle + 1);
         options.fails = [&](const RunResult& future) {
-            return !future.checkpoints.empty() && future.checkpoints[0] == run.checkpoints[0];
+            return future.checkpoints.size() > middle &&
+                   future.checkpoints[middle] == run.checkpoints[middle];
         };
 
         reports::FutureCurve const curve = draw_futures(swarm, seed, options);
