@@ -112,7 +112,7 @@ Candidates::Match Candidates::match(const Scenario& scenario, RunResult& run) co
     if (other_rules_.contains(run.violated.front())) {
         return Match::none;
     }
-    // Attempts limit the settle phase, so one that does not settle in it proves no other bug.
+    // A fixed settle phase may be too short for an attempt, so a standstill proves no other bug.
     bool const may_lack_time =
         scenario.run.settle && run.stuck && run.stuck->id == run.violated.front();
     if (may_lack_time && !run_.violated.empty() && run.violated.front() != run_.violated.front()) {

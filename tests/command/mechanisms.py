@@ -112,6 +112,8 @@ PLANTED_BUGS = {
 }
 # Their own scenarios break another rule first, and stop the broker.
 IN_SWARM = {"commit-before-prev-check", "sync-completion-aba"}
+# A more specific mechanism explains each planted bug of this kind.
+GENERAL = {"read_back_breaks_down"}
 
 
 def scenario_of(bug):
@@ -129,7 +131,7 @@ def scenario_of(bug):
 
 
 def symptoms_of(bug, wanted):
-    """Those of some runs, with what they resemble, up to the first run with the wanted one."""
+    """Those of some runs, up to the first run with the wanted one."""
     scenario, seeds = scenario_of(bug)
     found = set()
     with subprocess.Popen([MUTANTS / f"brokersim-{bug}", "run", scenario, "--seeds", str(seeds),
@@ -137,7 +139,7 @@ def symptoms_of(bug, wanted):
                           stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as run:
         for line in run.stdout:
             seed = json.loads(line)
-            found.update(seed.get("symptoms", []) + seed.get("resembles", []))
+            found.update(seed.get("symptoms", []), GENERAL.intersection(seed.get("resembles", [])))
             if wanted in found:
                 run.kill()
                 break

@@ -22,7 +22,7 @@ private:
     /// Asks each broker, the one of the violation first, until one has an answer.
     [[nodiscard]] Mechanisms on_any_broker(const Breach& breach,
                                            Mechanisms (*ask)(const Evidence&, const Scene&)) const;
-    /// What one broker has done wrong long ago, and any other one can show.
+    /// Examines every broker for an earlier mistake that may have spread to the others.
     [[nodiscard]] Mechanisms of_whole_cluster(const Breach& breach) const;
     [[nodiscard]] Mechanisms of_standstill(const Breach& breach) const;
 

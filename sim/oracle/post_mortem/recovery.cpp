@@ -24,7 +24,9 @@ Mechanisms misread_log(const Evidence& evidence, const Scene& scene, const Breac
     for (const broker::PartitionInfo& info : evidence.topics.partitions()) {
         const FoldedLog& log = evidence.truth.written_log(scene.number, info.id);
         const Link* const last = log.at(log.last_index());
-        if (last != nullptr && last->term > latest_term(evidence, info.id)) {
+        // A single broker may just have failed to store the term of its own entry.
+        bool const may_be_damage = scene.read_wrong_bytes || evidence.topics.brokers() > 1;
+        if (may_be_damage && last != nullptr && last->term > latest_term(evidence, info.id)) {
             return {Mechanism::damaged_header_accepted, Mechanism::damage_accepted};
         }
         if (last != nullptr && last->term > evidence.truth.hard_state(scene.number, info.id).term) {

@@ -10,7 +10,7 @@
 
 namespace brokersim {
 
-/// What the processes of one broker have made of wrong reads after their recoveries.
+/// The reactions of one broker's processes to wrong reads after their recoveries.
 struct ReadHistory {
     bool missed_damage = false;          // one has read wrong bytes, and has not noticed
     std::uint32_t stops_for_damage = 0;  // since a recovery last reported damage
@@ -26,9 +26,9 @@ struct ReadHistory {
     }
 };
 
-/// What a post-mortem knows of the processes of a broker that have ended.
+/// The evidence that a broker's earlier processes have left.
 struct Inheritance {
-    /// What the last one had done wrong: false_claim() at its end, or flawed_files() since.
+    /// The mistakes of the last one: false_claim() at its end, or flawed_files() since.
     Mechanisms mistakes;
     ReadHistory reads;
 };
@@ -44,7 +44,7 @@ struct Scene {
     std::optional<std::uint32_t> files_at_recovery;
     bool read_wrong_bytes = false;  // this process did
     bool read_damage = false;       // and the next one will, too
-    Inheritance inherited;          // whose reads include those of this process
+    Inheritance inherited;          // its `reads` include those of this process
 
     /// nullptr: it is down, holds no replica of the partition, or still recovers that one.
     [[nodiscard]] const broker::Replica* serving(broker::PartitionId partition) const {

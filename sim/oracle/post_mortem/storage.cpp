@@ -112,7 +112,13 @@ Mechanism why_unwritten(const Missing& missing) {
     if (std::optional<Mechanism> const removal = removal_of(missing, true)) {
         return *removal;
     }
-    if (missing.is_compacted && missing.files.newest_base(missing.durably) == nullptr) {
+    bool const lacks_beginning =
+        !missing.files.segments.empty() &&
+        std::ranges::none_of(missing.files.segments, [&](const Segment& segment) {
+            return segment.linked && segment.header.first_index <= missing.index;
+        });
+    if (missing.is_compacted && lacks_beginning &&
+        missing.files.newest_base(missing.durably) == nullptr) {
         return Mechanism::segment_removed_early;
     }
     if (missing.replaces) {
