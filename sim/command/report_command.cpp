@@ -4,6 +4,7 @@
 #include "files/text_input.h"
 #include "files/write_file.h"
 #include "reports/campaign_page.h"
+#include "reports/summary.h"
 #include "sim/campaign/campaign_folder.h"
 #include "sim/campaign/known_file.h"
 #include "sim/campaign/publish.h"
@@ -51,9 +52,7 @@ ExitCode report_campaign(const ReportCommand& command) {
     reports::Summary const summary = summary_of(merge, *manifest, options);
     std::string const out =
         command.out.empty() ? (files::path{command.subject} / "report.html").string() : command.out;
-    for (const std::string& refused : merge.refused()) {
-        say(fmt::format("refused: {}\n", refused));
-    }
+    say(reports::closing_text(summary, command.subject));
     return worse(write_page(out, reports::campaign_page(summary)),
                  merge.refused().empty() ? ExitCode::ok : ExitCode::incomplete);
 }

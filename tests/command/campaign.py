@@ -545,6 +545,14 @@ def test_state_on_demand():
     expect("and the campaign goes on until Ctrl-C", process.wait() == 130, rest)
 
 
+def test_report_of_campaign():
+    page = WORK / "campaign.html"
+    done = run("report", whole()[0], "--out", page)
+    expect("report says what the campaign found, and names its page",
+           done.returncode == 0 and " seeds in " in done.stderr and done.stdout == f"{page}\n",
+           done.stderr)
+
+
 def test_plan():
     shown = run("campaign", *SMALL, "--seeds", 500, "--no-canaries", "--dry-run", "--out",
                 WORK / "dry")
@@ -670,7 +678,8 @@ def test_hostile_names():
         expect("an annotation is one line", "::" in case)
 
 
-main([test_kill_and_resume, test_truncated_results, test_damaged_results,
+main([test_report_of_campaign,
+      test_kill_and_resume, test_truncated_results, test_damaged_results,
       test_damaged_manifest_and_status, test_status_of_merged_results, test_known_findings,
       test_looks_fixed,
       test_inputs_are_read_first, test_dry_run_is_like_the_run, test_broken_workers,
