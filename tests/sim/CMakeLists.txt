@@ -11,7 +11,8 @@ brokersim_test(test_sim
             harness/cpu_limit_test.cpp harness/scenario_runs_test.cpp locate/suspicion_test.cpp
             harness/on_all_cores_test.cpp mutants/mutants_test.cpp
             oracle/applied_state_test.cpp
-            oracle/beliefs_test.cpp oracle/disk_truth_test.cpp oracle/leader_returns_test.cpp
+            oracle/beliefs_test.cpp oracle/disk_truth_recovery_test.cpp
+            oracle/disk_truth_test.cpp oracle/leader_returns_test.cpp
             oracle/loss_ledger_test.cpp oracle/owed_log_test.cpp
             oracle/producer_order_test.cpp oracle/search_from_end_test.cpp
             oracle/progress_watch_test.cpp oracle/raft_invariants_test.cpp

@@ -1,7 +1,7 @@
 // Tests of futures: they share the past with their run, and only a significant rise decides.
 #include "sim/run/futures.h"
 
-#include "scenarios/parser.h"
+#include "tests/support/library_scenario.h"
 
 #include <catch2/catch.hpp>
 
@@ -10,18 +10,9 @@
 #include <vector>
 
 namespace brokersim {
-namespace {
-
-Scenario scenario_in_library(const std::string& path) {
-    ParseOutcome const outcome = parse_scenario(std::string{BROKERSIM_LIBRARY_DIR} + "/" + path);
-    REQUIRE(outcome.scenario.has_value());
-    return *outcome.scenario;
-}
-
-}  // namespace
 
 TEST_CASE("futures: they repeat the run up to their event, with the faults that wait", "[sim]") {
-    Scenario const swarm = scenario_in_library("swarm/quick-swarm.json");
+    Scenario const swarm = test::library_scenario("swarm/quick-swarm.json");
     int compared = 0;
     for (std::uint64_t seed = 1; seed <= 6; ++seed) {
         RunResult const run = run_once(swarm, seed, RunOptions{});
@@ -49,7 +40,7 @@ TEST_CASE("futures: they repeat the run up to their event, with the faults that 
 }
 
 TEST_CASE("futures: the curve goes on until all fail, and narrows down a rise", "[sim]") {
-    Scenario const scenario = scenario_in_library("base/base-one-broker.json");
+    Scenario const scenario = test::library_scenario("base/base-one-broker.json");
     RunResult const run = run_once(scenario, 1, RunOptions{});
     // Stands in for the runs: so many of 40 futures fail, in the order of the questions.
     std::vector<std::uint64_t> shares;

@@ -1,8 +1,8 @@
 // Tests of whole runs: one seed, one hash; and a run that proved nothing is reported as void.
 #include "sim/run/run.h"
 
-#include "scenarios/parser.h"
 #include "sim/run/verdict.h"
+#include "tests/support/library_scenario.h"
 #include "tests/support/written_scenario.h"
 
 #include <catch2/catch.hpp>
@@ -12,12 +12,6 @@
 
 namespace brokersim {
 namespace {
-
-Scenario library_scenario(std::string const& path) {
-    ParseOutcome const outcome = parse_scenario(std::string{BROKERSIM_LIBRARY_DIR} + "/" + path);
-    REQUIRE(outcome.scenario.has_value());
-    return *outcome.scenario;
-}
 
 /// A scenario that extends base-one-broker by `more`.
 Scenario small_scenario(std::string const& more) {
@@ -51,7 +45,7 @@ constexpr const char* scenarios[] = {"base/base-three-brokers.json",
 
 TEST_CASE("run: the same seed gives the same hash, twice in one process", "[sim]") {
     for (const char* path : scenarios) {
-        Scenario const scenario = library_scenario(path);
+        Scenario const scenario = test::library_scenario(path);
 
         RunResult const first = run_once(scenario, 7);
         RunResult const second = run_once(scenario, 7);
@@ -66,7 +60,7 @@ TEST_CASE("run: the same seed gives the same hash, twice in one process", "[sim]
 }
 
 TEST_CASE("run: other seeds give other runs", "[sim]") {
-    Scenario const scenario = library_scenario(scenarios[0]);
+    Scenario const scenario = test::library_scenario(scenarios[0]);
     std::vector<std::uint64_t> hashes;
 
     for (std::uint64_t seed = 1; seed <= 5; ++seed) {
@@ -78,7 +72,7 @@ TEST_CASE("run: other seeds give other runs", "[sim]") {
 }
 
 TEST_CASE("run: a branch keeps the events before it and changes later ones", "[sim]") {
-    Scenario const scenario = library_scenario(scenarios[0]);
+    Scenario const scenario = test::library_scenario(scenarios[0]);
     RunOptions options;
     options.keep_states = true;
     RunResult const whole = run_once(scenario, 7, options);
@@ -93,7 +87,7 @@ TEST_CASE("run: a branch keeps the events before it and changes later ones", "[s
 }
 
 TEST_CASE("run: a drawn plan written as a script gives the same run", "[sim]") {
-    Scenario const scenario = library_scenario("swarm/quick-swarm.json");
+    Scenario const scenario = test::library_scenario("swarm/quick-swarm.json");
     for (std::uint64_t seed = 1; seed <= 30; ++seed) {
         RunResult const drawn = run_once(scenario, seed);
         std::vector<Element> script = drawn.plan;
@@ -128,7 +122,7 @@ TEST_CASE("I-02: an ack needs an append, a retry of an earlier batch does not", 
 }
 
 TEST_CASE("run: a log sink, the judge and the full report change nothing", "[sim]") {
-    Scenario const scenario = library_scenario(scenarios[1]);
+    Scenario const scenario = test::library_scenario(scenarios[1]);
     CountingSink sink;
     std::string history;
     RunOptions loud;
@@ -149,7 +143,7 @@ TEST_CASE("run: a log sink, the judge and the full report change nothing", "[sim
 }
 
 TEST_CASE("run: every check and every stage is counted", "[sim]") {
-    Scenario const scenario = library_scenario("legality/t07-power-loss-of-the-leader.json");
+    Scenario const scenario = test::library_scenario("legality/t07-power-loss-of-the-leader.json");
     RunOptions unwatched;
     unwatched.checks.invariants = false;
 

@@ -1,27 +1,18 @@
 // Tests of the final checks of a run: the sums of world and history, and the drain of a partition
 // that no client can read.
-#include "scenarios/parser.h"
 #include "sim/run/run.h"
 #include "sim/world/world.h"
+#include "tests/support/library_scenario.h"
 
 #include <catch2/catch.hpp>
 
 #include <string>
 
 namespace brokersim {
-namespace {
-
-Scenario scenario_at(const std::string& path) {
-    ParseOutcome const outcome = parse_scenario(std::string{BROKERSIM_LIBRARY_DIR} + "/" + path);
-    REQUIRE(outcome.scenario.has_value());
-    return *outcome.scenario;
-}
-
-}  // namespace
 
 TEST_CASE("accounting: the sums of world and history agree, until one of them is changed",
           "[sim]") {
-    RunConfig const config = draw_run(scenario_at("base/base-three-brokers.json"), 7);
+    RunConfig const config = draw_run(test::library_scenario("base/base-three-brokers.json"), 7);
     Trace trace{nullptr, nullptr};
     World world{config, Checks{}, trace};
     world.run();
@@ -47,7 +38,7 @@ TEST_CASE("drain: records that no client can read are read from the disks", "[si
     options.history_json = &history;
 
     RunResult const run =
-        run_once(scenario_at("damage/two-of-three-rotten-beyond.json"), 1, options);
+        run_once(test::library_scenario("damage/two-of-three-rotten-beyond.json"), 1, options);
 
     CHECK_FALSE(run.excuses.empty());
     CHECK(run.verdict == RunVerdict::pass);
