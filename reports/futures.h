@@ -23,7 +23,7 @@ struct FuturesAfter {
 bool rises(const FuturesAfter& before, const FuturesAfter& after);
 
 struct FutureCurve {
-    std::string what;                  // the failure that is counted, in words
+    std::string failure;               // that is counted, in words
     std::vector<FuturesAfter> points;  // ascending by event
     // The points before and behind the deciding rise. step 0: chance explains every rise.
     std::size_t before = 0;

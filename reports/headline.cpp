@@ -74,7 +74,7 @@ std::string client_damage(const Judgement& judgement) {
     return damage_text(judgement, 2);
 }
 
-std::string first_client_damage(const Judgement& judgement) {
+std::string worst_client_damage(const Judgement& judgement) {
     return damage_text(judgement, 1);
 }
 

@@ -12,7 +12,7 @@ namespace brokersim::reports {
 /// often each occurred. Empty if the judge found none.
 std::string client_damage(const Judgement& judgement);
 /// Only the most serious kind.
-std::string first_client_damage(const Judgement& judgement);
+std::string worst_client_damage(const Judgement& judgement);
 
 /// Whether an invariant is broken, of which clients may have seen nothing.
 enum class RunIs : std::uint8_t { sound, broken };

@@ -172,7 +172,7 @@ std::string run_page(const RunPage& page) {
             "When it became inevitable",
             fmt::format("<p>{}. How often does that happen if everything after an event is drawn "
                         "anew?</p>\n{}<p>{}.</p>\n",
-                        escape_xml(page.futures->what), futures_chart(*page.futures),
+                        escape_xml(page.futures->failure), futures_chart(*page.futures),
                         escape_xml(futures_sentence(*page.futures))) +
                 (page.futures->deciding_lines.empty() ? ""
                                                       : html_text(page.futures->deciding_lines)));

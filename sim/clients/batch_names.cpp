@@ -18,7 +18,7 @@ using broker::Sequence;
 
 void Producer::name_batch(Partition& state, Batch& batch) const {
     auto const count = static_cast<std::int32_t>(batch.sequences.size());
-    batch.ordinal = state.names++;
+    batch.ordinal = state.next_ordinal++;
     batch.epoch = state.epoch;
     batch.base_sequence = state.next_sequence;
     batch.unwrapped = state.next_unwrapped;

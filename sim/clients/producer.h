@@ -107,7 +107,7 @@ private:
         std::int64_t next_unwrapped = 0;  // the same without the wrap, for the history
         std::int64_t pid = -1;            // the id its next batch will carry
         std::int16_t epoch = 0;
-        std::uint32_t names = 0;    // that it has given to batches
+        std::uint32_t next_ordinal = 0;
         bool raises_epoch = false;  // with its next batch
         bool is_known = false;      // the log has a batch of this id
     };

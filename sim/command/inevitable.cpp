@@ -79,8 +79,8 @@ std::optional<reports::FutureCurve> find_decision(const Subject& subject, std::u
     options.stops = [&] { return stop.asked(); };
     reports::FutureCurve curve = draw_futures(subject.scenario, subject.seed, options);
     curve.deciding_lines = deciding_lines(subject, curve);
-    curve.what = anomalies.empty() ? failure_sentence(result)
-                                   : reports::first_client_damage(result.judgement);
+    curve.failure = anomalies.empty() ? failure_sentence(result)
+                                      : reports::worst_client_damage(result.judgement);
     return curve;
 }
 
@@ -94,7 +94,7 @@ ExitCode replay_inevitable(const Subject& subject, std::uint64_t runs) {
     print_text(fmt::format(
         "{}\nhow often does that happen if everything after an event is drawn "
         "anew, in {} futures each?\n{}{}\n{}{}",
-        found->what, runs, reports::futures_table(*found), reports::futures_sentence(*found),
+        found->failure, runs, reports::futures_table(*found), reports::futures_sentence(*found),
         found->deciding_lines, next_command(subject, *found)));
     return stop.asked() ? stop.exit_code() : ExitCode::ok;
 }

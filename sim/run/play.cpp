@@ -48,9 +48,13 @@ void collect_symptoms(const Violations& violations, bool hung, RunResult& result
         Breach const standstill{result.stuck ? std::string_view{result.stuck->id} : "L5"};
         add_symptom(result.symptoms, "stuck", violations.examine(standstill));
     }
+    std::string_view examined;  // the findings are sorted, and one code may have thousands
     for (const reports::Finding& finding : result.judgement.anomalies) {
         std::string_view const code = reports::code_name(finding.code);
-        add_symptom(result.symptoms, code, violations.examine(Breach{code}));
+        if (code != examined) {
+            add_symptom(result.symptoms, code, violations.examine(Breach{code}));
+            examined = code;
+        }
     }
     if (result.symptoms.empty() && !result.violated.empty()) {
         add_symptom(result.symptoms, result.violated.front(), {});

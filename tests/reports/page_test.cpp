@@ -298,7 +298,7 @@ TEST_CASE("the headline counts what clients saw") {
     judgement.anomalies = {Finding{Code::lost_acked, {}}, Finding{Code::lost_acked, {}},
                            Finding{Code::duplicate, {}}};
     CHECK(client_damage(judgement) == "2 acknowledged messages lost, 1 message doubled");
-    CHECK(first_client_damage(judgement) == "2 acknowledged messages lost");
+    CHECK(worst_client_damage(judgement) == "2 acknowledged messages lost");
 }
 
 TEST_CASE("the headline denies no loss that is legal or unproven") {

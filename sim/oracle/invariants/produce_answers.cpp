@@ -70,9 +70,10 @@ void SendInvariants::check_ack_all(std::uint32_t node, const RequestTag& tag, st
                 node, offset, topics_.label(partition), committed.end_offset());
         });
     } else if (entry->batch_crc != tag.batch_crc) {
-        bool const has_led = tag.arrival_epoch == epoch && leads;
+        bool const kept_leadership = tag.arrival_epoch == epoch && leads;
         violations_
-            .by({has_led ? Mechanism::mistaken_for_duplicate : Mechanism::ack_after_leadership})
+            .by({kept_leadership ? Mechanism::mistaken_for_duplicate
+                                 : Mechanism::ack_after_leadership})
             .add("B5", node, [&] {
                 return fmt::format(
                     "n{} acknowledged a batch at offset {} of {}, where the log has another one",

@@ -27,7 +27,7 @@ Mechanisms overdue_timer(const Evidence& evidence, const Scene& scene) {
 }
 
 Mechanisms endless_snapshot(const Evidence& evidence, const Scene& scene) {
-    // Each chunk takes two events or more.
+    // A chunk and its reply take two events, so this transfer fills a quarter of the run.
     bool const fills_run = scene.node != nullptr &&
                            8 * scene.node->probes().count(broker::Probe::snapshot_chunk_sent) >
                                evidence.violations.event();
@@ -45,6 +45,7 @@ Mechanisms leaked_bytes(const Evidence& evidence, const Scene& scene) {
     broker::NodeMetrics const metrics = scene.node->metrics();
     bool const has_requests =
         metrics.requests_unanswered > metrics.requests_waiting + metrics.fetches_parked;
+    // An admitted request is both unanswered and work for a replica.
     return Mechanisms{}.add_if(!has_work || !has_requests, Mechanism::admitted_bytes_leak);
 }
 
