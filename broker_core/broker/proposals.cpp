@@ -117,8 +117,9 @@ void Replica::answer_committed() {
         }
         Waiter const waiter = waiters_.front();
         waiters_.pop_front();
-        // Where more copies than a majority are demanded, the entry may be compacted by now.
-        bool const is_compacted = waiter.index < raft_->log().start();
+        // Where more copies than a majority are demanded, the leader may have compacted the entry
+        // by now. The snapshot of another leader says nothing about which entries it covers.
+        bool const is_compacted = leads() && waiter.index < raft_->log().start();
         if (!is_compacted && raft_->log().term_at(waiter.index) != waiter.term) {
             // A single message from a new leader may end this leadership, replace the entry, and
             // commit.

@@ -201,10 +201,21 @@ TEST_CASE("produce: one message may end a leadership, replace waiting entries, a
         message.count = 1;
     }
     SECTION("a snapshot") {
+        // It ends at the index of the waiting entry, or beyond it.
+        Bytes const later = batch_of(1);
+        if (GENERATE(false, true)) {
+            protocol::ProduceRequest request;
+            request.acks = -1;
+            request.timeout_ms = 30'000;
+            request.topics.push_back({"orders", {{0, later}}});
+            bench.request(2, 1, request, 7);
+            bench.settle();
+        }
+        LogIndex const end = bench.replica(2).raft().log().last_index();
         bench.step(2, AdminRequested{1, PartitionId{0}, DeleteRecords{Offset{-1}}});
         bench.settle();
         const raft::Snapshot& snapshot = bench.replica(2).raft().log().snapshot();
-        REQUIRE(snapshot.index == LogIndex{2});
+        REQUIRE(snapshot.index == end);
         message.kind = raft::MessageKind::snapshot;
         message.index = snapshot.index;
         message.log_term = snapshot.term;
