@@ -86,6 +86,7 @@ public:
     void enforce_retention(Instant now, const TopicConfig& topic);
     /// The broker is about to stop: leaders should choose another successor.
     void announce_stop() {
+        hand_back_.reset();  // the stop chooses the successor that has most of the log
         if (raft_) {
             raft_->set_leaving();
         }

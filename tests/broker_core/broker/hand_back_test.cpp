@@ -106,6 +106,32 @@ TEST_CASE("hand back: a broker that stops wants no leadership", "[broker]") {
     }
 }
 
+TEST_CASE("hand back: a leader that stops leaves the choice of its successor to the stop",
+          "[broker]") {
+    ClusterBench bench{3, returning(2_s)};
+    bench.elect(2);
+    bench.pass(1'700_ms);
+    Bytes const batch = test::batch_of(1);
+    protocol::ProduceRequest request;
+    request.acks = -1;
+    request.timeout_ms = 30'000;
+    request.topics.push_back({"orders", {{0, batch}}});
+    bench.request(2, 1, request, 7);  // its own disk keeps it from ending
+    bench.step(2, StopRequested{});
+
+    for (int round = 0; round < 12; ++round) {
+        bench.advance(50_ms);
+        bench.deliver_from(2);
+        for (std::uint32_t const follower : {1U, 3U}) {
+            bench.complete_disk(follower);
+            bench.deliver_from(follower);
+        }
+    }
+
+    CHECK(bench.probe(Probe::leadership_returned, 2) == 0);
+    CHECK(bench.node(2).state() == NodeState::draining);
+}
+
 TEST_CASE("hand back: a leadership that keeps coming back waits longer, up to a limit",
           "[broker]") {
     HandBack back{10_s};
