@@ -52,10 +52,11 @@ struct Reading {
 };
 
 struct ReadingLimits {
-    std::uint64_t newest_bytes;  // of payloads that stay complete
-    std::uint64_t index_bytes;   // smaller segments get no index
-    std::uint64_t small_bytes;   // a smaller last segment is replaced (recover_log)
-    bool trust_clean_stop;       // see WalTuning
+    std::uint64_t newest_bytes;   // of payloads that stay complete
+    std::uint64_t index_bytes;    // smaller segments get no index
+    std::uint64_t small_bytes;    // a smaller last segment is replaced (recover_log)
+    std::uint64_t segment_bytes;  // that the log allocates for a segment
+    bool trust_clean_stop;        // see WalTuning
 };
 
 /// Errors: damaged, if the log cannot start (boot.cpp); foreign; io_error.

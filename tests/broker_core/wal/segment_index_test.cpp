@@ -114,6 +114,25 @@ TEST_CASE("index: after a clean stop and a reboot, a start reads no old segment"
     CHECK(at.segments_read() > 5);
 }
 
+TEST_CASE("index: a start gives back the space of a truncation that a power loss undid") {
+    IndexedLog at;
+    at.start();  // begins a segment, which stays short
+    at.append_group(1, 300);
+    at.run();
+    at.stop_and_reboot();
+    std::vector<std::string> names = at.disk.list();
+    std::erase_if(names, [](std::string const& name) { return !name.ends_with(".log"); });
+    std::size_t const truncated = at.disk.content(names.back()).size();
+    REQUIRE(truncated < indexed_tuning().segment_bytes * 3 / 4);
+    at.disk.content(names.back()).resize(indexed_tuning().segment_bytes);
+
+    Booted const booted = at.start();
+    at.run();
+
+    CHECK(booted.entries.size() == 101);
+    CHECK(at.disk.content(names.back()).size() == truncated);
+}
+
 TEST_CASE("index: the broker finds what a disk lost in a reboot") {
     WalTuning tuning = indexed_tuning();
     tuning.trust_clean_stop = GENERATE(true, false);
