@@ -159,6 +159,8 @@ enum class TargetKind : std::uint8_t {
     same,        // the target of the fault with `id`
     rest,        // in a topology: all brokers not named elsewhere
     former_leader,  // the broker that led a partition before its present leader
+    source,         // the broker on which the event of the trigger happened; of an event
+                    // of a fault, the first broker of that fault
 };
 struct Target {
     TargetKind kind = TargetKind::one;
@@ -280,6 +282,21 @@ struct Trigger {
     Duration not_before;
     // arm
     ArmOn on = ArmOn::write;
+    std::optional<Duration> not_after;  // when: later occurrences do not count
+
+    /// Whether an occurrence of the event counts at this time of the run phase.
+    [[nodiscard]] bool awaits_at(Duration time) const {
+        return time >= not_before && time <= not_after.value_or(time);
+    }
+    /// The time before which it cannot fire.
+    [[nodiscard]] Duration earliest() const { return kind == Kind::when ? not_before : at; }
+    /// Moves that time, and `not_after` with it.
+    void set_earliest(Duration time) {
+        if (not_after) {
+            *not_after += time - not_before;
+        }
+        (kind == Kind::when ? not_before : at) = time;
+    }
 };
 
 struct Element {

@@ -33,6 +33,7 @@ void check_contact(Meaning& m, const Target& target, const std::string& at) {
         case TargetKind::clients:
         case TargetKind::client:
         case TargetKind::same:
+        case TargetKind::source:
         case TargetKind::rest:
             break;
     }

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <span>
 
 namespace brokersim {
 namespace {
@@ -45,8 +46,23 @@ void check_fault_id(Meaning& m, const std::string& id, const std::string& at) {
             near ? fmt::format("did you mean \"{}\"?", *near) : "");
 }
 
-void check_target(Meaning& m, const Target& target, const std::string& at) {
+/// Whether the events that a fault waits for happen on a broker, which `source` then means.
+enum class HasSource : bool { no, yes };
+
+HasSource source_of(std::span<const std::string> events) {
+    bool const has = !events.empty() && std::ranges::find(events, "step_done") == events.end();
+    return has ? HasSource::yes : HasSource::no;
+}
+
+void check_target(Meaning& m, const Target& target, const std::string& at,
+                  HasSource has_source = HasSource::no) {
     check_number(m, target, at);
+    if (target.kind == TargetKind::source && has_source == HasSource::no) {
+        m.error(
+            at, "SCN224",
+            R"("source" is only the target of a fault that waits for an event of a broker)",
+            R"(write it as "target" of a fault with "when" or "events", or name another broker)");
+    }
     if (target.kind == TargetKind::same) {
         check_fault_id(m, target.id, at);
     }
@@ -154,6 +170,10 @@ void check_trigger(Meaning& m, const Trigger& trigger, const std::vector<DrawnFi
         return;
     }
     late(trigger.not_before, at + "/when/not_before");
+    if (trigger.not_after && *trigger.not_after < trigger.not_before) {
+        m.error(at + "/when/not_after", "SCN206",
+                "not_after is before not_before, so no event counts");
+    }
     if (trigger.target) {
         check_target(m, *trigger.target, at + "/when/target");
         if (trigger.event == "step_done") {
@@ -202,7 +222,11 @@ void check_script(Meaning& m) {
         const ScriptElement& element = m.scenario.faults.script[i];
         std::string const at = pointer_to("/faults/script", i);
         check_trigger(m, element.trigger, element.drawn, at);
-        check_target(m, element.target, at + "/target");
+        bool const waits = element.trigger.kind == Trigger::Kind::when;
+        if (m.good({at + "/when"})) {
+            check_target(m, element.target, at + "/target",
+                         waits ? source_of({&element.trigger.event, 1}) : HasSource::no);
+        }
         if (!element.heals.empty()) {
             check_fault_id(m, element.heals, at + "/args/fault");
         }
@@ -222,7 +246,12 @@ void check_random(Meaning& m) {
         for (std::size_t i = 0; i < fault.targets.size(); ++i) {
             std::string const target = at + "/target";
             bool const listed = fault.targets.size() > 1;
-            check_target(m, fault.targets[i], listed ? pointer_to(target, i) : target);
+            check_target(m, fault.targets[i], listed ? pointer_to(target, i) : target,
+                         source_of(fault.events));
+        }
+        if (contains(fault.events, "step_done")) {
+            m.error(at + "/events", "SCN224", R"(event "step_done" does not belong to a broker)",
+                    R"(write the fault in faults.script, with "when")");
         }
         for (Shape const shape : fault.shapes) {
             check_shape(m, shape, at + "/topology");
@@ -248,6 +277,7 @@ std::int64_t least_down(Meaning& m, const Target& target) {
         case TargetKind::lagging:
         case TargetKind::tiebreaker:
         case TargetKind::former_leader:
+        case TargetKind::source:
             return 1;
         case TargetKind::minority_third:
             return std::max<std::int64_t>(n / 3, 1);

@@ -187,6 +187,14 @@ bool is_always_refused(Meaning& m, FaultKind kind) {
                                                    (limits.max_down && *limits.max_down == 0));
 }
 
+bool waits_for_itself(const FaultSpec& faults, const RandomFault& fault) {
+    bool const is_alone = !faults.swarm && faults.script.empty() && faults.random.size() == 1;
+    return is_alone && !fault.events.empty() &&
+           std::ranges::all_of(fault.events, [](std::string_view event) {
+               return event.starts_with("fault_") || event == "node_down";
+           });
+}
+
 void check_random_fault(Meaning& m, const RandomFault& fault, const std::string& at) {
     Duration const end =
         Duration{m.scenario.run.virtual_time.largest()} - m.scenario.faults.limits.stop_before_end;
@@ -198,6 +206,11 @@ void check_random_fault(Meaning& m, const RandomFault& fault, const std::string&
     } else if (fault.every && m.good({"/run/virtual_time"}) &&
                fault.every->smallest() >= end.nanoseconds()) {
         why = "the first one would come after the end of the run phase";
+    } else if (fault.after && m.good({"/run/virtual_time"}) &&
+               fault.after->smallest() >= end.nanoseconds()) {
+        why = "its delay is longer than the time in which faults start";
+    } else if (waits_for_itself(m.scenario.faults, fault)) {
+        why = "only a fault causes the events that it waits for, and there is no other fault";
     } else if (is_always_refused(m, fault.kind)) {
         why = "the limits never allow it";
     } else if (!fault.targets.empty() && why.empty()) {

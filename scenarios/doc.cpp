@@ -129,7 +129,7 @@ std::string_view target_text(TargetUse use) {
             return "target: brokers (n1, one, minority, minority_third, majority, all, "
                    "leader(t/p), "
                    "follower(t/p), followers(t/p), voters(t/p), candidate(t/p), learner(t/p), "
-                   "lagging(t/p), tiebreaker(t/p), former_leader(t/p), same(id))";
+                   "lagging(t/p), tiebreaker(t/p), former_leader(t/p), same(id), source)";
         case TargetUse::links:
             return "target: messages from and to these brokers; default: all links";
         case TargetUse::clients:
@@ -339,11 +339,11 @@ std::string format_guide() {
         "\n"
         "    in faults.script each happens once: at a time (at), on an event (when), or during "
         "work in flight (arm)\n"
-        "    in faults.random they happen repeatedly\n"
+        "    in faults.random they happen repeatedly: at drawn times, or after events\n"
         "targets\n"
         "    n1 one minority minority_third majority all leader(t/p) follower(t/p) followers(t/p) "
         "voters(t/p) candidate(t/p) learner(t/p) lagging(t/p) tiebreaker(t/p) "
-        "former_leader(t/p) clients client(p1) same(id) rest\n"
+        "former_leader(t/p) clients client(p1) same(id) source rest\n"
         "expect\n"
         "    holds: properties that this scenario tests; violates: the property that a planted bug "
         "violates;\n"

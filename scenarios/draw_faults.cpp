@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 namespace brokersim {
 namespace {
@@ -18,8 +19,8 @@ constexpr std::size_t elements_at_most = 10'000;
 
 constexpr std::array work_in_flight = {ArmOn::write, ArmOn::sync, ArmOn::group_window};
 
-Target target_of(const KindRules& rules) {
-    switch (rules.target) {
+Target default_target(const RandomFault& fault) {
+    switch (rules_of(fault.kind).target) {
         case TargetUse::none:
         case TargetUse::links:
             return {.kind = TargetKind::all, .text = "all"};
@@ -28,7 +29,10 @@ Target target_of(const KindRules& rules) {
         case TargetUse::brokers:
             break;
     }
-    return {.kind = TargetKind::one, .text = "one"};
+    // The target of an administrator is the broker that joins or takes over.
+    return fault.events.empty() || is_administration(fault.kind)
+               ? Target{.kind = TargetKind::one, .text = "one"}
+               : Target{.kind = TargetKind::source, .text = "source"};
 }
 
 /// The random streams of one kind, so that a new key changes no other draw.
@@ -39,10 +43,31 @@ struct KindStreams {
           target{draws.stream(at + "/target")},
           topology{draws.stream(at + "/topology")},
           direction{draws.stream(at + "/direction")},
-          arm{draws.stream(at + "/arm")} {}
+          arm{draws.stream(at + "/arm")},
+          event{draws.stream(at + "/events")},
+          after{draws.stream(at + "/after")} {}
 
-    broker::Random every, lasts, target, topology, direction, arm;
+    broker::Random every, lasts, target, topology, direction, arm, event, after;
 };
+
+/// The trigger of a fault that is drawn for the time `at`. It waits for an event only until the
+/// time of the `next` one: otherwise all faults that wait for a rare event would strike at once.
+Trigger draw_trigger(KindStreams& streams, const RandomFault& fault, Duration at, Duration next,
+                     const FaultPhase& phase) {
+    Trigger trigger;
+    if (fault.events.empty()) {
+        arm_or_place(streams.arm, fault.kind, at, trigger);
+        return trigger;
+    }
+    trigger.kind = Trigger::Kind::when;
+    trigger.event = fault.events[streams.event.below(fault.events.size())];
+    trigger.not_before = at;
+    if (fault.after) {
+        trigger.after = Duration{fault.after->draw(streams.after)};
+    }
+    trigger.not_after = std::min(next, phase.end - trigger.after) - Duration{1};
+    return trigger;
+}
 
 }  // namespace
 
@@ -133,7 +158,7 @@ void draw_random_fault(Draws& draws, const RandomFault& fault, const FaultPhase&
     Element common = fault.arguments;
     common.kind = fault.kind;
     common.scripted = false;
-    common.target = target_of(rules);
+    common.target = default_target(fault);
     common.direction = fault.direction;
     if (rules.placement == Placement::per_message) {
         Element element = common;
@@ -150,15 +175,18 @@ void draw_random_fault(Draws& draws, const RandomFault& fault, const FaultPhase&
     if (!fault.every) {
         return;
     }
-    Duration now;
-    for (std::size_t number = 1; number <= elements_at_most; ++number) {
-        now += std::max(shortest_gap, Duration{fault.every->draw(streams.every)});
-        if (now >= phase.end) {
-            break;
-        }
+    auto const gap = [&] {
+        return std::max(shortest_gap, Duration{fault.every->draw(streams.every)});
+    };
+    Duration next = gap();
+    for (std::size_t number = 1; number <= elements_at_most && next < phase.end; ++number) {
+        Duration const now = std::exchange(next, next + gap());
         Element element = common;
         element.id = drawn_id(fault.kind, number);
-        arm_or_place(streams.arm, fault.kind, now, element.trigger);
+        element.trigger = draw_trigger(streams, fault, now, next, phase);
+        if (element.trigger.not_after.value_or(now) < now) {
+            continue;  // its delay would end after the faults do
+        }
         if (fault.lasts) {
             element.lasts = Duration{fault.lasts->draw(streams.lasts)};
         }

@@ -54,6 +54,8 @@ constexpr Row table[] = {
     key("when", "nth", integer, "which occurrence, from 1").range(1, 1'000'000'000).or_else("1"),
     key("when", "not_before", duration, "earliest time, from the start of the run phase")
         .range(0, 24 * hour).or_else("0s").drawn(),
+    key("when", "not_after", duration, "latest time of the event; default: none")
+        .range(0, 24 * hour),
     key("when", "after", duration,
         "delay after the event").range(0, 24 * hour).or_else("0s").drawn(),
     key("when", "comment", any, "free text, ignored"),
@@ -225,6 +227,11 @@ constexpr Row table[] = {
         "time between two such faults").range(0, 24 * hour).drawn(),
     key("faults.random.KIND", "probability", probability,
         "probability per message").range(0, 1'000'000'000),
+    key("faults.random.KIND", "events", texts,
+        "probes or events: each fault draws one, and waits for it until the time of the next "
+        "fault; a fault that strikes brokers then has the default target source"),
+    key("faults.random.KIND", "after", duration,
+        "with events: delay after the event; default: none").range(0, 24 * hour).drawn(),
     key("faults.random.KIND", "for", duration,
         "duration of each fault").range(0, 24 * hour).drawn(),
     key("faults.random.KIND", "target", any,

@@ -46,15 +46,11 @@ std::string correction(std::string_view word, const std::vector<Candidate>& cand
     return near ? quote_json(*near) : "";
 }
 
-void read_event(ObjectReader& when, Trigger& trigger) {
-    std::optional<std::string> const event = when.text("event");
-    if (!event) {
-        return;
-    }
-    trigger.event = *event;
+/// Reports SCN229 unless `event` is a probe or an event of the simulation.
+void check_event(Findings& findings, const std::string& event, const Span& span,
+                 const std::string& pointer) {
     auto const events = world_events();
-    if (broker::probe_named(*event) ||
-        std::find(events.begin(), events.end(), *event) != events.end()) {
+    if (broker::probe_named(event) || std::ranges::find(events, event) != events.end()) {
         return;
     }
     std::vector<Candidate> candidates;
@@ -64,8 +60,16 @@ void read_event(ObjectReader& when, Trigger& trigger) {
     for (std::string_view const name : broker::probe_names) {
         candidates.push_back({name});
     }
-    when.error("event", "SCN229", fmt::format("unknown event {}", quote_json(*event)),
-               did_you_mean(*event, candidates), correction(*event, candidates));
+    findings.add(span, pointer,
+                 {"SCN229", fmt::format("unknown event {}", quote_json(event)),
+                  did_you_mean(event, candidates), correction(event, candidates)});
+}
+
+void read_event(ObjectReader& when, Trigger& trigger) {
+    if (std::optional<std::string> const event = when.text("event")) {
+        trigger.event = *event;
+        check_event(when.findings(), *event, when.span("event"), when.pointer("event"));
+    }
 }
 
 void read_partition_of(ObjectReader& when, const std::vector<TopicSpec>& topics, Trigger& trigger) {
@@ -297,6 +301,29 @@ void read_pace(ObjectReader& object, const KindRules& rules, RandomFault& fault)
     }
 }
 
+/// Reads `events` and `after`.
+void read_awaited_events(ObjectReader& object, const KindRules& rules, RandomFault& fault) {
+    fault.events = object.texts("events");
+    fault.after = object.distribution("after");
+    std::size_t index = 0;
+    for (const JsonValue* item : object.list("events")) {
+        if (item->is(JsonValue::Kind::string)) {
+            check_event(object.findings(), item->text, item->span,
+                        pointer_to(object.pointer("events"), index));
+        }
+        ++index;
+    }
+    if (object.has("events") && rules.placement == Placement::per_message) {
+        object.error("events", "SCN224",
+                     fmt::format("a random {} lasts from the start and cannot wait for events",
+                                 name_of(rules.kind)),
+                     R"(write it in faults.script, with "when")");
+    } else if (object.has("after") && !object.has("events")) {
+        object.error("after", "SCN224", R"("after" is the delay after an event)",
+                     R"(add "events", or remove the key)");
+    }
+}
+
 RandomFault read_random(Findings& findings, FaultKind kind, const JsonValue& value,
                         const std::string& pointer, const std::vector<TopicSpec>& topics) {
     ObjectReader object{findings, &value, pointer, "faults.random.KIND"};
@@ -307,6 +334,7 @@ RandomFault read_random(Findings& findings, FaultKind kind, const JsonValue& val
         static_cast<std::uint32_t>(object.number("enabled").value_or(1'000'000'000));
     check_use(object, rules);
     read_pace(object, rules, fault);
+    read_awaited_events(object, rules, fault);
     if (std::optional<Distribution> lasts = object.distribution("for")) {
         fault.lasts = std::move(lasts);
     }
@@ -360,6 +388,9 @@ std::optional<Trigger> read_trigger(ObjectReader& object, bool arm,
         trigger.nth = static_cast<std::uint64_t>(body.number("nth").value_or(1));
         trigger.not_before =
             duration_or(number_or_drawn(body, "not_before", ElementField::not_before, drawn));
+        if (std::optional<std::int64_t> const not_after = body.number("not_after")) {
+            trigger.not_after = Duration{*not_after};
+        }
         trigger.after = duration_or(number_or_drawn(body, "after", ElementField::after, drawn));
     }
     return object.findings().diagnostics.size() == before ? std::optional{std::move(trigger)}

@@ -169,9 +169,11 @@ struct RandomFault {
     std::vector<Target> targets;  // one is drawn
     std::vector<Shape> shapes;    // partition: one is drawn
     Direction direction = Direction::both;
-    bool any_direction = false;     // drawn
-    Element arguments;              // crash, grace, by, factor, point
-    std::vector<DrawnField> drawn;  // of the arguments, at each use
+    bool any_direction = false;         // drawn
+    Element arguments;                  // crash, grace, by, factor, point
+    std::vector<DrawnField> drawn;      // of the arguments, at each use
+    std::vector<std::string> events;    // each fault waits for one of them, drawn
+    std::optional<Distribution> after;  // its delay after that event
 };
 
 /// An element of a script. Fields that are distributions have their smallest value until drawn.

@@ -83,6 +83,12 @@ std::vector<std::string_view> shape_words() {
     return words;
 }
 
+std::string any_event() {
+    auto const events = world_events();
+    return fmt::format(R"({{"anyOf": [{}, {}]}})", enumeration({events.begin(), events.end()}),
+                       reference("probe"));
+}
+
 /// Returns the schema of keys whose allowed values are in other tables.
 std::string special_value(const KeyRow& row) {
     std::string_view const place = row.place;
@@ -112,9 +118,10 @@ std::string special_value(const KeyRow& row) {
         return enumeration({fault_kind_names.begin(), fault_kind_names.end()});
     }
     if (place == "when" && key == "event") {
-        auto const events = world_events();
-        return fmt::format(R"({{"anyOf": [{}, {}]}})", enumeration({events.begin(), events.end()}),
-                           reference("probe"));
+        return any_event();
+    }
+    if (place == "faults.random.KIND" && key == "events") {
+        return list_of(any_event());
     }
     if (place == "arm" && key == "on") {
         return enumeration(words_to_arm());
@@ -416,7 +423,7 @@ std::string definitions() {
          pattern("rate", "such as 200/s", fmt::format("^{}/(s|m)$", number)),
          pattern("seed", "such as 0x2a", "^(0[xX][0-9a-fA-F]{1,20}|[0-9]{1,20})$"),
          pattern("target", "brokers or clients, such as n1, one or leader(orders/0)",
-                 "^(one|minority|minority_third|majority|all|clients|rest|n[1-9][0-9]{0,5}"
+                 "^(one|minority|minority_third|majority|all|clients|source|rest|n[1-9][0-9]{0,5}"
                  "|(leader|follower|followers|voters|candidate|learner|lagging|tiebreaker"
                  "|former_leader)\\([\\s\\S]*/(0|[1-9][0-9]{0,5})\\)"
                  "|client\\([pc][1-9][0-9]{0,5}\\)|same\\([\\s\\S]+\\))$")});

@@ -22,6 +22,7 @@ constexpr std::array bare_words = {
     TargetWord{"clients", TargetKind::clients},
     TargetWord{"rest", TargetKind::rest},
     TargetWord{"minority_third", TargetKind::minority_third},
+    TargetWord{"source", TargetKind::source},
 };
 constexpr std::array roles = {
     TargetWord{"leader", TargetKind::leader},
@@ -129,7 +130,7 @@ tl::unexpected<ValueError> unknown_target(std::string_view text) {
     std::string help =
         "targets are n1, one, minority, minority_third, majority, all, leader(t/p), follower(t/p), "
         "followers(t/p), voters(t/p), candidate(t/p), learner(t/p), lagging(t/p), tiebreaker(t/p), "
-        "former_leader(t/p), clients, client(p1), same(id), rest";
+        "former_leader(t/p), clients, client(p1), same(id), source, rest";
     if (near && *near != word) {
         help = fmt::format("did you mean \"{}\"?", *near);
     } else if (near) {

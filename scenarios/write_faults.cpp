@@ -159,6 +159,10 @@ std::string write_random(const RandomFault& fault) {
     if (rules.placement == Placement::per_message) {
         object.number("probability", fault.probability.parts_per_billion);
     }
+    object.texts("events", fault.events);
+    if (fault.after) {
+        object.drawn("after", *fault.after);
+    }
     if (fault.lasts) {
         object.drawn("for", *fault.lasts);
     }
@@ -218,6 +222,9 @@ std::string write_when(const Trigger& trigger, const std::vector<DrawnField>& dr
     when.number("nth", static_cast<std::int64_t>(trigger.nth));
     write_field(when, "not_before", ElementField::not_before, trigger.not_before.nanoseconds(),
                 drawn);
+    if (trigger.not_after) {
+        when.duration("not_after", *trigger.not_after);
+    }
     write_field(when, "after", ElementField::after, trigger.after.nanoseconds(), drawn);
     return when.json();
 }

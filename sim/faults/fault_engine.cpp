@@ -185,9 +185,10 @@ bool FaultEngine::try_armed(std::uint32_t element, std::uint32_t host) {
         return false;
     }
     // A role is resolved again each time; a drawn target is any broker with such work.
-    std::vector<std::uint32_t> hosts = state.element.target.kind == TargetKind::one
-                                           ? std::vector{host}
-                                           : resolve(state.element.target, state.random);
+    std::vector<std::uint32_t> hosts =
+        state.element.target.kind == TargetKind::one
+            ? std::vector{host}
+            : finder(state.random, state.source).hosts(state.element.target);
     if (std::ranges::find(hosts, host) == hosts.end()) {
         return false;
     }
@@ -211,7 +212,7 @@ void FaultEngine::on_event(std::string_view event, std::uint32_t host, std::uint
             continue;
         }
         Time const now = reach_.scheduler.now();
-        if (now < began_ + trigger_of.not_before) {
+        if (!trigger_of.awaits_at(now - began_)) {
             continue;
         }
         if (trigger_of.target) {
@@ -222,6 +223,9 @@ void FaultEngine::on_event(std::string_view event, std::uint32_t host, std::uint
         }
         state.seen += times;
         if (state.seen >= trigger_of.nth) {
+            bool const has_host =
+                !event.starts_with("fault_") || !resolved(std::string{of}).empty();
+            state.source = has_host ? std::optional{host} : std::nullopt;
             reach_.scheduler.push(now + trigger_of.after, Work{WorkKind::fault_fire, i, 0, 0});
         }
     }
@@ -272,7 +276,7 @@ void FaultEngine::trigger(std::uint32_t element) {
     }
     if (on_hosts) {
         if (state.hosts.empty()) {
-            state.hosts = resolve(what.target, state.random);
+            state.hosts = finder(state.random, state.source).hosts(what.target);
         }
     }
     if (on_hosts && state.hosts.empty()) {
@@ -301,10 +305,17 @@ void FaultEngine::trigger(std::uint32_t element) {
 
 FaultScene FaultEngine::scene_of(std::uint32_t element) {
     ElementState& state = states_[element];
-    return FaultScene{
-        reach_,       state.element, element,    state.hosts,         finder(state.random),
-        state.random, seed_,         state.name, limits_.keep_quorum, limit_of(state).empty(),
-        running_};
+    return FaultScene{reach_,
+                      state.element,
+                      element,
+                      state.hosts,
+                      finder(state.random, state.source),
+                      state.random,
+                      seed_,
+                      state.name,
+                      limits_.keep_quorum,
+                      limit_of(state).empty(),
+                      running_};
 }
 
 void FaultEngine::settle(const FaultScene& scene) {

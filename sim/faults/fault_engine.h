@@ -45,6 +45,7 @@ struct ElementState {
     bool told_over = false;  // fault_ended was reported; some faults need several attempts to end
     bool had_chance = true;  // if not, a missing effect proves nothing
     std::uint64_t seen = 0;  // of its `when` event
+    std::optional<std::uint32_t> source;  // the host of the occurrence that triggered it
     std::uint64_t chances_before = 0;
     std::optional<Time> unresolved_since;  // its trigger came, and no host fitted its target
     std::optional<Time> looks_since;       // it began, and found nothing to act on
@@ -105,9 +106,9 @@ private:
     enum class Told : std::uint8_t { yes, no };
     void finish(std::uint32_t element, Told told = Told::yes);
     FaultScene scene_of(std::uint32_t element);
-    TargetFinder finder(broker::Random& random) {
+    TargetFinder finder(broker::Random& random, std::optional<std::uint32_t> source = {}) {
         return {reach_.cluster, reach_.clients, random,
-                [this](const std::string& id) { return resolved(id); }};
+                [this](const std::string& id) { return resolved(id); }, source};
     }
     void settle(const FaultScene& scene);
     [[nodiscard]] std::uint64_t chances_now(std::uint32_t element);

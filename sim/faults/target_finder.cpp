@@ -116,6 +116,11 @@ std::vector<std::uint32_t> TargetFinder::hosts(const Target& target) const {
         case TargetKind::same:
             hosts = resolved_(target.id);
             break;
+        case TargetKind::source:
+            if (source_) {
+                hosts.push_back(*source_);
+            }
+            break;
         case TargetKind::clients:
         case TargetKind::client:
         case TargetKind::rest:

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -16,9 +17,14 @@ class TargetFinder {
 public:
     /// resolved: hosts that the element of an id was resolved to.
     using Resolved = std::function<std::vector<std::uint32_t>(const std::string&)>;
+    /// source: the host whose event triggered the element.
     TargetFinder(const ClusterView& cluster, const ClientControl& clients, broker::Random& random,
-                 Resolved resolved)
-        : cluster_{cluster}, clients_{clients}, random_{random}, resolved_{std::move(resolved)} {}
+                 Resolved resolved, std::optional<std::uint32_t> source = {})
+        : cluster_{cluster},
+          clients_{clients},
+          random_{random},
+          resolved_{std::move(resolved)},
+          source_{source} {}
 
     /// 0-based hosts. Empty if no host fits.
     [[nodiscard]] std::vector<std::uint32_t> hosts(const Target& target) const;
@@ -37,6 +43,7 @@ private:
     const ClientControl& clients_;
     broker::Random& random_;
     Resolved resolved_;
+    std::optional<std::uint32_t> source_;
 };
 
 }  // namespace brokersim

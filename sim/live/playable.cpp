@@ -52,6 +52,11 @@ bool is_visible(const Trigger& trigger, LivePlace place) {
            (broker::probe_named(event).has_value() && place == LivePlace::local);
 }
 
+/// Whether only clients show the event, and not on which broker it happened.
+bool hides_source(std::string_view event, LivePlace place) {
+    return event == "producer_expired" || (contains(answers, event) && place != LivePlace::local);
+}
+
 bool is_seen_role(TargetKind target) {
     return target != TargetKind::candidate && target != TargetKind::learner &&
            target != TargetKind::lagging && target != TargetKind::tiebreaker &&
@@ -78,7 +83,8 @@ std::optional<Obstacle> obstacle_of(const Element& element, LivePlace place) {
     if (element.only != 0) {
         return Obstacle{"only", what + ": a proxy does not know the kinds of messages"};
     }
-    if (!is_seen_role(element.target.kind)) {
+    if (!is_seen_role(element.target.kind) ||
+        (element.target.kind == TargetKind::source && hides_source(element.trigger.event, place))) {
         return Obstacle{"roles", what + fmt::format(": nothing outside shows which broker is {}",
                                                     element.target.text)};
     }

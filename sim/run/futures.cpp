@@ -71,7 +71,7 @@ private:
         Duration const now = Duration{point.time_ns} - begins_;
         std::vector<Element> plan = past_.plan;
         for (Element& element : draw_other_faults(scenario_, seed_, drawn)) {
-            if (element.trigger.at - element.age > now && !changes_past(element.kind)) {
+            if (element.trigger.earliest() - element.age > now && !changes_past(element.kind)) {
                 element.id = "later-" + element.id;
                 plan.push_back(std::move(element));
             }

@@ -6,7 +6,9 @@
 #include "sim/run/shrink_search.h"
 
 #include <algorithm>
+#include <optional>
 #include <set>
+#include <string>
 
 namespace brokersim {
 namespace {
@@ -26,7 +28,7 @@ void set_run_phase(Scenario& scenario, Duration length) {
 std::vector<Duration> times_of(const std::vector<ScriptElement>& script) {
     std::set<Duration> times{Duration{}};
     for (const ScriptElement& element : script) {
-        times.insert(element.trigger.at);
+        times.insert(element.trigger.earliest());
     }
     return {times.begin(), times.end()};
 }
@@ -34,14 +36,24 @@ std::vector<Duration> times_of(const std::vector<ScriptElement>& script) {
 /// Moves everything from `from` on to an earlier time.
 void advance(Scenario& scenario, Duration from, Duration by, Duration run_phase) {
     for (ScriptElement& element : scenario.faults.script) {
-        Duration& at = element.trigger.at;
+        Duration const at = element.trigger.earliest();
         if (at >= from) {
-            at = at - by;
+            element.trigger.set_earliest(at - by);
         } else if (element.lasts && at + *element.lasts >= from) {
             element.lasts = *element.lasts - by;
         }
     }
     set_run_phase(scenario, std::max(run_phase - by, Duration{tenth}));
+}
+
+/// The target for the brokers that a fault struck, such as "n2", if that is a single one.
+std::optional<Target> broker_named(const std::string& struck) {
+    if (struck.size() != 2) {
+        return std::nullopt;
+    }
+    return Target{.kind = TargetKind::node,
+                  .number = static_cast<std::uint32_t>(struck[1] - '0'),
+                  .text = struck};
 }
 
 template <class Get, class Set>
@@ -74,8 +86,9 @@ void end_after_violation(Candidates& candidates) {
         return;
     }
     Scenario candidate = candidates.best();
-    std::erase_if(candidate.faults.script,
-                  [=](const ScriptElement& element) { return element.trigger.at > violated; });
+    std::erase_if(candidate.faults.script, [=](const ScriptElement& element) {
+        return element.trigger.earliest() > violated;
+    });
     candidate.faults.limits.stop_before_end = Duration{};
     set_run_phase(candidate, end);
     candidates.attempt_same_seed(candidate, Candidates::Grow::no);
@@ -126,9 +139,9 @@ void round_values(Candidates& candidates) {
     for (std::size_t i = 0; i < candidates.best().faults.script.size(); ++i) {
         round_time(
             candidates, i,
-            [](const ScriptElement& element) { return element.trigger.at.nanoseconds(); },
+            [](const ScriptElement& element) { return element.trigger.earliest().nanoseconds(); },
             [](ScriptElement& element, std::int64_t value) {
-                element.trigger.at = Duration{value};
+                element.trigger.set_earliest(Duration{value});
             });
         round_time(
             candidates, i,
@@ -154,19 +167,20 @@ void place_faults(Candidates& candidates) {
         }
         Scenario timed = candidates.best();
         ScriptElement& element = timed.faults.script[i];
-        bool const single = line->target.size() == 2 && element.target.kind != TargetKind::node &&
-                            rules_of(element.kind).target == TargetUse::brokers;
-        std::string const target = line->target;
-        if (element.trigger.kind != Trigger::Kind::at) {
+        std::optional<Target> const broker = broker_named(line->target);
+        bool const needs_event = element.target.kind == TargetKind::source;
+        bool const has_role = element.target.kind != TargetKind::node &&
+                              rules_of(element.kind).target == TargetUse::brokers;
+        if (element.trigger.kind != Trigger::Kind::at && (broker || !needs_event)) {
             element.trigger = Trigger{.at = Duration{line->fired_at.nanoseconds() - began}};
+            if (needs_event) {
+                element.target = *broker;
+            }
             candidates.attempt_same_seed(timed);
         }
-        if (single) {
+        if (broker && has_role && !needs_event) {
             Scenario named = candidates.best();
-            Target& whom = named.faults.script[i].target;
-            whom = Target{.kind = TargetKind::node,
-                          .number = static_cast<std::uint32_t>(target[1] - '0'),
-                          .text = target};
+            named.faults.script[i].target = *broker;
             candidates.attempt_same_seed(named);
         }
     }

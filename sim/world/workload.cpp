@@ -25,6 +25,7 @@ void Workload::schedule(Duration after, std::uint32_t what, std::uint32_t step) 
 }
 
 void Workload::begin() {
+    began_ = setting_.now();
     for (std::uint32_t step = 0; step < steps_.size(); ++step) {
         const Trigger& trigger = setting_.config.steps[step].trigger;
         if (trigger.kind != Trigger::Kind::when) {
@@ -47,7 +48,8 @@ void Workload::on_step_event(std::uint32_t step, std::string_view event, std::ui
     Step& state = steps_[step];
     if (trigger.kind != Trigger::Kind::when || state.started || trigger.event != event ||
         setting_.phase != Phase::run || state.seen >= trigger.nth ||
-        trigger.partition != partition || (!trigger.of.empty() && trigger.of != of)) {
+        trigger.partition != partition || (!trigger.of.empty() && trigger.of != of) ||
+        !trigger.awaits_at(setting_.now() - began_)) {
         return;
     }
     if (trigger.target) {

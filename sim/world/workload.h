@@ -59,6 +59,7 @@ private:
     FaultEngine& faults_;
     Announcements& announcements_;
     std::vector<Step> steps_;
+    Time began_;                      // the run phase
     std::uint32_t next_message_ = 0;  // round robin over producers and partitions
 };
 

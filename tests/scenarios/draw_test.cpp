@@ -231,6 +231,43 @@ TEST_CASE("draw: nine in ten random crashes wait for work in flight", "[scenario
     CHECK(armed * 100 < crashes * 95);
 }
 
+TEST_CASE("draw: random faults with events wait for one of them, on any broker", "[scenarios]") {
+    Scenario const scenario = good(R"("faults": {"random": {"crash": {"every": "100ms",
+        "events": ["node_up", "vote_granted"], "after": {"uniform": ["1ms", "5ms"]}}}})");
+    std::set<std::string> events;
+    std::set<Duration> delays;
+    Duration not_before;
+
+    for (const Element& element : draw_run(scenario, 1).plan) {
+        not_before += Duration{100'000'000};
+        CHECK(element.trigger.kind == Trigger::Kind::when);
+        CHECK(element.trigger.not_before == not_before);
+        CHECK(element.trigger.awaits_at(not_before));
+        CHECK_FALSE(element.trigger.awaits_at(not_before + Duration{100'000'000}));
+        CHECK(element.target.kind == TargetKind::source);
+        events.insert(element.trigger.event);
+        delays.insert(element.trigger.after);
+    }
+
+    CHECK(events == std::set<std::string>{"node_up", "vote_granted"});
+    REQUIRE(delays.size() > 10);
+    CHECK(*delays.begin() >= Duration{1'000'000});
+    CHECK(*delays.rbegin() <= Duration{5'000'000});
+}
+
+TEST_CASE("draw: no random fault that waits for an event starts after the faults end",
+          "[scenarios]") {
+    Scenario const scenario = good(R"("run": {"virtual_time": "4s"}, "faults": {
+        "limits": {"stop_before_end": "1s"},
+        "random": {"crash": {"every": "400ms", "events": ["ack_sent"], "after": "2s"}}})");
+
+    std::vector<Element> const plan = draw_run(scenario, 1).plan;
+
+    REQUIRE(plan.size() == 2);  // from 400 ms and from 800 ms on
+    CHECK(plan.back().trigger.awaits_at(Duration{999'999'999}));
+    CHECK_FALSE(plan.back().trigger.awaits_at(Duration{1'000'000'000}));
+}
+
 TEST_CASE("draw: a quarter of a swarm's knobs get other values than the default", "[scenarios]") {
     Scenario const scenario = good(R"("tuning": {"swarm": true})");
     std::size_t moved = 0;

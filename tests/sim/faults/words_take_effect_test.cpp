@@ -165,6 +165,59 @@ TEST_CASE("words: faults find events, roles and work in flight", "[sim]") {
     }
 }
 
+TEST_CASE("words: source is the broker on which the event happened", "[sim]") {
+    for (std::string const broker : {"n1", "n2", "n3"}) {
+        std::string const restart = R"({"id": "fall", "at": "1s", "do": "crash", "target": ")" +
+                                    broker + R"(", "for": "500ms"},)";
+        Word const word{"source",
+                        R"("when": {"event": "recovery_done", "after": "1s"}, "do": "pause",
+                           "target": "source", "for": "300ms")",
+                        restart.c_str()};
+
+        RunResult const run = run_once(scenario_of(word), 1);
+
+        CHECK(line_of_it(run).fate == ElementFate::effective);
+        CHECK(line_of_it(run).target == broker);
+    }
+}
+
+TEST_CASE("words: a fault of no broker is no source", "[sim]") {
+    Word const word{"source", R"("when": {"event": "fault_started", "id": "reset"}, "do": "crash",
+                                 "target": "source", "for": "300ms", "may_miss": true)",
+                    reset};
+
+    CHECK(line_of_it(run_once(scenario_of(word), 1)).fate == ElementFate::no_target);
+}
+
+TEST_CASE("words: an event after not_after triggers nothing", "[sim]") {
+    for (auto const& [latest, fate] : {std::pair{"1400ms", ElementFate::not_reached},
+                                       std::pair{"1600ms", ElementFate::effective}}) {
+        std::string const it =
+            R"("when": {"event": "node_up", "not_after": ")" + std::string{latest} +
+            R"("}, "do": "crash", "target": "n2", "for": "1s", "may_miss": true)";
+
+        RunResult const run = run_once(scenario_of(Word{"not_after", it.c_str(), fall}), 1);
+
+        CHECK(line_of_it(run).fate == fate);
+    }
+}
+
+TEST_CASE("words: a step of the workload counts only events within its times", "[sim]") {
+    auto const acknowledged = [](std::string const& times) {  // n1 restarts at 1.5 s
+        std::string const more =
+            R"(, "workload": {"messages": null, "steps": [
+               {"id": "first", "at": "0s", "messages": 5},
+               {"id": "burst", "messages": 10, "when": {"event": "node_up", )" +
+            times + "}}]}";
+        Word const word{"step", R"("at": "3s", "do": "crash", "target": "n2")", fall, more.c_str()};
+        return run_once(scenario_of(word), 1).judgement.sums.acked - 1;  // the settle phase's
+    };
+
+    CHECK(acknowledged(R"("not_before": "1s", "not_after": "2s")") == 15);
+    CHECK(acknowledged(R"("not_before": "2s")") == 5);
+    CHECK(acknowledged(R"("not_after": "1s")") == 5);
+}
+
 TEST_CASE("words: naive_bump stores batches of unknown outcome again, default does not", "[sim]") {
     std::string const lost_responses = R"(, "faults": {"random": {"reset": {
         "every": "300ms", "target": "clients", "args": {"point": "after"}}}})";

@@ -95,6 +95,17 @@ TEST_CASE("a fault may wait only for what can be seen from outside") {
     CHECK(adapted(waiting("node_up"), LivePlace::cluster).obstacles.empty());
 }
 
+TEST_CASE("a fault may strike the source of an event only if that broker is known") {
+    auto const waiting = [](const std::string& event) {
+        return R"({"id": "kill", "when": {"event": ")" + event +
+               R"("}, "do": "crash", "target": "source"})";
+    };
+    CHECK(adapted(waiting("node_up"), LivePlace::cluster).obstacles.empty());
+    CHECK(adapted(waiting("ack_all_sent"), LivePlace::local).obstacles.empty());
+    CHECK(words_of(adapted(waiting("ack_all_sent"), LivePlace::cluster)) == Words{"roles"});
+    CHECK(words_of(adapted(waiting("producer_expired"), LivePlace::local)) == Words{"roles"});
+}
+
 TEST_CASE("brokerd gets the settings that it has flags for") {
     Adapted const plan = adapted(cut, LivePlace::local);
     CHECK(plan.flags ==
