@@ -52,7 +52,7 @@ reports::CampaignScenario describe(const Scenario& scenario, const std::string& 
     one.drawn = draws_anything(scenario) && scenario.expect.kind == ExpectSpec::Kind::holds;
     one.sometimes = scenario.expect.sometimes;
     one.sometimes_after = std::max(4 * scenario.run.seed_count, sometimes_after_min);
-    one.weight = scenario.faults.swarm ? 8 : 1;
+    one.weight = scenario.faults.swarm || scenario.tuning.swarm ? 8 : 1;
     return one;
 }
 

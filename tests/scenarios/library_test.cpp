@@ -115,7 +115,7 @@ TEST_CASE("library: names, paths and folders are found, typos get a suggestion",
 
     CHECK(find_scenario("chaos-3-leader-kill", roots).paths.size() == 1);
     CHECK(find_scenario(find_scenario("quick-swarm", roots).paths[0], {}).paths.size() == 1);
-    CHECK(find_scenario(BROKERSIM_LIBRARY_DIR "/base", {}).paths.size() == 3);
+    CHECK(find_scenario(BROKERSIM_LIBRARY_DIR "/base", {}).paths.size() == 4);
     CHECK(find_scenario("chaos-3-leader-kil", roots).error ==
           "no scenario, file or folder is called chaos-3-leader-kil; did you mean "
           "chaos-3-leader-kill?");
