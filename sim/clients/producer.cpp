@@ -264,6 +264,8 @@ void Producer::send_batches(const std::vector<Part>& parts, std::uint32_t broker
     name_parts(tag, parts.size(), [&](RequestTag& of, std::size_t place) {
         of.partition = parts[place].partition;
         of.batch_crc = parts[place].batch->crc;
+        of.producer_id = parts[place].batch->pid;
+        of.producer_epoch = parts[place].batch->epoch;
         of.batch = parts[place].batch->cookie;
     });
     // Without an answer the broker could refuse it only by closing the connection.

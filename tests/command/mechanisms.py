@@ -26,6 +26,7 @@ PLANTED_BUGS = {
     "segment_misnamed": "segment-name-mismatch",
     "boot_name_not_synced": "tail-repair-not-synced",
     "name_not_synced": "directory-not-synced",
+    "segment_cut_short": "seal-not-synced",
     "frontier_ahead": "frontier-claims-unsynced",
     "cache_trusted": "boot-trusts-the-cache",
     "sealed_segment_not_synced": "seal-not-synced",
@@ -41,6 +42,8 @@ PLANTED_BUGS = {
     "vote_after_its_term": "promise-outlives-its-term",
     "new_disk_counted_as_old": "wiped-voter-accepted",
     "vote_of_earlier_term": "late-vote-counts",
+    "reply_of_earlier_term": "stale-ack-accepted",
+    "elected_without_quorum": "vote-counted-per-reply",
     "joint_quorum_miscounted": "joint-quorum-of-union",
     "leader_counts_itself_early": "leader-counts-unsynced-self",
     "half_counted_as_majority": "commit-needs-half",
@@ -76,6 +79,7 @@ PLANTED_BUGS = {
     "request_deadline_late": "producer-timeout-ignored",
     "admitted_bytes_leak": "admission-leaks",
     "snapshot_never_arrives": "chunk-offset-only-grows",
+    "compaction_outruns_follower": "compacts-under-transfer",
     "damage_met_again": "damage-forgotten-by-restart",
     "lost_disk_stays_member": "disk-told-once",
     "follower_not_repaired": "heartbeat-commit-unclamped",
@@ -87,9 +91,9 @@ PLANTED_BUGS = {
     "appended_again": "two-writers-one-batch",
     "producer_clock_ahead": "timestamps-expire-producers",
     "producer_forgotten_early": "idle-producer-forgotten",
-    "mistaken_for_duplicate": "idle-epoch-forgotten",
     "first_batch_skipped": "unknown-producer-overtakes",
     "old_epoch_accepted": "idle-epoch-forgotten",
+    "mistaken_for_duplicate": "idle-epoch-forgotten",
     "epoch_begins_late": "new-epoch-begins-anywhere",
     "sequence_skipped": "later-sequence-overtakes",
     "last_batch_repeated": "two-writers-one-batch",
@@ -107,32 +111,34 @@ PLANTED_BUGS = {
     "large_batch_left_out": "big-batch-never-fetched",
     "fetch_offset_misplaced": "fetch-offset-of-32-bits",
     "deleted_record_found": "lookup-finds-deleted",
+    "append_time_ignored": "append-time-ignored",
     "wrong_record_of_batch": "compressed-batch-unopened",
     "wrong_answer_by_time": "append-time-ignored",
 }
-# Their own scenarios break another rule first, and stop the broker.
-IN_SWARM = {"commit-before-prev-check", "sync-completion-aba"}
+# The own scenarios of their planted bugs break another rule first.
+IN_SWARM = {"commit_by_append": "quick-swarm", "replaced_entry_counted": "quick-swarm",
+            "segment_cut_short": "recovery-swarm"}
 # A more specific mechanism explains each planted bug of this kind.
-GENERAL = {"read_back_breaks_down"}
+GENERAL = {"read_back_breaks_down", "mistaken_for_duplicate", "wrong_answer_by_time"}
 
 
-def scenario_of(bug):
+def scenario_of(bug, mechanism):
     """(file, seeds at most)."""
     header = Path(ROOT, "faults/mutants", f"{bug}.patch").read_text()
     library = Path(ROOT, "scenarios/library")
-    if bug not in IN_SWARM:
+    if mechanism not in IN_SWARM:
         return library / re.search(r"# scenario: (\S+)", header).group(1), 12
     path = WORK / f"{bug}.json"
     path.write_text(json.dumps({
         "format": 1, "name": bug, "why": "A test.", "plant": [bug],
-        "extends": os.path.relpath(library / "swarm/quick-swarm.json", WORK),
+        "extends": os.path.relpath(library / f"swarm/{IN_SWARM[mechanism]}.json", WORK),
         "expect": {"holds": None, "violates": "safety", "sometimes": None}}))
     return path, 2000
 
 
 def symptoms_of(bug, wanted):
     """Those of some runs, up to the first run with the wanted one."""
-    scenario, seeds = scenario_of(bug)
+    scenario, seeds = scenario_of(bug, wanted)
     found = set()
     with subprocess.Popen([MUTANTS / f"brokersim-{bug}", "run", scenario, "--seeds", str(seeds),
                            "--json", "-q", "--out", WORK / bug], text=True,

@@ -71,6 +71,9 @@ void LeaderChecks::on_delivered(std::uint32_t node, const broker::Replica& leade
     }
     const broker::raft::Message& reply = received_.message;
     broker::Member const from{reply.from, reply.from_disk};
+    if (reply.term < leader.raft().term()) {
+        contact_.on_late_answer(node, leader, from);
+    }
     // A leader need not remember what others than its members confirm.
     if (reply.term != leader.raft().term() || reply.to.value() != node ||
         reply.to_disk != truth_.disk_of(node) || !leader.raft().configuration().contains(from)) {

@@ -307,7 +307,7 @@ void MessageRules::on_leader(std::uint32_t node, const broker::Replica& replica,
     if (!raft.configuration().is_quorum([&](const broker::Member& member) {
             return member == self || std::find(votes.begin(), votes.end(), member) != votes.end();
         })) {
-        violations_.by(Mechanisms{}.add_if(
+        violations_.by(Mechanisms{Mechanism::elected_without_quorum}.add_if(
             elections_[partition.value()].got_late_votes.contains({raft.term(), node}),
             Mechanism::vote_of_earlier_term));
         violations_.add("R26.votes", node, [&] {

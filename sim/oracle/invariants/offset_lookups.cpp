@@ -1,6 +1,8 @@
 // The right answer to a look-up, by the committed log and what producers wrote.
 #include "sim/oracle/invariants/offset_lookups.h"
 
+#include "sim/oracle/post_mortem/step.h"
+
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -20,6 +22,23 @@ bool moves_start(const InfoLog& log, LogIndex index) {
     const EntryInfo* const before = log.at(index.previous());
     const EntryInfo* const entry = log.at(index);
     return before != nullptr && entry != nullptr && before->log_start != entry->log_start;
+}
+
+/// A look-up has found the batch at this index, and a wrong record or timestamp in it.
+Mechanisms wrong_in_batch(const broker::Replica& leader, LogIndex index, bool is_too_early) {
+    Mechanisms found{Mechanism::wrong_answer_by_time};
+    found.add_if(is_too_early, Mechanism::wrong_record_of_batch);
+    const broker::raft::Log& log = leader.raft().log();
+    if (index <= log.start() || index > log.last_index()) {
+        return found;
+    }
+    const broker::raft::Entry& entry = log.at(index);
+    if (entry.control || entry.payload.size() < broker::partition::batch_header_size_bytes) {
+        return found;
+    }
+    broker::partition::RecordBatchView const batch{entry.payload};
+    return found.add_if(batch.is_compressed(), Mechanism::wrong_record_of_batch)
+        .add_if(batch.has_append_time(), Mechanism::append_time_ignored);
 }
 
 }  // namespace
@@ -70,15 +89,20 @@ void OffsetLookups::on_answer(const RequestTag& tag,
         }
         right = *by_then;
     }
-    bool const is_by_time = tag.timestamp_ms >= 0;
-    bool const is_in_batch = committed.index_of(given.offset) == committed.index_of(right.offset);
-    violations_.by(
-        Mechanisms{}
-            .add_if(is_by_time, Mechanism::wrong_answer_by_time)
-            .add_if(is_by_time && given.offset >= 0 && given.offset < committed.at(last)->log_start,
-                    Mechanism::deleted_record_found)
-            .add_if(is_by_time && is_in_batch && given.offset < right.offset,
-                    Mechanism::wrong_record_of_batch));
+    bool const is_deposed = committed.index_of(least - 1) > commit &&
+                            committed.at(committed.last_index())->term > leader.raft().term();
+    LogIndex const batch = committed.index_of(right.offset);
+    if (is_deposed) {
+        violations_.by(unconfirmed_read(&leader));
+    } else if (tag.timestamp_ms != protocol::timestamp_latest &&
+               tag.timestamp_ms != protocol::timestamp_earliest) {
+        Mechanisms found = committed.index_of(given.offset) == batch
+                               ? wrong_in_batch(leader, batch, given.offset < right.offset)
+                               : Mechanisms{Mechanism::wrong_answer_by_time};
+        violations_.by(
+            found.add_if(given.offset >= 0 && given.offset < committed.at(last)->log_start,
+                         Mechanism::deleted_record_found));
+    }
     violations_.add("B17", node, [&] {
         return fmt::format(
             "n{} was asked for the offset of {} at timestamp {} and returned {} (timestamp {}); "

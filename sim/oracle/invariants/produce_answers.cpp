@@ -12,13 +12,30 @@ namespace brokersim {
 namespace protocol = broker::protocol;
 using protocol::KafkaError;
 
+namespace {
+
+/// A leader has answered as a duplicate a batch that its log lacks. replica: nullptr if it is gone.
+Mechanisms false_duplicate(const RequestTag& tag, const broker::Replica* replica) {
+    Mechanisms found{Mechanism::mistaken_for_duplicate};
+    if (replica == nullptr) {
+        return found;
+    }
+    const auto& producers = replica->producers().producers();
+    auto const known = producers.find(broker::ProducerId{tag.producer_id});
+    return found.add_if(
+        known != producers.end() && known->second.epoch().value() > tag.producer_epoch,
+        Mechanism::old_epoch_accepted);
+}
+
+}  // namespace
+
 void SendInvariants::on_produce(std::uint32_t node, const RequestTag& tag,
                                 const protocol::ProducePartitionResponse& part, std::int64_t epoch,
-                                bool leads) {
+                                const broker::Replica* replica) {
     fates_.on_answer(node, tag, part.error);
     if (part.error == KafkaError::duplicate_sequence_number) {
         ++successes_;
-        check_duplicate(node, tag);
+        check_duplicate(node, tag, replica);
         check_remembered(node, tag, epoch, "answered without an offset");
     }
     if (part.error == KafkaError::out_of_order_sequence_number ||
@@ -33,13 +50,14 @@ void SendInvariants::on_produce(std::uint32_t node, const RequestTag& tag,
     if (tag.acks == 1) {
         check_ack_one(node, tag, part.base_offset.value());
     } else {
-        check_ack_all(node, tag, part.base_offset.value(), epoch, leads);
+        check_ack_all(node, tag, part.base_offset.value(), epoch, replica);
     }
 }
 
 void SendInvariants::check_ack_all(std::uint32_t node, const RequestTag& tag, std::int64_t offset,
-                                   std::int64_t epoch, bool leads) {
+                                   std::int64_t epoch, const broker::Replica* replica) {
     PartitionId const partition{tag.partition};
+    bool const leads = replica != nullptr && replica->leads();
     if (logs_.went_on(partition)) {
         return;
     }
@@ -72,8 +90,8 @@ void SendInvariants::check_ack_all(std::uint32_t node, const RequestTag& tag, st
     } else if (entry->batch_crc != tag.batch_crc) {
         bool const kept_leadership = tag.arrival_epoch == epoch && leads;
         violations_
-            .by({kept_leadership ? Mechanism::mistaken_for_duplicate
-                                 : Mechanism::ack_after_leadership})
+            .by(kept_leadership ? false_duplicate(tag, replica)
+                                : Mechanisms{Mechanism::ack_after_leadership})
             .add("B5", node, [&] {
                 return fmt::format(
                     "n{} acknowledged a batch at offset {} of {}, where the log has another one",
@@ -166,7 +184,8 @@ bool SendInvariants::has_demanded_copies(std::uint32_t node, PartitionId partiti
         });
 }
 
-void SendInvariants::check_duplicate(std::uint32_t node, const RequestTag& tag) {
+void SendInvariants::check_duplicate(std::uint32_t node, const RequestTag& tag,
+                                     const broker::Replica* replica) {
     PartitionId const partition{tag.partition};
     if (logs_.has_ended(partition)) {
         return;
@@ -177,7 +196,7 @@ void SendInvariants::check_duplicate(std::uint32_t node, const RequestTag& tag) 
     bool const is_promised = tag.acks == 1 || (is_stored_by_quorum(node, partition, index) &&
                                                has_demanded_copies(node, partition, index));
     if (index == LogIndex{} || !is_promised) {
-        violations_.by(Mechanisms{}.add_if(index == LogIndex{}, Mechanism::mistaken_for_duplicate));
+        violations_.by(index == LogIndex{} ? false_duplicate(tag, replica) : Mechanisms{});
         violations_.add("B9", node, [&] {
             return fmt::format("n{} answered a batch for {} as already appended; {}", node,
                                topics_.label(partition),

@@ -8,19 +8,28 @@
 #include <variant>
 
 namespace brokersim {
+namespace {
 
-void QuorumContact::Period::hear(const broker::Member& member) {
+void hear(std::vector<broker::Member>& heard, const broker::Member& member) {
     if (!broker::raft::is_among(heard, member)) {
         heard.push_back(member);
     }
 }
 
+}  // namespace
+
 void QuorumContact::on_answer(std::uint32_t node, const broker::Replica& leader,
                               const broker::Member& from) {
     Period& period = periods_.at(node, leader.partition());
-    period.hear(from);
+    hear(period.heard, from);
     on_step(node, leader);
-    period.hear(from);  // the leader may have looked in this step, before it handled the answer
+    // The leader may have looked in this step, before it handled the answer.
+    hear(period.heard, from);
+}
+
+void QuorumContact::on_late_answer(std::uint32_t node, const broker::Replica& leader,
+                                   const broker::Member& from) {
+    hear(periods_.at(node, leader.partition()).heard_late, from);
 }
 
 void QuorumContact::on_step(std::uint32_t node, const broker::Replica& leader) {
@@ -42,13 +51,20 @@ void QuorumContact::on_step(std::uint32_t node, const broker::Replica& leader) {
         if (!has_quorum(raft.configuration(), [&](const broker::Member& member) {
                 return member == self || broker::raft::is_among(period.heard, member);
             })) {
+            bool const late_ones_suffice =
+                has_quorum(raft.configuration(), [&](const broker::Member& member) {
+                    return member == self || broker::raft::is_among(period.heard, member) ||
+                           broker::raft::is_among(period.heard_late, member);
+                });
+            violations_.by(
+                Mechanisms{}.add_if(late_ones_suffice, Mechanism::reply_of_earlier_term));
             violations_.add("R26.contact", node, [&] {
                 return fmt::format("n{} goes on leading {} in term {}, though no quorum answers it",
                                    node, topics_.label(leader.partition()), raft.term().value());
             });
         }
     }
-    period = Period{raft.term(), role->quorum_check, changed, !goes_on, {}};
+    period = Period{raft.term(), role->quorum_check, changed, !goes_on, {}, {}};
 }
 
 }  // namespace brokersim

@@ -19,6 +19,9 @@ public:
 
     /// The leader `node` (from 1) has handled an answer of its own term.
     void on_answer(std::uint32_t node, const broker::Replica& leader, const broker::Member& from);
+    /// The leader `node` has handled an answer of an earlier term, which does not count.
+    void on_late_answer(std::uint32_t node, const broker::Replica& leader,
+                        const broker::Member& from);
     /// The leader `node` has made a step in which its timers may have fired.
     void on_step(std::uint32_t node, const broker::Replica& leader);
 
@@ -30,8 +33,7 @@ private:
         LogIndex changed;     // the last change of members
         bool excused = true;  // the first one of a leadership, or one with a change of members
         std::vector<broker::Member> heard;
-
-        void hear(const broker::Member& member);
+        std::vector<broker::Member> heard_late;  // in answers of earlier terms
     };
 
     PerReplica<Period> periods_;

@@ -136,9 +136,8 @@ std::int64_t SendInvariants::on_response(std::uint32_t node, const RequestTag& t
         case RequestKind::produce:
             each_part(node, tag, protocol::decode_produce_response(frame->body, tag.version),
                       broker, [&](const RequestTag& of, const auto& part, std::int64_t epoch) {
-                          const broker::Replica* const replica =
-                              broker.replica(PartitionId{of.partition});
-                          on_produce(node, of, part, epoch, replica != nullptr && replica->leads());
+                          on_produce(node, of, part, epoch,
+                                     broker.replica(PartitionId{of.partition}));
                       });
             break;
         case RequestKind::fetch:

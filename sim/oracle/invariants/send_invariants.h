@@ -80,7 +80,7 @@ private:
                          broker::protocol::KafkaError error, const broker::Node& broker);
     void on_produce(std::uint32_t node, const RequestTag& tag,
                     const broker::protocol::ProducePartitionResponse& part, std::int64_t epoch,
-                    bool leads);
+                    const broker::Replica* replica);
     void on_list_offsets(std::uint32_t node, const RequestTag& tag,
                          const broker::protocol::ListOffsetsPartitionResponse& part,
                          std::int64_t epoch, const broker::Node& broker);
@@ -108,9 +108,9 @@ private:
     void check_floor(std::uint32_t node, const RequestTag& tag, std::int64_t shown,
                      std::int64_t since, const broker::Node* confirmer);
     void check_ack_all(std::uint32_t node, const RequestTag& tag, std::int64_t offset,
-                       std::int64_t epoch, bool leads);
+                       std::int64_t epoch, const broker::Replica* replica);
     void check_ack_one(std::uint32_t node, const RequestTag& tag, std::int64_t offset);
-    void check_duplicate(std::uint32_t node, const RequestTag& tag);
+    void check_duplicate(std::uint32_t node, const RequestTag& tag, const broker::Replica* replica);
     /// The broker answered as if the batch were not among the last ones of its producer.
     void check_remembered(std::uint32_t node, const RequestTag& tag, std::int64_t epoch,
                           const char* how);

@@ -80,6 +80,7 @@ void SnapshotTransfers::check_restart(std::uint32_t node, const broker::Replica&
     violations_.checked(Rule::l9);
     if (peer.progress.installing() && peer.progress.installs() == advance.snapshot &&
         now - advance.at < heartbeat_ && advance.heartbeats <= heartbeats_max) {
+        violations_.by({Mechanism::compaction_outruns_follower});
         violations_.add("L9.restart", node, [&] {
             return fmt::format(
                 "n{} replaces the snapshot of {} that n{} is receiving, and discards {} "
@@ -98,6 +99,7 @@ void SnapshotTransfers::check_dropped(std::uint32_t node, const broker::Replica&
     violations_.checked(Rule::l9);
     if (leader.raft().log().start() > record->match && now - record->at < heartbeat_ &&
         record->heartbeats <= heartbeats_max) {
+        violations_.by({Mechanism::compaction_outruns_follower});
         violations_.add("L9.dropped", node, [&] {
             return fmt::format(
                 "n{} compacts {} up to {}, though n{} is catching up after a snapshot and has just "

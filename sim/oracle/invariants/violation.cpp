@@ -20,11 +20,12 @@ Violation* Violations::note(std::string_view id, const std::string& place, std::
         return violation.id == rule && violation.place == place;
     });
     if (known == list_.end() || known->times < examined_max) {
-        Mechanisms const found = examine(breach);
+        // The condition of a failed CHECK says more than the state around it.
+        Mechanisms const found = id == "CHECK" && !told.empty() ? told : examine(breach);
         // One bug often fails several CHECKs of a file.
         std::string const file = place.substr(0, place.find('.'));
         add_symptom(symptoms_, file.empty() ? std::string{id} : std::string{id} + "." + file,
-                    found.empty() ? told : found);
+                    found.empty() ? told : found, event_);
     }
     if (known != list_.end()) {
         ++known->times;

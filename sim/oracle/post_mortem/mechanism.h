@@ -32,6 +32,7 @@ namespace brokersim {
     X(segment_misnamed, "the entries are in a file that lacks the name of their segment")          \
     X(boot_name_not_synced, "recovery created a segment, and no sync covers its name")             \
     X(name_not_synced, "the log rolled to a segment, and no sync covers its name")                 \
+    X(segment_cut_short, "a segment has lost the end that its successor continues")                \
     X(frontier_ahead, "a frame states that the log is durable beyond the last sync")               \
     X(cache_trusted, "recovery counts frames as durable that are only in the page cache")          \
     X(sealed_segment_not_synced, "the log rolled, and no sync covers the end of the old segment")  \
@@ -49,6 +50,8 @@ namespace brokersim {
     /* Counting */                                                                                 \
     X(new_disk_counted_as_old, "a broker on a new disk counts as the member that it was")          \
     X(vote_of_earlier_term, "a candidate counts a vote of an earlier term")                        \
+    X(reply_of_earlier_term, "a leader counts a reply of an earlier term")                         \
+    X(elected_without_quorum, "a candidate leads without the votes of a quorum")                   \
     X(joint_quorum_miscounted, "a leader miscounts the two majorities of a joint configuration")   \
     X(leader_counts_itself_early, "a leader counts its own copy before it is stored")              \
     X(half_counted_as_majority, "a leader takes half of the voters for a majority")                \
@@ -86,6 +89,7 @@ namespace brokersim {
     X(request_deadline_late, "a broker sets a later deadline than the producer's timeout")         \
     X(admitted_bytes_leak, "a broker holds admitted bytes without a request that they belong to")  \
     X(snapshot_never_arrives, "a leader sends chunks of a snapshot without end")                   \
+    X(compaction_outruns_follower, "a leader compacts what a follower is about to need")           \
     X(damage_met_again, "a broker stops at damage after each start, and no recovery finds it")     \
     X(lost_disk_stays_member, "the members still name a disk that was replaced")                   \
     X(follower_not_repaired, "a leader hears a follower that lacks entries, and never repairs it") \
@@ -98,9 +102,9 @@ namespace brokersim {
     X(appended_again, "a leader appends a batch a second time")                                    \
     X(producer_clock_ahead, "the clock that expires producers is ahead of the log's marks")        \
     X(producer_forgotten_early, "a table forgets producers although it has room for them")         \
-    X(mistaken_for_duplicate, "a leader answers a batch that its log lacks as a duplicate")        \
     X(first_batch_skipped, "a leader accepts a producer that does not begin at sequence 0")        \
     X(old_epoch_accepted, "a leader accepts a batch of a fenced producer epoch")                   \
+    X(mistaken_for_duplicate, "a leader answers a batch that its log lacks as a duplicate")        \
     X(epoch_begins_late, "a leader accepts a new epoch that does not begin at sequence 0")         \
     X(sequence_skipped, "a leader accepts a batch although the one before it is missing")          \
     X(last_batch_repeated, "a leader accepts a retry of the producer's last batch as new")         \
@@ -118,6 +122,7 @@ namespace brokersim {
     X(large_batch_left_out, "a leader leaves out a first batch that exceeds the fetch's limit")    \
     X(fetch_offset_misplaced, "a leader looks for the offset of a fetch in the wrong entry")       \
     X(deleted_record_found, "a look-up by time finds a record below the log start")                \
+    X(append_time_ignored, "a look-up by time ignores that a batch has its append time")           \
     X(wrong_record_of_batch, "a look-up by time finds the right batch, and a wrong record in it")  \
     X(wrong_answer_by_time, "a look-up by time returns a wrong offset or timestamp")
 // clang-format on

@@ -30,8 +30,8 @@ bool is_about_contents(const Breach& breach) {
 }
 
 bool is_about_producers(const Breach& breach) {
-    return breach.is_any_of(
-        {"B3", "B9", "B9.refused", "R22.producers", "DUPLICATE", "PRODUCER_REORDER"});
+    return breach.is_any_of({"B3", "B9", "B9.refused", "B10", "R22.producers",
+                             "ACK_OFFSET_MISMATCH", "DUPLICATE", "PRODUCER_REORDER"});
 }
 
 /// A graceful stop has not left a whole log with its mark.
@@ -135,7 +135,7 @@ Mechanisms PostMortem::on_any_broker(const Breach& breach,
 
 Mechanisms PostMortem::of_whole_cluster(const Breach& breach) const {
     Mechanisms found = on_any_broker(breach, &garbled_hard_state);
-    if (found.empty() && is_about_contents(breach)) {
+    if (found.empty() && (is_about_contents(breach) || breach.id == "CHECK")) {
         found = on_any_broker(breach, &missed_damage);
     }
     if (found.empty() && is_about_producers(breach)) {
@@ -153,7 +153,9 @@ Mechanisms PostMortem::of_standstill(const Breach& breach) const {
     };
     or_ask(&overdue_timer, {"L5", "L5.work"});
     or_ask(&endless_snapshot, {"L5", "L5.work"});
-    or_ask(&leaked_bytes, {breach.id});
+    if (breach.id != "L7") {  // a stalled disk holds the bytes of requests that have expired
+        or_ask(&leaked_bytes, {breach.id});
+    }
     or_ask(&recurring_damage, {breach.id});
     or_ask(&lost_member, {"L3"});
     or_ask(&lagging_follower, {"L2", "L3", "L9"});

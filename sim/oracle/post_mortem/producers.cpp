@@ -35,8 +35,13 @@ Mechanisms table_difference(const ProducerState& table, const ProducerState& fol
     if (base != nullptr && base->producers().empty()) {
         return {Mechanism::snapshot_lacks_producers};
     }
-    bool const lacks_one = std::ranges::any_of(
-        fold.producers(), [&](const auto& producer) { return !table.knows(producer.first); });
+    // A producer that the table had lost may have come back with its later batches.
+    bool const lacks_one = std::ranges::any_of(fold.producers(), [&](const auto& producer) {
+        auto const known = table.producers().find(producer.first);
+        return known == table.producers().end() ||
+               (known->second.last() == producer.second.last() &&
+                known->second.known() < producer.second.known());
+    });
     return {lacks_one ? Mechanism::producer_not_restored : Mechanism::table_not_rolled_back};
 }
 

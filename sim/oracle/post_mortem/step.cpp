@@ -39,6 +39,12 @@ bool is_from_new_disk(const Handled& handled) {
                        [&](const broker::Member& member) { return member.id == sender.id; });
 }
 
+/// Whether a leader handles a reply to an append of one of its earlier terms.
+bool is_late_reply(const Handled& handled) {
+    return handled.message.kind == raft::MessageKind::append_reply && handled.replica->leads() &&
+           handled.message.term < handled.replica->raft().term();
+}
+
 /// A leader has committed the entry without a quorum (R7), or has not although it has one (R20).
 Mechanisms miscount(const raft::Raft& leader, std::uint32_t node, LogIndex index, bool committed) {
     const auto* const role = std::get_if<raft::Leader>(&leader.role());
@@ -155,6 +161,15 @@ bool omits_recent_follower(const Evidence& evidence, const Scene& scene) {
     });
 }
 
+/// Whether the broker leads a partition in a term of which it has committed no entry yet.
+bool leads_without_own_commit(const Evidence& evidence, const Scene& scene) {
+    return std::ranges::any_of(evidence.topics.partitions(), [&](const auto& info) {
+        const broker::Replica* const replica = scene.serving(info.id);
+        return replica != nullptr && replica->leads() &&
+               replica->raft().log().term_at(replica->raft().commit()) != replica->raft().term();
+    });
+}
+
 /// A CHECK has failed. The node is in the middle of a step, so this looks at little of it.
 Mechanisms broken_step(const Evidence& evidence, const Scene& scene) {
     if (Handled const handled = handled_by(scene); handled.replica != nullptr) {
@@ -163,7 +178,8 @@ Mechanisms broken_step(const Evidence& evidence, const Scene& scene) {
             .add_if(kind == raft::MessageKind::append &&
                         commits_other_entry(evidence, *handled.replica),
                     Mechanism::commit_by_append)
-            .add_if(kind == raft::MessageKind::snapshot, Mechanism::install_breaks_down);
+            .add_if(kind == raft::MessageKind::snapshot, Mechanism::install_breaks_down)
+            .add_if(is_late_reply(handled), Mechanism::reply_of_earlier_term);
     }
     const std::optional<DiskAnswers::Read>& read = scene.disk->faults().answers.last_read;
     return std::get_if<broker::DiskDone>(scene.event) != nullptr && read
@@ -204,9 +220,12 @@ Mechanisms wrong_step(const Evidence& evidence, const Scene& scene, const Breach
             breach.is_any_of({"R7", "R12", "R26.votes", "L5.repeats", "B19.omitted"})) {
             return {Mechanism::new_disk_counted_as_old};
         }
+        if (is_late_reply(handled) && breach.is_any_of({"R7", "R12", "L5.repeats"})) {
+            return {Mechanism::reply_of_earlier_term};
+        }
         // MessageRules knows the late votes before this one, which has made the node a leader.
         if (breach.id == "R26.votes" && handled.message.term < handled.replica->raft().term()) {
-            return {Mechanism::vote_of_earlier_term};
+            return {Mechanism::vote_of_earlier_term, Mechanism::elected_without_quorum};
         }
         if (breach.id == "R6" && !handled.replica->leads()) {
             return Mechanisms{}
@@ -223,6 +242,9 @@ Mechanisms wrong_step(const Evidence& evidence, const Scene& scene, const Breach
     }
     if (breach.id == "B19.omitted" && omits_recent_follower(evidence, scene)) {
         return {Mechanism::follower_not_counted};
+    }
+    if (breach.is_any_of({"B18.few", "B18.overdue"}) && leads_without_own_commit(evidence, scene)) {
+        return {Mechanism::old_watermark_shown};
     }
     if (breach.id == "R16.term") {
         return term_claimed_durable(evidence, scene, breach.partition);

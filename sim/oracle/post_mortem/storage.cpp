@@ -239,24 +239,27 @@ bool claims_torn_tail(const Segment& segment, const DiskFile& file) {
 }
 
 /// What makes files look damaged to a recovery although they read as they were written.
-std::optional<Mechanism> flaw_of(const ReplicaFiles& files, const FileContents& contents) {
+Mechanisms flaw_of(const ReplicaFiles& files, const FileContents& contents) {
     std::vector<const Segment*> const chain = files.durable_chain();  // the oldest first
     if (chain.empty()) {
-        return std::nullopt;
+        return {};
     }
     const BaseFile* const base = files.newest_base(true);
     if (base != nullptr && !base->installed &&
         chain.front()->header.first_index > base->index.next()) {
-        return Mechanism::live_segment_removed;
+        return {Mechanism::live_segment_removed};
     }
     for (std::size_t i = 1; i < chain.size(); ++i) {
         if (chain[i]->header.previous_length > end_of(*chain[i - 1])) {
-            return Mechanism::frames_behind_gap;
+            // The files do not tell why the log took that end for durable.
+            return {Mechanism::segment_cut_short, Mechanism::frontier_ahead,
+                    Mechanism::cache_trusted, Mechanism::sealed_segment_not_synced,
+                    Mechanism::frames_behind_gap};
         }
     }
     bool const is_claimed = frontier_is_ahead(*chain.back()) ||
                             claims_torn_tail(*chain.back(), contents.at(chain.back()->inode));
-    return is_claimed ? std::optional{Mechanism::frontier_ahead} : std::nullopt;
+    return Mechanisms{}.add_if(is_claimed, Mechanism::frontier_ahead);
 }
 
 /// The replicas of the broker whose logs are in use.
@@ -288,9 +291,10 @@ Mechanisms false_claim(const Evidence& evidence, const Scene& scene) {
 
 Mechanisms flawed_files(const Evidence& evidence, const Scene& scene) {
     for (const broker::PartitionInfo& info : evidence.topics.partitions()) {
-        if (std::optional<Mechanism> const flaw = flaw_of(
-                evidence.truth.files(scene.number, info.id), scene.disk->files().contents())) {
-            return {*flaw};
+        Mechanisms const flaw =
+            flaw_of(evidence.truth.files(scene.number, info.id), scene.disk->files().contents());
+        if (!flaw.empty()) {
+            return flaw;
         }
     }
     return {};

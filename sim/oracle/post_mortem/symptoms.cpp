@@ -4,8 +4,12 @@
 namespace brokersim {
 
 void add_symptom(std::vector<Symptom>& symptoms, std::string_view rule,
-                 const Mechanisms& mechanisms) {
+                 const Mechanisms& mechanisms, std::uint64_t event) {
     for (Symptom& symptom : symptoms) {
+        if (event != 0 && symptom.event == event && symptom.mechanisms.empty()) {
+            symptom.mechanisms = mechanisms;
+            symptom.at_first = mechanisms;
+        }
         if (Mechanisms const both = symptom.mechanisms & mechanisms; !both.empty()) {
             symptom.mechanisms = both;
             return;
@@ -14,7 +18,7 @@ void add_symptom(std::vector<Symptom>& symptoms, std::string_view rule,
             return;
         }
     }
-    symptoms.push_back(Symptom{std::string{rule}, mechanisms, mechanisms});
+    symptoms.push_back(Symptom{std::string{rule}, mechanisms, mechanisms, event});
 }
 
 }  // namespace brokersim
