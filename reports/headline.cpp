@@ -79,15 +79,17 @@ std::string worst_client_damage(const Judgement& judgement) {
 }
 
 std::string client_headline(const Judgement& judgement, RunIs run) {
-    if (std::string damage = client_damage(judgement); !damage.empty()) {
-        return damage;
+    constexpr std::string_view stuck = "the cluster did not recover";
+    if (std::string const damage = client_damage(judgement); !damage.empty()) {
+        return run == RunIs::stuck ? fmt::format("{}; {}", damage, stuck) : damage;
     }
-    if (std::string legal = legal_damage(judgement); !legal.empty()) {
-        return legal;
+    std::string harmless = legal_damage(judgement);
+    if (harmless.empty()) {
+        bool const is_proven = run == RunIs::sound && judgement.count(Code::unseen) == 0;
+        harmless = is_proven ? "no acknowledged message lost or doubled"
+                             : "no client saw a message lost or doubled";
     }
-    bool const is_proven = run == RunIs::sound && judgement.count(Code::unseen) == 0;
-    return is_proven ? "no acknowledged message lost or doubled"
-                     : "no client saw a message lost or doubled";
+    return run == RunIs::stuck ? fmt::format("{}; {}", stuck, harmless) : harmless;
 }
 
 }  // namespace brokersim::reports

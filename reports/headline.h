@@ -14,12 +14,13 @@ std::string client_damage(const Judgement& judgement);
 /// Only the most serious kind.
 std::string worst_client_damage(const Judgement& judgement);
 
-/// Whether an invariant is broken, of which clients may have seen nothing.
-enum class RunIs : std::uint8_t { sound, broken };
+/// broken: an invariant is, of which clients may have seen nothing. stuck: the cluster did not
+/// recover once the faults had ended.
+enum class RunIs : std::uint8_t { sound, broken, stuck };
 
 /// The same, and a sentence if the judge found no anomaly: "61 messages lost legally", "no
 /// acknowledged message lost or doubled", or, if the run is broken or a message was never read, "no
-/// client saw a message lost or doubled".
+/// client saw a message lost or doubled". A stuck run says so, too.
 std::string client_headline(const Judgement& judgement, RunIs run);
 
 }  // namespace brokersim::reports

@@ -244,11 +244,14 @@ std::string annotations(const Summary& summary) {
 }
 
 std::string closing_text(const Summary& summary, std::string_view folder) {
-    std::string text = fmt::format(
-        "{} seeds in {} chunks: {} pass, {} fail, {} void, {} inconclusive; {} chunks ran twice, "
-        "{} differences\n",
-        summary.seeds, summary.chunks, summary.passed, summary.failed, summary.voided,
-        summary.inconclusive, summary.rechecked, summary.differences.size());
+    std::string text =
+        summary.seeds == 0 && !summary.canaries.empty()
+            ? "only canaries ran"
+            : fmt::format("{} seeds in {} chunks: {} pass, {} fail, {} void, {} inconclusive",
+                          summary.seeds, summary.chunks, summary.passed, summary.failed,
+                          summary.voided, summary.inconclusive);
+    broker::append_text(text, "; {} chunks ran twice, {} differences\n", summary.rechecked,
+                        summary.differences.size());
     text += never_sent_text(summary);
     if (!summary.manifest.note.empty()) {
         text += summary.manifest.note + "\n";

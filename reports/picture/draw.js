@@ -67,6 +67,13 @@ class Drawing {
         this.svg.append(made);
         return made;
     }
+    /// The attributes of a label of about `length` that begins at x, or else ends at the right
+    /// edge: the font decides its true length. `left` is where it probably begins.
+    place(x, length) {
+        const edge = this.layout.width - 2;
+        return x + length * 1.2 <= edge ? {left: x, at: {x}}
+            : {left: edge - length, at: {x: edge, "text-anchor": "end"}};
+    }
     flush() {
         for (const [style, shapes] of this.paths) {
             this.add("path", {class: style, d: shapes.join("")});
@@ -200,17 +207,17 @@ class Drawing {
             if (!ends.has(one.node)) {
                 ends.set(one.node, [0, 0, 0]);
             }
-            const left = Math.min(x - 3, this.layout.width - word.length * 7);
+            const {left, at} = this.place(x - 3, word.length * 7);
             const row = freeRow(ends.get(one.node), left - 1, left + 3 + word.length * 7);
             if (row >= 0) {
-                this.add("text", {class: over ? "word bad-text" : "word", x: left,
+                this.add("text", {class: over ? "word bad-text" : "word", ...at,
                     y: y(one.node) + 24 + row * 12}, word);
             }
         }
     }
 
     violations(moments) {
-        const {top, lanes, y, width} = this.layout;
+        const {top, lanes, y} = this.layout;
         const ends = [0, 0, 0];
         for (const one of moments) {
             if (!this.shows(one.at, one.at)) {
@@ -229,16 +236,16 @@ class Drawing {
             const label = name + (first ? " broken" : "") +
                 (other ? ` in ${this.run.partitions[one.partition]}` : "");
             const length = label.length * (first ? 8.6 : 7.5);
-            const left = Math.min(x + 3, width - length);
+            const {left, at} = this.place(x + 3, length);
             const row = freeRow(ends, left, left + length);
             if (row >= 0) {
-                group.append(element("text", {x: left, y: 12 + row * 13}, label));
+                group.append(element("text", {...at, y: 12 + row * 13}, label));
             }
         }
     }
 
     phases(moments) {
-        const {lanes, width} = this.layout;
+        const {lanes} = this.layout;
         const ends = [0];
         for (const one of moments) {
             if (!this.shows(one.at, one.at)) {
@@ -246,9 +253,9 @@ class Drawing {
             }
             const x = this.x(one.at);
             this.add("path", {class: "grid", d: `M${x},${this.layout.top}V${lanes - 30}`});
-            const left = Math.min(x + 3, width - one.text.length * 7);
+            const {left, at} = this.place(x + 3, one.text.length * 7);
             if (freeRow(ends, left, left + one.text.length * 7) >= 0) {
-                this.add("text", {class: "soft", x: left, y: lanes - 24}, one.text);
+                this.add("text", {class: "soft", ...at, y: lanes - 24}, one.text);
             }
         }
     }
@@ -270,7 +277,7 @@ class Drawing {
 
     /// Bars below the lanes, those with an effect first; returns the height of the drawing.
     faults(rows) {
-        const {gutter, right, lanes, width} = this.layout;
+        const {gutter, right, lanes} = this.layout;
         const last = this.run.numbers.length - 1;
         const endOf = (fault) => (fault.until < 0 && fault.effective ? last
             : Math.max(fault.until, fault.at));
@@ -283,7 +290,7 @@ class Drawing {
             const end = Math.max(Math.min(this.x(endOf(fault)), right), left + 4);
             const text = [fault.kind, ...fault.nodes.map((n) => `n${n}`)].join(" ") +
                 (fault.effective ? "" : ", without effect");
-            const x = Math.min(left + 8, width - text.length * 6.6);
+            const {left: x, at} = this.place(left + 8, text.length * 6.6);
             const range = [Math.min(left, x), Math.max(end, x + text.length * 6.6) + 4];
             let row = taken.findIndex((ranges) =>
                 ranges.every(([from, to]) => to < range[0] || from > range[1]));
@@ -296,7 +303,7 @@ class Drawing {
             const y = lanes + 4 + row * 18;
             this.add("rect", {class: fault.effective ? "fault" : "fault idle", x: left, y,
                 width: end - left, height: 12});
-            this.add("text", {class: "fault-name", x, y: y + 10}, text);
+            this.add("text", {class: "fault-name", ...at, y: y + 10}, text);
         }
         if (rest > 0) {
             this.add("text", {class: "soft", x: gutter, y: lanes + 14 + rows * 18},

@@ -4,7 +4,6 @@
 #include "files/write_file.h"
 #include "reports/escape.h"
 #include "reports/explain.h"
-#include "reports/headline.h"
 #include "reports/lanes.h"
 #include "reports/run_page.h"
 #include "scenarios/writer.h"
@@ -127,8 +126,7 @@ std::string page_of(const BundleOf& of, const RunResult& result, const reports::
     if (result.verdict == RunVerdict::fail) {
         story = failure_story(result, timeline);
     }
-    auto const run = result.violated.empty() ? reports::RunIs::sound : reports::RunIs::broken;
-    std::string const damage = result.judged ? reports::client_headline(result.judgement, run) : "";
+    std::string const damage = result.judged ? headline_of(result) : "";
     bool const is_harmless = result.judged && result.judgement.anomalies.empty();
     return reports::run_page(reports::RunPage{repro, timeline, result.diagnosis, story,
                                               report_text(result), subject, damage, extras.futures,

@@ -368,6 +368,14 @@ std::string void_commands(const std::string& bundle, const std::string& path, st
         program_call(), bundle.empty() ? run : reports::shell_quoted(bundle), run);
 }
 
+std::string headline_of(const RunResult& result) {
+    using reports::RunIs;
+    RunIs const run = result.stuck              ? RunIs::stuck
+                      : result.violated.empty() ? RunIs::sound
+                                                : RunIs::broken;
+    return reports::client_headline(result.judgement, run);
+}
+
 std::string verdict_text(const RunResult& result) {
     std::string text;
     std::string verdict{name_of(result.verdict)};
@@ -386,8 +394,7 @@ std::string verdict_text(const RunResult& result) {
         broker::append_text(text, "  {}\n", reason);
     }
     if (result.judged && result.verdict != RunVerdict::void_run) {
-        auto const run = result.violated.empty() ? reports::RunIs::sound : reports::RunIs::broken;
-        broker::append_text(text, "  {}\n", reports::client_headline(result.judgement, run));
+        broker::append_text(text, "  {}\n", headline_of(result));
     }
     text += excess_text(result);
     constexpr std::size_t shown_max = 3;

@@ -16,6 +16,9 @@ std::string seed_line(const RunResult& result, std::uint64_t scenario_hash);
 /// effect, and the probes of every broker, including those that stayed at 0.
 std::string report_text(const RunResult& result);
 
+/// What the clients lost, in one line. Requires a run that was judged.
+std::string headline_of(const RunResult& result);
+
 /// A run in a few lines: verdict, what clients lost, the violated rules, and why.
 std::string verdict_text(const RunResult& result);
 

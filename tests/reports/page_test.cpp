@@ -301,6 +301,15 @@ TEST_CASE("the headline counts what clients saw") {
     CHECK(worst_client_damage(judgement) == "2 acknowledged messages lost");
 }
 
+TEST_CASE("the headline says that a cluster did not recover, after any loss") {
+    Judgement judgement;
+    CHECK(client_headline(judgement, RunIs::stuck) ==
+          "the cluster did not recover; no client saw a message lost or doubled");
+    judgement.anomalies = {Finding{Code::lost_acked, {}}};
+    CHECK(client_headline(judgement, RunIs::stuck) ==
+          "1 acknowledged message lost; the cluster did not recover");
+}
+
 TEST_CASE("the headline denies no loss that is legal or unproven") {
     Judgement judgement;
     judgement.notes = {Finding{Code::unseen, {}}};

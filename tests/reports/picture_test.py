@@ -220,6 +220,23 @@ class Standstill(unittest.TestCase):
         self.assertIn("broken rule L2", seen[1])
         self.assertIn(seen[2], ("sent", "received"))
 
+    def test_the_headline_says_so(self):
+        self.assertIn("the cluster did not recover", see(self.page, "return text('h1');"))
+
+    def test_no_label_is_cut_at_the_right_edge(self):
+        seen = see(self.page, """
+            const beyond = [];
+            for (const key of ["f", "0", "End"]) {
+                press(key);
+                const svg = document.querySelector(".canvas svg");
+                beyond.push(...[...svg.querySelectorAll("text")].filter((one) =>
+                    one.getBBox().x + one.getBBox().width > svg.viewBox.baseVal.width
+                ).map((one) => one.textContent));
+            }
+            return beyond;
+        """, width=500)
+        self.assertEqual(seen, [])
+
     def test_a_fault_that_is_over_has_an_end(self):
         data, _ = data_of(self.page)
         resets = [one for one in data["faults"] if one["kind"] == "reset" and one["effective"]]
