@@ -1,81 +1,87 @@
-"""How well a campaign tells bugs apart: every planted bug in one and the same swarm.
+"""How well a campaign tells bugs apart: every planted bug in one and the same mix of swarms.
 
-  grouping.py BROKERSIM [--scenario quick-swarm] [--seeds 300] [--failures 30] [--jobs 2]
-              [--seed N] [--patience 60] [--bugs NAME,..] [--keep FILE] [--read FILE]
+  grouping.py BROKERSIM [--swarms quick-swarm,..] [--failures 30] [--seed N] [--patience 300]
+              [--jobs 2] [--bugs NAME,..] [--keep FILE] [--read FILE]
 
-A bug that fails too rarely in the swarm gets the rest of its failures from its own scenario. Each
-of the two has --patience seconds at most. Prints a line per bug with its first symptoms, then the
-figures for lists by signature, group, symptom and bug, without the name of the plant. --keep stores
-the failures as JSON lines; --read takes them instead of running anything.
-Needs the ninja targets `mutants` and `brokersim_bugs`.
+The swarms take turns with equal numbers of seeds, until the bug has its failures or --patience
+seconds are over. Once it has three, the swarms that found none in 32 seeds or more drop out. Prints
+a line per bug with its first symptoms, then the figures for lists by signature, group, symptom and
+bug, without the name of the plant. --keep stores the failures as JSON lines; --read takes them
+instead of running anything. Needs the ninja targets `mutants` and `brokersim_bugs`.
 """
 
 import argparse
 import collections
 import concurrent.futures
 import json
+import math
 import os
 import pathlib
 import re
 import subprocess
 import sys
 import tempfile
-import threading
+import time
 
 TOP = pathlib.Path(__file__).resolve().parents[2]
 NOT_PLAYED = {2, 3, 5, 70, 75, 77}  # exit codes
+SWARMS = "quick election membership old-leader producer reading recovery snapshot".split()
+TURN_MIN, TURN_MAX = 4, 64  # seeds
+DROP_AFTER_FAILURES, DROP_AFTER_SEEDS = 3, 32
 
 
-def scenario_text(folder, base, bug):
-    """A scenario that plants one bug in the swarm."""
-    return json.dumps({
-        "format": 1, "name": "grouping", "why": "Measures signatures.",
-        "extends": os.path.relpath(base, folder), "plant": [bug],
+def write_scenario(folder, swarm, bug):
+    """Writes a scenario that plants one bug in a swarm, and returns its path."""
+    path = folder / swarm.name
+    path.write_text(json.dumps({
+        "format": 1, "name": swarm.stem, "why": "Measures signatures.",
+        "extends": os.path.relpath(swarm, folder), "plant": [bug],
         "run": {"wall_limit": "2s"},
-        "expect": {"holds": None, "violates": "safety", "sometimes": None}})
+        "expect": {"holds": None, "violates": "safety", "sometimes": None}}))
+    return path
 
 
-def header_of(name, key):
-    """A value in the header of a planted bug's patch."""
+def id_of(name):
+    """The id in the header of a planted bug's patch."""
     patch = (TOP / "faults/mutants" / f"{name}.patch").read_text()
-    return re.search(rf"^# {key}: (\S+)", patch, flags=re.MULTILINE).group(1)
+    return re.search(r"^# id: (\S+)", patch, flags=re.MULTILINE).group(1)
 
 
-def failures_in(scenario, program, most, options):
-    """The --json lines of the first failing seeds of a scenario."""
-    seeds = ["--seeds", str(options.seeds), *(["--seed", options.seed] if options.seed else [])]
-    found = []
-    with tempfile.TemporaryDirectory(prefix="brokersim-grouping-") as out, subprocess.Popen(
-            [program, "run", scenario, *seeds, "--json", "-q", "--out", out], text=True,
-            stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as run:
-        patience = threading.Timer(options.patience, run.kill)
-        patience.start()
-        for line in run.stdout:
-            seed = json.loads(line) if line.endswith("\n") else {}  # a kill can cut the last one
-            if seed.get("type") == "seed" and seed["verdict"] == "fail":
-                found.append(seed)
-            if len(found) == most:
-                run.kill()
-                break
-        patience.cancel()
+def take_turn(program, scenario, seed, seeds):
+    """(place in the turn, --json line) of each failing seed."""
+    run = subprocess.run([program, "run", scenario, "--seed", str(seed), "--seeds", str(seeds),
+                          "--json", "-q", "--out", scenario.parent / "out"],
+                         text=True, capture_output=True, check=False)
     if run.returncode in NOT_PLAYED:
-        raise RuntimeError(f"{program.name} run {scenario}: exit code {run.returncode}")
-    return found
+        raise RuntimeError(f"{program.name} run {scenario.stem}: exit code {run.returncode}")
+    played = [line for line in map(json.loads, run.stdout.splitlines()) if line["type"] == "seed"]
+    return [(place, {**line, "swarm": scenario.stem})
+            for place, line in enumerate(played) if line["verdict"] == "fail"]
 
 
-def failures_of(program, swarm, options):
-    """(name, failures) of one bug. Each failure says whether the swarm found it."""
+def failures_of(program, swarms, options):
+    """(name, the first failures) of one bug. Each has its swarm, and the seeds played by then."""
     name = program.name.removeprefix("brokersim-")
+    found = []
+    each = 0  # seeds of every swarm that is left
+    played = 0
+    end = time.monotonic() + options.patience
     with tempfile.TemporaryDirectory(prefix="brokersim-grouping-") as folder:
-        scenario = pathlib.Path(folder).resolve() / "grouping.json"
-        scenario.write_text(scenario_text(scenario.parent, swarm, header_of(name, "id")))
-        found = [{**seed, "in_swarm": True}
-                 for seed in failures_in(scenario, program, options.failures, options)]
-    if len(found) < options.failures:
-        own = TOP / "scenarios/library" / header_of(name, "scenario")
-        found += [{**seed, "in_swarm": False}
-                  for seed in failures_in(own, program, options.failures - len(found), options)]
-    return name, found
+        left = [write_scenario(pathlib.Path(folder).resolve(), swarm, id_of(name))
+                for swarm in swarms]
+        while len(found) < options.failures and time.monotonic() < end:
+            needed = math.ceil((options.failures - len(found)) * each / max(len(found), 1))
+            seeds = max(TURN_MIN, min(needed, each, TURN_MAX))
+            failed = [failure for scenario in left
+                      for failure in take_turn(program, scenario, options.seed + each, seeds)]
+            each += seeds
+            played += seeds * len(left)
+            found += [{**line, "played": played}
+                      for _, line in sorted(failed, key=lambda failure: failure[0])]
+            if len(found) >= DROP_AFTER_FAILURES and each >= DROP_AFTER_SEEDS:
+                left = [scenario for scenario in left
+                        if any(line["swarm"] == scenario.stem for line in found)]
+    return name, found[:options.failures]
 
 
 def without_plant(name):
@@ -102,11 +108,12 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("program", type=pathlib.Path)
-    parser.add_argument("--scenario", default="quick-swarm")
-    parser.add_argument("--seeds", type=int, default=300)
+    parser.add_argument("--swarms", type=lambda names: names.split(","),
+                        default=[f"{name}-swarm" for name in SWARMS])
     parser.add_argument("--failures", type=int, default=30)
-    parser.add_argument("--seed", help="from which the seeds are derived")
-    parser.add_argument("--patience", type=float, default=60)
+    parser.add_argument("--seed", type=lambda text: int(text, 0), default=0,
+                        help="from which the seeds are derived")
+    parser.add_argument("--patience", type=float, default=300)
     parser.add_argument("--bugs", type=lambda names: names.split(","), help="only these")
     parser.add_argument("--jobs", type=int, default=2)
     parser.add_argument("--keep", type=pathlib.Path)
@@ -118,29 +125,25 @@ def main():
             row = json.loads(line)
             found[row.pop("bug")].append(row)
     else:
-        base = next((TOP / "scenarios/library").rglob(f"{options.scenario}.json"), None)
+        swarms = [next((TOP / "scenarios/library").rglob(f"{name}.json"), None)
+                  for name in options.swarms]
         programs = sorted((options.program.resolve().parent / "mutants").glob("brokersim-*"))
         if options.bugs:
             programs = [path for path in programs
                         if path.name.removeprefix("brokersim-") in options.bugs]
-        if base is None or not programs:
+        if None in swarms or not programs:
             sys.exit("grouping: no such scenario, or the planted bugs are not built")
         with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
-            found = dict(pool.map(lambda path: failures_of(path, base, options), programs))
+            found = dict(pool.map(lambda path: failures_of(path, swarms, options), programs))
     if options.keep:
         options.keep.write_text("".join(json.dumps({"bug": bug, **seed}) + "\n"
                                         for bug, seeds in found.items() for seed in seeds))
-    in_swarm = {bug: [seed for seed in seeds if seed["in_swarm"]] for bug, seeds in found.items()}
     for bug, seeds in sorted(found.items()):
-        print(f"{bug:<42} {len(seeds):>3} failures, {len(in_swarm[bug]):>3} in the swarm  " +
-              ", ".join(f"{symptom} {count}"
-                        for symptom, count in first_symptoms(seeds).most_common(3)))
-    print(f"bugs with {options.failures} failures in the swarm:")
-    print_figures(options.program, {bug: seeds for bug, seeds in in_swarm.items()
-                                    if len(seeds) >= options.failures})
-    print("bugs with any failure in the swarm:")
-    print_figures(options.program, in_swarm)
-    print("all bugs, with the failures of their own scenarios:")
+        print(f"{bug:<42} {len(seeds):>3} failures in {seeds[-1]['played'] if seeds else '-':>5} "
+              "seeds  " + ", ".join(f"{symptom} {count}"
+                                    for symptom, count in first_symptoms(seeds).most_common(3)))
+    short = [bug for bug, seeds in found.items() if len(seeds) < options.failures]
+    print(f"bugs with fewer than {options.failures} failures: {', '.join(short) or 'none'}")
     print_figures(options.program, found)
 
 
