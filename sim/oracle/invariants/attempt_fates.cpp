@@ -73,8 +73,10 @@ void AttemptFates::on_answer(std::uint32_t node, const RequestTag& tag, KafkaErr
     // Answered from what had been appended before: by its offset B5 and R16 hold it to that (B9).
     violations_.checked(Rule::b9, success && !attempt.accepted ? 1 : 0);
     if ((success && !stored) || (definitely_not_appended(error) && !refused)) {
-        violations_.by(
-            Mechanisms{}.add_if(success && is(Fate::appended), Mechanism::success_before_commit));
+        violations_.by(Mechanisms{}
+                           .add_if(success && is(Fate::appended), Mechanism::success_before_commit)
+                           .add_if(success && (is(Fate::unknown) || is(Fate::not_appended)),
+                                   Mechanism::failure_answered_as_success));
         violations_.add(success ? "B14.success" : "B14.refusal", node, [&] {
             return fmt::format("n{} answered an attempt with {}; {} its fate is {}", node,
                                broker::protocol::name_of(error),

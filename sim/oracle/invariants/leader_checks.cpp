@@ -73,6 +73,9 @@ void LeaderChecks::on_delivered(std::uint32_t node, const broker::Replica& leade
     broker::Member const from{reply.from, reply.from_disk};
     if (reply.term < leader.raft().term()) {
         contact_.on_late_answer(node, leader, from);
+        if (reply.kind == broker::raft::MessageKind::append_reply && reply.to.value() == node) {
+            messages_.on_late_append_reply(leader.partition(), reply);
+        }
     }
     // A leader need not remember what others than its members confirm.
     if (reply.term != leader.raft().term() || reply.to.value() != node ||

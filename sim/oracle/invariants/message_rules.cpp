@@ -85,8 +85,10 @@ void MessageRules::on_datagram(std::uint32_t node, ByteSpan datagram, Time now) 
     switch (message.kind) {
         case MessageKind::vote_reply:
             if (!message.reject && (durable.term != message.term || durable.vote != message.to)) {
-                violations_.by(Mechanisms{}.add_if(durable.term > message.term,
-                                                   Mechanism::vote_after_its_term));
+                violations_.by(
+                    durable.term > message.term
+                        ? Mechanisms{Mechanism::vote_after_its_term}
+                        : early_term(message).add_if(true, Mechanism::vote_before_stored));
                 complain("R16.vote", "a vote that is not durable");
             }
             break;

@@ -35,6 +35,10 @@ public:
     void on_append_reply(PartitionId partition, const broker::raft::Message& reply, Time now) {
         appends_.on_reply(partition, reply, now);
     }
+    /// The same for a reply of an earlier term.
+    void on_late_append_reply(PartitionId partition, const broker::raft::Message& reply) {
+        appends_.on_late_reply(partition, reply);
+    }
     /// The node, which does not lead, has handled a candidate's request for its vote.
     void on_vote_request(std::uint32_t node, const broker::Replica& voter,
                          const broker::raft::Message& request);

@@ -96,7 +96,10 @@ void RepeatedAppends::on_append(PartitionId partition, const Message& append, Ti
     violations_.checked(Rule::l5);
     if (link.is_steady && (!link.refused_since || now < *link.refused_since + patience_)) {
         violations_.about(partition, append.index.next())
-            .by(Mechanisms{}.add_if(link.refused_since.has_value(), Mechanism::resent_at_rejection))
+            .by(Mechanisms{}
+                    .add_if(link.refused_since.has_value(), Mechanism::resent_at_rejection)
+                    .add_if(!link.refused_since && link.has_late_reply,
+                            Mechanism::reply_of_earlier_term))
             .add("L5.repeats", append.from.value(), [&] {
                 return fmt::format(
                     "n{} sends n{} the entries of {} from {} on again, {}", append.from.value(),
@@ -131,7 +134,13 @@ void RepeatedAppends::on_reply(PartitionId partition, const Message& reply, Time
         link.refused_since = link.refused_since.value_or(now);
     } else if (!link.is_steady && reply.index >= link.steady_at) {
         link.is_steady = true;
+        link.has_late_reply = false;
     }
+}
+
+void RepeatedAppends::on_late_reply(PartitionId partition, const Message& reply) {
+    row_of(followers_.at(reply.to.value(), partition), Member{reply.from, reply.from_disk})
+        .link.has_late_reply = true;
 }
 
 }  // namespace brokersim

@@ -30,6 +30,8 @@ public:
     void on_snapshot(PartitionId partition, const broker::raft::Message& snapshot);
     /// The leader has handled the reply.
     void on_reply(PartitionId partition, const broker::raft::Message& reply, Time now);
+    /// The leader has handled a reply of an earlier term, which must change nothing.
+    void on_late_reply(PartitionId partition, const broker::raft::Message& reply);
 
 private:
     /// From a leader to one follower.
@@ -42,6 +44,7 @@ private:
         bool is_steady = false;
         LogIndex steady_at;                 // .. namely up to here
         std::optional<Time> refused_since;  // since then: the first rejection
+        bool has_late_reply = false;        // since then, one of an earlier term
         LogIndex leader_end;                // the leader's log, at its last append
         std::uint32_t singles = 0;          // appends in a row of one entry, though it had more
     };

@@ -8,6 +8,12 @@ namespace {
 
 constexpr std::uint32_t heartbeats_max = 8;  // delayed replies arrive in bursts
 
+/// The broker has ignored Raft's limit, or else that limit is wrong in this way.
+Mechanisms early_compaction(const broker::Replica& leader, Mechanism of_limit) {
+    bool const is_beyond = leader.raft().log().start() > leader.raft().compactable();
+    return {is_beyond ? Mechanism::compaction_passes_limit : of_limit};
+}
+
 }  // namespace
 
 void SnapshotTransfers::on_reply(const broker::Replica& leader, const broker::raft::Message& reply,
@@ -80,7 +86,7 @@ void SnapshotTransfers::check_restart(std::uint32_t node, const broker::Replica&
     violations_.checked(Rule::l9);
     if (peer.progress.installing() && peer.progress.installs() == advance.snapshot &&
         now - advance.at < heartbeat_ && advance.heartbeats <= heartbeats_max) {
-        violations_.by({Mechanism::compaction_outruns_follower});
+        violations_.by(early_compaction(leader, Mechanism::snapshot_replaced));
         violations_.add("L9.restart", node, [&] {
             return fmt::format(
                 "n{} replaces the snapshot of {} that n{} is receiving, and discards {} "
@@ -99,7 +105,7 @@ void SnapshotTransfers::check_dropped(std::uint32_t node, const broker::Replica&
     violations_.checked(Rule::l9);
     if (leader.raft().log().start() > record->match && now - record->at < heartbeat_ &&
         record->heartbeats <= heartbeats_max) {
-        violations_.by({Mechanism::compaction_outruns_follower});
+        violations_.by(early_compaction(leader, Mechanism::tail_compacted));
         violations_.add("L9.dropped", node, [&] {
             return fmt::format(
                 "n{} compacts {} up to {}, though n{} is catching up after a snapshot and has just "

@@ -44,6 +44,7 @@ namespace brokersim {
     X(confirmed_at_write, "a broker confirms entries once they are written, before their sync")    \
     X(confirmed_ahead_of_log, "a broker confirms entries that its log has not stored yet")         \
     X(term_not_own, "a node sends a term that it has not reached")                                 \
+    X(vote_before_stored, "a node sends a vote before that vote is durable")                       \
     X(message_before_term, "a node sends a message before its term is durable")                    \
     X(message_before_log, "messages wait neither for their term nor for their entries")            \
     X(vote_after_its_term, "a node sends a vote after it has stored a later term")                 \
@@ -89,7 +90,9 @@ namespace brokersim {
     X(request_deadline_late, "a broker sets a later deadline than the producer's timeout")         \
     X(admitted_bytes_leak, "a broker holds admitted bytes without a request that they belong to")  \
     X(snapshot_never_arrives, "a leader sends chunks of a snapshot without end")                   \
-    X(compaction_outruns_follower, "a leader compacts what a follower is about to need")           \
+    X(compaction_passes_limit, "a broker compacts further than Raft allows it to")                 \
+    X(snapshot_replaced, "Raft lets a leader replace a snapshot that is being sent")               \
+    X(tail_compacted, "Raft lets a leader compact the entries behind a sent snapshot")             \
     X(damage_met_again, "a broker stops at damage after each start, and no recovery finds it")     \
     X(lost_disk_stays_member, "the members still name a disk that was replaced")                   \
     X(follower_not_repaired, "a leader hears a follower that lacks entries, and never repairs it") \
@@ -98,6 +101,7 @@ namespace brokersim {
     X(retry_acked_early, "a leader acknowledges a retry before its original is committed")         \
     X(ack_before_copies, "a leader acknowledges a batch before enough replicas store it")          \
     X(success_before_commit, "a broker answers acks=all with success after its own append")        \
+    X(failure_answered_as_success, "a broker answers with success what it has given up")           \
     X(appended_again_at_stop, "a broker that stops appends batches a second time")                 \
     X(appended_again, "a leader appends a batch a second time")                                    \
     X(producer_clock_ahead, "the clock that expires producers is ahead of the log's marks")        \

@@ -30,8 +30,8 @@ bool is_about_contents(const Breach& breach) {
 }
 
 bool is_about_producers(const Breach& breach) {
-    return breach.is_any_of({"B3", "B9", "B9.refused", "B10", "R22.producers",
-                             "ACK_OFFSET_MISMATCH", "DUPLICATE", "PRODUCER_REORDER"});
+    return breach.is_any_of({"B3", "B9", "B9.refused", "R22.producers", "ACK_OFFSET_MISMATCH",
+                             "DUPLICATE", "PRODUCER_REORDER"});
 }
 
 /// A graceful stop has not left a whole log with its mark.

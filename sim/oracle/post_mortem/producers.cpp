@@ -29,7 +29,10 @@ Mechanisms early_expiry(const Evidence& evidence, const Scene& scene) {
 
 Mechanisms table_difference(const ProducerState& table, const ProducerState& fold,
                             const ProducerState* base) {
-    if (table.producers().empty()) {
+    // A table whose clock has followed the log may have expired its last producer.
+    bool const has_followed = table.log_time_ms() == fold.log_time_ms() &&
+                              table.log_time_ms() > broker::partition::log_time_begin_ms;
+    if (table.producers().empty() && !has_followed) {
         return {Mechanism::producers_missing};
     }
     if (base != nullptr && base->producers().empty()) {

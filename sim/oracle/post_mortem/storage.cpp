@@ -117,8 +117,10 @@ Mechanism why_unwritten(const Missing& missing) {
         std::ranges::none_of(missing.files.segments, [&](const Segment& segment) {
             return segment.linked && segment.header.first_index <= missing.index;
         });
-    if (missing.is_compacted && lacks_beginning &&
-        missing.files.newest_base(missing.durably) == nullptr) {
+    bool const outran_base =
+        missing.files.newest_base(missing.durably) == nullptr ||
+        std::ranges::any_of(missing.files.early_removals, &EarlyRemoval::base_under_way);
+    if (missing.is_compacted && lacks_beginning && outran_base) {
         return Mechanism::segment_removed_early;
     }
     if (missing.replaces) {
@@ -241,13 +243,13 @@ bool claims_torn_tail(const Segment& segment, const DiskFile& file) {
 /// What makes files look damaged to a recovery although they read as they were written.
 Mechanisms flaw_of(const ReplicaFiles& files, const FileContents& contents) {
     std::vector<const Segment*> const chain = files.durable_chain();  // the oldest first
-    if (chain.empty()) {
-        return {};
-    }
     const BaseFile* const base = files.newest_base(true);
     if (base != nullptr && !base->installed &&
-        chain.front()->header.first_index > base->index.next()) {
+        (chain.empty() || chain.front()->header.first_index > base->index.next())) {
         return {Mechanism::live_segment_removed};
+    }
+    if (chain.empty()) {
+        return {};
     }
     for (std::size_t i = 1; i < chain.size(); ++i) {
         if (chain[i]->header.previous_length > end_of(*chain[i - 1])) {
