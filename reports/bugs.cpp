@@ -10,6 +10,11 @@
 namespace brokersim::reports {
 namespace {
 
+bool has_one(const std::vector<std::string>& names, const std::set<std::string>& wanted) {
+    return std::ranges::any_of(names,
+                               [&](const std::string& name) { return wanted.contains(name); });
+}
+
 struct Bug {
     std::string name;                                   // its most frequent first symptom
     std::map<std::string, std::size_t> first_symptoms;  // and their numbers of failures
@@ -32,16 +37,31 @@ struct Bug {
     }
     /// How many of its runs show one of these symptoms. loosely: or resemble one.
     [[nodiscard]] std::size_t showing(const std::set<std::string>& symptoms, bool loosely) const {
-        auto const has_one = [&](const std::vector<std::string>& names) {
-            return std::any_of(names.begin(), names.end(),
-                               [&](const std::string& name) { return symptoms.contains(name); });
-        };
         return static_cast<std::size_t>(
-            std::count_if(failures.begin(), failures.end(), [&](const SeedResult* seed) {
-                return has_one(seed->symptoms) || (loosely && has_one(seed->resembles));
+            std::ranges::count_if(failures, [&](const SeedResult* seed) {
+                return has_one(seed->symptoms, symptoms) ||
+                       (loosely && has_one(seed->resembles, symptoms));
             }));
     }
+    [[nodiscard]] std::size_t resembling(const std::set<std::string>& symptoms) const {
+        return static_cast<std::size_t>(std::ranges::count_if(
+            failures, [&](const SeedResult* seed) { return has_one(seed->resembles, symptoms); }));
+    }
 };
+
+/// Whether the runs of the large bug alone suggest that it causes the failures of the small one.
+bool is_variant(const Bug& large, const Bug& small) {
+    std::size_t const many = large.failures.size();
+    std::size_t const few = small.failures.size();
+    std::set<std::string> of_small = small.usual_symptoms();
+    of_small.erase("stuck");
+    bool const is_general = 4 * large.resembling(of_small) >= 3 * many &&
+                            std::ranges::all_of(small.failures, [](const SeedResult* seed) {
+                                return seed->resembles.empty();
+                            });
+    return (2 * few <= many && is_general) ||
+           (15 * few <= many && large.showing(of_small, false) >= 2 * few);
+}
 
 /// The evidence that two bugs are one, by the cases of bugs.h; 0: none.
 double likeness(const Bug& large, const Bug& small) {
@@ -65,7 +85,11 @@ double likeness(const Bug& large, const Bug& small) {
         return 1;
     }
     double const resembling = share(small.showing(of_large, true));
-    return (is_rare && leading >= 0.5) || (4 * few <= many && resembling >= 0.5) ? resembling : 0;
+    if ((is_rare && leading >= 0.5) || (4 * few <= many && resembling >= 0.5) ||
+        (3 * few <= many && resembling >= 0.75)) {
+        return resembling;
+    }
+    return is_variant(large, small) ? 0.25 : 0;
 }
 
 /// Lets each bug join the larger one that is most like it.

@@ -6,9 +6,15 @@
 // the failures of two first symptoms are one bug, too, if
 //  - the runs of each show the other's symptom: most of each, or three quarters and a quarter; or
 //  - one has at most half the failures of the other, and half of its runs show the other's symptom,
-//    or some do and the other's runs show its own at least half as often as it stands first.
-// The other mechanisms that explain a run's first violation count as its symptoms, too: in the last
-// case, and in the one before it if the rarer bug has at most a quarter of the failures.
+//    or some do and the other's runs show its own at least half as often as it stands first; or
+//  - one has at most a fifteenth of the failures of the other, whose runs show its symptom twice as
+//    often as it stands first.
+// The other mechanisms that explain a run's first violation are those that the run resembles. They
+// count as its symptoms in the second half of the second case. A rarer bug also joins another if
+//  - it has at most a quarter of the failures and half of its runs resemble the other, or a third
+//    and three quarters; or
+//  - it has at most half of them and resembles nothing, and three quarters of the other's runs
+//    resemble it: it is the general form of the other's mechanism.
 // A frequent bug can so hide a rare one that leads to its symptom, until it is fixed: lists of
 // findings still name every signature.
 #pragma once

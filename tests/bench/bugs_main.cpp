@@ -76,6 +76,7 @@ void measure(std::string_view name, const Listing& listing, const std::vector<Fa
     std::size_t together = 0;
     std::size_t failure_pairs = 0;
     std::size_t confused_pairs = 0;
+    std::size_t hidden_pairs = 0;  // a single failure of one bug, in the list of another
     std::set<std::size_t> confused;
     for (std::size_t i = 0; i < bugs.size(); ++i) {
         std::vector<std::string> const lines = listing(bugs[i]);
@@ -89,14 +90,17 @@ void measure(std::string_view name, const Listing& listing, const std::vector<Fa
                 ++confused_pairs;
                 confused.insert({i, j});
             }
+            hidden_pairs += are_confused(listing, bugs[i], {bugs[j].front()}) ? 1U : 0U;
+            hidden_pairs += are_confused(listing, bugs[j], {bugs[i].front()}) ? 1U : 0U;
         }
     }
-    fmt::print(R"({{"by":"{}","bugs":{},"lines_per_bug":{:.2f},"same_bug_same_line":{:.3f},)"
-               R"("two_bugs_same_line":{:.3f},"bugs_apart_from_all":{}}})"
+    fmt::print(R"({{"by":"{}","bugs":{},"lines_per_bug":{:.3f},"same_bug_same_line":{:.3f},)"
+               R"("two_bugs_same_line":{:.4f},"single_failure_hidden":{:.4f},)"
+               R"("bugs_apart_from_all":{}}})"
                "\n",
                name, bugs.size(), ratio(lines_total, bugs.size()), ratio(together, failure_pairs),
                ratio(2 * confused_pairs, bugs.size() * (bugs.size() - 1)),
-               bugs.size() - confused.size());
+               ratio(hidden_pairs, bugs.size() * (bugs.size() - 1)), bugs.size() - confused.size());
 }
 
 }  // namespace

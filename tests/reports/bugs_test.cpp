@@ -59,6 +59,41 @@ TEST_CASE("bugs: first symptoms are one bug if their runs show each other", "[su
     CHECK(bugs_of(failures) == wanted);
 }
 
+TEST_CASE("bugs: the rarer a symptom is, the less evidence joins it to another", "[summary]") {
+    struct Runs {
+        std::size_t count;
+        std::vector<std::string> symptoms;
+        std::vector<std::string> resembles = {};
+    };
+    auto const are_joined = [](const Runs& large, const Runs& small) {
+        std::vector<SeedResult> seeds;
+        for (const Runs& runs : {large, small}) {
+            SeedResult seed = failed_seed(0, "R16/old/none");
+            seed.symptoms = runs.symptoms;
+            seed.resembles = runs.resembles;
+            seeds.insert(seeds.end(), runs.count, seed);
+        }
+        std::vector<const SeedResult*> failures;
+        failures.reserve(seeds.size());
+        for (const SeedResult& seed : seeds) {
+            failures.push_back(&seed);
+        }
+        return bugs_of(failures).at(small.symptoms.front()) == large.symptoms.front();
+    };
+
+    CHECK(are_joined({30, {"cause", "effect"}}, {2, {"effect"}}));
+    CHECK_FALSE(are_joined({30, {"cause", "effect"}}, {3, {"effect"}}));
+    CHECK_FALSE(are_joined({30, {"cause", "stuck"}}, {1, {"stuck"}}));
+    CHECK_FALSE(are_joined({30, {"cause"}}, {1, {"other"}}));
+
+    CHECK(are_joined({30, {"cause"}}, {10, {"unsure"}, {"cause"}}));
+    CHECK_FALSE(are_joined({30, {"cause"}}, {11, {"unsure"}, {"cause"}}));
+
+    CHECK(are_joined({30, {"special"}, {"general"}}, {15, {"general"}}));
+    CHECK_FALSE(are_joined({30, {"special"}, {"general"}}, {16, {"general"}}));
+    CHECK_FALSE(are_joined({30, {"special"}, {"general"}}, {15, {"general"}, {"third"}}));
+}
+
 TEST_CASE("summary: two bugs with one signature are two cases, and one finding", "[summary]") {
     std::string lines;
     ChunkResult chunk;
