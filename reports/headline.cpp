@@ -88,6 +88,8 @@ std::string client_headline(const Judgement& judgement, RunIs run) {
         bool const is_proven = run == RunIs::sound && judgement.count(Code::unseen) == 0;
         harmless = is_proven ? "no acknowledged message lost or doubled"
                              : "no client saw a message lost or doubled";
+    } else if (run == RunIs::broken) {
+        harmless.insert(0, "no client saw an anomaly; ");
     }
     return run == RunIs::stuck ? fmt::format("{}; {}", stuck, harmless) : harmless;
 }

@@ -20,7 +20,8 @@ enum class RunIs : std::uint8_t { sound, broken, stuck };
 
 /// The same, and a sentence if the judge found no anomaly: "61 messages lost legally", "no
 /// acknowledged message lost or doubled", or, if the run is broken or a message was never read, "no
-/// client saw a message lost or doubled". A stuck run says so, too.
+/// client saw a message lost or doubled". A stuck run says so, too, and a broken one says that
+/// its legal damage is not the failure.
 std::string client_headline(const Judgement& judgement, RunIs run);
 
 }  // namespace brokersim::reports

@@ -136,8 +136,8 @@ class Drawing {
             const kind = elects ? "vote" : cargo.startsWith("heartbeat") ? "beat"
                 : cargo.includes("repl") || cargo === "produce response" ? "reply" : "append";
             const term = flight.term > 0 ? `term${flight.term % termColours}` : "client";
-            if (lost) {  // ends on its way, with a cross
-                [x2, y2] = [x1 + 14, y1 + (y2 - y1) * 0.4];
+            if (lost) {  // ends with a cross shortly before the lane that it never reached
+                [x2, y2] = [x1 + 14, y2 - Math.sign(y2 - y1) * (y(1) - y(0)) * 0.25];
                 this.path("gone", `M${x2 - 4},${y2 - 4}l8,8m0,-8l-8,8`);
             }
             this.path(`flight ${kind} ${term}`,
@@ -172,7 +172,11 @@ class Drawing {
         const {y, gutter} = this.layout;
         const extent = new Map();
         const seen = new Set();
-        const ends = new Map();
+        const isOver = (one) => ["lost", "truncated"].includes(steps[one.step]);
+        const endsOn = new Set(stations.filter((one) => isOver(one) && this.shows(one.at, one.at))
+            .map((one) => one.node));
+        // By lane: the ends of three rows of words. The last one is kept free for "lost".
+        const rows = new Map();
         const entries = new Set(stations.filter((one) => steps[one.step] === "appended")
             .map((one) => one.index));
         for (const one of stations) {
@@ -192,7 +196,7 @@ class Drawing {
                 continue;
             }
             const step = steps[one.step];
-            const over = step === "lost" || step === "truncated";
+            const over = isOver(one);
             // The index tells the copies of a duplicate apart.
             const word = entries.size > 1 && entries.has(one.index) ? `${step} ${one.index}` : step;
             const x = this.x(one.at);
@@ -204,11 +208,15 @@ class Drawing {
             this.add("path", {class: over ? "end" : "station", d: over
                 ? `M${x - 7},${y(one.node) - 7}l14,14m0,-14l-14,14`
                 : `M${x - 4},${y(one.node)}a4,4 0 1 0 8,0a4,4 0 1 0 -8,0z`});
-            if (!ends.has(one.node)) {
-                ends.set(one.node, [0, 0, 0]);
+            if (!rows.has(one.node)) {
+                rows.set(one.node, [0, 0, endsOn.has(one.node) ? Infinity : 0]);
+            }
+            const ends = rows.get(one.node);
+            if (over && ends[2] === Infinity) {
+                ends[2] = 0;
             }
             const {left, at} = this.place(x - 3, word.length * 7);
-            const row = freeRow(ends.get(one.node), left - 1, left + 3 + word.length * 7);
+            const row = freeRow(ends, left - 1, left + 3 + word.length * 7);
             if (row >= 0) {
                 this.add("text", {class: over ? "word bad-text" : "word", ...at,
                     y: y(one.node) + 24 + row * 12}, word);

@@ -316,10 +316,9 @@ TEST_CASE("the headline denies no loss that is legal or unproven") {
     CHECK(client_headline(judgement, RunIs::sound) == "no client saw a message lost or doubled");
     judgement.notes = {Finding{Code::duplicate_allowed, {}}, Finding{Code::lost_excused, {}},
                        Finding{Code::lost_excused, {}}};
-    for (RunIs const run : {RunIs::sound, RunIs::broken}) {
-        CHECK(client_headline(judgement, run) ==
-              "2 messages lost legally, 1 message doubled legally");
-    }
+    std::string const legal = "2 messages lost legally, 1 message doubled legally";
+    CHECK(client_headline(judgement, RunIs::sound) == legal);
+    CHECK(client_headline(judgement, RunIs::broken) == "no client saw an anomaly; " + legal);
     CHECK(client_damage(judgement).empty());
 }
 
