@@ -28,7 +28,8 @@ struct FutureCurve {
     // The points before and behind the deciding rise. step 0: chance explains every rise.
     std::size_t before = 0;
     std::size_t step = 0;
-    std::string deciding_lines;  // the full log of the event that decided it, if a single one did
+    // The full log of the event that decided it; if no single one did, the faults of the rise.
+    std::string deciding_lines;
 };
 
 /// A line and a bar for each point.

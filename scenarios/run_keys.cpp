@@ -33,7 +33,8 @@ constexpr Row table[] = {
     key("expect", "violates", text, "the property that must be violated"),
     key("expect", "voids", word, "why every run must be void")
         .of("start_failed fault_without_effect fault_refused probe_not_reached broken_accounting"),
-    key("expect", "in_seeds", object, "share of the seeds that must find the violation"),
+    key("expect", "in_seeds", object,
+        "share of the seeds that must find the violation; default: all"),
     key("expect", "reaches", texts, "probes that every run must reach"),
     key("expect", "sometimes", texts, "probes or judge notes that at least one seed must reach"),
     key("expect", "comment", any, "free text, ignored"),

@@ -159,6 +159,10 @@ ExitCode make_manifest(const CampaignCommand& command, reports::Manifest& manife
     bool by_name = !command.scenarios.empty();
     if (!command.canaries) {
         std::erase_if(manifest.scenarios, plants);
+        if (manifest.scenarios.empty()) {
+            say("brokersim: every scenario plants a bug, and --no-canaries leaves those out\n");
+            return ExitCode::nothing_ran;
+        }
     } else if (std::none_of(manifest.scenarios.begin(), manifest.scenarios.end(), plants) &&
                files::is_directory(library_folder() + "/canaries")) {
         by_name = false;

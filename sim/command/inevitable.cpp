@@ -13,6 +13,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace brokersim {
 namespace {
 
@@ -31,10 +33,40 @@ private:
     std::uint64_t event_;
 };
 
-/// What the full log says about the event that decided it; empty if no single one did.
+/// The faults that began after one point of the curve, up to the other.
+std::string faults_between(const Subject& subject, const reports::FuturesAfter& before,
+                           const reports::FuturesAfter& after) {
+    constexpr std::size_t lines_max = 8;
+    reports::Timeline timeline;
+    RunOptions options;
+    options.plan = subject.recorded_plan();
+    options.timeline = &timeline;
+    run_subject(subject, options);
+    std::erase_if(timeline.faults, [&](const reports::Fault& fault) {
+        return !fault.effective || fault.event <= before.event || fault.event > after.event;
+    });
+    if (timeline.faults.size() > lines_max) {
+        return fmt::format("{} faults began between them\n", timeline.faults.size());
+    }
+    std::ranges::stable_sort(timeline.faults, {}, &reports::Fault::event);
+    std::string lines;
+    for (const reports::Fault& fault : timeline.faults) {
+        lines +=
+            event_line(fault.event, fault.time_ns,
+                       fmt::format("fault {}{}{}", fault.kind, fault.nodes.empty() ? "" : " on n",
+                                   fmt::join(fault.nodes, ", n")));
+    }
+    return lines;
+}
+
+/// What the full log says about the event that decided it; if no single one did, the faults of the
+/// rise.
 std::string deciding_lines(const Subject& subject, const reports::FutureCurve& curve) {
-    if (curve.step == 0 || curve.points[curve.step].event - curve.points[curve.before].event > 1) {
+    if (curve.step == 0) {
         return "";
+    }
+    if (curve.points[curve.step].event - curve.points[curve.before].event > 1) {
+        return faults_between(subject, curve.points[curve.before], curve.points[curve.step]);
     }
     OneEvent sink{curve.points[curve.step].event};
     RunOptions options;
@@ -57,14 +89,8 @@ std::string next_command(const Subject& subject, const reports::FutureCurve& cur
 
 }  // namespace
 
-std::optional<reports::FutureCurve> find_decision(const Subject& subject, std::uint64_t runs,
-                                                  const StopSignal& stop) {
-    RunOptions once;
-    once.plan = subject.recorded_plan();
-    RunResult const result = run_subject(subject, once);
-    if (result.verdict != RunVerdict::fail) {
-        return std::nullopt;
-    }
+reports::FutureCurve find_decision(const Subject& subject, const RunResult& result,
+                                   std::uint64_t runs, const StopSignal& stop) {
     FutureOptions options;
     options.runs = runs;
     options.last = result.diagnosis.event > 0 ? result.diagnosis.event : result.events;
@@ -85,17 +111,21 @@ std::optional<reports::FutureCurve> find_decision(const Subject& subject, std::u
 }
 
 ExitCode replay_inevitable(const Subject& subject, std::uint64_t runs) {
-    StopSignal const stop;
-    std::optional<reports::FutureCurve> const found = find_decision(subject, runs, stop);
-    if (!found) {
+    RunOptions once;
+    once.plan = subject.recorded_plan();
+    RunResult const result = run_subject(subject, once);
+    if (result.verdict != RunVerdict::fail) {
         say("brokersim: --inevitable: this run does not fail\n");
         return ExitCode::usage;
     }
+    say(failure_text(result));
+    StopSignal const stop;
+    reports::FutureCurve const curve = find_decision(subject, result, runs, stop);
     print_text(fmt::format(
         "{}\nhow often does that happen if everything after an event is drawn "
         "anew, in {} futures each?\n{}{}\n{}{}",
-        found->failure, runs, reports::futures_table(*found), reports::futures_sentence(*found),
-        found->deciding_lines, next_command(subject, *found)));
+        curve.failure, runs, reports::futures_table(curve), reports::futures_sentence(curve),
+        curve.deciding_lines, next_command(subject, curve)));
     return stop.asked() ? stop.exit_code() : ExitCode::ok;
 }
 

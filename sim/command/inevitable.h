@@ -7,19 +7,18 @@
 #include "sim/harness/subject.h"
 
 #include <cstdint>
-#include <optional>
 
 namespace brokersim {
 
 /// Futures for each event, unless the command line says how many.
 inline constexpr std::uint64_t usual_futures = 40;
 
-/// Draws `runs` futures for each event that it looks at. Nothing: the run does not fail.
-std::optional<reports::FutureCurve> find_decision(const Subject& subject, std::uint64_t runs,
-                                                  const StopSignal& stop);
+/// Draws `runs` futures for each event that it looks at. result: the subject's run, which fails.
+reports::FutureCurve find_decision(const Subject& subject, const RunResult& result,
+                                   std::uint64_t runs, const StopSignal& stop);
 
-/// Prints how often the run fails if everything after an event is drawn anew, for events along the
-/// run, and the event at which that share rises most. runs: futures for each event.
+/// Prints the failure, how often it happens if everything after an event is drawn anew, for events
+/// along the run, and the event at which that share rises most. runs: futures for each event.
 /// Exit codes: ok; usage, if the run does not fail; interrupted or terminated, after printing what
 /// is known.
 ExitCode replay_inevitable(const Subject& subject, std::uint64_t runs);

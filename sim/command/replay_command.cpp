@@ -25,6 +25,7 @@
 
 #include <algorithm>
 #include <map>
+#include <span>
 #include <sstream>
 
 namespace brokersim {
@@ -195,8 +196,10 @@ std::string debugger_text(const Subject& subject, std::uint64_t event) {
 }
 
 /// Runs with --log full, --break-at or --until. Returns false if --until stopped the run early.
+/// violations: of an earlier pass, for the log.
 bool run_loudly(const Subject& subject, const ReplayCommand& command, const EventWindow& window,
-                const std::optional<std::vector<std::uint64_t>>& only) {
+                const std::optional<std::vector<std::uint64_t>>& only,
+                std::span<const Violation> violations = {}) {
     EventLog events;
     PrintingSink sink{window, only};
     RunOptions options;
@@ -208,6 +211,10 @@ bool run_loudly(const Subject& subject, const ReplayCommand& command, const Even
         events.print(window.from, window.to);
         if (only) {
             events.print_only(*only);
+        }
+        for (const Violation& violation : violations) {
+            events.remark(violation.event,
+                          fmt::format("VIOLATED {}: {}", violation.id, violation.text));
         }
     }
     if (command.break_at) {
@@ -226,6 +233,7 @@ bool run_loudly(const Subject& subject, const ReplayCommand& command, const Even
             command.log == LogKind::none ? "; --log full prints the events up to it" : ""));
         return false;
     }
+    events.end_event();
     flush_text();
     return true;
 }
@@ -254,6 +262,10 @@ ExitCode replay_branches(const Subject& subject, std::uint64_t event, std::uint6
     print_line(fmt::format("fails in {} of {} suffixes after event {}", failed, branches, event));
     for (const auto& [rule, runs] : first_broken) {
         print_line(fmt::format("  {} first in {}", rule, runs));
+    }
+    if (failed > 0) {
+        say(fmt::format("to find the event that decides it:\n    {} replay {} --inevitable\n",
+                        program_call(), subject.as_typed()));
     }
     return ExitCode::ok;
 }
@@ -413,7 +425,7 @@ ExitCode replay_command(const ReplayCommand& given, const std::vector<std::strin
         if (!only) {
             return only.error();
         }
-        if (!run_loudly(*subject, command, window, *only)) {
+        if (!run_loudly(*subject, command, window, *only, result.violations)) {
             return ExitCode::ok;
         }
     }

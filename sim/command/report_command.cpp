@@ -97,15 +97,18 @@ ExitCode report_command(const ReportCommand& command, const std::vector<std::str
     BundleOf const of{subject->scenario, subject->repro ? subject->repro->scenario_path : again,
                       subject->seed, subject->recorded_plan()};
     StopSignal const stop;
-    std::optional<reports::FutureCurve> const decision =
-        command.inevitable ? find_decision(*subject, command.futures.value_or(usual_futures), stop)
-                           : std::nullopt;
+    std::optional<reports::FutureCurve> decision;
+    if (result.verdict == RunVerdict::fail) {
+        say(failure_text(result));
+        if (command.inevitable) {
+            decision =
+                find_decision(*subject, result, command.futures.value_or(usual_futures), stop);
+            say(reports::futures_sentence(*decision) + "\n" + decision->deciding_lines);
+        }
+    }
     PageExtras extras;
     extras.futures = decision ? &*decision : nullptr;
     extras.suspects = suspects_of(*subject);
-    if (result.verdict == RunVerdict::fail) {
-        say(failure_text(result));
-    }
     return write_page(out, page_of(of, result, timeline, again, extras));
 }
 

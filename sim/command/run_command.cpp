@@ -256,10 +256,9 @@ bool can_write(const RunCommand& command) {
         return usable.has_value();
     };
     // The usual folder is needed only for a finding.
-    bool const names_folder = command.out != RunCommand{}.out;
     return (command.history_path.empty() ||
             is_usable(command.history_path, check_writable(command.history_path))) &&
-           (!names_folder || is_usable(command.out, check_folder(command.out)));
+           (!command.names_folder() || is_usable(command.out, check_folder(command.out)));
 }
 
 /// Whether a scenario plants a bug that is not built, and cannot be.

@@ -32,6 +32,8 @@ struct RunCommand {
     bool as_replay = false;         // with `hung`: the exit code says whether the run fails
     std::string history_path;       // file for the history of the last run; empty: none
     std::string out = "runs/last";  // folder for the bundle of a scenario's first finding
+
+    [[nodiscard]] bool names_folder() const { return out != RunCommand{}.out; }
 };
 ExitCode run_command(const RunCommand& command, const std::vector<std::string>& arguments);
 

@@ -79,8 +79,7 @@ bool Tally::add(const RunResult& result) {
     bool const expected = is_expected(scenario, options_, result);
     if (command_.verbose) {
         say(report_text(result));
-    } else if (is_single() && expected && !expects_violation() && !command_.json &&
-               !command_.quiet) {
+    } else if (is_single() && expected && !expects_violation() && shows_findings()) {
         say(verdict_text(result));  // of other runs, print_findings() says it
     }
     if (expects_violation() && !expected && !result.violated.empty()) {
@@ -90,8 +89,9 @@ bool Tally::add(const RunResult& result) {
         ++other_violations_[result.violated.front()];
     }
     if (expects_violation() && expected && first_found_.empty()) {
+        bool const is_wanted = is_single() || (command_.names_folder() && shows_findings());
         std::string const bundle =
-            is_single() ? bundle_of(command_, scenario, loaded_.path, result, is_bundle_lost_) : "";
+            is_wanted ? bundle_of(command_, scenario, loaded_.path, result, is_bundle_lost_) : "";
         first_found_ = closing_block(result, loaded_.path, bundle);
     }
     if (!expected) {
@@ -128,7 +128,7 @@ void Tally::print_counters(const ScenarioOutcome& outcome) const {
 void Tally::print_findings(const ScenarioOutcome& outcome) const {
     const Scenario& scenario = loaded_.scenario;
     if (outcome.code == ExitCode::ok) {
-        if (!first_found_.empty() && !command_.json && !command_.quiet) {
+        if (!first_found_.empty() && shows_findings()) {
             say("found, as this scenario expects:\n" + first_found_);
         }
         return;
@@ -137,19 +137,25 @@ void Tally::print_findings(const ScenarioOutcome& outcome) const {
         say(first_unexpected_.empty() ? "" : unexpected_.text() + first_unexpected_);
         return;
     }
-    say(
-        fmt::format("expected to find {} ({}); found in {} of {} runs; its file asks for {} "
-                    "seeds\n",
-                    scenario.plant, scenario.expect.violates, outcome.found, outcome.runs,
-                    seeds_of(scenario, std::nullopt, std::nullopt).size()));
+    std::size_t const own_seeds = seeds_of(scenario, std::nullopt, std::nullopt).size();
+    say(fmt::format("expected to find {} ({}) in {} of {} runs; found in {}\n", scenario.plant,
+                    scenario.expect.violates, findings_needed(scenario.expect, outcome.runs),
+                    outcome.runs, outcome.found));
+    if (outcome.found > 0) {
+        say("`expect.in_seeds.at_least` sets that share; by default every seed must find it\n");
+    } else if (outcome.runs < own_seeds) {
+        say(fmt::format("its file asks for {} seeds\n", own_seeds));
+    }
     for (const auto& [id, runs] : other_violations_) {
         say(
             fmt::format("{} of them violated {} first; `{} scenario doc {}` lists its "
                         "properties\n",
                         runs, id, program_call(), id));
     }
-    if (!other_violations_.empty() && !command_.json && !command_.quiet) {
+    if (!other_violations_.empty() && shows_findings()) {
         say("the first of these:\n" + first_unexpected_);
+    } else if (!first_found_.empty() && shows_findings()) {
+        say("the first run that found it:\n" + first_found_);
     }
 }
 

@@ -60,6 +60,7 @@ public:
 
 private:
     [[nodiscard]] bool is_single() const { return seeds_.all.size() == 1; }
+    [[nodiscard]] bool shows_findings() const { return !command_.json && !command_.quiet; }
     [[nodiscard]] bool expects_violation() const {
         return loaded_.scenario.expect.kind == ExpectSpec::Kind::violates;
     }

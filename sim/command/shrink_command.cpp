@@ -35,6 +35,23 @@ std::string size_text(const ShrinkSize& size) {
                        size.messages, size.events);
 }
 
+/// A line for each fault that is kept, and one for the number of the others.
+std::string faults_text(const ShrinkResult& result) {
+    std::string text;
+    std::size_t removed = 0;
+    for (const auto& [id, is_kept] : result.faults) {
+        if (is_kept) {
+            text += fmt::format("  fault {:<20} {}\n", id,
+                                result.finished ? "needed" : "kept, perhaps not needed");
+        } else {
+            ++removed;
+        }
+    }
+    return removed == 0 ? text
+                        : text + fmt::format("  {} of {} faults not needed\n", removed,
+                                             result.faults.size());
+}
+
 /// A valid scenario name, made from the file name.
 std::string name_for(const files::path& path) {
     std::string name;
@@ -225,10 +242,7 @@ ExitCode shrink_command(const ShrinkCommand& command, const std::vector<std::str
             result.after.faults, result.after.brokers, result.after.messages,
             result.after.virtual_ns, result.tries, ms, result.finished));
     }
-    const char* const kept = result.finished ? "needed" : "kept, perhaps not needed";
-    for (const auto& [id, is_kept] : result.faults) {
-        say(fmt::format("  fault {:<20} {}\n", id, is_kept ? kept : "not needed"));
-    }
+    say(faults_text(result));
     say(
         fmt::format("{}: {} tries in {}.{} s\n  from {}\n  to   {}\n"
                     "{}to run it:\n    {} run {}\n",

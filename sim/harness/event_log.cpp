@@ -28,12 +28,25 @@ void EventLog::on_step(std::uint32_t node, std::uint32_t /*incarnation*/,
     }
 }
 
+bool EventLog::prints(std::uint64_t event) const {
+    return event >= print_from_ && event <= print_to_ && is_listed(only_, event);
+}
+
+void EventLog::end_event() {
+    auto const [first, last] = remarks_.equal_range(event_);
+    for (auto remark = first; remark != last && prints(event_); ++remark) {
+        add_text(event_line(event_, time_.nanoseconds(), "    " + remark->second));
+    }
+}
+
 void EventLog::on_event(std::uint64_t number, Time time, const Work& work) {
+    end_event();
     event_ = number;
+    time_ = time;
     if (until_ && number > *until_) {
         throw RunLeft{number - 1};
     }
-    if (number >= print_from_ && number <= print_to_ && is_listed(only_, number)) {
+    if (prints(number)) {
         add_text(event_line(number, time.nanoseconds(),
                             work_text(static_cast<std::uint8_t>(work.kind), work.target)));
     }

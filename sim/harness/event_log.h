@@ -5,7 +5,9 @@
 #include "sim/oracle/observer.h"
 
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -28,6 +30,12 @@ public:
         print_to_ = to;
     }
 
+    /// Adds a line to an event, if that is printed.
+    void remark(std::uint64_t event, std::string text) { remarks_.emplace(event, std::move(text)); }
+    /// Prints the remarks of the current event. The next event calls it; so must the end of the
+    /// run.
+    void end_event();
+
     /// Prints these events only; ascending.
     void print_only(std::vector<std::uint64_t> events) { only_ = std::move(events); }
     /// Collects the events in which that broker does something.
@@ -42,6 +50,9 @@ public:
         const std::vector<std::uint64_t>& states) const;
 
 private:
+    [[nodiscard]] bool prints(std::uint64_t event) const;
+
+    std::multimap<std::uint64_t, std::string> remarks_;
     std::vector<reports::EventMark> marks_;
     std::optional<std::uint64_t> break_at_;
     std::optional<std::uint64_t> until_;
@@ -50,6 +61,7 @@ private:
     std::optional<std::vector<std::uint64_t>> only_;
     std::uint32_t watched_ = 0;
     std::uint64_t event_ = 0;
+    Time time_;
     std::vector<std::uint64_t> seen_;
 };
 

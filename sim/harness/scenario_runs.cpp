@@ -20,6 +20,15 @@ constexpr std::uint64_t sometimes_after = 50;  // seeds, if the file asks for mo
 
 }  // namespace
 
+std::uint64_t findings_needed(const ExpectSpec& expect, std::uint64_t runs) {
+    constexpr std::uint64_t billion = 1'000'000'000;
+    if (runs < expect.in_seeds_of) {
+        return 1;
+    }
+    return std::max<std::uint64_t>((expect.in_seeds_at_least_ppb * runs + billion - 1) / billion,
+                                   1);
+}
+
 ExitCode code_of(const Scenario& scenario, const ScenarioOutcome& outcome) {
     if (outcome.runs == 0) {
         return ExitCode::nothing_ran;
@@ -33,18 +42,10 @@ ExitCode code_of(const Scenario& scenario, const ScenarioOutcome& outcome) {
                            !outcome.missed.empty()
                        ? ExitCode::inconclusive
                        : ExitCode::ok;
-        case ExpectSpec::Kind::violates: {
-            // The bug must be found in the expected share of runs: parts per billion x runs,
-            // without overflow. Fewer runs than the share was measured over only have to find it
-            // once.
-            bool const measured = outcome.runs >= scenario.expect.in_seeds_of;
-            std::uint64_t const needed =
-                measured ? (scenario.expect.in_seeds_at_least_ppb * outcome.runs + 999'999'999) /
-                               1'000'000'000
-                         : 1;
-            return outcome.found >= std::max<std::uint64_t>(needed, 1) ? ExitCode::ok
-                                                                       : ExitCode::finding;
-        }
+        case ExpectSpec::Kind::violates:
+            return outcome.found >= findings_needed(scenario.expect, outcome.runs)
+                       ? ExitCode::ok
+                       : ExitCode::finding;
         case ExpectSpec::Kind::voids:
             return outcome.found == outcome.runs ? ExitCode::ok : ExitCode::finding;
     }

@@ -39,6 +39,10 @@ struct ScenarioOutcome {
     ExitCode code = ExitCode::ok;
 };
 
+/// How many of so many runs must find the planted bug: the share of `in_seeds`, or one if they are
+/// fewer than that share was measured over.
+std::uint64_t findings_needed(const ExpectSpec& expect, std::uint64_t runs);
+
 /// Whether the seeds together meet what the file expects; ignores outcome.code.
 ExitCode code_of(const Scenario& scenario, const ScenarioOutcome& outcome);
 

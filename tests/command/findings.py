@@ -102,6 +102,13 @@ def test_failure_in_time():
         shares = [int(share) for share in re.findall(r" s +(\d+) %", futures.stdout)]
         expect("--inevitable prints how often it happens, up to the failure",
                futures.returncode == 0 and len(shares) > 5 and shares[-1] == 100, futures.stdout)
+        expect("--inevitable names the failure", "FAIL " in futures.stderr, futures.stderr)
+        page = run("report", *one[1:], "--inevitable", "--seeds", "5", "--out", WORK / "curve.html")
+        expect("report --inevitable ends with the decision",
+               re.search(r"FAIL .*decided", page.stderr, re.DOTALL), page.stderr)
+        full = run(*one, "--log", "full").stdout
+        expect("the full log marks the broken rule",
+               full.count(f"VIOLATED {line['violated'][0]}: ") == 1, full[-3000:])
 
 
 def test_copies_are_told_right():
@@ -128,6 +135,23 @@ def test_other_rule_is_explained():
         expect("run ends with the failure and its commands",
                done.returncode == 1 and re.search(r"the first of these:\n(.*\n)*FAIL (.*\n)*"
                                                   r"to explain it:", done.stderr), done.stderr)
+
+
+def test_too_few_findings_are_explained():
+    """A planted bug that only some seeds find, in a file that sets no share."""
+    for _, plant, _ in planted(["canaries/vote-ignores-the-log"]):
+        some = WORK / "some-seeds.json"
+        swarm = Path(ROOT, "scenarios/library/swarm/election-swarm.json")
+        some.write_text(json.dumps({
+            "format": 1, "name": "some-seeds", "why": "A test.", "plant": [plant],
+            "extends": os.path.relpath(swarm, WORK), "run": {"seeds": {"count": 16}},
+            "expect": {"holds": None, "violates": "safety", "sometimes": None}}))
+        done = run("run", some, "--out", WORK / "some-seeds")
+        expect("run names the share that it needed, and the key that sets it",
+               done.returncode == 1 and re.search(r"16 of 16 runs; found in [1-9].*\n.*in_seeds",
+                                                  done.stderr), done.stderr)
+        expect("it ends with a finding, whose bundle is in the folder",
+               re.search(r"FAIL (.*\n)*.* explain \S*/some-seeds/", done.stderr), done.stderr)
 
 
 def test_bundle_without_file():
@@ -324,4 +348,4 @@ def test_watch_planted():
 main([test_replay_options, test_exports, test_watch],
      [test_findings, test_failure_in_time, test_last_lines, test_changed_source,
       test_watch_planted, test_copies_are_told_right, test_other_rule_is_explained,
-      test_bundle_without_file])
+      test_too_few_findings_are_explained, test_bundle_without_file])
