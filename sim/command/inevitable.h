@@ -5,6 +5,7 @@
 #include "sim/harness/exit_code.h"
 #include "sim/harness/stop_signal.h"
 #include "sim/harness/subject.h"
+#include "sim/run/run.h"
 
 #include <cstdint>
 
