@@ -65,16 +65,19 @@ std::string deciding_lines(const Subject& subject, const reports::FutureCurve& c
     if (curve.step == 0) {
         return "";
     }
-    if (curve.points[curve.step].event - curve.points[curve.before].event > 1) {
-        return faults_between(subject, curve.points[curve.before], curve.points[curve.step]);
+    const reports::FuturesAfter& before = curve.points[curve.before];
+    const reports::FuturesAfter& after = curve.points[curve.step];
+    if (after.event - before.event > 1) {
+        return faults_between(subject, before, after);
     }
-    OneEvent sink{curve.points[curve.step].event};
+    OneEvent sink{after.event};
     RunOptions options;
     options.plan = subject.recorded_plan();
     options.diagnose = false;
     options.sink = &sink;
     run_subject(subject, options);
-    return sink.lines;
+    // No broker logs the beginning of a fault of the network.
+    return sink.lines.empty() ? faults_between(subject, before, after) : sink.lines;
 }
 
 std::string next_command(const Subject& subject, const reports::FutureCurve& curve) {
