@@ -50,8 +50,7 @@ def rank(brokersim, base, seeds, name):
     file, lines, text = changed_lines(brokersim.parent.parent, name)
     wanted = {function_around(text, line) for line in lines}
     with tempfile.TemporaryDirectory(prefix="brokersim-locating-") as folder:
-        scenario = pathlib.Path(folder).resolve() / "grouping.json"
-        scenario.write_text(grouping.scenario_text(scenario.parent, base, name))
+        scenario = grouping.write_scenario(pathlib.Path(folder).resolve(), base, name)
         ended = subprocess.run(
             [brokersim, "locate", scenario, "--seeds", str(seeds), "--top", str(NOT_RANKED),
              "--json"],
