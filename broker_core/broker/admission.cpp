@@ -97,7 +97,7 @@ void Node::serve_waiting(Instant now) {
             ++i;
             continue;
         }
-        WaitingProduce const waiting = std::move(waiting_[i]);
+        WaitingProduce const waiting = std::move(waiting_[i]);  // keeps the bytes of `produce`
         waiting_.erase(waiting_.begin() + static_cast<std::ptrdiff_t>(i));
         std::optional<Outcome> refusal;
         // A client that has given up wants no append, though there may be room now.
@@ -105,8 +105,7 @@ void Node::serve_waiting(Instant now) {
             probes_.reached(Probe::admission_expired);
             refusal = Outcome::no_room;
         }
-        produce_request(now, waiting.connection, *protocol::decode_request_frame(waiting.frame),
-                        waiting.deadline, refusal);
+        produce_request(now, waiting.connection, frame.header, produce, waiting.deadline, refusal);
         connections_.set_waiting(waiting.connection, false);
     }
 }

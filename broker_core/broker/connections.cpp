@@ -98,15 +98,15 @@ std::uint64_t Connections::end_part(const wal::ProducePart& part, protocol::Kafk
 void Connections::encode_produce(Slot& slot) {
     protocol::ProduceResponse response;
     for (const ProduceResult& result : slot.produce) {
-        bool const unknown = !result.unknown_topic.empty();
+        bool const unknown = !result.partition;
         std::string_view const name = unknown ? std::string_view{result.unknown_topic}
-                                              : topics_.topic_of(result.partition).name;
+                                              : topics_.topic_of(*result.partition).name;
         if (response.topics.empty() || response.topics[response.topics.size() - 1].name != name) {
             response.topics.add().name = name;
         }
         protocol::ProducePartitionResponse& part =
             response.topics[response.topics.size() - 1].partitions.add();
-        part.index = unknown ? result.unknown_index : topics_.partition(result.partition).index;
+        part.index = unknown ? result.unknown_index : topics_.partition(*result.partition).index;
         part.error = result.error;
         part.base_offset = result.place.base_offset;
         part.log_start_offset = result.place.log_start;

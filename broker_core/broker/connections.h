@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -25,8 +26,8 @@ struct BatchOffsets {
 
 /// The result for one partition of a produce request.
 struct ProduceResult {
-    PartitionId partition;
-    std::string unknown_topic;  // set if the partition does not exist
+    std::optional<PartitionId> partition;  // none: it does not exist
+    std::string unknown_topic;             // then the name in the request, which may be empty
     std::int32_t unknown_index = 0;
     protocol::KafkaError error = protocol::KafkaError::none;
     BatchOffsets place;

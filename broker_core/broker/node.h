@@ -191,7 +191,8 @@ private:
     /// deadline: of the answer. refusal: if set, rejects every part with this outcome instead of
     /// appending it.
     void produce_request(Instant now, ConnectionId connection,
-                         const protocol::RequestFrame& request, Time deadline,
+                         const protocol::RequestHeader& header,
+                         const protocol::ProduceRequest& produce, Time deadline,
                          std::optional<Outcome> refusal = std::nullopt);
     /// Returns why the batch is rejected; nullopt: it is in the log, and the log will answer.
     std::optional<Outcome> produce_part(Instant now, PartitionId partition, ByteSpan records,

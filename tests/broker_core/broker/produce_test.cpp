@@ -134,6 +134,19 @@ TEST_CASE("produce: a transactional request is refused", "[broker]") {
     CHECK(bench.take_produced().error == KafkaError::invalid_request);
 }
 
+TEST_CASE("produce: a topic with an empty name does not exist", "[broker]") {
+    SingleLeader bench;
+    protocol::ProduceRequest message;
+    Bytes const batch = batch_of(1);
+    message.timeout_ms = 1000;
+    message.topics.add().partitions.push_back({0, batch});
+
+    bench.request(1, 1, message, 7);
+
+    CHECK(bench.take_produced().error == KafkaError::unknown_topic_or_partition);
+    CHECK(bench.replica().offsets().log_end() == Offset{0});
+}
+
 TEST_CASE("produce: a broker that does not lead reports it", "[broker]") {
     ClusterBench bench{3};
     bench.elect(2);
