@@ -11,15 +11,18 @@ Log::Log(std::vector<Entry> entries, Snapshot snapshot, EntryHeads heads)
     : snapshot_{std::move(snapshot)},
       snapshot_bytes_{encode_snapshot(snapshot_)},
       heads_{std::move(heads)},
-      shed_{snapshot_.index + heads_.size()},
-      last_{shed_} {
-    while (!heads_.empty() && heads_.back().shed_bytes == 0) {  // it is complete
+      shed_{snapshot_.index + heads_.size()} {
+    std::vector<Entry> complete;  // the last heads that lack nothing, newest first
+    while (!heads_.empty() && heads_.back().shed_bytes == 0) {
         EntryHead const head = heads_.back();
-        whole_bytes_ += head.payload.size();
-        entries_.push_front(
+        complete.push_back(
             Entry{head.term, head.control, Bytes{head.payload.begin(), head.payload.end()}});
         heads_.truncate(heads_.size() - 1);
         shed_ = shed_.previous();
+    }
+    last_ = shed_;
+    for (auto entry = complete.rbegin(); entry != complete.rend(); ++entry) {
+        append(std::move(*entry));
     }
     for (Entry& entry : entries) {
         bool const is_whole = entry.shed_bytes == 0;

@@ -5,13 +5,13 @@
 // the memory. A caller that needs the rest reads it from the log files.
 #pragma once
 
+#include "broker_core/base/block_queue.h"
 #include "broker_core/base/bytes.h"
 #include "broker_core/base/check.h"
 #include "broker_core/base/entry_heads.h"
 #include "broker_core/base/ids.h"
 #include "broker_core/raft/configuration.h"
 
-#include <deque>
 #include <vector>
 
 namespace broker::raft {
@@ -66,7 +66,7 @@ public:
         if (index > shed_) {
             return index <= last_ ? whole(index).term : Term{};
         }
-        return index > start() ? heads_.at(head_position(index)).term : Term{};
+        return index > start() ? heads_.term_at(head_position(index)) : Term{};
     }
     /// Requires first_index() <= index <= last_index(). An entry that is not whole is valid until
     /// the next call.
@@ -123,9 +123,8 @@ public:
     void reset(Snapshot snapshot);
 
 private:
-    /// Most questions are about the last entry, which a deque finds without a division.
     [[nodiscard]] const Entry& whole(LogIndex index) const {
-        return index == last_ ? entries_.back() : entries_[index.value() - shed_.value() - 1];
+        return entries_[index.value() - shed_.value() - 1];
     }
     [[nodiscard]] std::size_t head_position(LogIndex index) const {
         return index.value() - start().value() - 1;
@@ -137,7 +136,7 @@ private:
     Snapshot snapshot_;
     Bytes snapshot_bytes_;
     EntryHeads heads_;               // of the entries start() + 1 to shed_
-    std::deque<Entry> entries_;      // index shed_ + 1 + i is at position i
+    BlockQueue<Entry> entries_;      // index shed_ + 1 + i is at position i
     LogIndex shed_;                  // Invariant: start() <= shed_ <= last_index().
     LogIndex last_;                  // Invariant: shed_ + entries_.size().
     std::uint64_t whole_bytes_ = 0;  // Invariant: payload bytes of entries_.

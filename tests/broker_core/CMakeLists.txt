@@ -1,5 +1,6 @@
 brokersim_test(test_base
     SOURCES base/crc32c_test.cpp base/random_test.cpp base/bytes_test.cpp
+            base/block_queue_test.cpp base/entry_heads_test.cpp
             base/fifo_test.cpp base/packed_rows_test.cpp base/paged_list_test.cpp
     LINK broker::base)
 brokersim_test(test_protocol
