@@ -60,7 +60,7 @@ std::uint64_t Random::without_bias(std::uint64_t bound, std::uint64_t high, std:
     return high;
 }
 
-std::int64_t Random::between(std::int64_t low, std::int64_t high) {
+[[gnu::flatten]] std::int64_t Random::between(std::int64_t low, std::int64_t high) {
     CHECK(low <= high);
     std::uint64_t const width = static_cast<std::uint64_t>(high) - static_cast<std::uint64_t>(low);
     std::uint64_t const step = width == UINT64_MAX ? next() : below(width + 1);

@@ -24,7 +24,8 @@ class HardStateFile;
 template <class T>
 class Sealed {
 public:
-    explicit Sealed(T value) : value_{std::move(value)} {}
+    explicit Sealed(const T& value) : value_{value} {}
+    explicit Sealed(T&& value) : value_{std::move(value)} {}
     Sealed(Sealed&&) noexcept = default;
     Sealed& operator=(Sealed&&) noexcept = default;
     Sealed(const Sealed&) = delete;
@@ -41,7 +42,7 @@ public:
 private:
     friend class wal::Wal;
 
-    T open() && { return std::move(value_); }
+    T&& open() && { return std::move(value_); }
 
     T value_;
 };

@@ -73,9 +73,10 @@ void Node::maybe_send_sync_notices(Time now) {
         sync_notices_.since = now;
     }
     bool const may_have_news = std::ranges::any_of(stepped_, [&](PartitionId partition) {
-        const Replica* const led = leading(partition);
+        const Replica* const own = replica(partition);
         return sync_notices_.told.contains(partition) ||
-               (led != nullptr && has_checked_quorum(*led, now, config_.tuning.raft));
+               (own != nullptr && own->leads() &&
+                has_checked_quorum(*own, now, config_.tuning.raft));
     });
     if ((may_have_news || now >= sync_notices_.next) && state_ != NodeState::syncing && !over()) {
         send_sync_notices(now);

@@ -194,7 +194,7 @@ private:
     void settle_pending(Time now);
     void perform(Time now);
     /// Hands over a reply whose promise opened.
-    void open(wal::Reply reply);
+    void open(wal::Reply&& reply);
     void cut(Time now, LogIndex first);
     void append_from(Time now, LogIndex first);
     /// Rebuilds offsets, producers and log starts from the base state and the entries up to `last`.
@@ -206,6 +206,10 @@ private:
     void move_log_start(Time now, Offset start);
     [[nodiscard]] Offset newest_log_start() const;
     [[nodiscard]] bool is_idle_and_empty(Time now) const;
+    [[nodiscard]] bool holds_deleted_records() const {
+        return log_start_ > offsets_.end_of(raft_->log().start());
+    }
+    /// Requires holds_deleted_records().
     void maybe_compact(Time now);
     void install();
     /// Returns whether the entries were read for a follower.

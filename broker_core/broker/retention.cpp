@@ -175,8 +175,8 @@ bool Replica::is_idle_and_empty(Time now) const {
 
 void Replica::maybe_compact(Time now) {
     const raft::Log& log = raft_->log();
-    if (log_start_ <= offsets_.end_of(log.start()) || deletion_) {
-        return;  // the usual case, and asked in every step; and no snapshot knows of a deletion
+    if (deletion_) {
+        return;  // no snapshot knows of a deletion
     }
     // By those entries alone that nothing can undo: else the records between would be needed again.
     while (!raised_starts_.empty() && raised_starts_.front().index <= raft_->anchor()) {

@@ -31,17 +31,18 @@ public:
     T& add() {
         if (is_inline() && inline_count_ == 0) {
             inline_count_ = 1;
-            return first_ = T{};
+            return first_;
         }
         if (is_inline()) {
             many_.reserve(4);
-            many_.push_back(std::move(first_));
+            many_.push_back(std::exchange(first_, T{}));
             inline_count_ = 0;
         }
         return many_.emplace_back();
     }
     void push_back(T element) { add() = std::move(element); }
     void clear() {
+        first_ = T{};
         many_.clear();
         inline_count_ = 0;
     }
@@ -64,7 +65,7 @@ private:
     [[nodiscard]] bool is_inline() const { return many_.empty(); }
 
     // Invariant: many_ is empty or holds every element; inline_count_ is 0 while it is not empty.
-    T first_{};
+    T first_{};  // Invariant: a default element while inline_count_ is 0.
     std::size_t inline_count_ = 0;
     std::vector<T> many_;
 };

@@ -220,14 +220,15 @@ void array_of_topics(Codec& codec, Topics& topics, Partition&& partition) {
 /// unsupported (version not offered), corrupt (malformed, or bytes left over).
 template <class Message>
 Result<Message> decode_body(ByteSpan body, std::int16_t version, const char* where) {
+    Result<Message> message;  // the only object that is returned, so it is never moved
     if (!offers(Message::api, version)) {
-        return fail(ErrorCode::unsupported, where);
+        message = fail(ErrorCode::unsupported, where);
+        return message;
     }
-    Message message;
     Decoder decoder{body};
-    layout(decoder, message, version);
+    layout(decoder, *message, version);
     if (!decoder.finished()) {
-        return fail(ErrorCode::corrupt, where);
+        message = fail(ErrorCode::corrupt, where);
     }
     return message;
 }

@@ -108,7 +108,7 @@ public:
     /// promises to peers: their messages belong to the old term.
     std::uint64_t store(const HardState& state);
     /// Holds the reply until its requirement is met; releases it at once if it already is.
-    void promise(const Requirement& requirement, Sealed<Reply> reply);
+    void promise(const Requirement& requirement, Sealed<Reply>&& reply);
     /// Drops all promises that depend on entries. Output::dropped names the produce parts
     /// concerned.
     void drop_replies() { drop_promises(LogIndex{}); }
