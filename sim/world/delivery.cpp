@@ -134,6 +134,10 @@ void Delivery::on_datagram(const Work& work) {
     }
     DatagramInFlight const datagram = setting_.network.datagrams().take(work.payload);
     if (!host.up() || datagram.evicted) {
+        setting_.trace.line([&] {
+            return datagram.evicted ? std::string{"lost: the queue of its link was full"}
+                                    : fmt::format("lost: n{} is down", host.number);
+        });
         setting_.network.datagrams().count_lost();
         return;
     }

@@ -43,6 +43,21 @@ constexpr const char* scenarios[] = {"base/base-three-brokers.json",
 
 }  // namespace
 
+TEST_CASE("run: the log says when a datagram is lost because its broker is down", "[sim]") {
+    struct LostDatagrams final : TraceSink {
+        void line(std::uint64_t, broker::Time, std::string_view text) override {
+            count += text.starts_with("lost: n") && text.ends_with(" is down") ? 1U : 0U;
+        }
+        std::uint64_t count = 0;
+    } lost;
+    RunOptions options;
+    options.sink = &lost;
+
+    (void)run_once(test::library_scenario("bench/standard.json"), 7, options);
+
+    CHECK(lost.count > 0);
+}
+
 TEST_CASE("run: the same seed gives the same hash, twice in one process", "[sim]") {
     for (const char* path : scenarios) {
         Scenario const scenario = test::library_scenario(path);
