@@ -62,18 +62,16 @@ void RunChecks::on_disk(std::uint32_t node, PartitionId partition) {
     }
 }
 
-std::vector<PartitionId> RunChecks::on_step(std::uint32_t node, const broker::Node& state,
-                                            const Step& step) {
+[[gnu::flatten]] void RunChecks::on_step(std::uint32_t node, const broker::Node& state,
+                                         const Step& step) {
     clock_ = step.clock;
-    std::vector<PartitionId> cuts;
     if (!enabled_) {
-        return cuts;
+        return;
     }
     if (!state.facts().empty()) {
         sends_.on_facts(node, state.facts());
         leaders_.before_facts(node, state);
         raft_.on_step(node, state, step.clock.wall, step.damage_met);
-        cuts = raft_.take_cuts();
         leaders_.on_facts(node, state, raft_.members(), step.clock.monotonic);
     }
     // Also in the last step of a process, whose messages still leave.
@@ -86,7 +84,6 @@ std::vector<PartitionId> RunChecks::on_step(std::uint32_t node, const broker::No
         successors_.on_step(node, state);
         tails_.on_step(node, state, step.clock.monotonic);
     }
-    return cuts;
 }
 
 void RunChecks::check_beliefs(std::uint32_t node, const broker::Node& state,

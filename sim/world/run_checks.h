@@ -57,9 +57,8 @@ public:
         broker::Instant clock;    // of the node
         bool damage_met = false;  // its disk has given this process wrong bytes
     };
-    /// The node made a step. Returns the partitions whose committed log was cut by a legal loss.
-    std::vector<broker::PartitionId> on_step(std::uint32_t node, const broker::Node& state,
-                                             const Step& step);
+    /// The node made a step.
+    void on_step(std::uint32_t node, const broker::Node& state, const Step& step);
 
     void on_request(RequestTag& tag) const { sends_.on_request(tag); }
     /// The rules about requests that wait at brokers; nullptr if the checks are off.

@@ -157,8 +157,12 @@ void Steps::after_step(Host& host, const StepDone& done) {
     if (setting_.trace.observer() != nullptr) {
         setting_.trace.observer()->on_step(host.number, incarnation, node);
     }
-    check(host, done);
+    bool const damage_met = host.disk->damage().met() > host.process.trouble_before.damage;
+    checks_.on_step(host.number, node, {done.event, done.clock, damage_met});
     if (!node.facts().empty()) {
+        for (broker::PartitionId const partition : checks_.raft().take_cuts()) {
+            setting_.declare_loss(partition);
+        }
         lives_.on_step(host);
         record_leaders(host);
         cluster_.note_roles(host, done.event);
@@ -220,14 +224,6 @@ void Steps::trace_facts(const Host& host) const {
                                fact.index.value(), last,
                                fact.reason == nullptr ? "" : fmt::format(": {}", fact.reason));
         });
-    }
-}
-
-void Steps::check(const Host& host, const StepDone& done) {
-    bool const damage_met = host.disk->damage().met() > host.process.trouble_before.damage;
-    for (broker::PartitionId const partition :
-         checks_.on_step(host.number, *host.node(), {done.event, done.clock, damage_met})) {
-        setting_.declare_loss(partition);
     }
 }
 

@@ -44,7 +44,6 @@ private:
     };
     void after_step(Host& host, const StepDone& done);
     void trace_facts(const Host& host) const;
-    void check(const Host& host, const StepDone& done);
     void record_leaders(const Host& host);
     /// The planned crash happens: some of the last effects of the step never happen. submitted:
     /// disk operations of the host before the step.

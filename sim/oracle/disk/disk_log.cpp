@@ -201,15 +201,14 @@ void DiskLog::advance(Fold& fold, bool durably) const {
             end = files_.segments[successor].header.previous_length;
         }
         CHECK(fold.frames <= segment.frames.size());
-        while (fold.frames < segment.frames.size()) {
-            const Frame& frame = segment.frames[fold.frames];
+        std::uint64_t reached =
+            fold.frames == 0 ? wal::segment_header_bytes : segment.frames[fold.frames - 1].end;
+        for (const Frame& frame : std::span{segment.frames}.subspan(fold.frames)) {
             if (frame.end > end || (durably && !frame.durable)) {
                 break;
             }
             // A gap in the file: what lies behind it cannot be reached by a recovery.
-            std::uint64_t const before =
-                fold.frames == 0 ? wal::segment_header_bytes : segment.frames[fold.frames - 1].end;
-            if (frame.offset != wal::frame_start(before)) {
+            if (frame.offset != wal::frame_start(reached)) {
                 return;
             }
             if (frame.truncate) {
@@ -221,10 +220,9 @@ void DiskLog::advance(Fold& fold, bool durably) const {
                 }
                 fold.log.append(frame.term, frame.control, frame.payload_hash);
             }
+            reached = frame.end;
             ++fold.frames;
         }
-        std::uint64_t const reached =
-            fold.frames == 0 ? wal::segment_header_bytes : segment.frames[fold.frames - 1].end;
         if (!has_successor || reached != end) {
             return;
         }

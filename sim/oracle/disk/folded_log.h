@@ -35,8 +35,8 @@ public:
     [[nodiscard]] LogIndex last_index() const { return LogIndex{links_.size()}; }
     /// The link at `index`, or nullptr behind the end (and for index 0).
     [[nodiscard]] const Link* at(LogIndex index) const {
-        return index.value() >= 1 && index.value() <= links_.size() ? &links_[index.value() - 1]
-                                                                    : nullptr;
+        std::uint64_t const position = index.value() - 1;  // index 0 wraps around
+        return position < links_.size() ? &links_[position] : nullptr;
     }
     [[nodiscard]] bool holds(LogIndex index, std::uint64_t chain) const {
         const Link* const link = at(index);

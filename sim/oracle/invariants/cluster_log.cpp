@@ -141,8 +141,7 @@ ClusterLog::ClusterLog(const broker::Topics& topics)
     cut_.resize(memory_.size());
     lineages_.resize(partitions_);
     acknowledged_.resize(partitions_);
-    ended_.resize(partitions_);
-    goes_on_.resize(partitions_);
+    endings_.resize(partitions_);
 }
 
 void ClusterLog::remember_cut(std::uint32_t node, PartitionId partition, LogIndex first) {

@@ -38,8 +38,8 @@ public:
 
     [[nodiscard]] LogIndex last_index() const { return LogIndex{entries_.size()}; }
     [[nodiscard]] const EntryInfo* at(LogIndex index) const {
-        return index.value() >= 1 && index.value() <= entries_.size() ? &entries_[index.value() - 1]
-                                                                      : nullptr;
+        std::uint64_t const position = index.value() - 1;  // index 0 wraps around
+        return position < entries_.size() ? &entries_[position] : nullptr;
     }
     [[nodiscard]] std::int64_t end_offset() const { return end_offset(last_index()); }
     /// The Kafka offset after the entry at `index`; 0: before the first entry.
@@ -151,26 +151,36 @@ public:
         last = std::min(last, first.previous());
     }
     /// The partition was deleted, and its replicas and files with it: nothing is compared any more.
-    void end(PartitionId partition) { ended_[partition.value()] = true; }
-    [[nodiscard]] bool has_ended(PartitionId partition) const { return ended_[partition.value()]; }
+    void end(PartitionId partition) { endings_[partition.value()].has_ended = true; }
+    [[nodiscard]] bool has_ended(PartitionId partition) const {
+        return endings_[partition.value()].has_ended;
+    }
     /// Replicas that do not know of the deletion may continue, because an operator ordered it or a
     /// disk forgot it: their log is now another one.
-    void go_on(PartitionId partition) { goes_on_[partition.value()] = ended_[partition.value()]; }
-    [[nodiscard]] bool went_on(PartitionId partition) const { return goes_on_[partition.value()]; }
+    void go_on(PartitionId partition) {
+        endings_[partition.value()].goes_on = has_ended(partition);
+    }
+    [[nodiscard]] bool went_on(PartitionId partition) const {
+        return endings_[partition.value()].goes_on;
+    }
     /// The term of the leader that last replaced part of the committed log, after a legal loss; 0:
     /// none did. Nodes of an earlier term still report a history that is over.
     [[nodiscard]] Term& lineage(PartitionId partition) { return lineages_[partition.value()]; }
     [[nodiscard]] Term lineage(PartitionId partition) const { return lineages_[partition.value()]; }
 
 private:
+    struct Ending {
+        bool has_ended = false;
+        bool goes_on = false;
+    };
+
     std::uint32_t partitions_;
     std::vector<InfoLog> memory_;
     std::vector<std::set<std::pair<std::int64_t, std::uint32_t>>> cut_;  // as memory_
     std::vector<InfoLog> committed_;
     std::vector<Term> lineages_;
     std::vector<LogIndex> acknowledged_;  // by partition
-    std::vector<bool> ended_;             // by partition
-    std::vector<bool> goes_on_;           // by partition
+    std::vector<Ending> endings_;         // by partition
 };
 
 /// The voters that a partition was created with.

@@ -9,7 +9,9 @@ EntryRules::EntryRules(const Evidence& evidence, const ElectionRules& elections,
                        MembershipRules& members,
                        const broker::partition::ProducerStateOptions& producers)
     : Checker{evidence}, elections_{elections}, members_{members}, producer_options_{producers} {
-    partitions_.resize(topics_.partitions().size(), Partition{ProducerOrder{producers}});
+    while (partitions_.size() < topics_.partitions().size()) {
+        partitions_.push_back(Partition{ProducerOrder{producers}});
+    }
     owed_.resize(std::size_t{topics_.brokers()} * partitions_.size());
 }
 
@@ -26,7 +28,7 @@ const EntryRules::SeenEntry* EntryRules::Partition::find(LogIndex index, Term te
 
 void EntryRules::Partition::add(LogIndex index, const SeenEntry& entry) {
     while (first_seen.size() < index.value()) {
-        first_seen.emplace_back();
+        first_seen.push_back({});
     }
     if (SeenEntry& first = first_seen[index.value() - 1]; first.term == Term{}) {
         first = entry;

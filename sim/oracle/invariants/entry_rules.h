@@ -1,13 +1,13 @@
 // EntryRules: what is appended to the logs. Checks R3, R14, B14 and, of committed entries, B3.
 #pragma once
 
+#include "broker_core/base/block_queue.h"
 #include "sim/oracle/invariants/checker.h"
 #include "sim/oracle/invariants/election_rules.h"
 #include "sim/oracle/invariants/membership_rules.h"
 #include "sim/oracle/invariants/producer_order.h"
 
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <utility>
 #include <vector>
@@ -50,7 +50,7 @@ private:
     };
     struct Partition {
         ProducerOrder producers;
-        std::deque<SeenEntry> first_seen = {};  // by index - 1; term 0: none
+        broker::BlockQueue<SeenEntry> first_seen = {};  // by index - 1; term 0: none
         /// Those of other terms at the same indexes.
         std::map<std::pair<LogIndex, Term>, SeenEntry> rivals = {};
 

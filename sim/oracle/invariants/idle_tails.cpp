@@ -7,30 +7,26 @@
 
 namespace brokersim {
 
-void IdleTails::on_step(std::uint32_t node, const broker::Node& state, Time now) {
-    for (PartitionId const partition : state.stepped()) {
-        const broker::Replica* const replica = state.replica(partition);
-        if (replica == nullptr || !has_removable_tail(node, *replica)) {
-            if (!tails_.empty()) {
-                tails_.erase({node, partition});
-            }
-            continue;
-        }
-        LogIndex const last = replica->raft().log().last_index();
-        Tail& tail = tails_[{node, partition}];
-        if (tail.last != last) {
-            tail = {last, now};
-        }
-        violations_.checked(Rule::l8);
-        if (now - tail.since > bound_) {
-            violations_.add("L8.deleted", node, [&] {
-                return fmt::format(
-                    "n{} keeps the records of {} in its log, {} ms after the last one was deleted",
-                    node, topics_.label(partition), (now - tail.since).nanoseconds() / 1'000'000);
-            });
-            tail.since = now;
-        }
+void IdleTails::measure(std::uint32_t node, const broker::Replica& replica, Time now) {
+    PartitionId const partition = replica.partition();
+    LogIndex const last = replica.raft().log().last_index();
+    Tail& tail = tails_[{node, partition}];
+    if (tail.last != last) {
+        tail = {last, now};
     }
+    violations_.checked(Rule::l8);
+    if (now - tail.since > bound_) {
+        violations_.add("L8.deleted", node, [&] {
+            return fmt::format(
+                "n{} keeps the records of {} in its log, {} ms after the last one was deleted",
+                node, topics_.label(partition), (now - tail.since).nanoseconds() / 1'000'000);
+        });
+        tail.since = now;
+    }
+}
+
+void IdleTails::forget(std::uint32_t node, PartitionId partition) {
+    tails_.erase({node, partition});
 }
 
 void IdleTails::on_down(std::uint32_t node) {
@@ -38,7 +34,7 @@ void IdleTails::on_down(std::uint32_t node) {
 }
 
 bool IdleTails::has_removable_tail(std::uint32_t node, const broker::Replica& replica) const {
-    if (replica.log_start() == broker::Offset{} || !replica.serving() || replica.deleted()) {
+    if (!replica.serving() || replica.deleted()) {
         return false;
     }
     const broker::raft::Raft& raft = replica.raft();

@@ -20,7 +20,17 @@ public:
         : Checker{evidence}, bound_{tuning.raft.election_timeout * bound_timeouts} {}
 
     /// The node (from 1) made a step. now: by its own clock.
-    void on_step(std::uint32_t node, const broker::Node& state, Time now);
+    void on_step(std::uint32_t node, const broker::Node& state, Time now) {
+        for (PartitionId const partition : state.stepped()) {
+            const broker::Replica* const replica = state.replica(partition);
+            if (replica != nullptr && replica->log_start() != broker::Offset{} &&
+                has_removable_tail(node, *replica)) {
+                measure(node, *replica, now);
+            } else if (!tails_.empty()) {
+                forget(node, partition);
+            }
+        }
+    }
     void on_down(std::uint32_t node);
 
 private:
@@ -31,6 +41,8 @@ private:
         Time since;
     };
 
+    void measure(std::uint32_t node, const broker::Replica& replica, Time now);
+    void forget(std::uint32_t node, PartitionId partition);
     [[nodiscard]] bool has_removable_tail(std::uint32_t node, const broker::Replica& replica) const;
 
     Duration bound_;

@@ -28,10 +28,7 @@ bool LeaderReturns::should_return(const broker::Replica& replica) const {
     });
 }
 
-void LeaderReturns::on_step(std::uint32_t node, const broker::Node& state, Time now) {
-    if (limit_ == Duration{}) {
-        return;
-    }
+void LeaderReturns::look_at_stepped(std::uint32_t node, const broker::Node& state, Time now) {
     for (PartitionId const partition : state.stepped()) {
         const broker::Replica* const replica = state.replica(partition);
         bool const runs = state.state() == broker::NodeState::running && replica != nullptr;

@@ -21,13 +21,18 @@ public:
     LeaderReturns(const Evidence& evidence, const broker::Tuning& tuning);
 
     /// The node (from 1) made a step. now: by its own clock.
-    void on_step(std::uint32_t node, const broker::Node& state, Time now);
+    void on_step(std::uint32_t node, const broker::Node& state, Time now) {
+        if (limit_ != Duration{}) {
+            look_at_stepped(node, state, now);
+        }
+    }
     /// The same for one partition. should: its leadership should go to the preferred replica.
     void look(std::uint32_t node, PartitionId partition, bool should, Time now);
     /// The node's memory is gone.
     void on_down(std::uint32_t node);
 
 private:
+    void look_at_stepped(std::uint32_t node, const broker::Node& state, Time now);
     [[nodiscard]] bool should_return(const broker::Replica& replica) const;
 
     Duration limit_;  // 0: leaderships stay where they are

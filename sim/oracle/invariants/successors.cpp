@@ -9,31 +9,24 @@ namespace brokersim {
 
 using broker::raft::Leader;
 
-void Successors::on_step(std::uint32_t node, const broker::Node& state) {
-    for (PartitionId const partition : state.stepped()) {
-        const broker::Replica* const replica = state.replica(partition);
-        const auto* const leader = replica == nullptr || !replica->leads()
-                                       ? nullptr
-                                       : std::get_if<Leader>(&replica->raft().role());
-        if (leader == nullptr || (!leader->transfer && open_.empty())) {
-            continue;
-        }
-        Term const term = replica->raft().term();
-        if (auto const open = open_.find({node, partition}); open != open_.end()) {
-            if (open->second.term == term) {
-                if (leader->transfer && leader->transfer->deadline == open->second.deadline) {
-                    continue;
-                }
-                check_reported(node, state, partition);
+void Successors::follow_transfer(std::uint32_t node, const broker::Node& state,
+                                 const broker::Replica& replica, const Leader& leader) {
+    PartitionId const partition = replica.partition();
+    Term const term = replica.raft().term();
+    if (auto const open = open_.find({node, partition}); open != open_.end()) {
+        if (open->second.term == term) {
+            if (leader.transfer && leader.transfer->deadline == open->second.deadline) {
+                return;
             }
-            open_.erase(open);
+            check_reported(node, state, partition);
         }
-        if (leader->transfer) {
-            open_[{node, partition}] = Transfer{term, leader->transfer->deadline};
-            // In other states an administrator may have chosen the successor.
-            if (state.state() == broker::NodeState::handover) {
-                check(node, *replica, *leader);
-            }
+        open_.erase(open);
+    }
+    if (leader.transfer) {
+        open_[{node, partition}] = Transfer{term, leader.transfer->deadline};
+        // In other states an administrator may have chosen the successor.
+        if (state.state() == broker::NodeState::handover) {
+            check(node, replica, leader);
         }
     }
 }

@@ -19,7 +19,18 @@ public:
     explicit Successors(const Evidence& evidence) : Checker{evidence} {}
 
     /// The node (from 1) made a step.
-    void on_step(std::uint32_t node, const broker::Node& state);
+    void on_step(std::uint32_t node, const broker::Node& state) {
+        for (PartitionId const partition : state.stepped()) {
+            const broker::Replica* const replica = state.replica(partition);
+            if (replica == nullptr || !replica->leads()) {
+                continue;
+            }
+            const auto& leader = std::get<broker::raft::Leader>(replica->raft().role());
+            if (leader.transfer || !open_.empty()) {
+                follow_transfer(node, state, *replica, leader);
+            }
+        }
+    }
     void on_down(std::uint32_t node);
 
 private:
@@ -28,6 +39,8 @@ private:
         Time deadline;
     };
 
+    void follow_transfer(std::uint32_t node, const broker::Node& state,
+                         const broker::Replica& replica, const broker::raft::Leader& leader);
     void check_reported(std::uint32_t node, const broker::Node& state, PartitionId partition);
     void check(std::uint32_t node, const broker::Replica& replica,
                const broker::raft::Leader& leader);
