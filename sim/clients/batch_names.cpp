@@ -33,7 +33,14 @@ void Producer::encode_batch(std::uint32_t partition, Batch& batch) {
         identity = partition_ns::BatchProducer{ProducerId{batch.pid}, ProducerEpoch{batch.epoch},
                                                Sequence{batch.base_sequence}};
     }
+    // One allocation for all: a record has at most so many bytes besides its value.
+    constexpr std::size_t record_overhead_bytes = 28;
+    std::size_t size = partition_ns::batch_header_size_bytes;
+    for (std::uint32_t const sequence : batch.sequences) {
+        size += payload_sizes_[sequence] + record_overhead_bytes;
+    }
     batch.records.clear();
+    batch.records.reserve(size);
     RecordTimes::Batch times;
     bool const has_append_time = producer_.timestamps == Timestamps::log_append;
     partition_ns::RecordBatchBuilder builder{

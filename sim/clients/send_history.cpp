@@ -23,18 +23,18 @@ void allow_copies_if_overtaken(std::deque<ProducerBatch>& open) {
     }
 }
 
-std::vector<reports::SendMop> SendHistory::messages_of(std::uint32_t partition,
-                                                       const ProducerBatch& batch,
-                                                       std::int64_t base_offset) {
-    std::vector<reports::SendMop> messages;
+std::span<const reports::SendMop> SendHistory::messages_of(std::uint32_t partition,
+                                                           const ProducerBatch& batch,
+                                                           std::int64_t base_offset) {
+    messages_.clear();
     std::int64_t offset = base_offset;
     for (std::uint32_t const sequence : batch.sequences) {
-        messages.push_back(reports::SendMop{recorder_.key(partition),
-                                            recorder_.message(producer_, sequence),
-                                            base_offset >= 0 ? offset : reports::absent});
+        messages_.push_back(reports::SendMop{recorder_.key(partition),
+                                             recorder_.message(producer_, sequence),
+                                             base_offset >= 0 ? offset : reports::absent});
         ++offset;
     }
-    return messages;
+    return messages_;
 }
 
 void SendHistory::on_send(Time now, std::uint32_t partition, const ProducerBatch& batch) {

@@ -12,6 +12,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <span>
 #include <vector>
 
 namespace brokersim {
@@ -76,16 +77,17 @@ public:
                     reports::OpType outcome, std::int64_t base_offset);
 
 private:
-    /// base_offset: -1, or where the first message is stored.
-    [[nodiscard]] std::vector<reports::SendMop> messages_of(std::uint32_t partition,
-                                                            const ProducerBatch& batch,
-                                                            std::int64_t base_offset);
+    /// base_offset: -1, or where the first message is stored. Valid until the next call.
+    [[nodiscard]] std::span<const reports::SendMop> messages_of(std::uint32_t partition,
+                                                                const ProducerBatch& batch,
+                                                                std::int64_t base_offset);
 
     Recorder& recorder_;
     const ProducerConfig& config_;
     std::uint32_t client_;
     std::uint32_t producer_;
     Copies copies_ = Copies::of_none;
+    std::vector<reports::SendMop> messages_;  // of one batch, kept for its memory
 };
 
 }  // namespace brokersim

@@ -61,7 +61,7 @@ std::uint32_t Connections::open(std::uint32_t client, std::uint32_t broker) {
     return id;
 }
 
-void Connections::request(std::uint32_t id, RequestTag tag, Bytes frame) {
+void Connections::request(std::uint32_t id, RequestTag&& tag, Bytes frame) {
     ++requests_;
     Connection& connection = connections_[id];
     if (connection.answers_lost) {

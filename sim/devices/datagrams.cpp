@@ -61,7 +61,7 @@ Time Datagrams::leave(MessageFault& fault, std::uint32_t to, std::uint32_t slot)
     return lane->free_at;
 }
 
-void Datagrams::dispatch(Time at, DatagramInFlight datagram) {
+void Datagrams::dispatch(Time at, DatagramInFlight&& datagram) {
     std::uint32_t const to = datagram.to;
     std::uint32_t const ends = broker_bit(datagram.from) | broker_bit(to);
     std::uint32_t const word = datagram.word;

@@ -61,7 +61,7 @@ private:
     [[nodiscard]] broker::Random draws_of(const MessageFault& fault, std::uint32_t from,
                                           std::uint32_t to, std::uint32_t number) const;
     /// Sends a datagram: at once, behind others, or into the queue of a clog.
-    void dispatch(Time at, DatagramInFlight datagram);
+    void dispatch(Time at, DatagramInFlight&& datagram);
     /// The datagram enters the link; if the link is full, one datagram is lost.
     void enqueue(std::uint32_t slot);
     /// When it has left a link of limited bandwidth; a message of a full queue is evicted.

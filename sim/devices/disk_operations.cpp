@@ -58,26 +58,26 @@ DiskOperation& DiskOperations::submit(OpId id, DiskOperation::Kind kind) {
     return op;
 }
 
-DiskOperation DiskOperations::take(std::uint32_t slot) {
-    CHECK(slots_[slot].in_flight);
-    DiskOperation op = std::move(slots_[slot]);
-    slots_[slot].in_flight = false;
+DiskOperation& DiskOperations::release(std::uint32_t slot) {
+    DiskOperation& op = slots_[slot];
+    CHECK(op.in_flight);
+    op.in_flight = false;
     writes_in_flight_ -= op.is_write() ? 1U : 0U;
     syncs_in_flight_ -= op.is_sync() ? 1U : 0U;
     free_slots_.push_back(slot);
     return op;
 }
 
-DiskOperation DiskOperations::complete(std::uint32_t slot) {
+DiskOperation& DiskOperations::complete(std::uint32_t slot) {
     ++completed_;
-    return take(slot);
+    return release(slot);
 }
 
 void DiskOperations::retract(std::uint64_t count) {
     CHECK(count <= submitted_);
     for (std::uint32_t slot = 0; slot < slots_.size(); ++slot) {
         if (slots_[slot].in_flight && slots_[slot].number > submitted_ - count) {
-            take(slot);
+            release(slot);
         }
     }
 }
@@ -86,7 +86,7 @@ std::vector<DiskOperation> DiskOperations::take_all() {
     std::vector<DiskOperation> ops;
     for (std::uint32_t slot = 0; slot < slots_.size(); ++slot) {
         if (slots_[slot].in_flight) {
-            ops.push_back(take(slot));
+            ops.push_back(std::move(release(slot)));
         }
     }
     std::sort(ops.begin(), ops.end(), [](const DiskOperation& a, const DiskOperation& b) {

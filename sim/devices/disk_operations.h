@@ -61,8 +61,8 @@ public:
     /// The caller fills in what the kind needs.
     DiskOperation& submit(OpId id, DiskOperation::Kind kind);
     [[nodiscard]] const DiskOperation& at(std::uint32_t slot) const { return slots_[slot]; }
-    /// The operation in `slot` completes.
-    DiskOperation complete(std::uint32_t slot);
+    /// The operation in `slot` completes. The reference is valid until the next submit().
+    DiskOperation& complete(std::uint32_t slot);
     /// The process died before it could submit the last `count` operations. Requires that none of
     /// them has completed.
     void retract(std::uint64_t count);
@@ -80,7 +80,7 @@ public:
     [[nodiscard]] std::uint64_t reads_at_once() const { return reads_at_once_; }
 
 private:
-    DiskOperation take(std::uint32_t slot);
+    DiskOperation& release(std::uint32_t slot);
 
     DiskTimer& timer_;
     std::vector<DiskOperation> slots_;

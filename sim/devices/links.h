@@ -46,6 +46,10 @@ struct MessageFault {
     std::vector<std::pair<std::uint32_t, std::uint32_t>> held;  // clog: receiver, slot
     std::uint32_t only = 0;  // bits of MessageWord; 0: strikes all messages
 
+    /// Whether it makes every message that it strikes travel longer.
+    [[nodiscard]] bool delays() const {
+        return kind == FaultKind::slow_link || kind == FaultKind::delay;
+    }
     [[nodiscard]] bool strikes(std::uint32_t ends, std::uint32_t word) const {
         return (brokers & ends) != 0 && (only == 0 || (only & word) != 0);
     }
@@ -98,7 +102,10 @@ public:
     /// Credits the cuts that stop such a message.
     void mark_cut(std::uint32_t from, std::uint32_t to, std::uint32_t word);
 
-    void begin(const MessageFault& fault) { faults_.push_back(fault); }
+    void begin(const MessageFault& fault) {
+        faults_.push_back(fault);
+        delaying_ += fault.delays() ? 1U : 0U;
+    }
     /// Ends the message fault of this element and returns it, if it is in force.
     std::optional<MessageFault> end(std::uint32_t element);
     /// In the order in which they began.
@@ -108,6 +115,8 @@ public:
     /// Ends all cuts and message faults. Messages that a clog held back are lost.
     void lift_all();
 
+    /// Whether slowed() or added_delay() may change a message.
+    [[nodiscard]] bool has_delays() const { return delaying_ > 0; }
     /// How many times longer a message travels. ends: the brokers between which it does, one bit
     /// each.
     std::int64_t slowed(std::uint32_t ends, std::uint32_t word);
@@ -137,6 +146,7 @@ private:
     std::vector<std::vector<Cut>> cuts_;  // in force, by link
     std::vector<std::uint32_t> wanted_;   // by link
     std::vector<MessageFault> faults_;
+    std::uint32_t delaying_ = 0;            // how many of them delay messages
     std::vector<std::uint32_t> effective_;  // Invariant: no element stands twice.
 };
 

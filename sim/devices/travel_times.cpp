@@ -23,6 +23,9 @@ void TravelTimes::take_other_seed(std::uint64_t seed) {
 }
 
 Time TravelTimes::arrival(std::int64_t latency, std::uint32_t ends, std::uint32_t word) {
+    if (!links_.has_delays()) {
+        return scheduler_.now() + Duration{latency};
+    }
     std::int64_t const factor = links_.slowed(ends, word);
     return scheduler_.now() + Duration{latency * factor} + links_.added_delay(ends, word);
 }

@@ -157,7 +157,7 @@ void VirtualDisk::sync_dir(OpId op) {
 }
 
 DiskDone VirtualDisk::complete(std::uint32_t slot) {
-    DiskOperation op = operations_.complete(slot);
+    DiskOperation& op = operations_.complete(slot);
     std::uint64_t const end = op.offset + op.data.size();
     DiskDone done = runner_.complete(op);
     DiskAnswers& answers = faults_.answers;

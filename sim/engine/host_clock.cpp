@@ -45,9 +45,15 @@ Time HostClock::wall_at(Time now) const {
 }
 
 broker::Instant HostClock::at(Time now) const {
-    if (changes_.empty()) {
-        return broker::Instant{monotonic_.at(now), wall_.at(now)};
+    if (changed()) {
+        return changed_at(now);
     }
+    // Both lines begin at the same time and have the same rate.
+    Time const monotonic = monotonic_.at(now);
+    return broker::Instant{monotonic, monotonic + (wall_.value - monotonic_.value)};
+}
+
+broker::Instant HostClock::changed_at(Time now) const {
     bool const still = std::ranges::any_of(changes_, &ClockChange::wall_stands);
     return broker::Instant{monotonic_.at(now), still ? stood_at_ : wall_at(now)};
 }

@@ -68,6 +68,7 @@ private:
         void turn(Time now, std::int32_t to_ppm);
     };
 
+    [[nodiscard, gnu::noinline]] broker::Instant changed_at(Time now) const;
     [[nodiscard]] Time wall_at(Time now) const;
     void turn(Time now);
 

@@ -10,6 +10,7 @@
 #include "broker_core/base/time.h"
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <vector>
 
@@ -54,7 +55,7 @@ public:
     void take_other_ties(std::uint64_t seed) { ties_ = broker::mix64(seed); }
 
     [[nodiscard]] Time now() const { return now_; }
-    [[nodiscard]] bool empty() const { return soon_.empty() && heap_.empty(); }
+    [[nodiscard]] bool empty() const { return soon_count_ == 0 && heap_.empty(); }
     [[nodiscard]] std::uint64_t events() const { return events_; }
 
     /// Schedules `work` at `at` (not before now).
@@ -70,13 +71,7 @@ public:
 
     /// The next work; moves time to it. Requires !empty().
     Work pop() {
-        bool const from_heap = heap_is_next();
-        if (from_heap) {
-            std::pop_heap(heap_.begin(), heap_.end(), Later{});
-        }
-        std::vector<Item>& queue = from_heap ? heap_ : soon_;
-        Item const item = queue.back();
-        queue.pop_back();
+        Item const item = heap_is_next() ? take_from_heap() : soon_[--soon_count_];
         now_ = item.at;
         ++events_;
         return item.work;
@@ -84,7 +79,8 @@ public:
     /// Moves time on without an event, as in a live run. Not beyond next_time().
     void pass_to(Time now) { now_ = std::max(now_, now); }
     [[nodiscard]] Time next_time() const {
-        return empty() ? Time::never() : (heap_is_next() ? heap_.front() : soon_.back()).at;
+        return empty() ? Time::never()
+                       : (heap_is_next() ? heap_.front() : soon_[soon_count_ - 1]).at;
     }
 
 private:
@@ -104,29 +100,39 @@ private:
         }
     };
 
-    [[gnu::flatten]] void insert(Time at, std::uint64_t tie, const Work& work) {
+    void insert(Time at, std::uint64_t tie, const Work& work) {
         ++sequence_;
         Item const item{std::max(at, now_), tie | sequence_, work};
-        if (item.at - now_ > soon_within || soon_.size() == soon_max) {
-            heap_.push_back(item);
-            std::push_heap(heap_.begin(), heap_.end(), Later{});
+        if (item.at - now_ > soon_within || soon_count_ == soon_max) {
+            add_to_heap(item);
             return;
         }
-        soon_.push_back(item);
-        auto place = soon_.end() - 1;
-        for (; place != soon_.begin() && Later{}(item, place[-1]); --place) {
+        Item* place = &soon_[soon_count_++];
+        for (; place != soon_.data() && Later{}(item, place[-1]); --place) {
             *place = place[-1];
         }
         *place = item;
     }
+    [[gnu::noinline]] void add_to_heap(Item item) {
+        heap_.push_back(item);
+        std::push_heap(heap_.begin(), heap_.end(), Later{});
+    }
+    [[gnu::noinline]] Item take_from_heap() {
+        std::pop_heap(heap_.begin(), heap_.end(), Later{});
+        Item const item = heap_.back();
+        heap_.pop_back();
+        return item;
+    }
     [[nodiscard]] bool heap_is_next() const {
-        return soon_.empty() || (!heap_.empty() && Later{}(soon_.back(), heap_.front()));
+        return soon_count_ == 0 ||
+               (!heap_.empty() && Later{}(soon_[soon_count_ - 1], heap_.front()));
     }
 
     std::uint64_t ties_;  // decides them
     // Most events are due within milliseconds, but the queue is full of timeouts and faults that
     // are not. A short sorted list lets the former bypass the heap; the order is the same.
-    std::vector<Item> soon_;  // the earliest is last
+    std::array<Item, soon_max> soon_{};  // the earliest is last
+    std::size_t soon_count_ = 0;
     std::vector<Item> heap_;
     std::uint64_t sequence_ = 0;  // < 2^40 in any run
     std::uint64_t events_ = 0;
@@ -137,7 +143,7 @@ private:
 template <class T>
 class Pool {
 public:
-    std::uint32_t put(T value) {
+    std::uint32_t put(T&& value) {
         if (free_.empty()) {
             items_.push_back(std::move(value));
             return static_cast<std::uint32_t>(items_.size() - 1);

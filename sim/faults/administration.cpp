@@ -217,8 +217,9 @@ bool has_joined(const FaultScene& scene, std::uint32_t partition) {
         element.kind == FaultKind::add_voter || element.kind == FaultKind::add_learner;
     bool const is_named =
         element.target.kind == TargetKind::node || element.target.kind == TargetKind::same;
-    std::optional<View> const view = scene.cluster.partition_view(partition);
-    if (!joins || !is_named || !view) {
+    std::optional<View> const view =
+        joins && is_named ? scene.cluster.partition_view(partition) : std::nullopt;
+    if (!view) {
         return false;
     }
     Hosts const hosts = scene.targets.hosts(element.target);

@@ -9,16 +9,10 @@
 
 namespace brokersim {
 
-bool Machines::defers(Host& host, const Work& work) {
-    if (!host.inbox.pauses.any()) {
-        bool const is_free = !host.limits.slowness.cpu.any() && host.inbox.backlog.empty() &&
-                             setting_.now() >= host.process.busy_until;
-        return !is_free && waits_for_cpu(host, work);
-    }
+void Machines::hold_during_pause(Host& host, const Work& work) {
     host.inbox.pauses.credit(setting_.now(),
                              [this](std::uint32_t element) { faults_.mark_effective(element); });
     host.inbox.deferred.push_back(work);
-    return true;
 }
 
 bool Machines::waits_for_cpu(Host& host, const Work& work) {

@@ -20,7 +20,15 @@ public:
         : setting_{setting}, cluster_{cluster}, faults_{faults}, handler_{handler} {}
 
     /// Keeps the event if the host cannot handle it now. Returns whether it did.
-    bool defers(Host& host, const Work& work);
+    bool defers(Host& host, const Work& work) {
+        if (host.inbox.pauses.any()) {
+            hold_during_pause(host, work);
+            return true;
+        }
+        bool const is_free = !host.limits.slowness.cpu.any() && host.inbox.backlog.empty() &&
+                             setting_.now() >= host.process.busy_until;
+        return !is_free && waits_for_cpu(host, work);
+    }
     /// The CPU is free: the next event of the backlog is handled.
     void on_backlog(Host& host);
     /// The end of a pause may have come.
@@ -40,6 +48,7 @@ public:
     [[nodiscard]] Slowness& slowness(std::uint32_t host) override;
 
 private:
+    void hold_during_pause(Host& host, const Work& work);
     /// Whether the event waits because a step of the host is under way.
     bool waits_for_cpu(Host& host, const Work& work);
     void schedule_backlog(Host& host, Time at) const;

@@ -13,11 +13,10 @@ using broker::raft::Raft;
 /// Whether `holds` is true of a serving replica of this node.
 template <class Holds>
 bool any_replica(const broker::Topics& topics, const broker::Node& node, Holds holds) {
-    return std::any_of(topics.partitions().begin(), topics.partitions().end(),
-                       [&](const broker::PartitionInfo& info) {
-                           const broker::Replica* const replica = node.replica(info.id);
-                           return replica != nullptr && replica->serving() && holds(*replica);
-                       });
+    return std::ranges::any_of(topics.partitions(), [&](const broker::PartitionInfo& info) {
+        const broker::Replica* const replica = node.replica(info.id);
+        return replica != nullptr && replica->serving() && holds(*replica);
+    });
 }
 
 template <class Holds>

@@ -40,12 +40,14 @@ std::string Standstill::damage_of(const Host& host) const {
         const ElementState& state = faults_.elements()[i];
         FaultKind const kind = state.element.kind;
         bool const acted = state.fate == ElementFate::effective || state.fate == ElementFate::fired;
-        bool const struck =
-            std::find(state.hosts.begin(), state.hosts.end(), host.index()) != state.hosts.end();
+        if (!acted) {
+            continue;
+        }
+        bool const struck = std::ranges::find(state.hosts, host.index()) != state.hosts.end();
         // A forced reconfiguration replaces the disks of the voters that it leaves out.
         bool const left_out = kind == FaultKind::force_reconfigure && host.disks > 1;
-        if (acted && (left_out || (struck && (is_damage(kind) || is_disk_error(kind))))) {
-            names += (names.empty() ? "" : " ") + state.element.id;
+        if (left_out || (struck && (is_damage(kind) || is_disk_error(kind)))) {
+            names.append(names.empty() ? "" : " ").append(state.element.id);
         }
     }
     if (names.empty() && host.state == HostState::refuses && losses_.silently_exceeded()) {
