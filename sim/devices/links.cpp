@@ -44,7 +44,6 @@ std::optional<MessageFault> Links::end(std::uint32_t element) {
     }
     MessageFault fault = std::move(*at);
     faults_.erase(at);
-    delaying_ -= fault.delays() ? 1U : 0U;
     return fault;
 }
 
@@ -62,7 +61,6 @@ void Links::lift_all() {
         cuts.clear();
     }
     faults_.clear();
-    delaying_ = 0;
 }
 
 std::int64_t Links::slowed(std::uint32_t ends, std::uint32_t word) {

@@ -9,6 +9,7 @@
 #include "broker_core/base/time.h"
 #include "faults/fault.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <optional>
@@ -102,10 +103,7 @@ public:
     /// Credits the cuts that stop such a message.
     void mark_cut(std::uint32_t from, std::uint32_t to, std::uint32_t word);
 
-    void begin(const MessageFault& fault) {
-        faults_.push_back(fault);
-        delaying_ += fault.delays() ? 1U : 0U;
-    }
+    void begin(const MessageFault& fault) { faults_.push_back(fault); }
     /// Ends the message fault of this element and returns it, if it is in force.
     std::optional<MessageFault> end(std::uint32_t element);
     /// In the order in which they began.
@@ -116,7 +114,9 @@ public:
     void lift_all();
 
     /// Whether slowed() or added_delay() may change a message.
-    [[nodiscard]] bool has_delays() const { return delaying_ > 0; }
+    [[nodiscard]] bool has_delays() const {
+        return std::ranges::any_of(faults_, &MessageFault::delays);
+    }
     /// How many times longer a message travels. ends: the brokers between which it does, one bit
     /// each.
     std::int64_t slowed(std::uint32_t ends, std::uint32_t word);
@@ -146,7 +146,6 @@ private:
     std::vector<std::vector<Cut>> cuts_;  // in force, by link
     std::vector<std::uint32_t> wanted_;   // by link
     std::vector<MessageFault> faults_;
-    std::uint32_t delaying_ = 0;            // how many of them delay messages
     std::vector<std::uint32_t> effective_;  // Invariant: no element stands twice.
 };
 
