@@ -197,6 +197,8 @@ private:
     void open(wal::Reply&& reply);
     void cut(Time now, LogIndex first);
     void append_from(Time now, LogIndex first);
+    /// Rebuilds the producers from the base state and the entries up to `last`.
+    void refold_producers(LogIndex last);
     /// Rebuilds offsets, producers and log starts from the base state and the entries up to `last`.
     void rebuild_state(LogIndex last);
     // retention.cpp

@@ -200,6 +200,7 @@ void Replica::maybe_compact(Time now) {
     if (target < log.start() + (all ? 1 : env_.tuning.raft.snapshot_threshold)) {
         return;
     }
+    base_state_.producers.skip_undo_up_to(target);
     for (LogIndex index = log.first_index(); index <= target; ++index) {
         const raft::Entry& entry = log.at(index);
         fold_producers(base_state_.producers, entry, index, base_state_.next);

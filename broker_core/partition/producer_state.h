@@ -10,6 +10,9 @@
 //     apply --> [ undo log: forgotten | entry 12 | entry 15 | entry 16 ]
 //                                    ^ keep_up_to(11)        ^ truncate(16) takes back one
 //
+// A change takes over 200 bytes there, so a caller that folds a whole log skips the undo log for
+// most of it, and folds again if one of those entries is truncated.
+//
 // Time is log time: the milliseconds that leaders measured on their monotonic clocks and wrote into
 // the log (raft::ControlKind::producer_clock). The table itself reads no clock, so all replicas
 // expire the same producers at the same offset; and it ignores the timestamps of records, because a
@@ -36,6 +39,7 @@
 #include "broker_core/base/time.h"
 #include "broker_core/partition/record_batch.h"
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
@@ -177,8 +181,13 @@ public:
 
     /// Takes back every entry from `first` on; afterwards the table equals the fold of the entries
     /// before it.
-    /// Requires: first > stable().
+    /// Requires: can_undo(first).
     void truncate(LogIndex first);
+    [[nodiscard]] bool can_undo(LogIndex first) const {
+        return first > stable_ && first > skipped_;
+    }
+    /// Entries up to `index` leave nothing in the undo log from now on.
+    void skip_undo_up_to(LogIndex index) { skipped_ = std::max(skipped_, index); }
 
     /// Declares that no entry up to `index` will ever be truncated (it is committed), which
     /// releases the memory of its undo log. A lower index than before is ignored.
@@ -252,6 +261,8 @@ private:
     bool has_forgotten_ = false;
     LogIndex last_index_;
     LogIndex stable_;
+    LogIndex skipped_;  // the last entry whose changes may be missing from undo_
+
     // Invariant: no producer that was not expired at the last scan was last used before this. Until
     // one of them expires, the number of expired ones does not grow, and no scan is needed.
     std::int64_t oldest_use_bound_ms_ = INT64_MAX;

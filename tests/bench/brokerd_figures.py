@@ -104,7 +104,7 @@ def start(brokerd, producer, gigabytes="10", batch="10000"):
         cluster.form()
         subprocess.run([producer, cluster.brokers, "orders", "1",
                         str(int(float(gigabytes) * 1e9 / size)), "0", str(size),
-                        f"batch.num.messages={batch}", "enable.idempotence=false",
+                        f"batch.num.messages={batch}", "enable.idempotence=true",
                         "message.timeout.ms=0"], stdout=subprocess.DEVNULL, check=True)
         for number, state in ((signal.SIGTERM, "warm"), (signal.SIGTERM, "not in the page cache"),
                               (signal.SIGTERM, "and a reboot"), (signal.SIGKILL, "warm"),

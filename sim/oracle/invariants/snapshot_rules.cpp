@@ -117,11 +117,11 @@ void SnapshotRules::check_producers(std::uint32_t node, const broker::Replica& r
         }
         fold.emplace(ProducerFold{log.start(), Term{}, std::move(state->producers)});
     }
+    fold->state.skip_undo_up_to(log.last_index());
     while (fold->last < log.last_index()) {
         ++fold->last;
         broker::fold_producers(fold->state, log.at(fold->last), fold->last,
                                replica.offsets().base_of(fold->last));
-        fold->state.keep_up_to(fold->last);  // or its undo log grows with the whole log
     }
     fold->term = log.last_term();
     violations_.checked(Rule::b10);

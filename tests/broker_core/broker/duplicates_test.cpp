@@ -138,4 +138,34 @@ TEST_CASE("produce: producer state survives a restart, and so does the answer to
     CHECK(bench.take_produced().offset == 0);
 }
 
+TEST_CASE("produce: a restarted broker can undo only a short tail, and still truncates any",
+          "[broker]") {
+    constexpr std::int32_t committed = 10;
+    constexpr std::uint32_t undoable = 4;
+    Tuning tuning = test::immediate_groups();
+    tuning.raft.max_inflight = 1;
+    for (std::int32_t uncommitted = 1; uncommitted <= 7; ++uncommitted) {
+        CAPTURE(uncommitted);
+        LeaderOfThree bench{tuning};
+        for (std::int32_t first = 0; first < committed + uncommitted; ++first) {
+            bench.cut(first < committed ? 0 : 1);
+            bench.produce(batch_of(1, 5, first));
+            bench.settle();
+        }
+        bench.kill(1);
+        bench.pass(2_s);
+        bench.boot(1);
+        REQUIRE(bench.replica(1).offsets().log_end() == Offset{committed + uncommitted});
+        CHECK(bench.replica(1).producers().undo_size() == undoable);
+
+        bench.cut(0);
+        bench.pass(1_s);
+
+        REQUIRE(bench.replica(1).offsets().log_end() == Offset{committed});
+        CHECK(bench.replica(1).producers() == bench.replica(2).producers());
+        CHECK(bench.replica(1).producers().producers().at(ProducerId{5}).last().last_sequence ==
+              Sequence{committed - 1});
+    }
+}
+
 }  // namespace broker

@@ -438,3 +438,24 @@ TEST_CASE("producer state: the undo log is released as entries become stable", "
     }
     CHECK(state.last_index() == LogIndex{1000});
 }
+
+TEST_CASE("producer state: skipped entries leave nothing to undo", "[partition]") {
+    ProducerState state;
+    ProducerState up_to_skipped;
+    state.skip_undo_up_to(LogIndex{8});
+    for (std::int32_t i = 0; i < 10; ++i) {
+        Bytes const bytes = encode({.pid = 1, .first = i});
+        LogIndex const index{static_cast<std::uint64_t>(i) + 1};
+        state.apply(RecordBatchView{bytes}, Offset{i}, index);
+        if (index <= LogIndex{8}) {
+            up_to_skipped.apply(RecordBatchView{bytes}, Offset{i}, index);
+        }
+    }
+    CHECK(state.undo_size() == 2);
+    CHECK_FALSE(state.can_undo(LogIndex{8}));
+    REQUIRE(state.can_undo(LogIndex{9}));
+
+    state.truncate(LogIndex{9});
+
+    CHECK(state == up_to_skipped);
+}
