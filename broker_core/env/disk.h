@@ -90,8 +90,8 @@ public:
         }
     }
 
-    /// The end of a file that was allocated and never written. It reads as zeros, so a start can
-    /// skip it. By default unknown.
+    /// The end of a file that holds no data: it was never written, or the file system stores no
+    /// blocks of zeros. It reads as zeros, so a start can skip it. By default unknown.
     [[nodiscard]] virtual UnwrittenEnd unwritten_end(std::string_view name) {
         (void)name;
         return {};

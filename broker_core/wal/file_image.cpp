@@ -14,6 +14,14 @@ bool FileImage::was_read(std::uint64_t begin, std::uint64_t end) const {
 }
 
 Result<FileImage> read_image(Disk& disk, const std::string& name) {
+    Result<FileImage> image = read_written(disk, name);
+    if (image) {
+        image->add_unwritten();
+    }
+    return image;
+}
+
+Result<FileImage> read_written(Disk& disk, const std::string& name) {
     FileImage image{name, {}};
     UnwrittenEnd const unwritten = disk.unwritten_end(name);
     std::uint64_t lost = 0;

@@ -12,6 +12,7 @@
 
 #include <cstdint>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace broker::wal {
@@ -28,8 +29,12 @@ struct FileImage {
     std::string name;
     Bytes bytes;
     std::vector<Hole> holes = {};  // ascending, not adjacent
-    /// More bytes of the file, which were never written and read as zeros.
+    /// More bytes of the file, which take no space and read as zeros. They may have been written:
+    /// compressing file systems and sparse copies store no blocks of zeros.
     std::uint64_t unwritten_bytes = 0;
+
+    /// Appends the unwritten bytes to `bytes`.
+    void add_unwritten() { bytes.resize(bytes.size() + std::exchange(unwritten_bytes, 0)); }
 
     /// Whether all of [begin, end) was read.
     [[nodiscard]] bool was_read(std::uint64_t begin, std::uint64_t end) const;
@@ -42,5 +47,7 @@ inline constexpr std::uint64_t lost_sectors_max = 64;
 /// seem longer than it is, by less than a sector. Errors: not_found; io_error if the file is
 /// entirely unreadable or has more unreadable sectors than lost_sectors_max.
 Result<FileImage> read_image(Disk& disk, const std::string& name);
+/// The same without the unwritten end, which may be most of a segment: for scan_segment().
+Result<FileImage> read_written(Disk& disk, const std::string& name);
 
 }  // namespace broker::wal

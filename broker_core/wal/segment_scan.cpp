@@ -37,9 +37,8 @@ std::uint64_t fingerprint_of(const SegmentScan& segment, const FileImage& image)
     return print;
 }
 
-}  // namespace
-
-SegmentScan scan_segment(FileImage image) {
+/// Takes the name and the bytes of the image.
+SegmentScan scan_bytes(FileImage& image) {
     SegmentScan segment;
     std::optional<ParsedName> const name = parse_name(image.name);
     CHECK(name.has_value());
@@ -80,6 +79,20 @@ SegmentScan scan_segment(FileImage image) {
     }
     segment.has_holes_behind = !image.was_read(segment.end, bytes.size());
     return segment;
+}
+
+}  // namespace
+
+SegmentScan scan_segment(FileImage image) {
+    SegmentScan segment = scan_bytes(image);
+    if (image.unwritten_bytes == 0 || segment.content_end <= segment.end) {
+        return segment;
+    }
+    // What looks like a torn tail may be a frame that ends with the zeros that were not read.
+    image.name = std::move(segment.name);
+    image.bytes = std::move(segment.content);
+    image.add_unwritten();
+    return scan_bytes(image);
 }
 
 bool later_frame_claims(const SegmentScan& segment) {

@@ -105,7 +105,8 @@ struct SegmentScan {
     std::uint64_t held_bytes = 0;   // of content, or what it would be with the heads alone
 };
 
-/// Scans a file that was read whole. Its name must be that of a segment.
+/// Scans a file that was read whole, or up to its unwritten end. Its name must be that of a
+/// segment.
 SegmentScan scan_segment(FileImage image);
 
 /// Whether a valid frame behind the last one of the scan claims that the bytes there were durable.

@@ -56,6 +56,7 @@ set(mutant_names
     hard-state-slot-unchecked
     heartbeat-commit-unclamped
     heartbeat-drops-chunks
+    hole-ends-the-log
     idle-epoch-forgotten
     idle-producer-forgotten
     idle-tail-stays

@@ -66,6 +66,21 @@ Bytes DiskFile::read(std::uint64_t offset, std::uint64_t length) const {
     return bytes;
 }
 
+std::uint64_t DiskFile::content_end() const {
+    std::uint64_t end = written_end;
+    for (std::uint64_t length = 64; end > 0; length *= 2) {
+        std::uint64_t const begin = end - std::min(end, length);
+        Bytes const part = read(begin, end - begin);
+        if (!is_zero(part)) {
+            auto const last = std::find_if(part.rbegin(), part.rend(),
+                                           [](std::byte byte) { return byte != std::byte{}; });
+            return end - static_cast<std::uint64_t>(last - part.rbegin());
+        }
+        end = begin;
+    }
+    return 0;
+}
+
 void DiskFile::note(const FileChange& change) {
     if (change.resizes) {
         size = change.offset;

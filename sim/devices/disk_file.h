@@ -75,6 +75,8 @@ struct DiskFile {
 
     /// What the machine reads of `length` bytes from `offset` on; zeros where nothing was written.
     [[nodiscard]] Bytes read(std::uint64_t offset, std::uint64_t length) const;
+    /// Behind the last byte that the machine does not read as zero.
+    [[nodiscard]] std::uint64_t content_end() const;
     /// Updates `size` and `written_end` for a change that has completed.
     void note(const FileChange& change);
     /// The machine's cache loses all but the unsynced changes.

@@ -2,6 +2,7 @@
 #include "sim/devices/disk_files.h"
 
 #include "broker_core/base/check.h"
+#include "broker_core/wal/frame.h"
 
 #include <algorithm>
 
@@ -109,6 +110,17 @@ bool DiskFiles::is_damaged() const {
            std::any_of(names().begin(), names().end(), [this](const auto& named) {
                return faults_.damage.is_damaged(named.second);
            });
+}
+
+broker::UnwrittenEnd DiskFiles::zeros_at_end(std::string_view name) const {
+    std::optional<std::uint32_t> const inode = inode_named(name);
+    if (!inode || faults_.errors.any() || faults_.damage.any()) {
+        return {};
+    }
+    const DiskFile& file = contents_.at(*inode);
+    std::uint64_t const begin = broker::wal::sector_end(file.content_end());
+    return begin > 0 && begin < file.size ? broker::UnwrittenEnd{begin, file.size - begin}
+                                          : broker::UnwrittenEnd{};
 }
 
 std::vector<SharedBytes> DiskFiles::all_durable_bytes() const {

@@ -65,6 +65,9 @@ public:
     [[nodiscard]] ByteSpan durable_bytes(std::uint32_t inode) const {
         return contents_.at(inode).durable.written.span();
     }
+    /// All sectors of zeros at the end of a file, as a file system that compresses reports them.
+    /// Unknown while a fault could strike a read of them.
+    [[nodiscard]] broker::UnwrittenEnd zeros_at_end(std::string_view name) const;
     /// By inode; empty for files that were removed.
     [[nodiscard]] std::vector<SharedBytes> all_durable_bytes() const;
     /// Bytes of all files as a booting node would read them.

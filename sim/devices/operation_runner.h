@@ -35,10 +35,6 @@ public:
     void interrupt(DiskOperation& op, CrashReport& report);
     /// Power fails while the operation is in flight: it may survive like those that completed.
     void leave_in_flight(DiskOperation& op);
-    /// Whether the disk has space for so many bytes more.
-    [[nodiscard]] bool has_room(std::uint64_t bytes) const {
-        return spec_.capacity == 0 || free_bytes() >= bytes;
-    }
 
 private:
     void perform(DiskOperation& op);

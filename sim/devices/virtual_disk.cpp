@@ -74,9 +74,21 @@ std::vector<std::string> VirtualDisk::list() {
     return names;
 }
 
+broker::UnwrittenEnd VirtualDisk::unwritten_end(std::string_view name) {
+    broker::UnwrittenEnd const zeros = files_.zeros_at_end(name);
+    if (zeros.size_bytes > 0) {
+        operations_.count_read_at_once();  // instead of the read that finds the end of the file
+    }
+    return zeros;
+}
+
 broker::Result<Bytes> VirtualDisk::read(std::string_view name, std::uint64_t offset) {
-    operations_.count_read_at_once();
-    return runner_.read(name, offset, UINT64_MAX);
+    // As PosixDisk, it stops before the unwritten end. Reading on takes no time.
+    std::uint64_t const end = files_.zeros_at_end(name).begin;
+    if (offset != end) {
+        operations_.count_read_at_once();
+    }
+    return runner_.read(name, offset, offset < end ? end - offset : UINT64_MAX);
 }
 
 void VirtualDisk::read(OpId op, std::string_view name, std::uint64_t offset, std::uint64_t length) {

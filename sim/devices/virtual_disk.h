@@ -43,6 +43,7 @@ public:
     std::vector<std::string> list() override;
     broker::Result<Bytes> read(std::string_view name, std::uint64_t offset) override;
     void read(OpId op, std::string_view name, std::uint64_t offset, std::uint64_t length) override;
+    [[nodiscard]] broker::UnwrittenEnd unwritten_end(std::string_view name) override;
     void drop_cached(std::string_view name) override;
     [[nodiscard]] std::uint64_t machine_start() const override { return machine_start_; }
     FileHandle create(OpId op, std::string_view name) override;
@@ -75,8 +76,6 @@ public:
     [[nodiscard]] const DiskSpec& spec() const { return spec_; }
     [[nodiscard]] const DiskOperations& operations() const { return operations_; }
     [[nodiscard]] const DiskFiles& files() const { return files_; }
-    /// Whether there is space for so many bytes more.
-    [[nodiscard]] bool has_room(std::uint64_t bytes) const { return runner_.has_room(bytes); }
 
     [[nodiscard]] DiskErrors& errors() { return faults_.errors; }
     [[nodiscard]] DiskDamage& damage() { return faults_.damage; }
@@ -96,5 +95,11 @@ private:
     std::uint64_t machine_start_ = 1;
     MemoryPages pages_;
 };
+
+/// Whether the disk has space for so many bytes more.
+[[nodiscard]] inline bool has_room(const VirtualDisk& disk, std::uint64_t bytes) {
+    std::uint64_t const capacity = disk.spec().capacity;
+    return capacity == 0 || disk.files().contents().allocated_bytes() + bytes <= capacity;
+}
 
 }  // namespace brokersim

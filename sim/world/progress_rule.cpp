@@ -76,7 +76,7 @@ bool ProgressRule::is_healthy(const Host& host) const {
     // Each of its logs may need another segment.
     std::uint64_t const wanted =
         setting_.topics.partitions().size() * setting_.config.tuning.wal.segment_bytes * 2;
-    return host.runs_freely() && host.disk->has_room(wanted) && !host.limits.slowness.disk.any() &&
+    return host.runs_freely() && has_room(*host.disk, wanted) && !host.limits.slowness.disk.any() &&
            !host.limits.stalls.at(setting_.now()) && !host.disk->errors().any() &&
            !host.disk->damage().any() && !cluster_.withholds_vote(host);
 }

@@ -156,6 +156,24 @@ class Costs(Cases):
         (_, end), = client("kcat").offsets(cluster.brokers, "orders").values()
         self.assertEqual(end, count)
 
+    def test_start_of_sparse_files(self):
+        """A record that ends with zeros survives if the file system turns them into a hole."""
+        kcat = client("kcat")
+        for number in (signal.SIGKILL, signal.SIGTERM):
+            cluster = self.cluster("--topic", "orders:1", files=())
+            value = cluster.folder / "value"
+            value.write_bytes(b"x" + bytes(40_000))
+            programs.run([*kcat.words, "-P", "-b", cluster.brokers, "-t", "orders", str(value)])
+            cluster.end(1, number)
+            for file in (cluster.folder / "1").glob("p0-*"):
+                programs.run(["fallocate", "--dig-holes", str(file)])
+
+            cluster.start(1)
+            cluster.hear(1, "accepts clients", times=2)
+
+            self.assertNotRegex(cluster.said(1), "torn|damaged")
+            self.assertEqual(kcat.consume(cluster.brokers, "orders"), ["x" + "\0" * 40_000])
+
     def test_start_after_a_reboot(self):
         """After a clean stop the broker serves before it has read old files, and checks them."""
         for flags in ((), ("--check-after-reboot",)):

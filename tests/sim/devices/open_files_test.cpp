@@ -47,7 +47,7 @@ TEST_CASE("disk: a removed file keeps its space until it is closed", "[sim]") {
     bench.complete_all();
     bench.disk.sync_dir(OpId{4});
     bench.complete_all();
-    CHECK_FALSE(bench.disk.has_room(8'000));
+    CHECK_FALSE(has_room(bench.disk, 8'000));
 
     SECTION("by the process") {
         bench.disk.close(file);
@@ -55,7 +55,7 @@ TEST_CASE("disk: a removed file keeps its space until it is closed", "[sim]") {
     SECTION("by its death") {
         bench.crash_process();
     }
-    CHECK(bench.disk.has_room(8'000));
+    CHECK(has_room(bench.disk, 8'000));
 }
 
 }  // namespace brokersim

@@ -1,4 +1,5 @@
 // Tests of the simulated disk against the sentences of env/disk.h, and of what its crashes leave.
+#include "broker_core/wal/file_image.h"
 #include "tests/support/manual_disk.h"
 
 #include <catch2/catch.hpp>
@@ -41,6 +42,22 @@ std::vector<bool> sectors_with(Bytes const& content, char with) {
 }
 
 }  // namespace
+
+TEST_CASE("disk: sectors of zeros at the end count as unwritten, and still belong to the file",
+          "[sim]") {
+    DiskWithFile bench{1, 600};
+    CHECK(bench.disk.unwritten_end("f").size_bytes == 0);
+    bench.disk.write(OpId{5}, bench.file, 600, Bytes(2400));
+    bench.complete_all();
+
+    broker::UnwrittenEnd const end = bench.disk.unwritten_end("f");
+
+    CHECK(end.begin == 1024);
+    CHECK(end.size_bytes == 3000 - 1024);
+    CHECK(bench.content().size() == 3000);
+    CHECK(broker::wal::read_written(bench.disk, "f")->bytes.size() == 1024);
+    CHECK(broker::wal::read_image(bench.disk, "f")->bytes == bench.content());
+}
 
 TEST_CASE("disk: names are listed in order, and a missing file is not found", "[sim]") {
     ManualDisk bench{1};
