@@ -36,11 +36,14 @@ DiskTruth::DiskTruth(std::uint32_t nodes, std::uint32_t partitions, CommittedLin
                      broker::Durability durability)
     : committed_{std::move(committed)}, durability_{durability} {
     nodes_.resize(nodes);
-    for (std::uint32_t node = 1; node <= nodes; ++node) {
-        for (std::uint32_t partition = 0; partition < partitions; ++partition) {
-            nodes_[node - 1].replicas.push_back(
-                Replica{DiskLog{PartitionId{partition}, committed_}, {}, 0, {}, {}, {}, {}});
+    for (std::uint32_t partition = 0; partition < partitions; ++partition) {
+        FoldedLog const empty = FoldedLog::original();
+        for (Node& node : nodes_) {
+            node.replicas.push_back(
+                Replica{DiskLog{PartitionId{partition}, committed_, empty}, {}, 0, {}, {}, {}, {}});
         }
+    }
+    for (std::uint32_t node = 1; node <= nodes; ++node) {
         identify(node, broker::DiskUuid{node});
     }
 }

@@ -31,6 +31,9 @@ Segment& DiskLog::insert(Segment fresh) {
             fold->segment += moved ? 1U : 0U;
         }
     }
+    if (place > 0) {
+        files_.segments[place - 1].frames.shrink_to_fit();  // a long log has thousands of segments
+    }
     return files_.segments[place];
 }
 
@@ -112,8 +115,8 @@ void DiskLog::lose_power() {
     files_.newest_base_begun = LogIndex{};
     files_.early_removals.clear();
     files_.synced = wal::SyncedEnd{};
-    written_ = Fold{};
-    durable_ = Fold{};
+    written_.restart_at(0);
+    durable_.restart_at(0);
 }
 
 void DiskLog::recover() {
@@ -131,9 +134,8 @@ void DiskLog::refold() {
 }
 
 void DiskLog::begin_with_base(Fold& fold, LogIndex base, std::size_t segment) const {
-    fold = Fold{};
+    fold.restart_at(segment);
     fold.log.begin_with(*committed_ ? (*committed_)(partition_, base) : std::vector<Link>{});
-    fold.segment = segment;
 }
 
 bool DiskLog::meets(const BaseFile& base, const Fold& fold, bool durably) const {
@@ -159,9 +161,7 @@ void DiskLog::refold(Fold& fold, bool durably) const {
         files_.chain_start(base == nullptr ? LogIndex{} : base->index, durably);
     if (base == nullptr) {
         // Where the chain lacks its beginning, with the oldest that there is.
-        fold.log.clear();  // keeps its memory
-        fold.frames = 0;
-        fold.segment = start < files_.segments.size() ? start : 0;
+        fold.restart_at(start < files_.segments.size() ? start : 0);
         advance(fold, durably);
         return;
     }

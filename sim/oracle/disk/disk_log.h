@@ -23,9 +23,9 @@ using CommittedLinks = std::function<std::vector<Link>(PartitionId, LogIndex)>;
 /// durably: as a power loss would leave the files; else as a crash of the process would.
 class DiskLog {
 public:
-    /// committed: must outlive the log; it may be empty.
-    DiskLog(PartitionId partition, const CommittedLinks& committed)
-        : partition_{partition}, committed_{&committed} {}
+    /// committed: must outlive the log; it may be empty. empty: both folds begin as its copies.
+    DiskLog(PartitionId partition, const CommittedLinks& committed, const FoldedLog& empty)
+        : partition_{partition}, committed_{&committed}, written_{empty}, durable_{empty} {}
 
     [[nodiscard]] const FoldedLog& written() const { return written_.log; }
     [[nodiscard]] const FoldedLog& durable() const { return durable_.log; }
@@ -61,6 +61,12 @@ private:
         FoldedLog log;
         std::size_t segment = 0;
         std::size_t frames = 0;
+
+        void restart_at(std::size_t first_segment) {
+            log.clear();
+            segment = first_segment;
+            frames = 0;
+        }
     };
 
     void advance(Fold& fold, bool durably) const;

@@ -6,9 +6,9 @@
 
 #include "broker_core/base/bytes.h"
 #include "broker_core/base/ids.h"
+#include "sim/oracle/shared_log.h"
 
 #include <cstdint>
-#include <utility>
 #include <vector>
 
 namespace brokersim {
@@ -28,10 +28,19 @@ std::uint64_t chain_next(std::uint64_t previous, LogIndex index, Term term, bool
 struct Link {
     Term term;
     std::uint64_t chain = 0;
+
+    friend bool operator==(const Link&, const Link&) = default;
 };
 
 class FoldedLog {
 public:
+    /// An empty log whose copies share the memory of equal entries.
+    [[nodiscard]] static FoldedLog original() {
+        FoldedLog log;
+        log.links_ = SharedLog<Link>::original();
+        return log;
+    }
+
     [[nodiscard]] LogIndex last_index() const { return LogIndex{links_.size()}; }
     /// The link at `index`, or nullptr behind the end (and for index 0).
     [[nodiscard]] const Link* at(LogIndex index) const {
@@ -48,16 +57,19 @@ public:
         links_.push_back(Link{term, chain_next(previous, index, term, control, payload_hash)});
     }
     void truncate(LogIndex first) {
-        if (first.value() >= 1 && first.value() <= links_.size()) {
-            links_.resize(first.value() - 1);
+        links_.truncate(first.value() - 1);  // index 0 wraps around
+    }
+    void clear() { links_.truncate(0); }
+    /// A log that is known to begin with these entries.
+    void begin_with(const std::vector<Link>& links) {
+        clear();
+        for (const Link& link : links) {
+            links_.push_back(link);
         }
     }
-    void clear() { links_.clear(); }
-    /// A log that is known to begin with these entries.
-    void begin_with(std::vector<Link> links) { links_ = std::move(links); }
 
 private:
-    std::vector<Link> links_;
+    SharedLog<Link> links_;
 };
 
 }  // namespace brokersim

@@ -35,6 +35,9 @@ std::vector<FrameSpan> proven_frames(const ReplicaFiles& files) {
             continue;
         }
         broker::WalPosition const claimed = claimed_end(files, segment);
+        if (proven.empty()) {
+            proven.reserve(segment.frames.size());
+        }
         for (const Frame& frame : segment.frames) {
             bool const stated = next != nullptr && frame.end <= next->header.previous_length;
             if (frame.durable && (stated || segment.header.base + frame.offset < claimed)) {

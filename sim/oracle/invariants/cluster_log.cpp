@@ -23,26 +23,32 @@ std::int64_t clock_step_ms(const broker::raft::Entry& entry) {
 }  // namespace
 
 LogIndex InfoLog::index_of(std::int64_t offset) const {
-    auto const at = partition_point_from_end(
+    std::size_t const at = partition_position_from_end(
         entries_, [offset](const EntryInfo& info) { return info.end_offset <= offset; });
-    if (offset < first_offset_ || at == entries_.end()) {
-        return LogIndex{};
-    }
-    return LogIndex{static_cast<std::uint64_t>(at - entries_.begin()) + 1};
+    return offset < first_offset_ || at == entries_.size() ? LogIndex{} : LogIndex{at + 1};
 }
 
 LogIndex InfoLog::first_since(Term term) const {
-    auto const at = std::partition_point(entries_.begin(), entries_.end(),
-                                         [&](const EntryInfo& info) { return info.term < term; });
-    return at == entries_.end() ? LogIndex{}
-                                : LogIndex{static_cast<std::uint64_t>(at - entries_.begin()) + 1};
+    std::size_t const at = partition_position_from_end(
+        entries_, [term](const EntryInfo& info) { return info.term < term; });
+    return at == entries_.size() ? LogIndex{} : LogIndex{at + 1};
 }
 
 LogIndex InfoLog::index_of_batch(std::uint32_t batch_crc) const {
-    auto const at = std::find_if(entries_.rbegin(), entries_.rend(), [&](const EntryInfo& info) {
-        return !info.control && info.batch_crc == batch_crc;
-    });
-    return LogIndex{static_cast<std::uint64_t>(entries_.rend() - at)};
+    LogIndex index = last_index();
+    while (index > LogIndex{} && (at(index)->control || at(index)->batch_crc != batch_crc)) {
+        index = index.previous();
+    }
+    return index;
+}
+
+bool InfoLog::ends() const {
+    for (std::size_t position = 0; position < entries_.size(); ++position) {
+        if (entries_[position].ends) {
+            return true;
+        }
+    }
+    return false;
 }
 
 std::vector<Link> InfoLog::links_to(LogIndex last) const {
@@ -55,24 +61,26 @@ std::vector<Link> InfoLog::links_to(LogIndex last) const {
 }
 
 void InfoLog::push_entry(const broker::raft::Entry& entry, const Link* on_disk) {
+    EntryInfo const before =
+        entries_.empty() ? EntryInfo{.end_offset = first_offset_, .log_start = first_offset_}
+                         : entries_.back();
     EntryInfo info;
-    std::uint64_t const previous = entries_.empty() ? 0 : entries_.back().chain;
     LogIndex const index{entries_.size() + 1};
     info.term = entry.term;
     info.control = entry.control;
     if (entry.shed_bytes == 0) {
-        info.chain =
-            chain_next(previous, index, entry.term, entry.control, payload_hash_of(entry.payload));
+        info.chain = chain_next(before.chain, index, entry.term, entry.control,
+                                payload_hash_of(entry.payload));
     } else if (on_disk != nullptr && on_disk->term == entry.term) {
         info.chain = on_disk->chain;
     }
-    info.end_offset = end_offset();
-    info.counts_records = !entries_.empty() && entries_.back().counts_records;
-    info.clock_ms = entries_.empty() ? 0 : entries_.back().clock_ms;
-    info.log_start = entries_.empty() ? first_offset_ : entries_.back().log_start;
+    info.end_offset = before.end_offset;
+    info.counts_records = before.counts_records;
+    info.clock_ms = before.clock_ms;
+    info.log_start = before.log_start;
     if (!entry.control) {
         broker::partition::RecordBatchView const batch{entry.payload};
-        info.end_offset = end_offset() + batch.records_count();
+        info.end_offset += batch.records_count();
         info.batch_crc = batch.crc();
         info.latest_ms = batch.max_timestamp_ms();
         info.batch_bytes = static_cast<std::uint32_t>(entry.size_bytes());

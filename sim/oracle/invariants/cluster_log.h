@@ -3,6 +3,7 @@
 
 #include "broker_core/broker/node.h"
 #include "sim/oracle/disk_truth.h"
+#include "sim/oracle/shared_log.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -27,9 +28,10 @@ struct EntryInfo {
     bool counts_records = false;  // from here on control entries take no offset
 
     [[nodiscard]] bool takes_offsets() const { return !control || !counts_records; }
+    friend bool operator==(const EntryInfo&, const EntryInfo&) = default;
 };
 
-/// A log of entry infos, index 1 first.
+/// A log of entry infos, index 1 first. Its copies share the memory of equal entries.
 class InfoLog {
 public:
     InfoLog() = default;
@@ -54,23 +56,18 @@ public:
     /// The last entry with that batch checksum, or nothing; at the cost of the log.
     [[nodiscard]] LogIndex index_of_batch(std::uint32_t batch_crc) const;
     /// Whether an entry deletes the partition; at the cost of the log.
-    [[nodiscard]] bool ends() const {
-        return std::any_of(entries_.begin(), entries_.end(),
-                           [](const EntryInfo& entry) { return entry.ends; });
-    }
+    [[nodiscard]] bool ends() const;
     void push(const EntryInfo& info) { entries_.push_back(info); }
     /// Appends entry `index` of `other`, which follows the last one here.
     void push_from(const InfoLog& other, LogIndex index);
     void truncate(LogIndex first) {
-        if (first.value() >= 1 && first.value() <= entries_.size()) {
-            entries_.resize(first.value() - 1);
-        }
+        entries_.truncate(first.value() - 1);  // index 0 wraps around
         while (!configurations_.empty() && configurations_.back().first >= first) {
             configurations_.pop_back();
         }
     }
     void clear() {
-        entries_.clear();
+        entries_.truncate(0);
         configurations_.clear();
     }
     /// The last configuration among the entries up to `index`; nullptr: none.
@@ -94,14 +91,8 @@ public:
     }
     /// The first entries of `other`, up to `last` or as many as it has.
     void begin_with(const InfoLog& other, LogIndex last) {
-        std::uint64_t const count = std::min<std::uint64_t>(last.value(), other.entries_.size());
-        first_offset_ = other.first_offset_;
-        entries_.assign(other.entries_.begin(),
-                        other.entries_.begin() + static_cast<std::ptrdiff_t>(count));
-        configurations_ = other.configurations_;
-        while (!configurations_.empty() && configurations_.back().first > last) {
-            configurations_.pop_back();
-        }
+        *this = other;
+        truncate(last.next());
     }
     [[nodiscard]] std::vector<Link> links_to(LogIndex last) const;
     /// Appends what `entry` adds behind the last one. on_disk: the link of this entry on the
@@ -110,7 +101,7 @@ public:
 
 private:
     std::int64_t first_offset_ = 0;
-    std::vector<EntryInfo> entries_;
+    SharedLog<EntryInfo> entries_ = SharedLog<EntryInfo>::original();
     std::vector<std::pair<LogIndex, broker::raft::Configuration>> configurations_;  // ascending
 };
 
