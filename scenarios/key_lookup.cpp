@@ -3,14 +3,23 @@
 #include "scenarios/knobs.h"
 
 #include <algorithm>
+#include <map>
+#include <utility>
 
 namespace brokersim {
 
 const KeyRow* find_key(std::string_view place, std::string_view key) {
-    for (const KeyRow& row : key_table()) {
-        if (row.place == place && row.key == key) {
-            return &row;
+    // Reading or writing a scenario asks for every key of every object.
+    using Name = std::pair<std::string_view, std::string_view>;
+    static const std::map<Name, const KeyRow*> rows = [] {
+        std::map<Name, const KeyRow*> by_name;
+        for (const KeyRow& row : key_table()) {
+            by_name.emplace(Name{row.key, row.place}, &row);
         }
+        return by_name;
+    }();
+    if (auto const found = rows.find({key, place}); found != rows.end()) {
+        return found->second;
     }
     const KnobRow* const knob = place == "tuning" ? find_knob(key) : nullptr;
     return knob == nullptr ? nullptr : &knob->key;

@@ -201,6 +201,8 @@ public:
         }
     }
 
+    friend bool operator==(const Probes&, const Probes&) = default;
+
 private:
     std::array<std::uint64_t, probe_count> counts_{};
 };

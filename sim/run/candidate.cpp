@@ -6,34 +6,48 @@
 #include "scenarios/writer.h"
 #include "sim/engine/run_watch.h"
 #include "sim/run/diagnose.h"
+#include "sim/run/play.h"
 
+#include <optional>
 #include <utility>
 
 namespace brokersim {
 namespace {
 
-class EventLimit final : public RunWatch {
+/// Ends an attempt that cannot be kept: it is too long, or fails first with a rule that is known to
+/// belong to another failure.
+class AttemptWatch final : public RunWatch {
 public:
-    explicit EventLimit(std::uint64_t most) : most_{most} {}
+    AttemptWatch(std::uint64_t events_max, const RuleSet& other_rules)
+        : events_max_{events_max}, other_rules_{other_rules} {}
 
-    [[nodiscard]] bool ends_run() const override { return events_ >= most_; }
+    [[nodiscard]] bool ends_run() const override { return is_other_ || events_ >= events_max_; }
     void on_event(std::uint64_t event, Time /*now*/, const Work& /*work*/) override {
         events_ = event;
+    }
+    void on_first_violation(std::string_view rule) override {
+        is_other_ = other_rules_.contains(rule);
     }
     void on_end() override {}
 
 private:
-    std::uint64_t most_;
+    std::uint64_t events_max_;
+    const RuleSet& other_rules_;
     std::uint64_t events_ = 0;
+    bool is_other_ = false;
 };
 
 bool has_failed(const RunResult& run) {
     return run.verdict == RunVerdict::fail && !run.ended_by_watch;
 }
 
-void add_signature(const Scenario& scenario, RunResult& failed) {
-    reports::Timeline timeline = observe(scenario, failed.seed, {}, failed);
-    diagnose(scenario, failed.seed, {}, timeline, failed);
+/// timeline: its story, if the run was observed.
+void add_signature(const Scenario& scenario, RunResult& failed,
+                   std::optional<reports::Timeline> timeline = {}) {
+    if (!timeline) {
+        timeline = observe(scenario, failed.seed, {}, failed);
+    }
+    diagnose(scenario, failed.seed, {}, *timeline, failed);
 }
 
 /// The seeds number `first` to `last` that follow `from`.
@@ -61,7 +75,7 @@ ShrinkSize Candidates::size_of(const Scenario& scenario, const RunResult& run) {
     ShrinkSize size;
     size.events = run.events;
     size.faults = scenario.faults.script.size();
-    size.messages = static_cast<std::uint64_t>(run.judgement.sums.sends);
+    size.messages = run.asked;
     size.virtual_ns = run.virtual_ns;
     RunConfig const config = draw_run(scenario, run.seed);
     size.brokers = config.brokers;
@@ -96,19 +110,24 @@ bool Candidates::attempt(const Scenario& candidate, Grow grow) {
            attempt_seeds(candidate, other_seeds(seed_, 1, others), grow);
 }
 
-RunResult Candidates::run_within(const Scenario& scenario, std::uint64_t seed, Grow grow) const {
-    EventLimit limit{run_.events};
+RunResult Candidates::run_within(const Scenario& scenario, std::uint64_t seed, Grow grow,
+                                 reports::Timeline* timeline) const {
+    AttemptWatch watch{grow == Grow::no ? run_.events : UINT64_MAX, other_rules_};
     RunOptions options;
-    options.diagnose = false;
-    options.watch = grow == Grow::no ? &limit : nullptr;
-    return run_once(scenario, seed, options);
+    options.watch = &watch;
+    return timeline == nullptr ? play(scenario, seed, options, nullptr)
+                               : play_observed(scenario, seed, options, *timeline);
 }
 
-Candidates::Match Candidates::match(const Scenario& scenario, RunResult& run) const {
+Candidates::Match Candidates::match(const Scenario& scenario, std::uint64_t seed, Grow grow,
+                                    RunResult& run) const {
+    // The best seed fails so often that observing it at once is cheaper than a second run.
+    std::optional<reports::Timeline> timeline;
+    run = run_within(scenario, seed, grow, seed == seed_ ? &timeline.emplace() : nullptr);
     if (!has_failed(run)) {
         return Match::none;
     }
-    // A diagnosis takes two more runs. Of failures under another rule, one example is enough.
+    // A diagnosis takes further runs. Of failures under another rule, one example is enough.
     if (other_rules_.contains(run.violated.front())) {
         return Match::none;
     }
@@ -118,7 +137,7 @@ Candidates::Match Candidates::match(const Scenario& scenario, RunResult& run) co
     if (may_lack_time && !run_.violated.empty() && run.violated.front() != run_.violated.front()) {
         return Match::none;
     }
-    add_signature(scenario, run);
+    add_signature(scenario, run, std::move(timeline));
     if (run.signature != signature_) {
         return may_lack_time || result_.others.contains(run.signature) ? Match::none : Match::other;
     }
@@ -136,8 +155,8 @@ std::vector<Candidates::Match> Candidates::match_seeds(
         if (place > first_same || (options_.stop && options_.stop())) {
             return 0;
         }
-        RunResult run = run_within(scenario, seeds[place], grow);
-        Match const found = match(scenario, run);
+        RunResult run;
+        Match const found = match(scenario, seeds[place], grow, run);
         if (found != Match::none) {
             first_same = found == Match::same ? place : first_same;
             runs.emplace(seeds[place], std::move(run));
@@ -181,7 +200,7 @@ bool Candidates::attempt_seeds(const Scenario& candidate, std::vector<std::uint6
         }
         scenario->run.seed_list = {seed};
         bool const ran_here = runs.contains(seed);
-        RunResult run = ran_here ? std::move(runs.at(seed)) : run_within(*scenario, seed, grow);
+        RunResult run = ran_here ? std::move(runs.at(seed)) : play(*scenario, seed, {}, nullptr);
         if (matches[place] == Match::same) {
             keep(std::move(*scenario), std::move(run));
             return true;

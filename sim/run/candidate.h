@@ -4,12 +4,15 @@
 #include "sim/run/run.h"
 #include "sim/run/shrink.h"
 
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
 #include <vector>
 
 namespace brokersim {
+
+using RuleSet = std::set<std::string, std::less<>>;
 
 /// ShrinkResult's file and sizes always belong to `best()`.
 class Candidates {
@@ -36,11 +39,13 @@ private:
     /// How a run of a candidate ends, in two bits.
     enum class Match : std::uint8_t { none, same, other };  // other: with a new signature
 
-    /// Ends a run that may not grow once it takes more events than the best one.
-    [[nodiscard]] RunResult run_within(const Scenario& scenario, std::uint64_t seed,
-                                       Grow grow) const;
-    /// Diagnoses the run if its signature matters.
-    [[nodiscard]] Match match(const Scenario& scenario, RunResult& run) const;
+    /// Ends a run that may not grow once it takes more events than the best one. timeline: receives
+    /// its story.
+    [[nodiscard]] RunResult run_within(const Scenario& scenario, std::uint64_t seed, Grow grow,
+                                       reports::Timeline* timeline) const;
+    /// Plays the seed into `run`, and diagnoses it if its signature matters.
+    [[nodiscard]] Match match(const Scenario& scenario, std::uint64_t seed, Grow grow,
+                              RunResult& run) const;
     /// Tries the seeds in their order until one fails in the same way.
     bool attempt_seeds(const Scenario& candidate, std::vector<std::uint64_t> seeds, Grow grow);
     /// The matches of the seeds up to the first `same`, from all cores. runs: those that failed in
@@ -57,8 +62,8 @@ private:
     ShrinkResult& result_;
     Scenario best_;
     RunResult run_;
-    std::set<std::uint64_t> rejected_;   // hashes of scenario, seed and Grow
-    std::set<std::string> other_rules_;  // first violations of ShrinkResult::others
+    std::set<std::uint64_t> rejected_;  // hashes of scenario, seed and Grow
+    RuleSet other_rules_;               // first violations of ShrinkResult::others
     bool stopped_ = false;
 };
 

@@ -65,6 +65,28 @@ RunOptions like(const RunOptions& options, const std::vector<Element>& plan) {
     return again;
 }
 
+/// Ends a run at its first violation of an invariant, which decides the rule that it fails with.
+class UntilViolation final : public RunWatch {
+public:
+    [[nodiscard]] bool ends_run() const override { return is_violated_; }
+    void on_event(std::uint64_t /*event*/, Time /*now*/, const Work& /*work*/) override {}
+    void on_first_violation(std::string_view /*rule*/) override { is_violated_ = true; }
+    void on_end() override {}
+
+private:
+    bool is_violated_ = false;
+};
+
+/// Whether the run fails first with this rule.
+bool fails_with(const Scenario& scenario, std::uint64_t seed, RunOptions options,
+                std::string_view rule) {
+    UntilViolation watch;
+    // Without invariants a result lists no violations, although some rules are still checked.
+    options.watch = options.checks.invariants ? &watch : nullptr;
+    RunResult const run = play(scenario, seed, options, nullptr);
+    return (run.ended_by_watch || run.verdict == RunVerdict::fail) && run.violated.front() == rule;
+}
+
 reports::Moment& mark(reports::Timeline& timeline, std::uint64_t event, std::int64_t time_ns,
                       std::string text) {
     reports::Moment moment{reports::Change::violation, event, time_ns};
@@ -116,13 +138,20 @@ void mark_violations(const RunResult& result, reports::Timeline& timeline) {
     }
 }
 
+RunResult play_observed(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
+                        reports::Timeline& timeline) {
+    Story story{StoryDetail::messages};
+    RunResult result = play(scenario, seed, options, &story);
+    timeline = story.take();
+    mark_effective(result, timeline);
+    mark_violations(result, timeline);
+    return result;
+}
+
 reports::Timeline observe(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
                           const RunResult& result) {
-    Story story{StoryDetail::messages};
-    RunResult const again = play(scenario, seed, like(options, result.plan), &story);
-    reports::Timeline timeline = story.take();
-    mark_effective(again, timeline);
-    mark_violations(again, timeline);
+    reports::Timeline timeline;
+    (void)play_observed(scenario, seed, like(options, result.plan), timeline);
     return timeline;
 }
 
@@ -139,8 +168,7 @@ void diagnose(const Scenario& scenario, std::uint64_t seed, const RunOptions& op
             FaultKind const kind = named->kind;
             std::erase_if(rest, [=](const Element& element) { return element.kind == kind; });
         }
-        RunResult const without = play(scenario, seed, like(options, rest), nullptr);
-        if (without.verdict == RunVerdict::fail && without.violated.front() == failure.violated) {
+        if (fails_with(scenario, seed, like(options, rest), failure.violated)) {
             reports::leave_out_fault(result.diagnosis, failure);
         }
     }

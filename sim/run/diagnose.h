@@ -5,6 +5,9 @@
 
 namespace brokersim {
 
+/// Plays a run, and writes the story that a diagnosis needs to `timeline`.
+RunResult play_observed(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
+                        reports::Timeline& timeline);
 /// Plays the failed run again, observed. Returns its story; the faults in it say whether they were
 /// effective.
 reports::Timeline observe(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,

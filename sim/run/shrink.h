@@ -25,7 +25,7 @@ struct ShrinkSize {
     std::uint64_t events = 0;
     std::size_t faults = 0;
     std::uint64_t brokers = 0;
-    std::uint64_t messages = 0;
+    std::uint64_t messages = 0;  // that the workload asks for
     std::int64_t virtual_ns = 0;
 };
 

@@ -191,6 +191,9 @@ void Story::on_step(std::uint32_t node, std::uint32_t incarnation, const broker:
 }
 
 void Story::note_probes(std::uint32_t node, const broker::Probes& probes) {
+    if (probes == probes_[node - 1]) {
+        return;  // as after most steps
+    }
     for (std::uint32_t i = 0; i < broker::probe_count; ++i) {
         auto const probe = static_cast<broker::Probe>(i);
         if (probes.count(probe) > probes_[node - 1].count(probe)) {

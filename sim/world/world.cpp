@@ -58,7 +58,13 @@ void World::run() {
     TripOnCheck const installed;
     begin();
     while (phase_ != Phase::done) {
-        ended_by_watch_ = watch_ != nullptr && watch_->ends_run();
+        if (watch_ != nullptr) {
+            const Violations& violations = parts_.checks.violations();
+            if (!violations.empty() && violations.list().front().event == scheduler_.events()) {
+                watch_->on_first_violation(violations.list().front().id);
+            }
+            ended_by_watch_ = watch_->ends_run();
+        }
         std::uint64_t const events = scheduler_.events();
         if (scheduler_.empty() || events >= config_.max_events || ended_by_watch_ ||
             (events % livelock_check_every == 0 && is_livelocked(setting_, cluster_events()))) {
