@@ -185,10 +185,13 @@ bool FaultEngine::try_armed(std::uint32_t element, std::uint32_t host) {
         return false;
     }
     // A role is resolved again each time; a drawn target is any broker with such work.
-    std::vector<std::uint32_t> hosts =
-        state.element.target.kind == TargetKind::one
-            ? std::vector{host}
-            : finder(state.random, state.source).hosts(state.element.target);
+    const Target& target = state.element.target;
+    if (target.kind == TargetKind::leader && reach_.cluster.leader_of(target.partition) != host) {
+        return false;  // the usual case, which needs no list
+    }
+    std::vector<std::uint32_t> hosts = target.kind == TargetKind::one
+                                           ? std::vector{host}
+                                           : finder(state.random, state.source).hosts(target);
     if (std::ranges::find(hosts, host) == hosts.end()) {
         return false;
     }

@@ -225,9 +225,17 @@ private:
             left = left.subspan(frames.size());
             ByteSpan const now = scene.disks.disk(host).files().durable_bytes(frames[0].inode);
             ByteSpan const then = file_before(scene, host, frames[0].inode);
+            // Logs mostly grow: then only frames near the former end can touch changed sectors.
+            bool const has_grown =
+                then.size() <= now.size() && is_equal(now.first(then.size()), then);
+            std::uint64_t const unchanged = has_grown ? then.size() : 0;
             for (std::size_t i = 0; i < frames.size(); ++i) {
-                Spot const whole =
-                    sectors_of(run_of(frames, i, 1 + scene.random.below(frames_max)));
+                std::uint64_t const count = 1 + scene.random.below(frames_max);
+                const Spot& last = frames[std::min<std::size_t>(i + count, frames.size()) - 1];
+                if (broker::wal::sector_end(last.offset + last.length) <= unchanged) {
+                    continue;
+                }
+                Spot const whole = sectors_of(run_of(frames, i, count));
                 std::uint64_t const end = whole.offset + whole.length;
                 if (end <= frames.back().offset && end <= now.size() &&
                     !same_bytes(part_of(now, whole), whole.length, part_of(then, whole),
