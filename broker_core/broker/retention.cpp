@@ -88,7 +88,9 @@ void Replica::enforce_retention(Instant now, const TopicConfig& topic) {
         if (entry.control) {
             continue;  // goes with the records behind it, and is never the reason
         }
-        bool const old = partition::RecordBatchView{entry.payload}.max_timestamp_ms() < oldest_ms;
+        std::int64_t const latest_ms = partition::RecordBatchView{entry.payload}.latest_ms();
+        // An earlier version may have stored a batch without any time, whose age is unknown.
+        bool const old = latest_ms != partition::no_timestamp && latest_ms < oldest_ms;
         if (excess == 0 && !old) {
             break;
         }

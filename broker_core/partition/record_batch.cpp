@@ -143,6 +143,12 @@ void stamp(MutableByteSpan batch, BatchPosition position) {
              static_cast<std::uint32_t>(position.leader_epoch.value()));
 }
 
+void set_max_timestamp(MutableByteSpan batch, std::int64_t timestamp_ms) {
+    CHECK(batch.size() >= batch_header_size_bytes);
+    store_be(batch.data() + max_timestamp_at, timestamp_ms);
+    store_be(batch.data() + crc_at, computed_crc(batch));
+}
+
 RecordBatchBuilder::RecordBatchBuilder(Bytes& target, const BatchProducer& producer,
                                        std::uint16_t attributes)
     : target_{target}, start_{target.size()} {

@@ -27,6 +27,7 @@
 
 #include <tl/expected.hpp>
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -55,6 +56,8 @@ inline constexpr std::size_t records_at = 61;
 inline constexpr std::size_t batch_header_size_bytes = batch_layout::records_at;
 /// The bytes that the length field does not count: itself and the base offset.
 inline constexpr std::size_t batch_length_overhead_bytes = batch_layout::leader_epoch_at;
+
+inline constexpr std::int64_t no_timestamp = -1;
 
 /// Attribute bits: 0-2 codec, 3 timestamp type, 4 transactional, 5 control, 6 delete horizon.
 inline constexpr std::uint16_t attribute_codec_mask = 0x07;
@@ -112,6 +115,12 @@ public:
     }
     [[nodiscard]] std::int64_t max_timestamp_ms() const {
         return at<std::int64_t>(batch_layout::max_timestamp_at);
+    }
+    /// The time by which the batch ages and is looked up. Logs of earlier versions may hold batches
+    /// without a maximum timestamp. no_timestamp: its records have no time either.
+    [[nodiscard]] std::int64_t latest_ms() const {
+        bool const is_stated = has_append_time() && max_timestamp_ms() != no_timestamp;
+        return is_stated ? max_timestamp_ms() : std::max(max_timestamp_ms(), base_timestamp_ms());
     }
     [[nodiscard]] ProducerId producer_id() const {
         return ProducerId{at<std::int64_t>(batch_layout::producer_id_at)};
@@ -186,6 +195,8 @@ struct BatchPosition {
 /// Writes base offset and leader epoch into `batch`; its CRC stays valid. Requires: a complete
 /// batch header; position.leader_epoch <= 2^31 - 1, since Kafka's is an int32.
 void stamp(MutableByteSpan batch, BatchPosition position);
+/// Writes the maximum timestamp into a whole batch, and its new CRC.
+void set_max_timestamp(MutableByteSpan batch, std::int64_t timestamp_ms);
 
 /// A key or value. nullopt is Kafka's null, which differs from an empty one.
 using Blob = std::optional<ByteSpan>;

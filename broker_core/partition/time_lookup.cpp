@@ -4,19 +4,43 @@
 #include <algorithm>
 
 namespace broker::partition {
+namespace {
+
+/// The records, in `buffer` if they are compressed; empty if they cannot be decompressed.
+ByteSpan plain_records(RecordBatchView batch, Decompressor decompressor, std::size_t max_bytes,
+                       Bytes& buffer) {
+    if (!batch.is_compressed()) {
+        return batch.records();
+    }
+    if (decompressor != nullptr) {
+        buffer = decompressor(batch.codec(), batch.records(), max_bytes).value_or(Bytes{});
+    }
+    return buffer;
+}
+
+}  // namespace
+
+Bytes with_max_timestamp(RecordBatchView batch, std::int64_t now_ms, Decompressor decompressor) {
+    constexpr std::size_t max_bytes = 4 << 20;  // every batch of such a client comes here
+    Bytes buffer;
+    RecordReader reader{batch, plain_records(batch, decompressor, max_bytes, buffer)};
+    std::int64_t latest_ms = batch.base_timestamp_ms();
+    for (Record record; reader.next(record);) {
+        latest_ms = std::max(latest_ms, record.timestamp_ms);
+    }
+    if (!reader.ok() || latest_ms == no_timestamp) {
+        latest_ms = std::max(latest_ms, now_ms);
+    }
+    Bytes stated{batch.bytes().begin(), batch.bytes().end()};
+    set_max_timestamp(stated, latest_ms);
+    return stated;
+}
 
 std::optional<TimedOffset> find_by_time(RecordBatchView batch, std::int64_t timestamp_ms,
                                         Offset from, Decompressor decompressor) {
-    Result<Bytes> decompressed;
-    ByteSpan records = batch.records();
-    if (batch.is_compressed()) {
-        if (decompressor != nullptr) {
-            decompressed = decompressor(batch.codec(), records, decompressed_max_bytes);
-        }
-        records = decompressed ? ByteSpan{*decompressed} : ByteSpan{};
-    }
+    Bytes buffer;
+    RecordReader reader{batch, plain_records(batch, decompressor, decompressed_max_bytes, buffer)};
     bool only_below = false;
-    RecordReader reader{batch, records};
     for (Record record; reader.next(record);) {
         if (record.timestamp_ms < timestamp_ms) {
             continue;

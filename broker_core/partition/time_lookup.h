@@ -1,4 +1,4 @@
-// Look-up by time within one batch, compressed or not.
+// The times of the records within one batch, compressed or not.
 #pragma once
 
 #include "broker_core/partition/record_batch.h"
@@ -22,7 +22,7 @@ struct TimedOffset {
 inline constexpr std::size_t decompressed_max_bytes = 64 << 20;
 
 /// Returns the first record from offset `from` on whose timestamp is at least timestamp_ms; nullopt
-/// if all such records are below `from`. Requires: batch.max_timestamp_ms() >= timestamp_ms.
+/// if all such records are below `from`. Requires: batch.latest_ms() >= timestamp_ms.
 ///
 /// If that record cannot be found, because the payload is damaged, takes more than
 /// decompressed_max_bytes or lacks the record that the header states, or because there is no
@@ -31,5 +31,17 @@ inline constexpr std::size_t decompressed_max_bytes = 64 << 20;
 [[nodiscard]] std::optional<TimedOffset> find_by_time(RecordBatchView batch,
                                                       std::int64_t timestamp_ms, Offset from,
                                                       Decompressor decompressor);
+
+/// Whether the header does not state the time of the latest record. Some clients leave that field
+/// to the broker, as Kafka computes it on arrival.
+[[nodiscard]] inline bool lacks_max_timestamp(RecordBatchView batch) {
+    return batch.max_timestamp_ms() == no_timestamp ||
+           (batch.max_timestamp_ms() < batch.base_timestamp_ms() && !batch.has_append_time());
+}
+
+/// A copy of the batch whose header states that time. If no record has a time, or not all can be
+/// read, the batch is no older than now_ms.
+[[nodiscard]] Bytes with_max_timestamp(RecordBatchView batch, std::int64_t now_ms,
+                                       Decompressor decompressor);
 
 }  // namespace broker::partition

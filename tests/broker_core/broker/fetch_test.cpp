@@ -271,6 +271,37 @@ TEST_CASE("list offsets: a time is found inside a compressed batch", "[broker]")
     CHECK(look_up(3001).offset == Offset{-1});
 }
 
+TEST_CASE("produce: a batch without a maximum timestamp gets that of its records", "[broker]") {
+    Tuning tuning = test::immediate_groups();
+    tuning.broker.retention_time = 10_s;
+    ClusterBench bench{1, tuning};
+    bench.elect(1);
+    bench.pass(20_s);
+    std::int64_t const now_ms = bench.now().nanoseconds() / 1'000'000;
+    bool const has_times = GENERATE(true, false);
+    std::vector<partition::Record> const records{
+        {.value = as_bytes("one"), .timestamp_ms = has_times ? now_ms - 15'000 : -1},
+        {.value = as_bytes("two"), .timestamp_ms = has_times ? now_ms : -1}};
+    Bytes batch;
+    partition::encode_batch(batch, {}, records);
+    if (GENERATE(false, true)) {
+        batch = test::compressed_batch(*std::begin(test::every_packing), batch);
+    }
+    partition::set_max_timestamp(batch, -1);
+    bench.produce(batch);
+    bench.settle();
+    REQUIRE(bench.take_produced().offset == 0);
+    bench.pass(5_s);
+
+    const Bytes& stored =
+        bench.replica().raft().log().at(bench.replica().offsets().index_of(Offset{0})).payload;
+    CHECK(partition::validate_produced(stored, stored.size()).has_value());
+    CHECK(bench.replica().log_start() == Offset{0});
+    CHECK(list_offsets(bench, now_ms).offset == Offset{has_times ? 1 : 0});
+    bench.pass(10_s);
+    CHECK(bench.replica().log_start() == Offset{2});
+}
+
 TEST_CASE("metadata: brokers, partitions, and the leader if it is known", "[broker]") {
     ClusterBench bench{3};
     auto const ask = [&](std::uint32_t number) {
