@@ -110,14 +110,11 @@ public:
         probe(match_.next());
         return true;
     }
-    /// The member answered a heartbeat, which says nothing about its log. A lost probe, a lost
-    /// chunk, or a lost append at the head of a full window may now be sent again.
-    void alive(const RaftTuning& tuning) {
+    /// The member answered a heartbeat, which says nothing about its log. A lost probe or a lost
+    /// chunk may now be sent again.
+    void alive() {
         waiting_ = false;
         ++idle_heartbeats_;
-        if (mode_ == Mode::replicating && !in_flight_.empty() && !may_send(tuning)) {
-            pop_in_flight();
-        }
     }
 
     /// The member needs entries that only the snapshot up to `index` covers.

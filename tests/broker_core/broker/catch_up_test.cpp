@@ -78,6 +78,26 @@ TEST_CASE("catch up: entries that the leader has only on disk are read back", "[
     CHECK(found == Offsets{0, 1, 2, 3, 4, 5, 6, 7});
 }
 
+TEST_CASE("catch up: a follower that missed a full window is back within a few heartbeats",
+          "[broker]") {
+    Tuning tuning = with_memory(GENERATE(as<std::uint64_t>{}, 0, 1 << 20));
+    tuning.raft.max_inflight = 4;
+    tuning.raft.max_append_bytes = 1;
+    ClusterBench bench{3, tuning};
+    bench.elect(1);
+    bench.settle();
+    bench.kill(3);
+    for (int i = 0; i < 100; ++i) {
+        bench.produce(batch_of(1));
+        bench.settle();
+    }
+    bench.boot(3);
+
+    bench.pass(tuning.raft.heartbeat * 4);
+
+    CHECK(bench.replica(3).offsets().log_end() == Offset{100});
+}
+
 TEST_CASE("catch up: one read at a time for each follower", "[broker]") {
     Returned bench;
     bench.until_it_reads();

@@ -243,17 +243,17 @@ TEST_CASE("progress: a rejection below the matched index is stale", "[raft]") {
     CHECK(progress.match() == LogIndex{9});
 }
 
-TEST_CASE("progress: a sign of life frees a lost probe and the head of a full window", "[raft]") {
+TEST_CASE("progress: a sign of life frees a lost probe, but not a full window", "[raft]") {
     Progress probing{LogIndex{5}};
     probing.sent(LogIndex{5}, 10);
-    probing.alive(window(64));
+    probing.alive();
     CHECK(probing.may_send(window(64)));
 
     Progress full = replicating(4);
     full.sent(LogIndex{5}, 10);
     full.sent(LogIndex{6}, 10);
-    full.alive(window(2));
-    CHECK(full.may_send(window(2)));
+    full.alive();
+    CHECK_FALSE(full.may_send(window(2)));
 }
 
 TEST_CASE("progress: the window counts bytes as well as messages", "[raft]") {
@@ -262,7 +262,7 @@ TEST_CASE("progress: the window counts bytes as well as messages", "[raft]") {
     CHECK(progress.may_send(window(64, 1000)));
     progress.sent(LogIndex{6}, 600);
     CHECK_FALSE(progress.may_send(window(64, 1000)));
-    progress.alive(window(64, 1000));
+    progress.accepted(LogIndex{5});
     CHECK(progress.may_send(window(64, 1000)));
 }
 
