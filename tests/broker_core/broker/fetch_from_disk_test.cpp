@@ -267,11 +267,28 @@ TEST_CASE("fetch from disk: one request may name a partition more than once", "[
     }
 
     bench.request(1, 1, message, 11);
-    CHECK(bench.disk().count(Kind::read) == 2);  // two of them ask for the same
     bench.complete_disk(1);
 
+    CHECK(bench.probe(Probe::log_read_started) == 2);  // two of them ask for the same
     CHECK(bench.answers() == 1);
-    CHECK(bench.probe(Probe::fetch_from_disk) == 3);
+}
+
+TEST_CASE("fetch from disk: nothing is read for partitions behind a full response", "[broker]") {
+    Leader bench{0};
+    protocol::FetchRequest message;
+    message.max_bytes = static_cast<std::int32_t>(batch_of(3).size()) + 10;
+    protocol::FetchTopic& topic = message.topics.add();
+    topic.name = "orders";
+    for (std::int64_t const from : {0, 3, 5, 6}) {
+        topic.partitions.push_back(
+            {.index = 0, .fetch_offset = Offset{from}, .max_bytes = 1 << 20});
+    }
+
+    bench.request(1, 1, message, 11);
+    bench.complete_disk(1);
+
+    CHECK(bench.probe(Probe::log_read_started) == 1);
+    CHECK(bench.answers() == 1);
 }
 
 TEST_CASE("fetch from disk: a broker that cannot read back its log stops and serves nothing",
