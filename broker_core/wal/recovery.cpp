@@ -318,8 +318,9 @@ bool joins(const SegmentScan& segment, const SegmentHeader& successor) {
            frames_before(segment, successor).has_value();
 }
 
-RecoveredLog salvage_log(const std::vector<SegmentScan>& segments, const DiskIdentity& identity,
-                         PartitionId partition, SegmentId largest_id, const Base& base) {
+std::optional<RecoveredLog> salvage_log(const std::vector<SegmentScan>& segments,
+                                        const DiskIdentity& identity, PartitionId partition,
+                                        SegmentId largest_id, const Base& base, PageFile* pages) {
     SegmentHeader fresh;
     fresh.cluster = identity.cluster;
     fresh.node = identity.node;
@@ -330,7 +331,7 @@ RecoveredLog salvage_log(const std::vector<SegmentScan>& segments, const DiskIde
     RecoveredLog log;
     log.report.base = base.index;
     LogIndex const first = chain.empty() ? LogIndex{1} : chain.front()->header->first_index;
-    Replay replay{first, chain.empty() ? Term{} : chain.front()->header->term_before, nullptr};
+    Replay replay{first, chain.empty() ? Term{} : chain.front()->header->term_before, pages};
     for (std::size_t i = 0; i < chain.size(); ++i) {
         const SegmentScan& segment = *chain[i];
         bool whole = false;
@@ -340,6 +341,9 @@ RecoveredLog salvage_log(const std::vector<SegmentScan>& segments, const DiskIde
             log.report.frames_kept += sound;
             log.segments.push_back(LinkedSegment{segment.id, segment.header->first_index});
             continue;
+        }
+        if (!is_complete(segment)) {
+            return std::nullopt;
         }
         for (std::size_t frame = 0; frame < sound; ++frame) {
             log.copied.push_back(copy_of(segment.frames[frame]));

@@ -133,8 +133,10 @@ Result<RecoveredLog> recover_log(const std::vector<SegmentScan>& segments,
 /// damage. The log did once consist of these entries, though some may have been truncated since.
 /// The segment with the last of them is neither appended to nor kept: a new segment replaces it,
 /// with a copy of its entries. All later segments are stale. If no segment connects to the base,
-/// only the base remains. Requires complete payloads.
-RecoveredLog salvage_log(const std::vector<SegmentScan>& segments, const DiskIdentity& identity,
-                         PartitionId partition, SegmentId largest_id, const Base& base = {});
+/// only the base remains. nullopt: the payloads to copy are not complete. pages: as for PagedList.
+std::optional<RecoveredLog> salvage_log(const std::vector<SegmentScan>& segments,
+                                        const DiskIdentity& identity, PartitionId partition,
+                                        SegmentId largest_id, const Base& base = {},
+                                        PageFile* pages = nullptr);
 
 }  // namespace broker::wal

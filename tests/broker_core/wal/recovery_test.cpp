@@ -53,8 +53,8 @@ public:
         } else if (command.name == "recover") {
             return recover();
         } else if (command.name == "salvage") {
-            return text_of(salvage_log(test::scans_of(images_), identity_, PartitionId{},
-                                       header_.segment, base_));
+            return text_of(*salvage_log(test::scans_of(images_), identity_, PartitionId{},
+                                        header_.segment, base_));
         } else {
             return damage(command);
         }
