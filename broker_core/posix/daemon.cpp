@@ -5,7 +5,9 @@
 #include "broker_core/base/hash.h"
 #include "broker_core/posix/accept_loss.h"
 #include "broker_core/posix/damage.h"
+#include "broker_core/posix/descriptors.h"
 #include "broker_core/posix/health.h"
+#include "broker_core/posix/held_partitions.h"
 #include "broker_core/posix/log.h"
 #include "broker_core/posix/stop_signals.h"
 #include "broker_core/posix/watch_file.h"
@@ -59,13 +61,15 @@ std::vector<std::string> labels_of(const std::vector<TopicConfig>& topics) {
 class Daemon {
 public:
     Daemon(const DaemonConfig& config, const NodeConfig& node, PosixDisk& disk,
-           SocketNetwork& network, const StopSignals& signals, WatchFile* watch)
+           SocketNetwork& network, const StopSignals& signals, HeldPartitions held,
+           WatchFile* watch)
         : log_{config.id},
           signals_{signals},
           identity_{node.identity},
           topics_{*node.topics},
           disk_{disk},
           network_{network},
+          held_{std::move(held)},
           watch_{watch},
           node_{node, disk, network},
           health_{log_, topics_, config.brokers} {}
@@ -109,6 +113,9 @@ public:
                 step(StopRequested{});
             }
             bool const busy = handle_pending();
+            if (!store_held_partitions()) {
+                return exit_failed;
+            }
             if (!admits_clients_ && is_able_to_answer()) {
                 admits_clients_ = true;
                 if (!admits(Admits::everyone)) {
@@ -139,6 +146,23 @@ private:
                      "whole log, and names the place"
                    : "stopped at once: the disk failed a write, sync or read, and nothing more can "
                      "be promised; see the kernel's log, then start again";
+    }
+
+    /// Returns false if the broker must stop.
+    bool store_held_partitions() {
+        Result<void> const stored = held_.store(disk_);
+        if (stored) {
+            return true;
+        }
+        if (stored.error().code == ErrorCode::no_space) {
+            log_.say("has no space for the file held-partitions; the next start writes it");
+            return true;
+        }
+        // The kernel reports a failed sync of the directory once, and the logs rely on it, too.
+        log_.say(
+            "stopped at once: the disk failed a write or sync; see the kernel's log, then start "
+            "again");
+        return false;
     }
 
     void show() {
@@ -179,6 +203,7 @@ private:
                 log_.say("{} is recovered up to index {}", topics_.label(fact.partition),
                          fact.index.value());
                 health_.begins(*node_.replica(fact.partition));
+                held_.add(fact.partition);
             } else if (fact.kind == FactKind::became_leader) {
                 log_.say("leads {} in term {}", topics_.label(fact.partition), fact.term.value());
             } else if (fact.kind == FactKind::stepped_down) {
@@ -248,6 +273,7 @@ private:
     const Topics& topics_;
     PosixDisk& disk_;
     SocketNetwork& network_;
+    HeldPartitions held_;
     WatchFile* watch_;  // nullptr: none
     Node node_;
     Health health_;
@@ -264,6 +290,37 @@ int refuse(const Log& log, const std::string& subject, const Error& error) {
             "permanently");
     }
     return exit_machine;
+}
+
+/// Whether the directory has the files of all partitions that it has held.
+bool is_complete(const std::vector<PartitionId>& missing, const DaemonConfig& config,
+                 const Topics& topics, const Log& log) {
+    for (PartitionId const partition : missing) {
+        bool const is_known = partition.value() < topics.partitions().size();
+        log.say("did not start: {} has held {}, and its file {} is missing", config.directory,
+                is_known ? topics.label(partition) : "an unknown partition",
+                wal::hard_state_name(partition));
+    }
+    if (!missing.empty()) {
+        log.say(
+            "restore the files, or start on an empty directory with --new-disk. A partition "
+            "that never had another replica begins anew if you delete its other files and "
+            "held-partitions");
+    }
+    return missing.empty();
+}
+
+void limit_connections(const DaemonConfig& config, const HeldPartitions& held,
+                       SocketNetwork& network, const Log& log) {
+    Descriptors const descriptors =
+        claim_descriptors(std::max(partitions_held(config), held.count()), config.brokers.size());
+    network.limit_connections(descriptors.for_connections());
+    if (descriptors.limit < descriptors.reserved + descriptors.for_connections()) {
+        log.say(
+            "can open only {} files, and its partitions may need {}: raise the limit of the "
+            "process",
+            descriptors.limit, descriptors.reserved);
+    }
 }
 
 }  // namespace
@@ -310,6 +367,14 @@ int serve(const DaemonConfig& config) {
                 needed >> 20U);
     }
     Topics const topics{config.topics, brokers, {}, true};
+    Result<HeldPartitions> const held = HeldPartitions::read(**disk);
+    if (!held) {
+        return refuse(log, config.directory, held.error());
+    }
+    if (!is_complete(held->missing(**disk), config, topics, log)) {
+        return exit_failed;
+    }
+    limit_connections(config, *held, **network, log);
     NodeConfig const node{label->identity,
                           &topics,
                           fitted_tuning(config),
@@ -330,7 +395,8 @@ int serve(const DaemonConfig& config) {
         watch.emplace(std::move(*opened));
     }
     try {
-        return Daemon{config, node, **disk, **network, signals, watch ? &*watch : nullptr}.run();
+        return Daemon{config, node, **disk, **network, signals, *held, watch ? &*watch : nullptr}
+            .run();
     } catch (const PageLost& lost) {
         log.say("stopped at once: {}; see the kernel's log, then start again", lost.what());
         return exit_failed;

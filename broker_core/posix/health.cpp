@@ -82,7 +82,7 @@ void Health::look_at_network(const SocketNetwork& network) {
     }
     not_found_ = missing;
     if (network.short_of_descriptors() && !short_of_descriptors_) {
-        log_.say("too many open files: new connections wait; raise the limit of the process");
+        log_.say("too many open files: new clients cannot connect; raise the limit of the process");
     }
     short_of_descriptors_ = network.short_of_descriptors();
 }

@@ -13,16 +13,6 @@ constexpr std::uint64_t process_bytes = 12 * mib;        // without partitions a
 constexpr std::uint64_t partition_bytes = 96ULL << 10U;  // of a busy one, without its records
 constexpr std::uint64_t buffer_least = 64ULL << 10U;     // newest records of one partition
 
-/// Partitions with a replica on this broker; at least 1.
-std::uint64_t partitions_held(const DaemonConfig& config) {
-    Topics const topics{config.topics, static_cast<std::uint32_t>(config.brokers.size())};
-    auto const held = std::count_if(
-        topics.partitions().begin(), topics.partitions().end(), [&](const PartitionInfo& info) {
-            return std::binary_search(info.hosts.begin(), info.hosts.end(), BrokerId{config.id});
-        });
-    return std::max<std::uint64_t>(static_cast<std::uint64_t>(held), 1);
-}
-
 /// After a crash, a start reads the last file of each partition: together at most 512 MiB, as long
 /// as a file has 4 MiB. Smaller ones would cost writers time.
 std::uint64_t fitted_segment(const DaemonConfig& config) {
@@ -38,6 +28,15 @@ std::uint64_t for_requests(std::uint64_t memory) {
 }
 
 }  // namespace
+
+std::uint64_t partitions_held(const DaemonConfig& config) {
+    Topics const topics{config.topics, static_cast<std::uint32_t>(config.brokers.size())};
+    auto const held = std::count_if(
+        topics.partitions().begin(), topics.partitions().end(), [&](const PartitionInfo& info) {
+            return std::binary_search(info.hosts.begin(), info.hosts.end(), BrokerId{config.id});
+        });
+    return std::max<std::uint64_t>(static_cast<std::uint64_t>(held), 1);
+}
 
 Tuning machine_tuning() {
     Tuning tuning;

@@ -14,6 +14,7 @@
 #include <fstream>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <system_error>
 #include <unistd.h>
 
 namespace broker::posix {
@@ -94,13 +95,20 @@ std::uint64_t PosixDisk::boot_id() {
 std::vector<std::string> PosixDisk::all_names() const {
     std::vector<std::string> names;
     DIR* const stream = ::opendir(directory_.c_str());
-    if (stream == nullptr) {
-        return names;
-    }
-    while (const dirent* const row = ::readdir(stream)) {
+    int error = stream == nullptr ? errno : 0;
+    while (stream != nullptr) {
+        errno = 0;
+        const dirent* const row = ::readdir(stream);
+        if (row == nullptr) {
+            error = errno;
+            ::closedir(stream);
+            break;
+        }
         names.emplace_back(row->d_name);
     }
-    ::closedir(stream);
+    if (error != 0) {  // with an incomplete list, a partition would pass for a new one
+        throw std::system_error{error, std::generic_category(), "cannot list " + directory_};
+    }
     std::sort(names.begin(), names.end());
     return names;
 }

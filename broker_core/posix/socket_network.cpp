@@ -144,8 +144,14 @@ void SocketNetwork::drop(Link& link) {
 
 void SocketNetwork::respond(ConnectionId connection, Bytes frame) {
     auto const at = connections_.find(connection.value());
-    if (at != connections_.end() && !at->second.closing) {
-        append(at->second.stream.out, frame);
+    if (at == connections_.end() || at->second.closing) {
+        return;
+    }
+    Bytes& out = at->second.stream.out;
+    if (out.empty()) {
+        out = std::move(frame);
+    } else {
+        append(out, frame);
     }
 }
 
@@ -178,6 +184,11 @@ void SocketNetwork::send_out() {
             connection.stream.ended = true;  // next() reports it to the node
             connection.stream.out.clear();
             connection.stream.sent = 0;
+        }
+        // An idle consumer must not keep the memory of its last fetch. A producer keeps its buffer.
+        constexpr std::size_t kept_bytes_max = std::size_t{16} * 1024;
+        if (connection.stream.out.capacity() > kept_bytes_max) {
+            connection.stream.trim();
         }
         if (connection.closing && !connection.stream.has_output()) {
             connection.stream.close();
@@ -237,10 +248,13 @@ void SocketNetwork::wait(Duration patience, int wakes) {
 }
 
 void SocketNetwork::accept_all() {
-    short_of_descriptors_ = false;
+    short_of_descriptors_ = connections_.size() >= connections_max_;
     for (const Door& door : doors_) {
         while (door.listener.descriptor() >= 0) {
-            int const accepted = door.listener.accept();
+            // Only the greeting tells a broker from a client, so a few more are accepted.
+            bool const is_full = door.port != Port::brokers &&
+                                 connections_.size() >= connections_max_ + 3 * links_.size();
+            int const accepted = is_full ? -1 : door.listener.accept();
             if (accepted >= 0) {
                 ++last_connection_;
                 Connection& connection = connections_[last_connection_];
@@ -248,7 +262,7 @@ void SocketNetwork::accept_all() {
                 connection.port = door.port;
                 continue;
             }
-            if (errno == EMFILE || errno == ENFILE) {
+            if (is_full || errno == EMFILE || errno == ENFILE) {
                 // The connection stays in the queue, and poll() would report it again at once.
                 short_of_descriptors_ = true;
                 accept_not_before_ = Clock::now() + accept_after;
@@ -260,7 +274,8 @@ void SocketNetwork::accept_all() {
 
 bool SocketNetwork::welcome(const Connection& connection) const {
     if (connection.peer == BrokerId{}) {
-        return connection.port != Port::brokers && admits_ != Admits::brokers;
+        return connection.port != Port::brokers && admits_ != Admits::brokers &&
+               connections_.size() <= connections_max_;
     }
     return connection.port != Port::clients && connection.peer.value() <= links_.size();
 }

@@ -64,11 +64,13 @@ public:
     /// Existing connections stay. Errors: busy, io_error: another process took a port meanwhile.
     /// After `none` the ports are given up.
     Result<void> admit(Admits whom);
+    /// With more connections than these, new clients are turned away and brokers are not.
+    void limit_connections(std::size_t most) { connections_max_ = most; }
     /// Whether all ports are reachable from this machine only.
     [[nodiscard]] bool on_loopback() const;
     /// The brokers whose host names have no address at present.
     [[nodiscard]] std::vector<BrokerId> not_found() const;
-    /// Whether connections wait that the process has no descriptors for.
+    /// Whether the process has no descriptors for further connections.
     [[nodiscard]] bool short_of_descriptors() const { return short_of_descriptors_; }
     /// Bytes for clients that are not sent yet.
     [[nodiscard]] std::size_t unsent() const;
@@ -114,6 +116,7 @@ private:
     Admits admits_ = Admits::none;
     Clock::time_point accept_not_before_;
     bool short_of_descriptors_ = false;
+    std::size_t connections_max_ = UINT32_MAX;
     std::uint64_t last_connection_ = 0;
     std::map<std::uint64_t, Connection> connections_;
     std::vector<Link> links_;  // by broker - 1

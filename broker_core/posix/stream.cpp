@@ -46,6 +46,15 @@ bool Stream::flush() {
     return true;
 }
 
+void Stream::trim() {
+    if (in.empty()) {
+        in = Bytes{};
+    }
+    if (out.empty()) {
+        out = Bytes{};
+    }
+}
+
 void Stream::close() {
     if (descriptor >= 0) {
         ::close(descriptor);

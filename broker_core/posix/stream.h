@@ -22,6 +22,8 @@ struct Stream {
     void receive();
     /// Returns false if the connection is broken.
     bool flush();
+    /// Frees the buffers that are empty.
+    void trim();
     void close();
 };
 

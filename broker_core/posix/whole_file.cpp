@@ -1,6 +1,8 @@
 // A new file under a temporary name, renamed once it is synced.
 #include "broker_core/posix/whole_file.h"
 
+#include "broker_core/base/check.h"
+
 #include <cerrno>
 #include <fcntl.h>
 #include <filesystem>
@@ -21,25 +23,35 @@ bool sync_directory(const std::filesystem::path& path) {
     return synced;
 }
 
+/// Leaves no operation pending, and returns the first error.
+Result<void> complete_all(PosixDisk& disk) {
+    DiskOutcome first = DiskOutcome::ok;
+    while (disk.pending() > 0) {
+        DiskOutcome const outcome = disk.complete().outcome;
+        first = first == DiskOutcome::ok ? outcome : first;
+    }
+    if (first == DiskOutcome::ok) {
+        return {};
+    }
+    return fail(first == DiskOutcome::no_space ? ErrorCode::no_space : ErrorCode::io_error,
+                "disk: a file in the data directory cannot be written");
+}
+
 }  // namespace
 
 Result<void> replace_file(PosixDisk& disk, const std::string& name, ByteSpan content) {
+    CHECK(disk.pending() == 0);
     std::string const written = name + ".new";
     FileHandle const file = disk.create(OpId{}, written);
     disk.write(OpId{}, file, 0, content);
     disk.sync(OpId{}, file);
     disk.close(file);
+    if (Result<void> const synced = complete_all(disk); !synced) {
+        return synced;
+    }
     disk.rename(OpId{}, written, name);
     disk.sync_dir(OpId{});
-    while (disk.pending() > 0) {
-        DiskOutcome const outcome = disk.complete().outcome;
-        if (outcome != DiskOutcome::ok) {
-            return fail(
-                outcome == DiskOutcome::no_space ? ErrorCode::no_space : ErrorCode::io_error,
-                "disk: a file in the data directory cannot be written");
-        }
-    }
-    return {};
+    return complete_all(disk);
 }
 
 Result<void> make_directory(const std::string& path) {

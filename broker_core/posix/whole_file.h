@@ -9,7 +9,8 @@
 namespace broker::posix {
 
 /// Replaces the file, or creates it; when this returns, content and name are durable. After a crash
-/// in between there is the old file or the new one. Errors: no_space, io_error.
+/// in between there is the old file or the new one. Requires that no operation is pending.
+/// Errors: no_space, io_error.
 Result<void> replace_file(PosixDisk& disk, const std::string& name, ByteSpan content);
 
 /// Creates the directory, and its parents, if they do not exist, and makes their names durable: a

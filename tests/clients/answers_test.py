@@ -4,10 +4,12 @@
 """
 
 import concurrent.futures
+import contextlib
 import json
 import pathlib
 import re
 import signal
+import socket
 import subprocess
 import time
 import unittest
@@ -196,6 +198,42 @@ class Costs(Cases):
                 cluster.start(1)
             cluster.hear(1, f"damaged in file {old.name}")
 
+    def test_start_of_a_damaged_log(self):
+        """Damage makes a start read everything twice, but not keep it."""
+        cluster = self.cluster("--topic", "orders:1", "--memory", "64MiB")
+        producer = programs.SteadyProducer(client("librdkafka"), cluster.brokers, "orders", 1,
+                                           200_000, 1_000_000, 1000)
+        self.assertEqual(producer.end(), 0, producer.summary)
+        cluster.end(1, signal.SIGKILL)
+        cluster.reboot(1)
+        damaged = sorted((cluster.folder / "1").glob("p0-*.log"))[-4]
+        content = bytearray(damaged.read_bytes())
+        content[100_000] ^= 1
+        damaged.write_bytes(content)
+
+        cluster.start(1)
+        cluster.hear(1, f"damaged in file {damaged.name}")
+
+        self.assertLess(self.memory(cluster), 128 * MIB)
+
+    def test_idle_connections(self):
+        """They leave descriptors for the files."""
+        kcat = client("kcat")
+        with Cluster(BROKERD, 1, ("--topic", "orders:1")) as cluster, \
+                contextlib.ExitStack() as stack:
+            cluster.launcher = ["prlimit", "--nofile=64:128"]
+            host, port = cluster.form().brokers.split(":")
+            producer = programs.SteadyProducer(client("librdkafka"), cluster.brokers, "orders", 1,
+                                               20_000, 10_000, 1000)
+            wait_for("a message", lambda: producer.acked > 0)
+            for _ in range(120):
+                stack.enter_context(socket.create_connection((host, int(port))))
+            cluster.hear(1, "new clients cannot connect")
+            self.assertEqual(producer.end(), 0, producer.summary)
+            self.assertGreater(len(cluster.open_files(1)), 64)
+            stack.close()
+            self.assertEqual(len(kcat.consume(cluster.brokers, "orders")), 20_000)
+
     def test_busy_partitions(self):
         """--memory covers all that a hundred busy partitions take: here its default, 128 MiB."""
         cluster = self.cluster("--topic", "orders:100")
@@ -239,6 +277,22 @@ class Warnings(unittest.TestCase):
                 cluster.start(1)
                 cluster.hear(1, "accepts clients", times=2)
                 self.assertEqual(kcat.consume(cluster.brokers, "orders"), numbers(200))
+
+    def test_missing_partition(self):
+        """A directory without the files of a partition that it has held is not a new one."""
+        with Cluster(BROKERD, 1, ("--topic", "orders:2")) as cluster:
+            client("kcat").produce(cluster.form().brokers, "orders", 0, 100)
+            cluster.end(1, signal.SIGKILL)
+            for file in (cluster.folder / "1").glob("p1*"):
+                file.unlink()
+
+            cluster.start(1)
+            self.assertEqual(cluster.processes[1].wait(30), 1)
+            self.assertIn("has held orders/1, and its file p1.state is missing", cluster.said(1))
+
+            (cluster.folder / "1" / "held-partitions").unlink()
+            cluster.start(1)
+            cluster.hear(1, "accepts clients", times=2)
 
     def test_no_authentication(self):
         """The open port lies in a network namespace of its own, which nothing else reaches."""
