@@ -313,7 +313,7 @@ bool is_complete(const std::vector<PartitionId>& missing, const DaemonConfig& co
 void limit_connections(const DaemonConfig& config, const HeldPartitions& held,
                        SocketNetwork& network, const Log& log) {
     Descriptors const descriptors =
-        claim_descriptors(std::max(partitions_held(config), held.count()), config.brokers.size());
+        claim_descriptors(std::max(partitions_formed(config), held.count()), config.brokers.size());
     network.limit_connections(descriptors.for_connections());
     if (descriptors.limit < descriptors.reserved + descriptors.for_connections()) {
         log.say(

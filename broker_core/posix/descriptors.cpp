@@ -8,7 +8,7 @@ namespace broker::posix {
 Descriptors claim_descriptors(std::uint64_t partitions, std::uint64_t brokers) {
     // Segment and hard state, and at times the next segment, an index or a base.
     constexpr std::uint64_t of_partition = 3;
-    constexpr std::uint64_t of_broker = 4;  // a link, and connections that it opens anew
+    constexpr std::uint64_t of_broker = connections_of_broker + 1;  // and the link to it
     constexpr std::uint64_t of_process = 32;
     rlimit files{RLIM_INFINITY, RLIM_INFINITY};
     ::getrlimit(RLIMIT_NOFILE, &files);

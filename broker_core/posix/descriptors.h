@@ -1,12 +1,16 @@
 // How the file descriptors of the process are divided between files and connections.
 //
-// A file that cannot be opened stops the broker, while a connection can wait. So the files come
-// first.
+// A file that cannot be opened stops the broker, while a client that is turned away tries again.
+// So the files come first.
 #pragma once
 
 #include <cstdint>
 
 namespace broker::posix {
+
+/// Connections of each broker that are accepted beyond the limit for clients: its current one, and
+/// former ones whose end was not noticed yet.
+inline constexpr std::uint64_t connections_of_broker = 3;
 
 struct Descriptors {
     std::uint64_t limit = 0;

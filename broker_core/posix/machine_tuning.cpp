@@ -16,7 +16,7 @@ constexpr std::uint64_t buffer_least = 64ULL << 10U;     // newest records of on
 /// After a crash, a start reads the last file of each partition: together at most 512 MiB, as long
 /// as a file has 4 MiB. Smaller ones would cost writers time.
 std::uint64_t fitted_segment(const DaemonConfig& config) {
-    std::uint64_t const share = 512 / partitions_held(config) * mib;
+    std::uint64_t const share = 512 / partitions_formed(config) * mib;
     std::uint64_t const message = config.tuning.broker.message_max_bytes;
     return std::max(std::clamp(share, 4 * mib, 64 * mib), (message / mib + 1) * mib);
 }
@@ -29,7 +29,7 @@ std::uint64_t for_requests(std::uint64_t memory) {
 
 }  // namespace
 
-std::uint64_t partitions_held(const DaemonConfig& config) {
+std::uint64_t partitions_formed(const DaemonConfig& config) {
     Topics const topics{config.topics, static_cast<std::uint32_t>(config.brokers.size())};
     auto const held = std::count_if(
         topics.partitions().begin(), topics.partitions().end(), [&](const PartitionInfo& info) {
@@ -56,7 +56,7 @@ Tuning machine_tuning() {
 
 std::uint64_t memory_needed(const DaemonConfig& config) {
     std::uint64_t const held =
-        process_bytes + partitions_held(config) * (partition_bytes + buffer_least);
+        process_bytes + partitions_formed(config) * (partition_bytes + buffer_least);
     std::uint64_t const least = held + held / 3 + 1;  // a quarter may go to requests
     return (least / mib + 1) * mib;
 }
@@ -68,7 +68,7 @@ Tuning fitted_tuning(const DaemonConfig& config) {
     tuning.broker.admission_bytes = for_requests(memory) / 2;
     tuning.broker.shared_memory_bytes = memory - for_requests(memory) - process_bytes;
     tuning.broker.replica_bytes = partition_bytes;
-    tuning.broker.hot_buffer_bytes = hot_buffer_share(tuning.broker, partitions_held(config));
+    tuning.broker.hot_buffer_bytes = hot_buffer_share(tuning.broker, partitions_formed(config));
     bool const by_time =
         tuning.broker.retention_time != Duration{} ||
         std::any_of(config.topics.begin(), config.topics.end(),

@@ -10,7 +10,7 @@ namespace broker::posix {
 struct DaemonConfig;
 
 /// Partitions that were formed with a replica on this broker; at least 1.
-std::uint64_t partitions_held(const DaemonConfig& config);
+std::uint64_t partitions_formed(const DaemonConfig& config);
 
 /// For real disks, whose operations take milliseconds, and for shared networks.
 Tuning machine_tuning();

@@ -2,6 +2,7 @@
 #include "broker_core/posix/socket_network.h"
 
 #include "broker_core/base/check.h"
+#include "broker_core/posix/descriptors.h"
 #include "broker_core/protocol/frame.h"
 
 #include <algorithm>
@@ -252,8 +253,9 @@ void SocketNetwork::accept_all() {
     for (const Door& door : doors_) {
         while (door.listener.descriptor() >= 0) {
             // Only the greeting tells a broker from a client, so a few more are accepted.
-            bool const is_full = door.port != Port::brokers &&
-                                 connections_.size() >= connections_max_ + 3 * links_.size();
+            bool const is_full =
+                door.port != Port::brokers &&
+                connections_.size() >= connections_max_ + connections_of_broker * links_.size();
             int const accepted = is_full ? -1 : door.listener.accept();
             if (accepted >= 0) {
                 ++last_connection_;
