@@ -354,7 +354,7 @@ void Node::on_list_groups(ConnectionId connection, const protocol::RequestFrame&
             response.groups.push_back(protocol::ListedGroup{name, group.protocol_type()});
         }
         for (const auto& [name, offsets] : coordinator().offsets().groups()) {
-            if (std::as_const(coordinator()).find(name) == nullptr) {
+            if (coordinator().find(name) == nullptr) {
                 response.groups.push_back(protocol::ListedGroup{name, "consumer"});
             }
         }
@@ -377,7 +377,7 @@ void Node::on_describe_groups(ConnectionId connection, const protocol::RequestFr
         if (described.error != KafkaError::none) {
             continue;
         }
-        const groups::Group* const group = std::as_const(coordinator()).find(name);
+        const groups::Group* const group = coordinator().find(name);
         if (group == nullptr) {
             described.state = coordinator().offsets().find(name) != nullptr ? "Empty" : "Dead";
             continue;
@@ -420,10 +420,9 @@ void Node::on_delete_groups(Instant now, ConnectionId connection,
         const groups::OffsetTable::OfGroup* offsets = nullptr;
         if (refusal == KafkaError::none) {
             offsets = coordinator().offsets().find(name);
-            result.error = std::as_const(coordinator()).find(name) != nullptr
-                               ? KafkaError::non_empty_group
-                           : offsets == nullptr ? KafkaError::group_id_not_found
-                                                : KafkaError::none;
+            result.error = coordinator().find(name) != nullptr ? KafkaError::non_empty_group
+                           : offsets == nullptr                ? KafkaError::group_id_not_found
+                                                               : KafkaError::none;
         }
         deleted.groups.push_back(result);
         if (result.error == KafkaError::none) {

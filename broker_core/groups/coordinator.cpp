@@ -5,8 +5,8 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
 #include <utility>
+#include <vector>
 
 namespace broker::groups {
 namespace {
@@ -22,15 +22,24 @@ const Group* Coordinator::find(std::string_view group) const {
     return at != groups_.end() ? &at->second : nullptr;
 }
 
-Group* Coordinator::find(std::string_view group) {
-    deadline_known_ = false;
-    return const_cast<Group*>(std::as_const(*this).find(group));
-}
-
-void Coordinator::forget_empty() {
-    std::erase_if(groups_, [](const auto& each) {
-        return each.second.state() == GroupState::empty && each.second.members().empty();
-    });
+template <class Act>
+void Coordinator::change(std::string_view group, Act act) {
+    auto at = groups_.find(group);
+    if (at == groups_.end()) {
+        at = groups_.emplace(group, Group{}).first;
+    }
+    auto& [name, changed] = *at;
+    deadlines_.erase({changed.next_deadline(), name});
+    rebalancing_.erase(name);
+    act(changed);
+    if (changed.state() == GroupState::empty) {
+        groups_.erase(at);
+        return;
+    }
+    deadlines_.emplace(changed.next_deadline(), name);
+    if (changed.state() != GroupState::stable) {
+        rebalancing_.emplace(name);
+    }
 }
 
 void Coordinator::join(Time now, std::string_view group, JoinRequest request,
@@ -49,86 +58,61 @@ void Coordinator::join(Time now, std::string_view group, JoinRequest request,
         return;
     }
     ++named_;
-    deadline_known_ = false;
-    std::string name = fmt::format("{}-{:016x}", request.client.substr(0, name_max_bytes),
-                                   mix64(fold64(seed_, named_)));
-    groups_[std::string{group}].join(now, std::move(request), std::move(name), caller, answers_);
-    forget_empty();
+    std::string id = fmt::format("{}-{:016x}", request.client.substr(0, name_max_bytes),
+                                 mix64(fold64(seed_, named_)));
+    change(group, [&](Group& found) {
+        found.join(now, std::move(request), std::move(id), caller, answers_);
+    });
 }
 
 void Coordinator::sync(Time now, std::string_view group, std::string_view member,
                        std::int32_t generation, std::vector<Assignment> assignments,
                        const Caller& caller) {
-    if (Group* const found = find(group)) {
-        found->sync(now, member, generation, std::move(assignments), caller, answers_);
-    } else {
-        answers_.syncs.push_back(SyncAnswer{caller, KafkaError::unknown_member_id, {}});
-    }
+    change(group, [&](Group& found) {
+        found.sync(now, member, generation, std::move(assignments), caller, answers_);
+    });
 }
 
 KafkaError Coordinator::heartbeat(Time now, std::string_view group, std::string_view member,
                                   std::int32_t generation) {
-    Group* const found = find(group);
-    return found == nullptr ? KafkaError::unknown_member_id
-                            : found->heartbeat(now, member, generation);
+    KafkaError error{};
+    change(group, [&](Group& found) { error = found.heartbeat(now, member, generation); });
+    return error;
 }
 
 KafkaError Coordinator::leave(Time now, std::string_view group, std::string_view member) {
-    Group* const found = find(group);
-    KafkaError const error =
-        found == nullptr ? KafkaError::unknown_member_id : found->leave(now, member, answers_);
-    forget_empty();
+    KafkaError error{};
+    change(group, [&](Group& found) { error = found.leave(now, member, answers_); });
     return error;
 }
 
 KafkaError Coordinator::may_commit(Time now, std::string_view group, std::string_view member,
                                    std::int32_t generation) {
-    if (group.empty()) {
-        return KafkaError::invalid_group_id;
-    }
-    if (Group* const found = find(group)) {
-        return found->may_commit(now, member, generation);
-    }
-    return generation < 0 && member.empty() ? KafkaError::none : KafkaError::unknown_member_id;
+    KafkaError error{};
+    change(group, [&](Group& found) { error = found.may_commit(now, member, generation); });
+    return error;
 }
 
 void Coordinator::on_connection_closed(Time now, ConnectionId connection) {
-    deadline_known_ = false;
-    for (auto& [name, group] : groups_) {
-        group.on_connection_closed(now, connection, answers_);
+    for (std::string_view const group : std::vector(rebalancing_.begin(), rebalancing_.end())) {
+        change(group, [&](Group& found) { found.on_connection_closed(now, connection, answers_); });
     }
-    forget_empty();
 }
 
 void Coordinator::on_deadline(Time now) {
-    if (now < next_deadline()) {
-        return;
+    std::vector<std::string_view> due;
+    for (auto at = deadlines_.begin(); at != deadlines_.end() && at->first <= now; ++at) {
+        due.push_back(at->second);
     }
-    deadline_known_ = false;
-    for (auto& [name, group] : groups_) {
-        if (group.next_deadline() <= now) {
-            group.on_deadline(now, answers_);
-        }
+    for (std::string_view const group : due) {
+        change(group, [&](Group& found) { found.on_deadline(now, answers_); });
     }
-    forget_empty();
 }
 
 void Coordinator::refuse_waiting(KafkaError error) {
-    deadline_known_ = false;
-    for (auto& [name, group] : groups_) {
-        group.refuse_waiting(error, answers_);
+    for (std::string_view const group : std::vector(rebalancing_.begin(), rebalancing_.end())) {
+        change(group, [&](Group& found) { found.refuse_waiting(error, answers_); });
     }
-}
-
-Time Coordinator::next_deadline() const {
-    if (!deadline_known_) {
-        deadline_ = Time::never();
-        for (const auto& [name, group] : groups_) {
-            deadline_ = std::min(deadline_, group.next_deadline());
-        }
-        deadline_known_ = true;
-    }
-    return deadline_;
 }
 
 }  // namespace broker::groups

@@ -9,14 +9,17 @@
 #include "broker_core/groups/offset_table.h"
 
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 
 namespace broker::groups {
 
 class Coordinator {
 public:
-    /// seed: of the names for new members.
+    /// seed: of the ids for new members. No two coordinators may have the same one, or a member of
+    /// the former would pass for a member of the next.
     explicit Coordinator(std::uint64_t seed) : seed_{seed} {}
 
     /// Errors: invalid_group_id, invalid_session_timeout; the others of Group::join().
@@ -31,7 +34,9 @@ public:
     void on_connection_closed(Time now, ConnectionId connection);
     void on_deadline(Time now);
     void refuse_waiting(KafkaError error);
-    [[nodiscard]] Time next_deadline() const;
+    [[nodiscard]] Time next_deadline() const {
+        return deadlines_.empty() ? Time::never() : deadlines_.begin()->first;
+    }
 
     /// Answers to requests that waited; the caller takes them.
     [[nodiscard]] Answers& answers() { return answers_; }
@@ -44,18 +49,18 @@ public:
     [[nodiscard]] const OffsetTable& offsets() const { return offsets_; }
 
 private:
-    /// For a change: the deadline may move.
-    Group* find(std::string_view group);
-    void forget_empty();
+    /// Lets `act` change the group, which is empty if it does not exist, and updates the indexes.
+    template <class Act>
+    void change(std::string_view group, Act act);
 
     std::uint64_t seed_;
     std::uint64_t named_ = 0;  // members
     std::map<std::string, Group, std::less<>> groups_;
     OffsetTable offsets_;
     Answers answers_;
-    // Asked in every step of the broker, so it is looked for only after a change.
-    mutable Time deadline_ = Time::never();
-    mutable bool deadline_known_ = true;
+    // Indexes, so that no request costs time for each group. The names are the keys of groups_.
+    std::set<std::pair<Time, std::string_view>> deadlines_;
+    std::set<std::string_view> rebalancing_;  // only these have requests that wait
 };
 
 }  // namespace broker::groups

@@ -1,6 +1,8 @@
 // Membership and generations of one consumer group.
 #include "broker_core/groups/group.h"
 
+#include "broker_core/base/check.h"
+
 #include <algorithm>
 #include <utility>
 
@@ -131,7 +133,10 @@ void Group::maybe_complete(Time now, Answers& answers) {
         leader_ = members_.front().id;
     }
     state_ = GroupState::completing;
+    complete_by_ = now;
     for (Member& member : members_) {
+        complete_by_ =
+            std::max({complete_by_, now + member.rebalance_timeout, now + member.session_timeout});
         member.assignment.clear();
         answer_join(now, member, *std::exchange(member.joining, std::nullopt), answers);
     }
@@ -216,6 +221,7 @@ void Group::sync(Time now, std::string_view member, std::int32_t generation,
         }
     }
     state_ = GroupState::stable;
+    complete_by_ = Time::never();
     for (Member& each : members_) {
         if (each.syncing) {
             answers.syncs.push_back(SyncAnswer{*each.syncing, KafkaError::none, each.assignment});
@@ -257,20 +263,25 @@ KafkaError Group::leave(Time now, std::string_view member, Answers& answers) {
     if (find(member) == nullptr) {
         return KafkaError::unknown_member_id;
     }
-    remove(now, member, answers);
+    remove(now, {std::string{member}}, answers);
     return KafkaError::none;
 }
 
-void Group::remove(Time now, std::string_view member, Answers& answers) {
-    auto const at = std::find_if(members_.begin(), members_.end(),
-                                 [&](const Member& each) { return each.id == member; });
-    if (at->joining) {
-        refuse(*at->joining, at->id, KafkaError::unknown_member_id, answers);
+void Group::remove(Time now, const std::vector<std::string>& ids, Answers& answers) {
+    if (ids.empty()) {
+        return;
     }
-    if (at->syncing) {
-        answers.syncs.push_back(SyncAnswer{*at->syncing, KafkaError::unknown_member_id, {}});
+    for (const std::string& id : ids) {
+        auto const at = std::ranges::find(members_, id, &Member::id);
+        CHECK(at != members_.end());
+        if (at->joining) {
+            refuse(*at->joining, id, KafkaError::unknown_member_id, answers);
+        }
+        if (at->syncing) {
+            answers.syncs.push_back(SyncAnswer{*at->syncing, KafkaError::unknown_member_id, {}});
+        }
+        members_.erase(at);
     }
-    members_.erase(at);
     if (state_ != GroupState::preparing) {
         prepare(now, answers);
     }
@@ -292,21 +303,18 @@ void Group::on_connection_closed(Time now, ConnectionId connection, Answers& ans
             member.silent_until = now + member.session_timeout;
         }
     }
-    for (const std::string& member : lost) {
-        remove(now, member, answers);
-    }
+    remove(now, lost, answers);
 }
 
 void Group::on_deadline(Time now, Answers& answers) {
+    bool const lacks_assignment = state_ == GroupState::completing && complete_by_ <= now;
     std::vector<std::string> silent;
     for (const Member& member : members_) {
-        if (!member.waits() && member.silent_until <= now) {
+        if (!member.waits() && (member.silent_until <= now || lacks_assignment)) {
             silent.push_back(member.id);
         }
     }
-    for (const std::string& member : silent) {
-        remove(now, member, answers);
-    }
+    remove(now, silent, answers);
     maybe_complete(now, answers);
 }
 
@@ -330,10 +338,7 @@ Time Group::next_deadline() const {
         all = all && member.joining;
         deadline = member.waits() ? deadline : std::min(deadline, member.silent_until);
     }
-    if (state_ == GroupState::preparing) {
-        deadline = std::min(deadline, all ? settles_at_ : complete_by_);
-    }
-    return deadline;
+    return std::min(deadline, state_ == GroupState::preparing && all ? settles_at_ : complete_by_);
 }
 
 }  // namespace broker::groups

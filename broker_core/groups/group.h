@@ -1,13 +1,14 @@
 // One consumer group: its members, and the generation that they agree on.
 //
 //   empty      -> preparing   a consumer joins
-//   preparing  -> completing  every member has joined again, or the rebalance timeout is over:
-//   those
-//                             that have not are removed. A new generation begins, and each member
+//   preparing  -> completing  every member has joined again, or the rebalance timeout is over,
+//                             which removes the others. A new generation begins, and each member
 //                             learns its leader, which gets the list of all
 //   completing -> stable      the leader has sent the assignment, and each member gets its part
 //   stable, completing -> preparing   a member joins, leaves, or falls silent for its session
 //                             timeout; heartbeats tell the others to join again
+//   completing -> preparing   the leader has sent no assignment within the rebalance timeout: the
+//                             members that do not wait for one are removed
 //   any        -> empty       no member is left
 //
 // The group knows no clock and no connections: times are arguments, and answers to requests that
@@ -133,7 +134,8 @@ private:
     void maybe_complete(Time now, Answers& answers);
     void choose_protocol();
     void answer_join(Time now, Member& member, const Caller& caller, Answers& answers) const;
-    void remove(Time now, std::string_view member, Answers& answers);
+    /// Removes these members together, and lets the others join again.
+    void remove(Time now, const std::vector<std::string>& ids, Answers& answers);
 
     std::vector<Member> members_;  // in order of joining
     GroupState state_ = GroupState::empty;
@@ -142,7 +144,7 @@ private:
     std::string protocol_;
     std::string leader_;
     Time settles_at_;                   // a new group does not begin its generation before
-    Time complete_by_ = Time::never();  // while preparing
+    Time complete_by_ = Time::never();  // while preparing or completing
 };
 
 }  // namespace broker::groups

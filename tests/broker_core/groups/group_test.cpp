@@ -1,4 +1,5 @@
 // Tests of a consumer group: membership, generations, and the order of its answers.
+#include "broker_core/base/random.h"
 #include "broker_core/groups/coordinator.h"
 
 #include <catch2/catch.hpp>
@@ -176,6 +177,82 @@ TEST_CASE("groups: a leader that vanishes before its assignment is replaced", "[
     CHECK(again[0].leader == joined[1].member);
 }
 
+TEST_CASE("groups: a leader that sends heartbeats but no assignment is removed", "[groups]") {
+    Bench bench;
+    bench.join(1);
+    bench.join(2);
+    bench.pass(1_s);
+    std::vector<JoinAnswer> const joined = bench.joined();
+    bench.sync(joined[1]);
+    for (int i = 0; i < 59; ++i) {
+        bench.pass(1_s);
+        (void)bench.coordinator.heartbeat(bench.now, "g", joined[0].member, joined[0].generation);
+    }
+    CHECK(bench.synced().empty());
+
+    bench.pass(2_s);
+
+    std::vector<SyncAnswer> const told = bench.synced();
+    REQUIRE(told.size() == 1);
+    CHECK(told[0].error == KafkaError::rebalance_in_progress);
+    CHECK(bench.coordinator.heartbeat(bench.now, "g", joined[0].member, joined[0].generation) ==
+          KafkaError::unknown_member_id);
+}
+
+TEST_CASE("groups: several sessions can end together with the rebalance timeout", "[groups]") {
+    Bench bench;
+    bench.form(2);
+    bench.join(3);
+
+    bench.now = bench.now + 61_s;
+    bench.coordinator.on_deadline(bench.now);
+
+    std::vector<JoinAnswer> const joined = bench.joined();
+    REQUIRE(joined.size() == 1);
+    CHECK(joined[0].members.size() == 1);
+}
+
+TEST_CASE("groups: whatever consumers do, each request gets one answer", "[groups]") {
+    for (std::uint64_t seed = 0; seed < 200; ++seed) {
+        INFO("seed " << seed);
+        Random random{seed, "group_test"};
+        Bench bench;
+        std::vector<JoinAnswer> known{JoinAnswer{}};
+        std::set<std::uint64_t> waiting;  // slots
+        auto const take_answers = [&] {
+            for (const JoinAnswer& each : bench.joined()) {
+                REQUIRE(waiting.erase(each.to.slot) == 1);
+                known.push_back(each);
+            }
+            for (const SyncAnswer& each : bench.synced()) {
+                REQUIRE(waiting.erase(each.to.slot) == 1);
+            }
+        };
+        for (int step = 0; step < 100; ++step) {
+            std::size_t const recent = std::min<std::size_t>(known.size(), 4);
+            JoinAnswer const one = known[known.size() - 1 - random.below(recent)];
+            std::uint64_t const action = random.below(8);
+            if (action < 3) {
+                waiting.insert(bench.join(1, action == 0 ? "" : one.member).slot);
+            } else if (action < 5) {
+                waiting.insert(bench.sync(one).slot);
+            } else if (action == 5) {
+                (void)bench.coordinator.heartbeat(bench.now, "g", one.member, one.generation);
+            } else if (action == 6) {
+                (void)bench.coordinator.leave(bench.now, "g", one.member);
+            } else {  // a broker may come late to its deadlines
+                bench.now = bench.now + 1_s * (std::int64_t{1} << random.below(7));
+                bench.coordinator.on_deadline(bench.now);
+            }
+            take_answers();
+        }
+        bench.pass(200_s);
+        take_answers();
+        CHECK(waiting.empty());
+        CHECK(bench.coordinator.groups().empty());
+    }
+}
+
 TEST_CASE("groups: a consumer that never learned its id leaves with its connection", "[groups]") {
     Bench bench;
     std::vector<JoinAnswer> const old = bench.form(1);
@@ -218,6 +295,8 @@ TEST_CASE("groups: what a consumer may not do", "[groups]") {
     // A consumer that assigns its partitions itself, while others share them.
     CHECK(bench.coordinator.may_commit(bench.now, "g", "", -1) == KafkaError::unknown_member_id);
     CHECK(bench.coordinator.may_commit(bench.now, "h", "", -1) == KafkaError::none);
+    CHECK(bench.coordinator.may_commit(bench.now, "", "", -1) == KafkaError::none);
+    CHECK(bench.coordinator.groups().size() == 1);
 }
 
 TEST_CASE("groups: the id of a member fits a STRING, however long its client's name", "[groups]") {
@@ -241,57 +320,6 @@ TEST_CASE("groups: the protocol that most members prefer wins", "[groups]") {
     std::vector<JoinAnswer> const joined = bench.joined();
     REQUIRE(joined.size() == 3);
     CHECK(joined[0].protocol == "sticky");
-}
-
-// ---------------------------------------------------------------------------------------------
-
-TEST_CASE("groups: the table of offsets is what the records add up to", "[groups]") {
-    TopicPartition const first{"orders", 0};
-    TopicPartition const second{"orders", 1};
-    OffsetTable table;
-    auto const apply = [&table](OffsetBatches& batches) {
-        for (const Bytes& batch : batches.take()) {
-            CHECK(table.apply(partition::RecordBatchView{batch}));
-        }
-    };
-    OffsetBatches batches;
-    batches.commit("g", first, CommittedOffset{Offset{5}, 3, "note", 1000});
-    batches.commit("g", second, CommittedOffset{Offset{6}, -1, "", 1001});
-    batches.commit("g", first, CommittedOffset{Offset{9}, 4, "", 1002});
-    batches.commit("h", first, CommittedOffset{Offset{1}, -1, "", 1003});
-    apply(batches);
-
-    REQUIRE(table.find("g") != nullptr);
-    CHECK(table.find("g")->at(first) == CommittedOffset{Offset{9}, 4, "", 1002});
-    CHECK(table.find("g")->size() == 2);
-    std::uint64_t const size = table.size_bytes();
-
-    batches.erase("h", first, 1004);
-    apply(batches);
-    CHECK(table.find("h") == nullptr);
-    CHECK(table.size_bytes() < size);
-
-    Bytes batch;
-    partition::encode_batch(batch, {},
-                            std::vector<partition::Record>{{as_bytes("k"), as_bytes("v"), 0}});
-    CHECK(table.apply(partition::RecordBatchView{batch}));  // of another kind
-    CHECK(table.groups().size() == 1);
-}
-
-TEST_CASE("groups: many offsets become several small batches", "[groups]") {
-    OffsetBatches batches;
-    CHECK(batches.empty());
-    std::string const group(INT16_MAX, 'g');
-    for (std::int32_t partition = 0; partition < 100; ++partition) {
-        batches.commit(group, {"orders", partition}, CommittedOffset{Offset{partition}, -1, "", 0});
-    }
-    OffsetTable table;
-    for (const Bytes& batch : batches.take()) {
-        CHECK(batch.size() < 200'000);
-        CHECK(table.apply(partition::RecordBatchView{batch}));
-    }
-    CHECK(table.find(group)->size() == 100);
-    CHECK(batches.empty());
 }
 
 }  // namespace broker::groups
