@@ -4,7 +4,9 @@
 
 #include "broker_core/broker/node.h"
 #include "broker_core/groups/coordinator.h"
+#include "broker_core/groups/offset_rewrite.h"
 
+#include <deque>
 #include <map>
 #include <optional>
 #include <vector>
@@ -25,15 +27,18 @@ struct Node::GroupService {
 
         groups::Coordinator coordinator;
         Term term;
-        LogIndex next;                // the first entry whose offsets are not applied yet
+        LogIndex next;                // the first entry that is not loaded yet
         std::vector<DiskRead> reads;  // of entries that memory no longer holds
         bool loaded = false;          // whether every entry before this term is applied
-        std::uint64_t log_bytes = 0;  // of the entries applied since the last rewrite
+        /// What this leader has appended. Its log may drop a payload in the step that commits it.
+        std::deque<groups::PendingBatch> pending;
+        std::uint64_t log_bytes = 0;  // of the batches applied since the last rewrite began
         struct Rewrite {
-            Offset begin;
-            Offset end;
+            groups::OffsetRewrite copy;
+            Offset begin;   // the records from here on stay
+            LogIndex last;  // the next portion, or the deletion, waits for its commit
         };
-        std::optional<Rewrite> rewrite;  // waits for its commit
+        std::optional<Rewrite> rewrite;
     };
     /// A commit of offsets that waits for the log, with both responses that it can get.
     struct Commit {

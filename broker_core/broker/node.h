@@ -363,8 +363,8 @@ private:
     // group_log.cpp
     struct GroupService;
     void tend_groups(Instant now);
-    /// Returns whether the table of offsets is as of the last commit.
-    bool apply_offsets(Replica& replica);
+    bool load_offsets(Replica& replica);  // returns whether it has reached the commit index
+    void apply_offsets(ByteSpan batch);
     void take_group_read(PartitionId partition, wal::EntriesRead& entries);
     void maybe_rewrite_offsets(Instant now, Replica& replica);
     void append_offsets(Instant now, Replica& replica, ByteSpan batch, Replica::Acks acks,

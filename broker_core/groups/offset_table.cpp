@@ -34,13 +34,32 @@ Bytes key_of(std::string_view group, const TopicPartition& of) {
     return key;
 }
 
-std::uint64_t size_of(std::string_view group, const TopicPartition& of,
-                      const CommittedOffset& committed) {
-    constexpr std::uint64_t fixed_bytes = 48;
-    return fixed_bytes + group.size() + of.topic.size() + committed.metadata.size();
+/// Requires that the version is read. `key` tells whether the rest was whole.
+OffsetKey read_key(ByteReader& key) {
+    OffsetKey read;
+    read.first = read_string(key);
+    read.second.topic = read_string(key);
+    read.second.partition = key.be<std::int32_t>();
+    return read;
 }
 
 }  // namespace
+
+void add_keys(partition::RecordBatchView batch, std::set<OffsetKey>& keys) {
+    partition::RecordReader reader{batch};
+    for (partition::Record record; reader.next(record);) {
+        ByteReader key{record.key.value_or(ByteSpan{})};
+        if (key.be<std::int16_t>() == key_version) {
+            keys.insert(read_key(key));
+        }
+    }
+}
+
+std::uint64_t record_bytes(std::string_view group, const TopicPartition& of,
+                           const CommittedOffset& committed) {
+    constexpr std::uint64_t fixed_bytes = 48;
+    return fixed_bytes + group.size() + of.topic.size() + committed.metadata.size();
+}
 
 void OffsetTable::erase(const std::string& group, const TopicPartition& of) {
     auto const at = groups_.find(group);
@@ -48,7 +67,7 @@ void OffsetTable::erase(const std::string& group, const TopicPartition& of) {
         return;
     }
     if (auto const offset = at->second.find(of); offset != at->second.end()) {
-        size_bytes_ -= size_of(group, of, offset->second);
+        size_bytes_ -= record_bytes(group, of, offset->second);
         at->second.erase(offset);
     }
     if (at->second.empty()) {
@@ -64,9 +83,7 @@ bool OffsetTable::apply(partition::RecordBatchView batch) {
         if (key.be<std::int16_t>() != key_version) {
             continue;
         }
-        std::string const group = read_string(key);
-        TopicPartition of{read_string(key), 0};
-        of.partition = key.be<std::int32_t>();
+        auto [group, of] = read_key(key);
         if (!key.ok()) {
             whole = false;
             continue;
@@ -90,7 +107,7 @@ bool OffsetTable::apply(partition::RecordBatchView batch) {
             continue;
         }
         erase(group, of);
-        size_bytes_ += size_of(group, of, committed);
+        size_bytes_ += record_bytes(group, of, committed);
         groups_[group].insert_or_assign(std::move(of), std::move(committed));
     }
     return whole && reader.ok();

@@ -17,8 +17,10 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace broker::groups {
@@ -42,6 +44,15 @@ struct CommittedOffset {
     friend bool operator==(const CommittedOffset&, const CommittedOffset&) = default;
 };
 
+/// A group, and a partition that it reads.
+using OffsetKey = std::pair<std::string, TopicPartition>;
+
+/// Adds the keys whose offsets the batch commits or deletes.
+void add_keys(partition::RecordBatchView batch, std::set<OffsetKey>& keys);
+/// About the size of the record that holds this offset.
+std::uint64_t record_bytes(std::string_view group, const TopicPartition& of,
+                           const CommittedOffset& committed);
+
 class OffsetTable {
 public:
     using OfGroup = std::map<TopicPartition, CommittedOffset>;
@@ -56,7 +67,7 @@ public:
     [[nodiscard]] const std::map<std::string, OfGroup, std::less<>>& groups() const {
         return groups_;
     }
-    /// About as many bytes as write_all() writes.
+    /// The sum of record_bytes() of all offsets.
     [[nodiscard]] std::uint64_t size_bytes() const { return size_bytes_; }
 
 private:

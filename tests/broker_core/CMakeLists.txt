@@ -15,7 +15,9 @@ brokersim_test(test_partition
     LINK broker::partition broker::compression)
 target_compile_definitions(test_partition PRIVATE
     BROKERSIM_DATADRIVEN_DIR="tests/datadriven")
-brokersim_test(test_groups SOURCES groups/group_test.cpp LINK broker::groups)
+brokersim_test(test_groups
+    SOURCES groups/group_test.cpp groups/offsets_test.cpp
+    LINK broker::groups)
 brokersim_test(test_wal
     SOURCES wal/frame_test.cpp wal/hard_state_test.cpp wal/recovery_test.cpp wal/wal_test.cpp
             wal/log_reader_test.cpp wal/reading_test.cpp wal/rotation_test.cpp

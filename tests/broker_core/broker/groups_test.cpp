@@ -23,16 +23,20 @@ struct GroupBench : ClusterBench {
               false,
               {TopicConfig{.name = std::string{groups::offsets_topic}, .replication_factor = 3}}} {}
 
-    template <class Request, class Decode>
-    auto ask(std::uint32_t number, const Request& wanted, std::int16_t version, Decode decode) {
-        request(number, 1, wanted, version);
-        settle();
+    template <class Decode>
+    auto take_response(std::uint32_t number, std::int16_t version, Decode decode) {
         test::Sent const sent = take(number);
         auto const frame = protocol::decode_response_frame(ByteSpan{sent.frame}.subspan(4));
         frames_.push_back(Bytes{frame->body.begin(), frame->body.end()});
         auto const response = decode(frames_.back(), version);
         REQUIRE(response.has_value());
         return *response;
+    }
+    template <class Request, class Decode>
+    auto ask(std::uint32_t number, const Request& wanted, std::int16_t version, Decode decode) {
+        request(number, 1, wanted, version);
+        settle();
+        return take_response(number, version, decode);
     }
 
     static protocol::OffsetCommitRequest to_commit(std::int64_t offset,
@@ -51,19 +55,26 @@ struct GroupBench : ClusterBench {
     }
     KafkaError commit(std::uint32_t number, std::int64_t offset, std::string_view group = "g",
                       std::string_view note = "note") {
-        return ask(number, to_commit(offset, group, note), 6,
-                   protocol::decode_offset_commit_response)
+        request(number, 1, to_commit(offset, group, note), 6);
+        settle();
+        return take_committed(number);
+    }
+    KafkaError take_committed(std::uint32_t number) {
+        return take_response(number, 6, protocol::decode_offset_commit_response)
             .topics[0]
             .partitions[0]
             .error;
     }
-    protocol::FetchedOffset committed(std::uint32_t number, std::string_view group = "g") {
+    static protocol::OffsetFetchRequest to_fetch(std::string_view group) {
         protocol::OffsetFetchRequest wanted;
         wanted.group = group;
         protocol::PartitionsOfTopic& topic = wanted.topics.emplace().add();
         topic.name = "orders";
         topic.partitions.push_back(0);
-        return ask(number, wanted, 5, protocol::decode_offset_fetch_response)
+        return wanted;
+    }
+    protocol::FetchedOffset committed(std::uint32_t number, std::string_view group = "g") {
+        return ask(number, to_fetch(group), 5, protocol::decode_offset_fetch_response)
             .topics[0]
             .partitions[0];
     }
@@ -172,11 +183,7 @@ TEST_CASE("groups: a commit without a quorum is not acknowledged", "[broker]") {
     // It steps down, and cannot tell any more.
     bench.pass(5_s);
     REQUIRE(bench.answers(1) == 1);
-    test::Sent const sent = bench.take(1);
-    auto const frame = protocol::decode_response_frame(ByteSpan{sent.frame}.subspan(4));
-    auto const answer = protocol::decode_offset_commit_response(frame->body, 6);
-    REQUIRE(answer.has_value());
-    CHECK(answer->topics[0].partitions[0].error == KafkaError::coordinator_not_available);
+    CHECK(bench.take_committed(1) == KafkaError::coordinator_not_available);
 }
 
 TEST_CASE("groups: the log of offsets stays short, and keeps each last one", "[broker]") {
@@ -197,6 +204,86 @@ TEST_CASE("groups: the log of offsets stays short, and keeps each last one", "[b
     bench.serve_groups(3);
     CHECK(bench.committed(3).offset == Offset{offset});
     CHECK(bench.committed(3, "h").offset == Offset{offset + 1});
+}
+
+TEST_CASE("groups: bursts of commits that memory cannot hold survive rewrites", "[broker]") {
+    Tuning tuning = test::immediate_groups();
+    tuning.broker.hot_buffer_bytes = GENERATE(0U, 20'000U);
+    GroupBench bench{tuning};
+    bench.serve_groups(1);
+    std::string const long_note(4000, 'x');
+    constexpr std::int64_t burst = 40;
+    std::int64_t sent = 0;
+    while (bench.probe(Probe::group_offsets_rewritten) < 3) {
+        REQUIRE(sent < 10'000);
+        // Every tenth commit is the only one of its group.
+        for (std::int64_t i = 0; i < burst; ++i, ++sent) {
+            std::string const group = sent % 10 == 0 ? std::to_string(sent) : "busy";
+            bench.request(1, 2, GroupBench::to_commit(sent, group, long_note), 6);
+        }
+        bench.settle();
+        for (std::int64_t i = 0; i < burst; ++i) {
+            REQUIRE(bench.take_committed(1) == KafkaError::none);
+        }
+        CHECK(bench.committed(1, "busy").offset == Offset{sent - 1});
+    }
+
+    bench.kill(1);
+    bench.serve_groups(2);
+    bench.settle();
+
+    for (std::int64_t offset = 0; offset < sent; offset += 10) {
+        CHECK(bench.committed(2, std::to_string(offset)).offset == Offset{offset});
+    }
+}
+
+TEST_CASE("groups: an acknowledged offset is visible without a read of the disk", "[broker]") {
+    Tuning tuning = test::immediate_groups();
+    tuning.broker.hot_buffer_bytes = 0;
+    GroupBench bench{tuning};
+    bench.serve_groups(1);
+    bench.send_commit(1, 5);
+    // The leader's own disk comes first, so that its log can drop the payload at the commit.
+    bench.complete_disk(1);
+    auto const exchange_until_answered = [&] {
+        for (int round = 0; round < 10 && bench.answers(1) == 0; ++round) {
+            bench.deliver_from(1);
+            bench.complete_disk(2);
+            bench.deliver_from(2);
+        }
+    };
+    exchange_until_answered();
+    REQUIRE(bench.take_committed(1) == KafkaError::none);
+
+    bench.request(1, 1, GroupBench::to_fetch("g"), 5);
+    exchange_until_answered();
+
+    CHECK(bench.take_response(1, 5, protocol::decode_offset_fetch_response)
+              .topics[0]
+              .partitions[0]
+              .offset == Offset{5});
+}
+
+TEST_CASE("groups: a broker that leads again gives no member id twice", "[broker]") {
+    GroupBench bench;
+    protocol::JoinGroupRequest join;
+    join.group = "g";
+    join.session_timeout_ms = 10'000;
+    join.protocol_type = "consumer";
+    join.protocols.push_back({"range", as_bytes("m")});
+    std::set<std::string> ids;
+    for (int life = 0; life < 2; ++life) {
+        bench.serve_groups(1);
+        bench.request(1, 1, join, 3);
+        bench.pass(1_s);
+        auto const joined = bench.take_response(1, 3, protocol::decode_join_group_response);
+        REQUIRE(joined.error == KafkaError::none);
+        CHECK(ids.emplace(joined.member).second);
+        for (std::uint32_t const number : {1U, 2U, 3U}) {
+            bench.kill(number);
+            bench.boot(number);
+        }
+    }
 }
 
 TEST_CASE("groups: no acknowledged offset is lost, whichever broker fails", "[broker]") {

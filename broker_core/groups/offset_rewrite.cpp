@@ -1,0 +1,43 @@
+// Walks through the table in the order of its keys.
+#include "broker_core/groups/offset_rewrite.h"
+
+#include "broker_core/base/check.h"
+
+#include <algorithm>
+#include <set>
+
+namespace broker::groups {
+
+std::vector<Bytes> OffsetRewrite::next_portion(const OffsetTable& table,
+                                               const std::deque<PendingBatch>& pending) {
+    CHECK(!complete_);
+    std::set<OffsetKey> superseded;
+    std::uint64_t pending_bytes = 0;
+    for (const PendingBatch& batch : pending) {
+        add_keys(partition::RecordBatchView{batch.bytes}, superseded);
+        pending_bytes += batch.bytes.size();
+    }
+    // The copy keeps pace with the commits; otherwise the log would outgrow it.
+    constexpr std::uint64_t least_bytes = std::uint64_t{256} << 10U;
+    std::uint64_t left = std::max(least_bytes, pending_bytes);
+    OffsetBatches batches;
+    for (auto at = table.groups().lower_bound(next_.first); at != table.groups().end(); ++at) {
+        const auto& [group, offsets] = *at;
+        auto offset = group == next_.first ? offsets.lower_bound(next_.second) : offsets.begin();
+        for (; offset != offsets.end(); ++offset) {
+            const auto& [of, committed] = *offset;
+            if (left == 0) {
+                next_ = OffsetKey{group, of};
+                return batches.take();
+            }
+            if (!superseded.contains({group, of})) {
+                batches.commit(group, of, committed);
+                left -= std::min(left, record_bytes(group, of, committed));
+            }
+        }
+    }
+    complete_ = true;
+    return batches.take();
+}
+
+}  // namespace broker::groups
