@@ -20,6 +20,16 @@ std::uint64_t Connections::open_slot(ConnectionId connection, std::int32_t corre
     return entry.first + entry.slots.size() - 1;
 }
 
+std::uint64_t Connections::open_fetch_slot(ConnectionId connection, std::int32_t correlation_id,
+                                           std::int16_t api_version) {
+    std::uint64_t const slot = open_slot(connection, correlation_id, api_version);
+    Connection& entry = connections_[connection];
+    entry.slots.back().is_fetch = true;
+    ++entry.fetches;
+    update_reading(connection, entry);
+    return slot;
+}
+
 void Connections::set_waiting(ConnectionId connection, bool waiting) {
     auto at = connections_.find(connection);
     if (at == connections_.end()) {
@@ -33,7 +43,8 @@ void Connections::set_waiting(ConnectionId connection, bool waiting) {
 }
 
 void Connections::update_reading(ConnectionId id, Connection& connection) {
-    bool const full = connection.slots.size() >= pipelined_max_;
+    bool const full =
+        connection.slots.size() >= pipelined_max_ || connection.fetches >= fetches_max;
     bool const read = !full && !connection.waiting;
     if (read == connection.read) {
         return;
@@ -117,6 +128,7 @@ void Connections::encode_produce(Slot& slot) {
 void Connections::flush(ConnectionId id, Connection& connection) {
     while (!connection.slots.empty() && connection.slots.front().answered) {
         network_.respond(id, std::move(connection.slots.front().frame));
+        connection.fetches -= connection.slots.front().is_fetch ? 1U : 0U;
         connection.slots.pop_front();
         ++connection.first;
     }
@@ -153,6 +165,7 @@ std::uint64_t Connections::drop_slots(Connection& connection, std::deque<Slot>::
     std::uint64_t released = 0;
     for (auto slot = first; slot != connection.slots.end(); ++slot) {
         unanswered_ -= slot->answered ? 0U : 1U;
+        connection.fetches -= slot->is_fetch ? 1U : 0U;
         for (const ProduceResult& result : slot->produce) {
             released += result.admitted_bytes;
         }

@@ -43,6 +43,7 @@ struct Slot {
     std::uint32_t produce_open = 0;      // parts without a result yet
     Bytes frame;                         // the complete response, once known
     bool answered = false;
+    bool is_fetch = false;
 };
 
 /// Sends exactly one response per slot, in slot order, or closes the connection.
@@ -55,6 +56,9 @@ public:
     /// Allocates the next response slot of a connection. The first slot creates the connection.
     std::uint64_t open_slot(ConnectionId connection, std::int32_t correlation_id,
                             std::int16_t api_version);
+    /// The same for a fetch. Each may hold a megabyte, so a connection with a few is not read.
+    std::uint64_t open_fetch_slot(ConnectionId connection, std::int32_t correlation_id,
+                                  std::int16_t api_version);
     /// Returns the slot, or nullptr if the connection is closed or the slot is answered. Valid
     /// until the next call that answers, closes or opens a slot.
     Slot* find(ConnectionId connection, std::uint64_t slot);
@@ -86,10 +90,13 @@ public:
 private:
     struct Connection {
         std::deque<Slot> slots;
-        std::uint64_t first = 0;  // number of slots.front()
-        bool waiting = false;     // one of its requests waits for admission
-        bool read = true;         // the state last passed to Network::read()
+        std::uint64_t first = 0;    // number of slots.front()
+        std::uint32_t fetches = 0;  // among the slots
+        bool waiting = false;       // one of its requests waits for admission
+        bool read = true;           // the state last passed to Network::read()
     };
+
+    static constexpr std::uint32_t fetches_max = 4;
 
     void update_reading(ConnectionId id, Connection& connection);
 

@@ -18,6 +18,8 @@ namespace {
 constexpr std::size_t frame_bytes_max = 16 << 20;  // of a request, or a datagram
 // Unsent bytes; beyond this, datagrams are dropped.
 constexpr std::size_t link_bytes_max = 32 << 20;
+// Unsent bytes; beyond this, the requests of a client wait.
+constexpr std::size_t client_bytes_max = 256 << 10;
 constexpr std::chrono::milliseconds reconnect_after{100};
 constexpr std::chrono::milliseconds accept_after{100};  // an error such as too many open files
 
@@ -25,7 +27,16 @@ constexpr std::chrono::milliseconds accept_after{100};  // an error such as too 
 constexpr std::uint32_t greeting = 0x62726b31;  // "brk1"
 constexpr std::size_t greeting_bytes = 8;       // including its id
 
+void append_datagram(Stream& stream, ByteSpan datagram) {
+    append_be(stream.out, static_cast<std::uint32_t>(datagram.size()));
+    append(stream.out, datagram);
+}
+
 }  // namespace
+
+bool SocketNetwork::Connection::is_backed_up() const {
+    return stream.unsent() > client_bytes_max;
+}
 
 SocketNetwork::SocketNetwork(BrokerId self, const std::vector<Address>& brokers) : self_{self} {
     for (const Address& broker : brokers) {
@@ -102,12 +113,11 @@ void SocketNetwork::send(BrokerId to, Bytes datagram) {
     if (link.stream.descriptor < 0) {
         connect(link);
     }
-    bool const full = link.stream.out.size() + datagram.size() > link_bytes_max;
+    bool const full = link.stream.unsent() + datagram.size() > link_bytes_max;
     if (link.stream.descriptor < 0 || full) {
         return;
     }
-    append_be(link.stream.out, static_cast<std::uint32_t>(datagram.size()));
-    append(link.stream.out, datagram);
+    append_datagram(link.stream, datagram);
 }
 
 void SocketNetwork::connect(Link& link) {
@@ -135,6 +145,9 @@ void SocketNetwork::connect(Link& link) {
     link.stream.descriptor = descriptor;
     append_be(link.stream.out, greeting);
     append_be(link.stream.out, self_.value());
+    if (!introduction_.empty()) {
+        append_datagram(link.stream, introduction_);
+    }
 }
 
 void SocketNetwork::drop(Link& link) {
@@ -173,24 +186,23 @@ void SocketNetwork::read(ConnectionId connection, Reading reading) {
 std::size_t SocketNetwork::unsent() const {
     std::size_t bytes = 0;
     for (const auto& [id, connection] : connections_) {
-        bytes += connection.stream.out.size() - connection.stream.sent;
+        bytes += connection.stream.unsent();
     }
     return bytes;
 }
 
-void SocketNetwork::send_out() {
+bool SocketNetwork::send_out() {
+    bool relieved = false;
     for (auto at = connections_.begin(); at != connections_.end();) {
         Connection& connection = at->second;
+        bool const was_backed_up = connection.is_backed_up();
         if (!connection.stream.flush()) {
             connection.stream.ended = true;  // next() reports it to the node
             connection.stream.out.clear();
             connection.stream.sent = 0;
         }
-        // An idle consumer must not keep the memory of its last fetch. A producer keeps its buffer.
-        constexpr std::size_t kept_bytes_max = std::size_t{16} * 1024;
-        if (connection.stream.out.capacity() > kept_bytes_max) {
-            connection.stream.trim();
-        }
+        relieved = relieved || (was_backed_up && !connection.is_backed_up());
+        connection.stream.trim(spares_);
         if (connection.closing && !connection.stream.has_output()) {
             connection.stream.close();
             at = connections_.erase(at);
@@ -198,10 +210,13 @@ void SocketNetwork::send_out() {
             ++at;
         }
     }
+    return relieved;
 }
 
 void SocketNetwork::wait(Duration patience, int wakes) {
-    send_out();
+    if (send_out()) {
+        patience = Duration{};  // its next request may have been received already
+    }
     std::vector<pollfd> asked;
     std::vector<Stream*> streams;
     auto const ask = [&](Stream& stream, bool reads) {
@@ -214,6 +229,7 @@ void SocketNetwork::wait(Duration patience, int wakes) {
     for (auto& [id, connection] : connections_) {
         const Stream& stream = connection.stream;
         ask(connection.stream, connection.reading && !stream.ended && !connection.closing &&
+                                   !connection.is_backed_up() &&
                                    stream.unread().size() <= frame_bytes_max);
     }
     for (Link& link : links_) {
@@ -234,6 +250,7 @@ void SocketNetwork::wait(Duration patience, int wakes) {
     }
     for (std::size_t i = 0; i < streams.size(); ++i) {
         if ((asked[i].revents & (POLLIN | POLLHUP | POLLERR)) != 0) {
+            spares_.give_to(streams[i]->in);
             streams[i]->receive();
         }
     }
@@ -303,7 +320,7 @@ std::optional<Event> SocketNetwork::next() {
 std::optional<Event> SocketNetwork::next_of(std::map<std::uint64_t, Connection>::iterator at) {
     ConnectionId const id{at->first};
     Connection& connection = at->second;
-    if (connection.closing || !connection.reading) {
+    if (connection.closing || !connection.reading || connection.is_backed_up()) {
         return std::nullopt;
     }
     Stream& stream = connection.stream;

@@ -61,6 +61,10 @@ public:
     /// Returns the next received frame, from each connection in turn. Its bytes stay valid until
     /// the next call. nullopt: call wait() again.
     std::optional<Event> next();
+    /// Makes this the first datagram on every connection to another broker.
+    void introduce_with(Bytes datagram) { introduction_ = std::move(datagram); }
+    /// The connection of the frame that next() returned last.
+    [[nodiscard]] ConnectionId last_sender() const { return ConnectionId{turn_}; }
     /// Existing connections stay. Errors: busy, io_error: another process took a port meanwhile.
     /// After `none` the ports are given up.
     Result<void> admit(Admits whom);
@@ -87,6 +91,9 @@ private:
         bool reading = true;
         bool closing = false;                               // close once everything is sent
         std::optional<protocol::LongRequest> long_request;  // being received, or given last
+
+        /// Whether its requests wait until the client has read its responses.
+        [[nodiscard]] bool is_backed_up() const;
     };
     struct Link {
         explicit Link(const Address& address) : host{address} {}
@@ -105,8 +112,9 @@ private:
     void accept_all();
     void connect(Link& link);
     static void drop(Link& link);
-    /// Sends what the sockets accept, and closes connections that are finished.
-    void send_out();
+    /// Sends what the sockets accept, and closes connections that are finished. Returns whether a
+    /// connection is no longer backed up.
+    bool send_out();
     /// Whether the greeting shows a client or broker that this port admits at present.
     [[nodiscard]] bool welcome(const Connection& connection) const;
     std::optional<Event> next_of(std::map<std::uint64_t, Connection>::iterator at);
@@ -119,6 +127,8 @@ private:
     std::size_t connections_max_ = UINT32_MAX;
     std::uint64_t last_connection_ = 0;
     std::map<std::uint64_t, Connection> connections_;
+    SpareBuffers spares_;
+    Bytes introduction_;
     std::vector<Link> links_;  // by broker - 1
     std::uint64_t turn_ = 0;   // the connection served last
     std::size_t given_ = 0;    // size of its frame, which the caller may still be reading

@@ -4,6 +4,7 @@
 #include <cerrno>
 #include <sys/socket.h>
 #include <unistd.h>
+#include <utility>
 
 namespace broker::posix {
 namespace {
@@ -11,6 +12,23 @@ namespace {
 constexpr std::size_t chunk_bytes = 64 * 1024;
 
 }  // namespace
+
+void SpareBuffers::take_from(Bytes& buffer) {
+    constexpr std::size_t bytes_max = std::size_t{4} << 20U;
+    Bytes taken = std::exchange(buffer, {});
+    if (taken.capacity() > 0 && bytes_ + taken.capacity() <= bytes_max) {
+        bytes_ += taken.capacity();
+        buffers_.push_back(std::move(taken));
+    }
+}
+
+void SpareBuffers::give_to(Bytes& buffer) {
+    if (buffer.capacity() == 0 && !buffers_.empty()) {
+        buffer = std::move(buffers_.back());
+        buffers_.pop_back();
+        bytes_ -= buffer.capacity();
+    }
+}
 
 void Stream::take(std::size_t bytes) {
     taken += bytes;
@@ -37,7 +55,12 @@ bool Stream::flush() {
         ssize_t const wrote =
             ::send(descriptor, out.data() + sent, out.size() - sent, MSG_NOSIGNAL);
         if (wrote < 0) {
-            return errno == EAGAIN || errno == EINTR || errno == ENOTCONN;
+            bool const later = errno == EAGAIN || errno == EINTR || errno == ENOTCONN;
+            if (sent >= unsent()) {  // the buffer of a slow reader may never become empty
+                out.erase(out.begin(), out.begin() + static_cast<std::ptrdiff_t>(sent));
+                sent = 0;
+            }
+            return later;
         }
         sent += static_cast<std::size_t>(wrote);
     }
@@ -46,9 +69,9 @@ bool Stream::flush() {
     return true;
 }
 
-void Stream::trim() {
+void Stream::trim(SpareBuffers& spares) {
     if (in.empty()) {
-        in = Bytes{};
+        spares.take_from(in);
     }
     if (out.empty()) {
         out = Bytes{};

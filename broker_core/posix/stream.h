@@ -4,8 +4,23 @@
 #include "broker_core/base/bytes.h"
 
 #include <cstddef>
+#include <vector>
 
 namespace broker::posix {
+
+/// Input buffers that no connection needs at present. They spare busy connections an allocation for
+/// each request, and idle ones keep no memory.
+class SpareBuffers {
+public:
+    /// Takes the memory of an empty buffer, or frees it if there is enough.
+    void take_from(Bytes& buffer);
+    /// Gives memory to a buffer that has none, if there is any.
+    void give_to(Bytes& buffer);
+
+private:
+    std::vector<Bytes> buffers_;
+    std::size_t bytes_ = 0;  // their capacity
+};
 
 /// Descriptor -1: none.
 struct Stream {
@@ -17,13 +32,14 @@ struct Stream {
     bool ended = false;    // no more data will arrive
 
     [[nodiscard]] bool has_output() const { return sent < out.size(); }
+    [[nodiscard]] std::size_t unsent() const { return out.size() - sent; }
     [[nodiscard]] ByteSpan unread() const { return ByteSpan{in}.subspan(taken); }
     void take(std::size_t bytes);
     void receive();
     /// Returns false if the connection is broken.
     bool flush();
-    /// Frees the buffers that are empty.
-    void trim();
+    /// Gives up the buffers that are empty.
+    void trim(SpareBuffers& spares);
     void close();
 };
 

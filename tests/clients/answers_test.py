@@ -10,15 +10,27 @@ import pathlib
 import re
 import signal
 import socket
+import struct
 import subprocess
 import time
 import unittest
 
 import programs
-from cluster import Cluster, Forwarder, free_port, wait_for
+from cluster import PATIENCE, Cluster, Forwarder, free_port, wait_for
 from setting import BROKERD, client, numbers, run_cases
 
 MIB = 1 << 20
+
+
+def request(api, version, head, partition):
+    """A request for partition 0 of "orders", with its fields before and behind that name."""
+    body = struct.pack(">hhih", api, version, 0, -1) + head
+    body += struct.pack(">ih6sii", 1, 6, b"orders", 1, 0) + partition
+    return struct.pack(">i", len(body)) + body
+
+
+def response(reader):
+    return reader.read(int.from_bytes(reader.read(4), "big"))
 
 
 class Cases(unittest.TestCase):
@@ -233,6 +245,38 @@ class Costs(Cases):
             self.assertGreater(len(cluster.open_files(1)), 64)
             stack.close()
             self.assertEqual(len(kcat.consume(cluster.brokers, "orders")), 20_000)
+
+    def connect(self, cluster):
+        host, port = cluster.brokers.split(":")
+        return self.enterContext(socket.create_connection((host, int(port)), PATIENCE))
+
+    def test_unread_responses(self):
+        """The requests of a client that does not read wait, and are answered once it does."""
+        cluster = self.cluster("--topic", "orders:1", "--memory", "64MiB")
+        producer = programs.SteadyProducer(client("librdkafka"), cluster.brokers, "orders", 1,
+                                           2000, 1_000_000, 1000)
+        self.assertEqual(producer.end(), 0, producer.summary)
+        fetch = request(1, 4, struct.pack(">iiiib", -1, 0, 1, MIB, 0), struct.pack(">qi", 0, MIB))
+        connection = self.connect(cluster)
+
+        connection.sendall(fetch * 300)
+
+        self.assertEqual(len(client("kcat").consume(cluster.brokers, "orders")), 2000)
+        with connection.makefile("rb") as reader:
+            self.assertGreater(sum(len(response(reader)) for _ in range(300)), 100 * MIB)
+        self.assertLess(self.memory(cluster), 64 * MIB)
+
+    def test_idle_producers(self):
+        """A connection does not keep the memory of its last request."""
+        cluster = self.cluster("--topic", "orders:1", "--memory", "64MiB")
+        produce = request(0, 3, struct.pack(">hhi", -1, 1, 1000),
+                          struct.pack(">i", 900_000) + bytes(900_000))
+        for _ in range(150):
+            connection = self.connect(cluster)
+            connection.sendall(produce)
+            with connection.makefile("rb") as reader:
+                self.assertTrue(response(reader))
+        self.assertLess(self.memory(cluster), 64 * MIB)
 
     def test_busy_partitions(self):
         """--memory covers all that a hundred busy partitions take: here its default, 128 MiB."""

@@ -166,6 +166,21 @@ TEST_CASE("admission: a stop rejects waiting requests, and reads and rejects new
     CHECK(bench.take_produced().error == KafkaError::not_leader_or_follower);
 }
 
+TEST_CASE("admission: a connection with four unanswered fetches is not read", "[broker]") {
+    AdmittingLeader bench{test::immediate_groups()};
+    for (std::size_t round = 1; round <= 2; ++round) {
+        for (int i = 0; i < 4; ++i) {
+            CHECK(bench.reads(1));
+            bench.fetch(Offset{0}, INT32_MAX);
+        }
+        CHECK_FALSE(bench.reads(1));
+
+        bench.advance(30_s);  // no fetch waits longer
+
+        CHECK(bench.answers() == 4 * round);
+    }
+}
+
 TEST_CASE("admission: a client that leaves while it waits is forgotten", "[broker]") {
     Tuning tuning = test::immediate_groups();
     tuning.broker.admission_bytes = 1;
