@@ -194,6 +194,10 @@ const KnobRow rows[] = {
     {key("raft.snapshot_threshold", integer, 1, 1'000'000,
          "number of deletable entries at which a snapshot replaces them"),
      BROKERSIM_KNOB(raft.snapshot_threshold), threshold_rare},
+    {key("raft.snapshot_ratio", integer, 0, 1'000,
+         "a snapshot waits until the deleted records take this many times the bytes of the last "
+         "one"),
+     BROKERSIM_KNOB(raft.snapshot_ratio), few_rare},
     {key("raft.trailing", integer, 0, 1'000'000,
          "entries kept in the log although their records are deleted"),
      BROKERSIM_KNOB(raft.trailing), trailing_rare},

@@ -66,6 +66,9 @@ struct RaftTuning {
     // A leader gives up its leadership if its own log stores nothing for this long although entries
     // wait, while a quorum of the other voters stores them.
     Duration stall_timeout = 2'000_ms;
+    // A snapshot waits until the deleted records take this many times the bytes of the last one,
+    // which holds every producer (Raft thesis 5.1.2).
+    std::uint64_t snapshot_ratio = 0;
 };
 
 enum class Acks1 : std::uint8_t {

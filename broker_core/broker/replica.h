@@ -255,6 +255,7 @@ private:
     LogIndex applied_;       // committed entries processed so far
     std::optional<LogIndex> deletion_;     // the first entry that deletes the partition
     std::uint64_t retained_bytes_ = 0;     // of applied batches from log_start_ on
+    std::uint64_t deleted_bytes_ = 0;      // of the entries in the log before log_start_
     std::uint64_t hard_state_number_ = 0;  // the newest one handed to the log
     /// Entries being read from the disk for a follower.
     struct ReadingBack {

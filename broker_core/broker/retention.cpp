@@ -158,6 +158,7 @@ void Replica::raise_log_start(Offset start) {
     for (LogIndex index = offsets_.index_of(log_start_); index < first; ++index) {
         const raft::Entry& entry = raft_->log().at(index);
         retained_bytes_ -= entry.control ? 0 : std::min(retained_bytes_, entry.size_bytes());
+        deleted_bytes_ += entry.size_bytes();
     }
     log_start_ = start;
     env_.probes.reached(Probe::log_start_applied);
@@ -202,11 +203,16 @@ void Replica::maybe_compact(Time now) {
     if (target < log.start() + (all ? 1 : env_.tuning.raft.snapshot_threshold)) {
         return;
     }
+    if (!all && !wal_.short_of_space() &&
+        deleted_bytes_ < log.snapshot_bytes().size() * env_.tuning.raft.snapshot_ratio) {
+        return;
+    }
     base_state_.producers.skip_undo_up_to(target);
     for (LogIndex index = log.first_index(); index <= target; ++index) {
         const raft::Entry& entry = log.at(index);
         fold_producers(base_state_.producers, entry, index, base_state_.next);
         base_state_.next = offsets_.end_of(index);
+        deleted_bytes_ -= std::min(deleted_bytes_, entry.size_bytes());
         if (entry.control && raft::control_kind(entry.payload) == raft::ControlKind::log_start) {
             Offset const start = *decode_log_start(entry.payload);
             base_state_.log_start = std::max(base_state_.log_start, start);
@@ -237,6 +243,7 @@ void Replica::install() {
     deletion_.reset();
     anchored_start_ = base_state_.log_start;
     retained_bytes_ = 0;
+    deleted_bytes_ = 0;
     applied_ = snapshot.index;
     ByteSpan const bytes = raft_->log().snapshot_bytes();
     wal_.install(wal::Base{snapshot.index, snapshot.term, true, Bytes{bytes.begin(), bytes.end()}});

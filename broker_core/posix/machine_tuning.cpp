@@ -46,8 +46,11 @@ Tuning machine_tuning() {
     tuning.raft.election_jitter = 1'000_ms;
     tuning.raft.heartbeat = 200_ms;
     tuning.raft.transfer_timeout = 1'000_ms;
-    tuning.raft.snapshot_threshold = 100'000;
-    tuning.raft.trailing = 10'000;
+    // Files are deleted only behind a snapshot, and an entry may have a megabyte. Retention by time
+    // deletes single batches, and not each is worth a snapshot.
+    tuning.raft.snapshot_threshold = 100;
+    tuning.raft.snapshot_ratio = 2;
+    tuning.raft.trailing = 10;
     tuning.broker.strict_unknown_producer = false;
     tuning.broker.preferred_leader_after = 30_s;
     tuning.broker.hot_entry_bytes = 64;  // the entry, and what the allocator adds to its payload
@@ -77,13 +80,8 @@ Tuning fitted_tuning(const DaemonConfig& config) {
         tuning.broker.retention_bytes != 0 ||
         std::any_of(config.topics.begin(), config.topics.end(),
                     [](const TopicConfig& topic) { return topic.retention_bytes != 0; });
-    if (by_time || by_size) {
-        // Files are deleted only behind a snapshot, and entries of a megabyte each would put the
-        // default thresholds at a hundred gigabytes. A limit in bytes moves the start of the
-        // records by a file's worth, a limit in time by single batches, and not each is worth a
-        // snapshot.
-        tuning.raft.snapshot_threshold = by_time ? 100 : 10;
-        tuning.raft.trailing = 10;
+    if (by_size && !by_time) {
+        tuning.raft.snapshot_threshold = 10;  // the log start moves by a file's worth at a time
     }
     return tuning;
 }

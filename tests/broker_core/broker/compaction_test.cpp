@@ -53,6 +53,78 @@ TEST_CASE("compaction: it waits while a follower receives the snapshot", "[broke
     CHECK(start() > first);
 }
 
+TEST_CASE("compaction: a large snapshot waits for as many deleted bytes", "[broker]") {
+    Tuning tuning = test::immediate_groups();
+    tuning.raft.snapshot_threshold = 1;
+    tuning.raft.trailing = 0;
+    tuning.raft.snapshot_ratio = 2;
+    ClusterBench bench{1, tuning};
+    bench.elect(1);
+    const raft::Log& log = bench.replica().raft().log();
+    auto const delete_all = [&] {
+        bench.settle();
+        bench.step(1, AdminRequested{1, PartitionId{0}, DeleteRecords{Offset{-1}}});
+        bench.settle();
+    };
+    for (std::int64_t producer = 0; producer < 50; ++producer) {
+        bench.produce(batch_of(1, producer, 0));
+    }
+    delete_all();
+    LogIndex const first = log.start();
+    std::size_t const wanted = 2 * log.snapshot_bytes().size();
+    REQUIRE(first > LogIndex{});
+
+    Bytes const batch = batch_of(1);
+    std::size_t deleted = 0;
+    for (; log.start() == first && deleted < 2 * wanted; deleted += batch.size()) {
+        bench.produce(batch);
+        delete_all();
+    }
+
+    CHECK(deleted > wanted * 3 / 4);  // control entries count, too
+    CHECK(deleted < wanted + batch.size());
+}
+
+TEST_CASE("compaction: a snapshot that falls short of the log start is followed by another",
+          "[broker]") {
+    Tuning tuning = test::immediate_groups();
+    tuning.raft.snapshot_threshold = 1;
+    tuning.raft.trailing = 0;
+    tuning.raft.snapshot_ratio = 2;
+    ClusterBench bench{3, tuning};
+    bench.elect(1);
+    // The disk of the third broker is behind when it learns of the deletions.
+    auto const exchange = [&] {
+        for (int round = 0; round < 4; ++round) {
+            bench.complete_disk(1);
+            bench.complete_disk(2);
+            for (std::uint32_t const number : {1U, 2U, 3U}) {
+                bench.deliver_from(number);
+            }
+        }
+    };
+    for (int i = 0; i < 10; ++i) {
+        bench.produce(batch_of(100));
+        if (i < 3) {
+            bench.settle();
+        }
+        exchange();
+    }
+    bench.step(1, AdminRequested{1, PartitionId{0}, DeleteRecords{Offset{900}}});
+    exchange();
+    bench.advance(tuning.raft.heartbeat);
+    exchange();
+    auto const start = [&](std::uint32_t number) {
+        return bench.replica(number).raft().log().start();
+    };
+    REQUIRE(start(3) > LogIndex{});
+    REQUIRE(start(3) < start(2));
+
+    bench.pass(1_s);
+
+    CHECK(start(3) == start(2));
+}
+
 TEST_CASE("compaction: an idle partition without records keeps no entries", "[broker]") {
     Tuning const tuning = test::immediate_groups();
     ClusterBench bench{3, tuning};
