@@ -70,6 +70,12 @@ public:
 
     /// All file names in ascending order.
     virtual std::vector<std::string> list() = 0;
+    /// Those that begin with `prefix`. A start asks this for each partition.
+    virtual std::vector<std::string> list_with_prefix(std::string_view prefix) {
+        std::vector<std::string> names = list();
+        std::erase_if(names, [&](const std::string& name) { return !name.starts_with(prefix); });
+        return names;
+    }
     /// Reads from `offset` bytes on. May return less than the rest of the file, but at least one
     /// byte if there is one. Errors: not_found; io_error if the byte at `offset` is unreadable or
     /// access is denied.

@@ -124,7 +124,17 @@ void PosixDisk::remove_private_names() {
 std::vector<std::string> PosixDisk::list() {
     std::vector<std::string> names = all_names();
     std::erase_if(names, [](const std::string& name) { return !is_name(name); });
+    listed_ = names;
     return names;
+}
+
+std::vector<std::string> PosixDisk::list_with_prefix(std::string_view prefix) {
+    if (!listed_) {
+        (void)list();
+    }
+    auto const first = std::ranges::lower_bound(*listed_, prefix);
+    auto const is_other = [&](const std::string& name) { return !name.starts_with(prefix); };
+    return {first, std::find_if(first, listed_->end(), is_other)};
 }
 
 Result<Bytes> PosixDisk::read(std::string_view name, std::uint64_t offset) {
@@ -284,6 +294,9 @@ DiskDone PosixDisk::complete(std::size_t place) {
         }
         bool const gone = content.error().code == ErrorCode::not_found;
         return DiskDone{op.id, gone ? DiskOutcome::not_found : DiskOutcome::io_error};
+    }
+    if (op.kind == Kind::create || op.kind == Kind::rename || op.kind == Kind::remove) {
+        listed_.reset();
     }
     DiskDone const done{op.id, outcome_of(perform(op))};
     if (op.file != FileHandle{}) {

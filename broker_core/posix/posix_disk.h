@@ -21,6 +21,7 @@
 
 #include <deque>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -36,6 +37,8 @@ public:
 
     // Disk
     std::vector<std::string> list() override;
+    /// Uses the last list() until an operation of this object changes a name.
+    std::vector<std::string> list_with_prefix(std::string_view prefix) override;
     Result<Bytes> read(std::string_view name, std::uint64_t offset) override;
     void read(OpId op, std::string_view name, std::uint64_t offset, std::uint64_t length) override;
     [[nodiscard]] UnwrittenEnd unwritten_end(std::string_view name) override;
@@ -112,6 +115,7 @@ private:
     OpenFiles files_{directory_descriptor_};
     PosixPageFile page_file_{directory_descriptor_, private_page_file};
     std::deque<Op> pending_;
+    std::optional<std::vector<std::string>> listed_;
 };
 
 }  // namespace broker::posix
