@@ -4,6 +4,7 @@
 
 #include "broker_core/base/hash.h"
 #include "broker_core/posix/accept_loss.h"
+#include "broker_core/posix/cluster_layout.h"
 #include "broker_core/posix/damage.h"
 #include "broker_core/posix/descriptors.h"
 #include "broker_core/posix/health.h"
@@ -67,12 +68,15 @@ public:
           signals_{signals},
           identity_{node.identity},
           topics_{*node.topics},
+          layout_{identity_.cluster, topics_.brokers(), labels_of(config.topics)},
           disk_{disk},
           network_{network},
           held_{std::move(held)},
           watch_{watch},
           node_{node, disk, network},
-          health_{log_, topics_, config.brokers} {}
+          health_{log_, topics_, config.brokers} {
+        network.introduce_with(encode_layout_notice(layout_));
+    }
 
     int run() {
         if (identity_.disk != topics_.formed_with(identity_.node).disk) {
@@ -215,11 +219,27 @@ private:
         }
     }
 
+    /// Whether the node is to see it.
+    bool screen(const DatagramReceived& datagram) {
+        if (std::optional<ClusterLayout> const layout = decode_layout_notice(datagram.bytes)) {
+            if (std::optional<Contradiction> const found = contradiction(layout_, *layout)) {
+                log_.say("disagrees with n{}: {}", datagram.from.value(), found->how);
+                contradictions_.insert_or_assign(network_.last_sender(), *found);
+            }
+            return false;
+        }
+        auto const at = contradictions_.find(network_.last_sender());
+        return at == contradictions_.end() || at->second.permits(datagram.bytes, topics_);
+    }
+
     /// Returns whether there was anything to do.
     bool handle_pending() {
         bool busy = false;
         while (std::optional<Event> const event = network_.next()) {
-            step(*event);
+            const auto* const datagram = std::get_if<DatagramReceived>(&*event);
+            if (datagram == nullptr || screen(*datagram)) {
+                step(*event);
+            }
             busy = true;
         }
         // Operations that these completions submit are performed after the next look at the
@@ -271,6 +291,8 @@ private:
     const StopSignals& signals_;
     wal::DiskIdentity identity_;
     const Topics& topics_;
+    ClusterLayout layout_;
+    std::map<ConnectionId, Contradiction> contradictions_;
     PosixDisk& disk_;
     SocketNetwork& network_;
     HeldPartitions held_;
@@ -337,6 +359,11 @@ int serve(const DaemonConfig& config) {
     Result<std::unique_ptr<PosixDisk>> const disk = PosixDisk::open(config.directory);
     if (!disk) {
         return refuse(log, config.directory, disk.error());
+    }
+    if (config.new_disk == NewDisk::forms && !labelled_topics(config.directory).empty()) {
+        log.say(
+            "no longer needs --new-cluster; remove it, or after the loss of this disk an empty "
+            "directory would pass for it");
     }
     Result<DiskLabel> const label =
         label_disk(**disk, ClusterId{hash_text(config.cluster)}, BrokerId{config.id}, brokers,

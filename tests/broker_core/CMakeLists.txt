@@ -51,7 +51,8 @@ brokersim_test(test_broker
             broker/new_disk_test.cpp broker/reassignment_test.cpp broker/deadlines_test.cpp
     LINK broker::node broker::compression)
 brokersim_test(test_posix
-    SOURCES posix/command_line_test.cpp posix/page_file_test.cpp posix/whole_file_test.cpp
+    SOURCES posix/command_line_test.cpp posix/cluster_layout_test.cpp posix/page_file_test.cpp
+            posix/whole_file_test.cpp
             ${PROJECT_SOURCE_DIR}/broker_core/posix/command_line.cpp
     LINK broker::daemon CLI11::CLI11 ${CMAKE_DL_LIBS})
 # A real client, if its package is installed. Its recorded frames are tested in any case.

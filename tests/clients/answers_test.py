@@ -8,6 +8,7 @@ import contextlib
 import json
 import pathlib
 import re
+import shutil
 import signal
 import socket
 import struct
@@ -337,6 +338,37 @@ class Warnings(unittest.TestCase):
             (cluster.folder / "1" / "held-partitions").unlink()
             cluster.start(1)
             cluster.hear(1, "accepts clients", times=2)
+
+    def test_other_topics(self):
+        """A broker that lists topics in another order gets only those before the difference."""
+        kcat = client("kcat")
+        with Cluster(BROKERD, 3, ("--topic", "a", "--topic", "b", "--topic", "c")) as cluster:
+            kcat.produce(cluster.form().brokers, "b", 0, 100)
+            right = cluster.flags
+
+            def start_anew(flags):
+                cluster.end(3, signal.SIGKILL)
+                shutil.rmtree(cluster.folder / "3")
+                cluster.flags = flags
+                cluster.start(3, "--new-disk")
+
+            start_anew(["--topic", "a", "--topic", "c", "--topic", "b"])
+            cluster.hear(1, "disagrees with n3: its topic number 2 is c")
+            cluster.hear(3, "disagrees with n1: its topic number 2 is b")
+            cluster.hear(3, "a/0 has caught up")
+            kcat.produce(",".join(cluster.addresses[:2]), "b", 100, 100)
+            self.assertNotRegex(cluster.said(3), "[bc]/0 has caught up")
+
+            start_anew(right)
+            cluster.hear(3, "b/0 has caught up")
+
+    def test_flag_of_the_first_start(self):
+        """--new-cluster in a unit file would let an empty directory pass for a lost one."""
+        with Cluster(BROKERD, 1, ("--topic", "orders")) as cluster:
+            self.assertNotIn("no longer needs", cluster.form().said(1))
+            cluster.end(1)
+            cluster.start(1, "--new-cluster")
+            cluster.hear(1, "no longer needs --new-cluster")
 
     def test_no_authentication(self):
         """The open port lies in a network namespace of its own, which nothing else reaches."""
