@@ -44,11 +44,12 @@ std::span<const Spot> first_file_of(std::span<const Spot> spots) {
 }
 
 /// Whole frames whose presence later frames prove, ascending within each file.
-std::vector<Spot> proven_spots(const FaultScene& scene, std::uint32_t host) {
+std::vector<Spot> proven_spots(const FaultScene& scene, std::uint32_t host,
+                               const WantedBehind& wanted = {}) {
     std::vector<Spot> spots;
     for (std::uint32_t number = 0; number < scene.cluster.partitions(); ++number) {
-        for (const FrameSpan& frame :
-             proven_frames(scene.disks.truth().files(host + 1, broker::PartitionId{number}))) {
+        for (const FrameSpan& frame : proven_frames(
+                 scene.disks.truth().files(host + 1, broker::PartitionId{number}), wanted)) {
             spots.push_back(Spot{frame.inode, frame.offset, frame.end - frame.offset});
         }
     }
@@ -219,22 +220,22 @@ private:
     /// proof of that frame covers all frames before it.
     [[nodiscard]] std::vector<Spot> stale_spots(FaultScene& scene, std::uint32_t host) const {
         std::vector<Spot> spots;
-        std::vector<Spot> const all = proven_spots(scene, host);
+        const DiskFiles& files = scene.disks.disk(host).files();
+        // Logs mostly grow: then only frames from the former last sector on have changed.
+        std::vector<Spot> const all = proven_spots(scene, host, [&](std::uint32_t inode) {
+            ByteSpan const now = files.durable_bytes(inode);
+            ByteSpan const then = file_before(scene, host, inode);
+            bool const has_grown =
+                then.size() <= now.size() && is_equal(now.first(then.size()), then);
+            return has_grown ? sectors_of({inode, then.size(), 0}).offset : 0;
+        });
         for (std::span<const Spot> left = all; !left.empty();) {
             std::span<const Spot> const frames = first_file_of(left);
             left = left.subspan(frames.size());
-            ByteSpan const now = scene.disks.disk(host).files().durable_bytes(frames[0].inode);
+            ByteSpan const now = files.durable_bytes(frames[0].inode);
             ByteSpan const then = file_before(scene, host, frames[0].inode);
-            // Logs mostly grow: then only frames near the former end can touch changed sectors.
-            bool const has_grown =
-                then.size() <= now.size() && is_equal(now.first(then.size()), then);
-            std::uint64_t const unchanged = has_grown ? then.size() : 0;
             for (std::size_t i = 0; i < frames.size(); ++i) {
                 std::uint64_t const count = 1 + scene.random.below(frames_max);
-                const Spot& last = frames[std::min<std::size_t>(i + count, frames.size()) - 1];
-                if (broker::wal::sector_end(last.offset + last.length) <= unchanged) {
-                    continue;
-                }
                 Spot const whole = sectors_of(run_of(frames, i, count));
                 std::uint64_t const end = whole.offset + whole.length;
                 if (end <= frames.back().offset && end <= now.size() &&

@@ -2,18 +2,19 @@
 #include "sim/oracle/disk/proven_frames.h"
 
 #include <algorithm>
+#include <span>
 
 namespace brokersim {
 namespace {
 
-/// The end up to which something on the disk says that the segment is durable.
+/// The end up to which the hard state or one of these frames says that the segment is durable.
 broker::WalPosition claimed_end(const ReplicaFiles& files, const Segment& segment,
-                                const Unreadable& unreadable = {}) {
+                                std::span<const Frame> frames, const Unreadable& unreadable = {}) {
     broker::WalPosition claimed;
     if (files.synced.segment == segment.header.segment) {
         claimed = files.synced.end;
     }
-    for (const Frame& frame : segment.frames) {
+    for (const Frame& frame : frames) {
         if (frame.durable && (!unreadable || !unreadable(segment.inode, frame.offset, frame.end))) {
             claimed = std::max(claimed, frame.frontier);
         }
@@ -23,7 +24,7 @@ broker::WalPosition claimed_end(const ReplicaFiles& files, const Segment& segmen
 
 }  // namespace
 
-std::vector<FrameSpan> proven_frames(const ReplicaFiles& files) {
+std::vector<FrameSpan> proven_frames(const ReplicaFiles& files, const WantedBehind& wanted) {
     std::vector<FrameSpan> proven;
     const BaseFile* const base = files.newest_base(true);
     std::vector<const Segment*> const chain = files.durable_chain();
@@ -34,11 +35,16 @@ std::vector<FrameSpan> proven_frames(const ReplicaFiles& files) {
         if (next != nullptr && base != nullptr && next->header.first_index <= base->index.next()) {
             continue;
         }
-        broker::WalPosition const claimed = claimed_end(files, segment);
+        // A frame proves only earlier ones.
+        std::span<const Frame> const frames{
+            std::ranges::upper_bound(segment.frames, wanted ? wanted(segment.inode) : 0, {},
+                                     &Frame::end),
+            segment.frames.end()};
+        broker::WalPosition const claimed = claimed_end(files, segment, frames);
         if (proven.empty()) {
-            proven.reserve(segment.frames.size());
+            proven.reserve(frames.size());
         }
-        for (const Frame& frame : segment.frames) {
+        for (const Frame& frame : frames) {
             bool const stated = next != nullptr && frame.end <= next->header.previous_length;
             if (frame.durable && (stated || segment.header.base + frame.offset < claimed)) {
                 proven.push_back(FrameSpan{segment.inode, frame.offset, frame.end});
@@ -55,7 +61,7 @@ std::vector<FrameSpan> unproven_frames(const ReplicaFiles& files, const Unreadab
         return unproven;
     }
     const Segment& last = *chain.back();
-    broker::WalPosition const claimed = claimed_end(files, last, unreadable);
+    broker::WalPosition const claimed = claimed_end(files, last, last.frames, unreadable);
     for (const Frame& frame : last.frames) {
         if (frame.durable && last.header.base + frame.offset >= claimed) {
             unproven.push_back(FrameSpan{last.inode, frame.offset, frame.end});

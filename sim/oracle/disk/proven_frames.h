@@ -8,6 +8,7 @@
 #include "sim/oracle/disk/replica_files.h"
 
 #include <cstdint>
+#include <functional>
 #include <vector>
 
 namespace brokersim {
@@ -18,7 +19,12 @@ struct FrameSpan {
     std::uint64_t end = 0;
 };
 
-[[nodiscard]] std::vector<FrameSpan> proven_frames(const ReplicaFiles& files);
+/// Of a file, by inode: only frames that end behind this offset are wanted.
+using WantedBehind = std::function<std::uint64_t(std::uint32_t)>;
+
+/// Ascending within each file. wanted: by default all.
+[[nodiscard]] std::vector<FrameSpan> proven_frames(const ReplicaFiles& files,
+                                                   const WantedBehind& wanted = {});
 /// The durable frames at the end of the log that nothing on the disk proves. Ascending, of one
 /// file. Bytes that cannot be read prove nothing.
 [[nodiscard]] std::vector<FrameSpan> unproven_frames(const ReplicaFiles& files,
