@@ -19,6 +19,11 @@ CheckHandler set_check_handler(CheckHandler handler) {
     return former;
 }
 
+void check_failed(const char* file, int line, const char* function, const char* condition,
+                  bool takes_quorum) {
+    check_failed(CheckFailure{file, line, function, condition, takes_quorum});
+}
+
 void check_failed(const CheckFailure& failure) {
     if (installed_handler != nullptr) {
         installed_handler(failure);

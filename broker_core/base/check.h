@@ -27,16 +27,18 @@ using CheckHandler = void (*)(const CheckFailure&);
 /// Installs `handler` (nullptr: the default) and returns the previous one.
 CheckHandler set_check_handler(CheckHandler handler);
 
+/// Takes the fields one by one: compilers build a structure before they test the condition.
+[[noreturn, gnu::cold]] void check_failed(const char* file, int line, const char* function,
+                                          const char* condition, bool takes_quorum);
 [[noreturn, gnu::cold]] void check_failed(const CheckFailure& failure);
 
 }  // namespace broker
 
-#define BROKER_CHECK(condition, takes_quorum)                                                    \
-    do {                                                                                         \
-        if (!(condition)) [[unlikely]] {                                                         \
-            ::broker::check_failed(                                                              \
-                ::broker::CheckFailure{__FILE__, __LINE__, __func__, #condition, takes_quorum}); \
-        }                                                                                        \
+#define BROKER_CHECK(condition, takes_quorum)                                               \
+    do {                                                                                    \
+        if (!(condition)) [[unlikely]] {                                                    \
+            ::broker::check_failed(__FILE__, __LINE__, __func__, #condition, takes_quorum); \
+        }                                                                                   \
     } while (false)
 
 #define CHECK(condition) BROKER_CHECK(condition, false)
