@@ -15,14 +15,17 @@ struct Member {
 };
 
 std::string_view without_blanks(std::string_view text) {
-    std::size_t const begin = text.find_first_not_of(" \t\r\n");
-    return text.substr(std::min(begin, text.size()));
+    auto const is_blank = [](char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; };
+    return {std::ranges::find_if_not(text, is_blank), text.end()};
+}
+
+bool begins_comment(std::string_view text) {
+    return text.size() > 1 && text[0] == '/' && (text[1] == '/' || text[1] == '*');
 }
 
 /// The text behind the comments and blanks at its beginning.
 std::string_view without_comments(std::string_view text) {
-    for (text = without_blanks(text); text.starts_with("//") || text.starts_with("/*");
-         text = without_blanks(text)) {
+    for (text = without_blanks(text); begins_comment(text); text = without_blanks(text)) {
         std::string_view const end = text[1] == '/' ? "\n" : "*/";
         std::size_t const at = text.find(end, 2);
         text.remove_prefix(at == text.npos ? text.size() : at + end.size());
