@@ -67,10 +67,11 @@ void DiskTruth::identify(std::uint32_t node, broker::DiskUuid disk) {
 
 Term DiskTruth::term_of(const broker::Member& voter, PartitionId partition) const {
     const Replica& of = replica(voter.id.value(), partition);
+    if (voter.disk == disk_of(voter.id.value())) {
+        return of.latest_term;
+    }
     auto const former = of.former_terms.find(voter.disk);
-    return voter.disk == disk_of(voter.id.value()) || former == of.former_terms.end()
-               ? of.latest_term
-               : former->second;
+    return former == of.former_terms.end() ? of.latest_term : former->second;
 }
 
 void DiskTruth::file_created(std::uint32_t node, std::uint32_t inode, std::string_view name) {

@@ -31,14 +31,6 @@ std::optional<LossReason> LossLedger::reason(const broker::Member& voter, Partit
     return std::nullopt;
 }
 
-bool LossLedger::was_stored_by(const broker::Member& voter, PartitionId partition, LogIndex index,
-                               std::uint64_t chain) const {
-    std::uint32_t const node = voter.id.value();
-    bool const stores = truth_.disk_of(node) == voter.disk &&
-                        truth_.stored_log(node, partition).holds(index, chain);
-    return stores || reason(voter, partition, index, chain).has_value();
-}
-
 bool LossLedger::may_lack(PartitionId partition, LogIndex index, std::uint64_t chain,
                           Term leader) const {
     return std::any_of(nodes_.begin(), nodes_.end(), [&](const Node& node) {

@@ -86,7 +86,13 @@ public:
                                                    std::uint64_t chain) const;
     /// Whether the voter stores the entry, or lost it for a legal reason.
     [[nodiscard]] bool was_stored_by(const broker::Member& voter, PartitionId partition,
-                                     LogIndex index, std::uint64_t chain) const;
+                                     LogIndex index, std::uint64_t chain) const {
+        std::uint32_t const node = voter.id.value();
+        bool const stores = truth_.disk_of(node) == voter.disk &&
+                            truth_.stored_log(node, partition).holds(index, chain);
+        return stores ||
+               (replica(node, partition).lost_any() && reason(voter, partition, index, chain));
+    }
     /// Later than every term: asks for an excuse that holds now.
     static constexpr Term any_term{UINT64_MAX};
     /// Whether a leader of this term may lack the entry, because some node lost it for a reason
@@ -165,6 +171,10 @@ private:
         std::set<std::tuple<broker::DiskUuid, LogIndex, std::uint64_t>> within_budget;
         std::set<EntryKey> under_repair;
         std::uint64_t lost_last = 0;
+
+        [[nodiscard]] bool lost_any() const {
+            return !excuses.empty() || !within_budget.empty() || !under_repair.empty();
+        }
     };
     struct Node {
         std::vector<Replica> replicas;  // by partition

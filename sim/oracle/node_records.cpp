@@ -42,9 +42,9 @@ NodeRecords::NodeRecords(const RunConfig& config, const broker::Topics& topics,
                        : reports::DurableEnd::leo;
 }
 
-bool NodeRecords::holds(std::uint32_t leader, PartitionId partition, const Voter& voter,
-                        LogIndex index) const {
-    const EntryInfo* const entry = logs_.memory(leader, partition).at(index);
+inline bool NodeRecords::holds(const InfoLog& log, PartitionId partition, const Voter& voter,
+                               LogIndex index) const {
+    const EntryInfo* const entry = log.at(index);
     if (logs_.has_ended(partition)) {
         // The committed entries had their copies until the partition was deleted.
         const EntryInfo* const truth = logs_.committed(partition).at(index);
@@ -53,20 +53,19 @@ bool NodeRecords::holds(std::uint32_t leader, PartitionId partition, const Voter
     return entry != nullptr && losses_.was_stored_by(voter.member, partition, index, entry->chain);
 }
 
-std::int64_t NodeRecords::shared_end(std::uint32_t leader, PartitionId partition,
-                                     const Voter& voter) const {
-    const InfoLog& log = logs_.memory(leader, partition);
+[[gnu::flatten]] std::int64_t NodeRecords::shared_end(const InfoLog& log, PartitionId partition,
+                                                      const Voter& voter) const {
     // Chains are cumulative: the voter holds a prefix of this log.
     LogIndex held;
     LogIndex missing = log.last_index().next();
     // It mostly lacks a few entries at the end.
     for (std::uint64_t back = 1; back < missing.value() && held == LogIndex{}; back *= 2) {
         LogIndex const tried{missing.value() - back};
-        (holds(leader, partition, voter, tried) ? held : missing) = tried;
+        (holds(log, partition, voter, tried) ? held : missing) = tried;
     }
     while (held.next() < missing) {
         LogIndex const middle{(held.value() + missing.value()) / 2};
-        (holds(leader, partition, voter, middle) ? held : missing) = middle;
+        (holds(log, partition, voter, middle) ? held : missing) = middle;
     }
     return log.end_offset(held);
 }
@@ -82,11 +81,12 @@ void NodeRecords::on_promise(broker::Time now, std::uint32_t node, const Promise
     if (promise.is_watermark && !rises) {
         return;
     }
-    LogIndex const index = logs_.memory(node, promise.partition).index_of(promise.end - 1);
+    const InfoLog& log = logs_.memory(node, promise.partition);
+    LogIndex const index = log.index_of(promise.end - 1);
     for (Voter& voter : partition.voters) {
-        bool const has = holds(node, promise.partition, voter, index);
+        bool const has = holds(log, promise.partition, voter, index);
         if (has != (voter.end >= promise.end)) {
-            voter.end = shared_end(node, promise.partition, voter);
+            voter.end = shared_end(log, promise.partition, voter);
             history.leo(now.nanoseconds(), key, voter.member.id.value(), voter.end, voter.end);
         }
     }

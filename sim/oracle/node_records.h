@@ -38,10 +38,10 @@ private:
         std::int64_t watermark = 0;  // the largest one written
     };
 
-    [[nodiscard]] bool holds(std::uint32_t leader, PartitionId partition, const Voter& voter,
+    [[nodiscard]] bool holds(const InfoLog& log, PartitionId partition, const Voter& voter,
                              LogIndex index) const;
     /// Behind the last record of the leader's log that the voter holds.
-    [[nodiscard]] std::int64_t shared_end(std::uint32_t leader, PartitionId partition,
+    [[nodiscard]] std::int64_t shared_end(const InfoLog& log, PartitionId partition,
                                           const Voter& voter) const;
 
     const LossLedger& losses_;

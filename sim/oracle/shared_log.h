@@ -8,7 +8,9 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
+#include <cstring>
 #include <memory>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -82,10 +84,17 @@ private:
         }
         latest_->resize(std::max(latest_->size(), blocks_.size()));
         std::shared_ptr<Block>& latest = (*latest_)[blocks_.size() - 1];
-        if (latest && *latest == *blocks_.back()) {
+        if (latest && are_equal(*latest, *blocks_.back())) {
             blocks_.back() = latest;
         } else {
             latest = blocks_.back();
+        }
+    }
+    static bool are_equal(const Block& a, const Block& b) {
+        if constexpr (std::has_unique_object_representations_v<T>) {
+            return std::memcmp(a.data(), b.data(), sizeof(Block)) == 0;
+        } else {
+            return a == b;
         }
     }
     void swap(SharedLog& other) noexcept {

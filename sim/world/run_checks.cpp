@@ -9,6 +9,40 @@ namespace brokersim {
 
 using broker::PartitionId;
 
+namespace {
+
+/// A broker ignores what it receives while it exits, and of a partition that it deletes.
+bool ignores(const broker::Node& state, const broker::Replica& replica) {
+    return state.state() == broker::NodeState::syncing || replica.deleted();
+}
+
+void check_snapshots(Violations& violations, const std::vector<NodeLife>& lives,
+                     std::uint32_t brokers) {
+    // A follower needs a snapshot if it lacks entries that were compacted since the last one, if it
+    // starts anew, or if it has a new leader.
+    std::uint64_t started = 0;
+    std::uint64_t causes = 0;
+    for (const NodeLife& life : lives) {
+        started += life.probes.count(broker::Probe::snapshot_started);
+        for (broker::Probe const cause :
+             {broker::Probe::log_compacted, broker::Probe::leader_elected,
+              broker::Probe::recovery_started}) {
+            causes += life.probes.count(cause);
+        }
+    }
+    violations.checked(Rule::l5);
+    if (started > causes * brokers) {
+        violations.add("L5.snapshots", 0, [&] {
+            return fmt::format(
+                "{} snapshots were sent; elections, restarts and compactions of {} brokers explain "
+                "only {}",
+                started, brokers, causes * brokers);
+        });
+    }
+}
+
+}  // namespace
+
 RunChecks::RunChecks(const RunConfig& config, const broker::Topics& topics,
                      const VirtualNetwork& network, Recorder& recorder, const Checks& checks)
     : topics_{topics},
@@ -80,18 +114,15 @@ void RunChecks::on_disk(std::uint32_t node, PartitionId partition) {
     }
     if (!state.over()) {
         check_beliefs(node, state, step.event);
+        for (PartitionId const partition : state.stepped()) {
+            check_stepped(node, state, partition, step.event);
+        }
         returns_.on_step(node, state, step.clock.monotonic);
-        successors_.on_step(node, state);
-        tails_.on_step(node, state, step.clock.monotonic);
     }
 }
 
 void RunChecks::check_beliefs(std::uint32_t node, const broker::Node& state,
                               const broker::Event& event) {
-    // A broker ignores what it receives while it exits, and of a partition that it deletes.
-    auto const ignores = [&](const broker::Replica& replica) {
-        return state.state() == broker::NodeState::syncing || replica.deleted();
-    };
     auto const look_at = [&](PartitionId partition) {
         if (const broker::Replica* const replica = state.replica(partition)) {
             beliefs_.on_step(node, *replica);
@@ -103,7 +134,7 @@ void RunChecks::check_beliefs(std::uint32_t node, const broker::Node& state,
         if (replica != nullptr) {
             beliefs_.on_step(node, *replica);
         }
-        if (replica != nullptr && !ignores(*replica)) {
+        if (replica != nullptr && !ignores(state, *replica)) {
             if (replica->leads()) {
                 leaders_.on_delivered(node, *replica, datagram->bytes, clock_.monotonic);
             } else if (replica->serving()) {
@@ -118,15 +149,21 @@ void RunChecks::check_beliefs(std::uint32_t node, const broker::Node& state,
             look_at(partition);
         }
     }
-    for (PartitionId const partition : state.stepped()) {  // timers fire in any step
-        const broker::Replica* const replica = state.replica(partition);
-        if (replica != nullptr && replica->leads() && !ignores(*replica)) {
-            leaders_.on_leader_step(node, *replica);
+}
+
+void RunChecks::check_stepped(std::uint32_t node, const broker::Node& state, PartitionId partition,
+                              const broker::Event& event) {
+    const broker::Replica* const replica = state.replica(partition);
+    if (replica != nullptr && replica->leads()) {
+        if (!ignores(state, *replica)) {
+            leaders_.on_leader_step(node, *replica);  // timers fire in any step
             if (std::holds_alternative<broker::DeadlineReached>(event)) {
                 leaders_.on_leader_timer(node, *replica, clock_.monotonic);
             }
         }
+        successors_.on_step(node, state, *replica);
     }
+    tails_.on_step(node, partition, replica, clock_.monotonic);
 }
 
 void RunChecks::on_datagram(std::uint32_t node, broker::BrokerId to, ByteSpan datagram) {
@@ -217,31 +254,7 @@ void RunChecks::check_elections(Time now, const RunConfig& config) {
 
 void RunChecks::check_work(Time now, const RunConfig& config, const std::vector<NodeLife>& lives) {
     check_elections(now, config);
-    check_snapshots(lives, config.brokers);
-}
-
-void RunChecks::check_snapshots(const std::vector<NodeLife>& lives, std::uint32_t brokers) {
-    // A follower needs a snapshot if it lacks entries that were compacted since the last one, if it
-    // starts anew, or if it has a new leader.
-    std::uint64_t started = 0;
-    std::uint64_t causes = 0;
-    for (const NodeLife& life : lives) {
-        started += life.probes.count(broker::Probe::snapshot_started);
-        for (broker::Probe const cause :
-             {broker::Probe::log_compacted, broker::Probe::leader_elected,
-              broker::Probe::recovery_started}) {
-            causes += life.probes.count(cause);
-        }
-    }
-    violations_.checked(Rule::l5);
-    if (started > causes * brokers) {
-        violations_.add("L5.snapshots", 0, [&] {
-            return fmt::format(
-                "{} snapshots were sent; elections, restarts and compactions of {} brokers explain "
-                "only {}",
-                started, brokers, causes * brokers);
-        });
-    }
+    check_snapshots(violations_, lives, config.brokers);
 }
 
 }  // namespace brokersim

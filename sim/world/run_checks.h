@@ -95,8 +95,9 @@ public:
 
 private:
     void check_beliefs(std::uint32_t node, const broker::Node& state, const broker::Event& event);
+    void check_stepped(std::uint32_t node, const broker::Node& state, broker::PartitionId partition,
+                       const broker::Event& event);
     void check_elections(Time now, const RunConfig& config);
-    void check_snapshots(const std::vector<NodeLife>& lives, std::uint32_t brokers);
 
     const broker::Topics& topics_;
     bool enabled_;

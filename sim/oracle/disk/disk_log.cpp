@@ -208,7 +208,7 @@ void DiskLog::advance(Fold& fold, bool durably) const {
                 break;
             }
             // A gap in the file: what lies behind it cannot be reached by a recovery.
-            if (frame.offset != wal::frame_start(reached)) {
+            if (frame.offset != reached && frame.offset != wal::frame_start(reached)) {
                 return;
             }
             if (frame.truncate) {

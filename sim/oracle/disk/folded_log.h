@@ -1,10 +1,12 @@
 // FoldedLog: a log as a recovery would find it, foldable frame by frame.
 //
 // The chain of an entry is a hash of everything up to it. So two logs that have one chain at an
-// index are equal up to there, and one that lacks an entry lacks every one behind it.
+// index are equal up to there, and one that lacks an entry lacks every one behind it. The last
+// committed chain is part of the trace hash.
 #pragma once
 
 #include "broker_core/base/bytes.h"
+#include "broker_core/base/hash.h"
 #include "broker_core/base/ids.h"
 #include "sim/oracle/shared_log.h"
 
@@ -21,8 +23,12 @@ using broker::Term;
 std::uint64_t payload_hash_of(broker::ByteSpan payload);
 
 /// Hash of (index, term, kind, payload) of an entry, folded into that of the entry before.
-std::uint64_t chain_next(std::uint64_t previous, LogIndex index, Term term, bool control,
-                         std::uint64_t payload_hash);
+inline std::uint64_t chain_next(std::uint64_t previous, LogIndex index, Term term, bool control,
+                                std::uint64_t payload_hash) {
+    std::uint64_t state = broker::fold64(previous, index.value());
+    state = broker::fold64(state, term.value() * 2 + (control ? 1 : 0));
+    return broker::fold64(state, payload_hash);
+}
 
 /// One entry of a folded log.
 struct Link {
@@ -52,12 +58,13 @@ public:
         return link != nullptr && link->chain == chain;
     }
     void append(Term term, bool control, std::uint64_t payload_hash) {
-        std::uint64_t const previous = links_.empty() ? 0 : links_.back().chain;
-        LogIndex const index{links_.size() + 1};
-        links_.push_back(Link{term, chain_next(previous, index, term, control, payload_hash)});
+        std::uint64_t const previous = links_.empty() ? 0 : last_chain_;
+        last_chain_ = chain_next(previous, last_index().next(), term, control, payload_hash);
+        links_.push_back(Link{term, last_chain_});
     }
     void truncate(LogIndex first) {
         links_.truncate(first.value() - 1);  // index 0 wraps around
+        note_last_chain();
     }
     void clear() { links_.truncate(0); }
     /// A log that is known to begin with these entries.
@@ -66,10 +73,18 @@ public:
         for (const Link& link : links) {
             links_.push_back(link);
         }
+        note_last_chain();
     }
 
 private:
+    void note_last_chain() {
+        if (!links_.empty()) {
+            last_chain_ = links_.back().chain;
+        }
+    }
+
     SharedLog<Link> links_;
+    std::uint64_t last_chain_ = 0;  // of links_.back(), if there is one
 };
 
 }  // namespace brokersim

@@ -16,6 +16,9 @@ namespace {
 
 template <class Frames>
 auto first_from(Frames& frames, std::uint64_t offset) {
+    if (frames.empty() || frames.back().offset < offset) {
+        return frames.end();
+    }
     return partition_point_from_end(frames,
                                     [=](const Frame& frame) { return frame.offset < offset; });
 }

@@ -16,28 +16,56 @@ constexpr std::size_t role_index = raft::Role{State{}}.index();
 
 constexpr const char* role_names[] = {"a follower", "a pre-candidate", "a candidate", "the leader"};
 
+[[gnu::always_inline]] inline Standing standing_of(const raft::Raft& raft) {
+    const raft::Log& log = raft.log();
+    return {log.start(),
+            raft.commit(),
+            raft.stable(),
+            log.last_index(),
+            log.last_term(),
+            raft.term(),
+            std::holds_alternative<raft::Candidate>(raft.role())};
+}
+
 }  // namespace
 
 Beliefs::Beliefs(const Evidence& evidence, bool commit_before_own_sync)
     : Checker{evidence}, commit_before_own_sync_{commit_before_own_sync}, seen_{topics_} {}
 
-[[gnu::flatten]] void Beliefs::on_step(std::uint32_t node, const broker::Replica& replica) {
+void Beliefs::on_step(std::uint32_t node, const broker::Replica& replica) {
     if (!replica.serving() || logs_.has_ended(replica.partition())) {
         return;
     }
+    const raft::Raft& raft = replica.raft();
     Seen& seen = seen_.at(node, replica.partition());
     check_order(node, replica);
-    check_role(node, replica, seen);
-    check_stable(node, replica, seen);
-    if (!replica.raft().is_leader()) {
-        seen.match.clear();
-        return;
+    violations_.checked(Rule::r19);
+    if (!seen.has_role_of(raft)) {
+        check_role(node, replica, seen);
     }
-    bool const moved = check_matches(node, replica, seen);
-    if (moved) {
+    if (raft.stable() != seen.stable) {
+        check_stable(node, replica, seen);
+    }
+    if (!raft.is_leader()) {
+        seen.match.clear();
+    } else if (!seen.has_progress_of(node, raft)) {
+        check_matches(node, replica, seen);
         check_commit(node, replica);
         check_membership(node, replica);
     }
+}
+
+inline bool Beliefs::Seen::has_role_of(const raft::Raft& raft) const {
+    return role == raft.role().index() && term == raft.term() && vote == raft.hard_state().vote &&
+           leader != broker::BrokerId{} && leader == raft.leader();
+}
+
+inline bool Beliefs::Seen::has_progress_of(std::uint32_t node, const raft::Raft& raft) const {
+    // The leader counts itself by its stable index.
+    return !match.empty() && commit == raft.commit() && match[node - 1] == raft.stable() &&
+           std::ranges::all_of(std::get<raft::Leader>(raft.role()).peers, [&](const auto& peer) {
+               return match[peer.member.id.value() - 1] == peer.progress.match();
+           });
 }
 
 const char* disorder(const Standing& of) {
@@ -48,20 +76,12 @@ const char* disorder(const Standing& of) {
     return ordered ? nullptr : "R15";
 }
 
-void Beliefs::check_order(std::uint32_t node, const broker::Replica& replica) {
-    const raft::Raft& raft = replica.raft();
-    const raft::Log& log = raft.log();
-    Standing const now{log.start(),
-                       raft.commit(),
-                       raft.stable(),
-                       log.last_index(),
-                       log.last_term(),
-                       raft.term(),
-                       std::holds_alternative<raft::Candidate>(raft.role())};
+inline void Beliefs::check_order(std::uint32_t node, const broker::Replica& replica) {
     violations_.checked(Rule::r14);
     violations_.checked(Rule::r15);
-    if (const char* const id = disorder(now)) {
-        violations_.add(id, node, [&] {
+    if (const char* const id = disorder(standing_of(replica.raft()))) {
+        violations_.add(id, node, [this, node, &replica] {
+            Standing const now = standing_of(replica.raft());
             return fmt::format(
                 "n{} in term {} of {}: snapshot at {}, committed {}, stable {}, log to {} of term "
                 "{}{}",
@@ -81,7 +101,6 @@ void Beliefs::check_role(std::uint32_t node, const broker::Replica& replica, See
     constexpr std::size_t candidate = 2;
     constexpr std::size_t leader = 3;
     static_assert(std::is_same_v<std::variant_alternative_t<leader, raft::Role>, raft::Leader>);
-    violations_.checked(Rule::r19);
     if ((before == leader && (now == candidate || now == pre_candidate)) ||
         (now == leader && before == follower)) {
         violations_.add("R19.role", node, [&] {
@@ -153,9 +172,7 @@ void Beliefs::check_passive(std::uint32_t node, const broker::Replica& replica) 
 
 void Beliefs::check_stable(std::uint32_t node, const broker::Replica& replica, Seen& seen) {
     LogIndex const stable = replica.raft().stable();
-    if (stable == seen.stable) {
-        return;
-    }
+
     seen.stable = stable;
     if (stable <= replica.raft().log().start()) {
         return;  // it is of a snapshot, which the log itself proves
@@ -174,24 +191,18 @@ void Beliefs::check_stable(std::uint32_t node, const broker::Replica& replica, S
     }
 }
 
-bool Beliefs::check_matches(std::uint32_t node, const broker::Replica& replica, Seen& seen) {
+void Beliefs::check_matches(std::uint32_t node, const broker::Replica& replica, Seen& seen) {
     const raft::Raft& raft = replica.raft();
     PartitionId const partition = replica.partition();
-    bool moved = seen.match.empty() || seen.commit != raft.commit();
+
     seen.commit = raft.commit();
     seen.match.resize(topics_.brokers());
-    // The leader counts itself by its stable index.
-    LogIndex& self = seen.match[node - 1];
-    moved = moved || self != raft.stable();
-    self = raft.stable();
+    seen.match[node - 1] = raft.stable();
     for (const raft::Leader::Peer& peer : std::get<raft::Leader>(raft.role()).peers) {
         std::uint32_t const follower = peer.member.id.value();
         LogIndex const match = peer.progress.match();
         LogIndex& last = seen.match[follower - 1];
-        if (match == last) {
-            continue;
-        }
-        moved = true;
+
         bool const rose = match > last;
         last = match;
         if (!rose || truth_.term_of(peer.member, partition) > raft.term()) {
@@ -210,7 +221,6 @@ bool Beliefs::check_matches(std::uint32_t node, const broker::Replica& replica, 
             });
         }
     }
-    return moved;
 }
 
 void Beliefs::check_commit(std::uint32_t node, const broker::Replica& replica) {

@@ -45,6 +45,12 @@ private:
         LogIndex stable;
         LogIndex commit;
         std::vector<LogIndex> match;  // by node - 1, while it leads
+
+        /// Whether role, term, vote and a known leader are unchanged.
+        [[nodiscard]] bool has_role_of(const broker::raft::Raft& raft) const;
+        /// Whether the commit index and all matches of a leader are unchanged.
+        [[nodiscard]] bool has_progress_of(std::uint32_t node,
+                                           const broker::raft::Raft& raft) const;
     };
 
     void check_order(std::uint32_t node, const broker::Replica& replica);
@@ -52,8 +58,7 @@ private:
     /// A follower without an election timer must be one that no quorum can need as its leader.
     void check_passive(std::uint32_t node, const broker::Replica& replica);
     void check_stable(std::uint32_t node, const broker::Replica& replica, Seen& seen);
-    /// Returns whether a match moved.
-    bool check_matches(std::uint32_t node, const broker::Replica& replica, Seen& seen);
+    void check_matches(std::uint32_t node, const broker::Replica& replica, Seen& seen);
     void check_commit(std::uint32_t node, const broker::Replica& replica);
     void check_membership(std::uint32_t node, const broker::Replica& replica);
 

@@ -61,46 +61,48 @@ std::vector<Link> InfoLog::links_to(LogIndex last) const {
 }
 
 void InfoLog::push_entry(const broker::raft::Entry& entry, const Link* on_disk) {
-    EntryInfo const before =
-        entries_.empty() ? EntryInfo{.end_offset = first_offset_, .log_start = first_offset_}
+    std::uint64_t const payload_hash = entry.shed_bytes == 0 ? payload_hash_of(entry.payload) : 0;
+    // Offsets, clock and the start of the records continue from the entry before.
+    EntryInfo info = entries_.empty()
+                         ? EntryInfo{.end_offset = first_offset_, .log_start = first_offset_}
                          : entries_.back();
-    EntryInfo info;
-    LogIndex const index{entries_.size() + 1};
     info.term = entry.term;
     info.control = entry.control;
+    info.ends = false;
     if (entry.shed_bytes == 0) {
-        info.chain = chain_next(before.chain, index, entry.term, entry.control,
-                                payload_hash_of(entry.payload));
-    } else if (on_disk != nullptr && on_disk->term == entry.term) {
-        info.chain = on_disk->chain;
+        info.chain =
+            chain_next(info.chain, last_index().next(), entry.term, entry.control, payload_hash);
+    } else {
+        info.chain = on_disk != nullptr && on_disk->term == entry.term ? on_disk->chain : 0;
     }
-    info.end_offset = before.end_offset;
-    info.counts_records = before.counts_records;
-    info.clock_ms = before.clock_ms;
-    info.log_start = before.log_start;
-    if (!entry.control) {
+    if (entry.control) {
+        note_control(entry, info);
+    } else {
         broker::partition::RecordBatchView const batch{entry.payload};
         info.end_offset += batch.records_count();
         info.batch_crc = batch.crc();
         info.latest_ms = batch.max_timestamp_ms();
         info.batch_bytes = static_cast<std::uint32_t>(entry.size_bytes());
     }
-    if (entry.control) {
-        info.clock_ms += clock_step_ms(entry);
-        if (auto configuration = broker::raft::decode_configuration(entry.payload)) {
-            configurations_.emplace_back(index, std::move(*configuration));
-        }
-        broker::raft::ControlKind const kind = broker::raft::control_kind(entry.payload);
-        info.ends = kind == broker::raft::ControlKind::deletion;
-        if (kind == broker::raft::ControlKind::log_start) {
-            broker::Result<broker::Offset> const start = broker::decode_log_start(entry.payload);
-            info.log_start = std::max(info.log_start, start ? start->value() : 0);
-        }
-        info.counts_records =
-            info.counts_records || kind == broker::raft::ControlKind::count_records;
-        info.end_offset += info.counts_records ? 0 : 1;
-    }
     entries_.push_back(info);
+}
+
+[[gnu::noinline]] void InfoLog::note_control(const broker::raft::Entry& entry, EntryInfo& info) {
+    info.batch_crc = 0;
+    info.latest_ms = 0;
+    info.batch_bytes = 0;
+    info.clock_ms += clock_step_ms(entry);
+    if (auto configuration = broker::raft::decode_configuration(entry.payload)) {
+        configurations_.emplace_back(last_index().next(), std::move(*configuration));
+    }
+    broker::raft::ControlKind const kind = broker::raft::control_kind(entry.payload);
+    info.ends = kind == broker::raft::ControlKind::deletion;
+    if (kind == broker::raft::ControlKind::log_start) {
+        broker::Result<broker::Offset> const start = broker::decode_log_start(entry.payload);
+        info.log_start = std::max(info.log_start, start ? start->value() : 0);
+    }
+    info.counts_records = info.counts_records || kind == broker::raft::ControlKind::count_records;
+    info.end_offset += info.counts_records ? 0 : 1;
 }
 
 void InfoLog::push_from(const InfoLog& other, LogIndex index) {
@@ -110,23 +112,6 @@ void InfoLog::push_from(const InfoLog& other, LogIndex index) {
             configurations_.emplace_back(at, configuration);
         }
     }
-}
-
-LogIndex InfoLog::configuration_index(LogIndex index) const {
-    LogIndex last;
-    for (const auto& [at, configuration] : configurations_) {
-        last = at <= index ? at : last;
-    }
-    return last;
-}
-
-const broker::raft::Configuration* InfoLog::configuration_at(LogIndex index) const {
-    for (auto at = configurations_.rbegin(); at != configurations_.rend(); ++at) {
-        if (at->first <= index) {
-            return &at->second;
-        }
-    }
-    return nullptr;
 }
 
 broker::raft::Configuration first_configuration(const broker::Topics& topics,

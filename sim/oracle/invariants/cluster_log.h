@@ -51,6 +51,13 @@ public:
     }
     /// The entry that holds `offset`, or nothing.
     [[nodiscard]] LogIndex index_of(std::int64_t offset) const;
+    /// The same, without a search if it is the entry at `likely`.
+    [[nodiscard]] LogIndex index_of(std::int64_t offset, LogIndex likely) const {
+        const EntryInfo* const entry = at(likely);
+        bool const holds = entry != nullptr && offset < entry->end_offset &&
+                           end_offset(likely.previous()) <= offset;
+        return holds ? likely : index_of(offset);
+    }
     /// The first entry of that term or a later one, or nothing.
     [[nodiscard]] LogIndex first_since(Term term) const;
     /// The last entry with that batch checksum, or nothing; at the cost of the log.
@@ -71,9 +78,15 @@ public:
         configurations_.clear();
     }
     /// The last configuration among the entries up to `index`; nullptr: none.
-    [[nodiscard]] const broker::raft::Configuration* configuration_at(LogIndex index) const;
+    [[nodiscard]] const broker::raft::Configuration* configuration_at(LogIndex index) const {
+        const Change* const change = last_change(index);
+        return change == nullptr ? nullptr : &change->second;
+    }
     /// Where that configuration stands; 0: before the log.
-    [[nodiscard]] LogIndex configuration_index(LogIndex index) const;
+    [[nodiscard]] LogIndex configuration_index(LogIndex index) const {
+        const Change* const change = last_change(index);
+        return change == nullptr ? LogIndex{} : change->first;
+    }
     /// Whether `holds` is true of the configuration at `index` or of a later one. first: the
     /// configuration that the partition was created with.
     template <class Holds>
@@ -100,9 +113,22 @@ public:
     void push_entry(const broker::raft::Entry& entry, const Link* on_disk);
 
 private:
+    using Change = std::pair<LogIndex, broker::raft::Configuration>;
+
+    [[nodiscard]] const Change* last_change(LogIndex index) const {
+        for (auto at = configurations_.rbegin(); at != configurations_.rend(); ++at) {
+            if (at->first <= index) {
+                return &*at;
+            }
+        }
+        return nullptr;
+    }
+    /// Adds what a control entry changes to `info`, which will be the last one.
+    void note_control(const broker::raft::Entry& entry, EntryInfo& info);
+
     std::int64_t first_offset_ = 0;
     SharedLog<EntryInfo> entries_ = SharedLog<EntryInfo>::original();
-    std::vector<std::pair<LogIndex, broker::raft::Configuration>> configurations_;  // ascending
+    std::vector<Change> configurations_;  // ascending
 };
 
 /// Per partition: the log in the memory of every node, and the committed log, whose entries are

@@ -47,24 +47,26 @@ void EntryRules::on_appended(std::uint32_t node, const broker::Replica& current,
                                topics_.label(partition), memory.last_index().value());
         });
     }
+    const broker::raft::Raft& raft = current.raft();
+    const FoldedLog& written = truth_.written_log(node, partition);
+    Term before = memory.last_index() == LogIndex{} ? Term{} : memory.at(memory.last_index())->term;
     for (LogIndex index = first; index <= last; ++index) {
-        const broker::raft::Entry& entry = current.raft().log().at(index);
-        Term const before =
-            memory.last_index() == LogIndex{} ? Term{} : memory.at(memory.last_index())->term;
+        const broker::raft::Entry& entry = raft.log().at(index);
         violations_.checked(Rule::r14);
-        if (entry.term < before || entry.term > current.raft().term()) {
+        if (entry.term < before || entry.term > raft.term()) {
             violations_.add("R14.term", node, [&] {
                 return fmt::format(
                     "n{}: entry {} of {} has term {}, the one before {}, the node {}", node,
                     index.value(), topics_.label(partition), entry.term.value(), before.value(),
-                    current.raft().term().value());
+                    raft.term().value());
             });
         }
+        before = entry.term;
         bool const is_own = !recovered && elections_.leads_in(node, partition) == entry.term;
         if (is_own && entry.control) {
             members_.on_change(node, current, entry);
         }
-        memory.push_entry(entry, truth_.written_log(node, partition).at(index));
+        memory.push_entry(entry, entry.shed_bytes == 0 ? nullptr : written.at(index));
         check_identity(node, partition, index, entry);
         if (is_own && !entry.control) {
             check_batch(node, partition, index);

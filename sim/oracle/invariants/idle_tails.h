@@ -19,16 +19,15 @@ public:
     IdleTails(const Evidence& evidence, const broker::Tuning& tuning)
         : Checker{evidence}, bound_{tuning.raft.election_timeout * bound_timeouts} {}
 
-    /// The node (from 1) made a step. now: by its own clock.
-    void on_step(std::uint32_t node, const broker::Node& state, Time now) {
-        for (PartitionId const partition : state.stepped()) {
-            const broker::Replica* const replica = state.replica(partition);
-            if (replica != nullptr && replica->log_start() != broker::Offset{} &&
-                has_removable_tail(node, *replica)) {
-                measure(node, *replica, now);
-            } else if (!tails_.empty()) {
-                forget(node, partition);
-            }
+    /// The node (from 1) made a step for the partition. replica: nullptr if it is gone. now: by the
+    /// clock of the node.
+    void on_step(std::uint32_t node, PartitionId partition, const broker::Replica* replica,
+                 Time now) {
+        if (replica != nullptr && replica->log_start() != broker::Offset{} &&
+            has_removable_tail(node, *replica)) {
+            measure(node, *replica, now);
+        } else if (!tails_.empty()) {
+            forget(node, partition);
         }
     }
     void on_down(std::uint32_t node);

@@ -28,15 +28,6 @@ MessageRules::MessageRules(const Evidence& evidence, const broker::Tuning& tunin
       bytes_{evidence, tuning},
       elections_(topics_.partitions().size()) {}
 
-std::optional<PartitionId> datagram_partition(ByteSpan datagram) {
-    constexpr std::size_t partition_at = 8;
-    if (datagram.size() < broker::datagram_header_bytes) {
-        return std::nullopt;
-    }
-    PartitionId const partition{broker::load_le<std::uint32_t>(datagram.data() + partition_at)};
-    return partition == broker::no_partition ? std::nullopt : std::optional{partition};
-}
-
 void MessageRules::on_datagram(std::uint32_t node, ByteSpan datagram, Time now) {
     if (broker::is_notice(datagram)) {
         return;  // promises nothing: a client that believes it asks that leader
@@ -213,13 +204,16 @@ void MessageRules::watch_election(std::uint32_t node, PartitionId partition,
         case MessageKind::heartbeat:
         case MessageKind::snapshot:
         case MessageKind::timeout_now: {
-            auto const [at, fresh] = elections.sources.try_emplace(message.term, node);
+            if (elections.last_source.first != message.term) {
+                elections.last_source = *elections.sources.try_emplace(message.term, node).first;
+            }
+            std::uint32_t const leader = elections.last_source.second;
             violations_.checked(Rule::r18);
-            if (at->second != node || message.from.value() != node) {
+            if (leader != node || message.from.value() != node) {
                 violations_.add("R18", node, [&] {
                     return fmt::format(
                         "n{} sends messages as the leader of term {} of {}; that leader is n{}",
-                        node, message.term.value(), topics_.label(partition), at->second);
+                        node, message.term.value(), topics_.label(partition), leader);
                 });
             }
             break;

@@ -19,7 +19,14 @@
 namespace brokersim {
 
 /// The partition of a datagram between brokers; nothing if it is too short to name one.
-std::optional<PartitionId> datagram_partition(ByteSpan datagram);
+inline std::optional<PartitionId> datagram_partition(ByteSpan datagram) {
+    constexpr std::size_t partition_at = 8;
+    if (datagram.size() < broker::datagram_header_bytes) {
+        return std::nullopt;
+    }
+    PartitionId const partition{broker::load_le<std::uint32_t>(datagram.data() + partition_at)};
+    return partition == broker::no_partition ? std::nullopt : std::optional{partition};
+}
 
 class MessageRules : Checker {
 public:
@@ -63,6 +70,7 @@ private:
         /// What each candidate of a term said of its log: term and index of its last entry.
         std::map<std::pair<Term, std::uint32_t>, std::pair<Term, LogIndex>> candidates;
         std::map<Term, std::uint32_t> sources;  // the node that sent messages as its leader
+        std::pair<Term, std::uint32_t> last_source{Term{UINT64_MAX}, 0};  // the row used last
         std::map<std::pair<Term, std::uint32_t>, std::vector<broker::Member>> votes;  // granted
         std::set<std::pair<Term, std::uint32_t>> got_late_votes;  // candidates, of earlier terms
         std::map<broker::Member, Term> asked;  // for its vote; by the last candidate

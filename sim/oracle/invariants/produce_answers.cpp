@@ -115,7 +115,7 @@ void SendInvariants::check_ack_all(std::uint32_t node, const RequestTag& tag, st
     }
     // By the disks, even if the entry is committed: an ack promises a durable majority.
     const InfoLog& memory = logs_.memory(node, partition);
-    LogIndex const own = memory.index_of(offset);
+    LogIndex const own = memory.index_of(offset, index);
     const EntryInfo* const held = memory.at(own);
     if (!is_stored_by_quorum(node, partition, own)) {
         const broker::raft::Configuration* const changed = memory.configuration_at(own);

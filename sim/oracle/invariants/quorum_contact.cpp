@@ -46,25 +46,35 @@ void QuorumContact::on_step(std::uint32_t node, const broker::Replica& leader) {
         return;
     }
     if (goes_on && !period.excused) {
-        broker::Member const self{broker::BrokerId{node}, truth_.disk_of(node)};
-        violations_.checked(Rule::r26);
-        if (!has_quorum(raft.configuration(), [&](const broker::Member& member) {
-                return member == self || broker::raft::is_among(period.heard, member);
-            })) {
-            bool const late_ones_suffice =
-                has_quorum(raft.configuration(), [&](const broker::Member& member) {
-                    return member == self || broker::raft::is_among(period.heard, member) ||
-                           broker::raft::is_among(period.heard_late, member);
-                });
-            violations_.by(
-                Mechanisms{}.add_if(late_ones_suffice, Mechanism::reply_of_earlier_term));
-            violations_.add("R26.contact", node, [&] {
-                return fmt::format("n{} goes on leading {} in term {}, though no quorum answers it",
-                                   node, topics_.label(leader.partition()), raft.term().value());
-            });
-        }
+        check_heard(node, leader, period);
     }
-    period = Period{raft.term(), role->quorum_check, changed, !goes_on, {}, {}};
+    period.term = raft.term();
+    period.ends = role->quorum_check;
+    period.changed = changed;
+    period.excused = !goes_on;
+    period.heard.clear();
+    period.heard_late.clear();
+}
+
+void QuorumContact::check_heard(std::uint32_t node, const broker::Replica& leader,
+                                const Period& period) {
+    const broker::raft::Raft& raft = leader.raft();
+    broker::Member const self{broker::BrokerId{node}, truth_.disk_of(node)};
+    violations_.checked(Rule::r26);
+    if (!has_quorum(raft.configuration(), [&](const broker::Member& member) {
+            return member == self || broker::raft::is_among(period.heard, member);
+        })) {
+        bool const late_ones_suffice =
+            has_quorum(raft.configuration(), [&](const broker::Member& member) {
+                return member == self || broker::raft::is_among(period.heard, member) ||
+                       broker::raft::is_among(period.heard_late, member);
+            });
+        violations_.by(Mechanisms{}.add_if(late_ones_suffice, Mechanism::reply_of_earlier_term));
+        violations_.add("R26.contact", node, [&] {
+            return fmt::format("n{} goes on leading {} in term {}, though no quorum answers it",
+                               node, topics_.label(leader.partition()), raft.term().value());
+        });
+    }
 }
 
 }  // namespace brokersim

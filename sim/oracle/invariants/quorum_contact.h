@@ -36,6 +36,10 @@ private:
         std::vector<broker::Member> heard_late;  // in answers of earlier terms
     };
 
+    /// The period is over, and the node goes on leading.
+    [[gnu::noinline]] void check_heard(std::uint32_t node, const broker::Replica& leader,
+                                       const Period& period);
+
     PerReplica<Period> periods_;
 };
 

@@ -65,6 +65,7 @@ void SendInvariants::on_fetch(std::uint32_t node, const RequestTag& tag,
     };
     ByteSpan records = part.records;
     std::int64_t next = -1;  // where the batch under way must begin; of the first one: unknown
+    LogIndex index;          // of the batch before
     while (records.size() >= partition_ns::batch_header_size_bytes) {
         partition_ns::RecordBatchView const batch{records};
         std::uint64_t const size =
@@ -96,7 +97,8 @@ void SendInvariants::on_fetch(std::uint32_t node, const RequestTag& tag,
                                    watermark);
             });
         }
-        const EntryInfo* const entry = committed.at(committed.index_of(base));
+        index = committed.index_of(base, index.next());
+        const EntryInfo* const entry = committed.at(index);
         bool const same = entry != nullptr && entry->control == batch.is_control() &&
                           (entry->control || entry->batch_crc == batch.crc()) &&
                           entry->end_offset == end;

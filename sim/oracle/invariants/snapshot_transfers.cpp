@@ -44,6 +44,9 @@ void SnapshotTransfers::on_reply(const broker::Replica& leader, const broker::ra
 
 SnapshotTransfers::CatchUp* SnapshotTransfers::follow(const broker::Replica& leader,
                                                       const Peer& peer, Time now) {
+    if (catch_ups_.empty() && !peer.progress.installing()) {
+        return nullptr;
+    }
     Key const key{leader.partition(), leader.raft().term(), peer.member};
     LogIndex const match = peer.progress.match();
     auto found = catch_ups_.find(key);

@@ -18,17 +18,11 @@ class Successors : Checker {
 public:
     explicit Successors(const Evidence& evidence) : Checker{evidence} {}
 
-    /// The node (from 1) made a step.
-    void on_step(std::uint32_t node, const broker::Node& state) {
-        for (PartitionId const partition : state.stepped()) {
-            const broker::Replica* const replica = state.replica(partition);
-            if (replica == nullptr || !replica->leads()) {
-                continue;
-            }
-            const auto& leader = std::get<broker::raft::Leader>(replica->raft().role());
-            if (leader.transfer || !open_.empty()) {
-                follow_transfer(node, state, *replica, leader);
-            }
+    /// The node (from 1) made a step in which this replica, a leader, took part.
+    void on_step(std::uint32_t node, const broker::Node& state, const broker::Replica& replica) {
+        const auto& leader = std::get<broker::raft::Leader>(replica.raft().role());
+        if (leader.transfer || !open_.empty()) {
+            follow_transfer(node, state, replica, leader);
         }
     }
     void on_down(std::uint32_t node);
