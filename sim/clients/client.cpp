@@ -105,11 +105,11 @@ bool Client::reach(std::uint32_t broker) {
     return false;
 }
 
-void Client::send(std::uint32_t broker, RequestTag tag, Duration timeout, Bytes frame) {
+void Client::send(std::uint32_t broker, const RequestTag& tag, Duration timeout, Bytes frame) {
     Link& link = links_[broker];
     CHECK(link.open);
-    link.requests.push_back(Request{std::move(tag), now() + timeout});
-    port_.send(*link.connection, link.requests.back().tag, std::move(frame));
+    link.requests.push_back(Request{tag, now() + timeout});
+    port_.send(*link.connection, tag, std::move(frame));
 }
 
 void Client::send_without_answer(std::uint32_t broker, const RequestTag& tag, Bytes frame) {

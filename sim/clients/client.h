@@ -110,7 +110,7 @@ protected:
     bool reach(std::uint32_t broker);
     [[nodiscard]] std::size_t in_flight(std::uint32_t broker) const;
     /// Requires reach(broker).
-    void send(std::uint32_t broker, RequestTag tag, Duration timeout, Bytes frame);
+    void send(std::uint32_t broker, const RequestTag& tag, Duration timeout, Bytes frame);
     /// The same for a produce request with acks=0, which has no response.
     void send_without_answer(std::uint32_t broker, const RequestTag& tag, Bytes frame);
     std::int32_t next_correlation() { return ++correlation_; }

@@ -211,7 +211,12 @@ void Producer::work_on(std::uint32_t partition) {
         if (batch == nullptr) {
             return;
         }
-        send_batches(with_others(Part{partition, batch}, *broker), *broker);
+        Part const part{partition, batch};
+        if (producer_.partitions_per_request > 1) {
+            send_batches(with_others(part, *broker), *broker);
+        } else {
+            send_batches({&part, 1}, *broker);
+        }
     }
 }
 
@@ -255,7 +260,7 @@ std::vector<Producer::Part> Producer::with_others(const Part& first, std::uint32
     return parts;
 }
 
-void Producer::send_batches(const std::vector<Part>& parts, std::uint32_t broker) {
+void Producer::send_batches(std::span<const Part> parts, std::uint32_t broker) {
     RequestTag tag;
     tag.kind = RequestKind::produce;
     tag.correlation_id = next_correlation();
@@ -301,7 +306,7 @@ void Producer::send_batches(const std::vector<Part>& parts, std::uint32_t broker
         }
     }
     if (producer_.acks != ProducerAcks::none) {
-        Client::send(broker, std::move(tag), config_.request_timeout, std::move(frame));
+        Client::send(broker, tag, config_.request_timeout, std::move(frame));
         return;
     }
     send_without_answer(broker, tag, std::move(frame));
@@ -416,7 +421,11 @@ void Producer::finish(std::uint32_t partition, std::uint64_t cookie, OpType outc
     open_messages_ -= at->sequences.size();
     state.is_known = state.is_known || (outcome == OpType::ok && at->pid == state.pid);
     bool const is_given_up = outcome != OpType::ok && at->pid == pid_ && !at->is_outlived;
-    state.batches.erase(at);
+    if (at == state.batches.begin()) {
+        state.batches.pop_front();  // much cheaper than erase()
+    } else {
+        state.batches.erase(at);
+    }
     if (producer_.idempotent && is_given_up) {
         begin_anew(partition);  // the sequence of a batch given up must not name another one
     }

@@ -42,6 +42,7 @@
 
 #include <deque>
 #include <optional>
+#include <span>
 #include <vector>
 
 namespace brokersim {
@@ -139,7 +140,7 @@ private:
     };
     /// The part, and those of other partitions that can travel with it.
     [[nodiscard]] std::vector<Part> with_others(const Part& first, std::uint32_t broker);
-    void send_batches(const std::vector<Part>& parts, std::uint32_t broker);
+    void send_batches(std::span<const Part> parts, std::uint32_t broker);
     /// part: of the answer; nullptr: it says nothing about this batch.
     void on_part(const RequestTag& tag, const broker::protocol::ProducePartitionResponse* part);
     void retry(Batch& batch);

@@ -222,7 +222,7 @@ void Reader::ask_records(std::uint32_t partition, std::uint32_t broker) {
         }
     });
     Duration const wait{waits || kept ? std::int64_t{fetch_max_wait_ms} * 1'000'000 : 0};
-    Client::send(broker, std::move(tag), config_.request_timeout + wait, std::move(frame));
+    Client::send(broker, tag, config_.request_timeout + wait, std::move(frame));
 }
 
 void Reader::unanswered(const Request& request) {

@@ -26,7 +26,9 @@ void for_each_part(Tag& tag, Visit visit) {
 /// Gives a tag as many partitions as that; `name` fills in each of them.
 template <class Name>
 void name_parts(RequestTag& tag, std::size_t count, Name name) {
-    tag.further.assign(count - 1, tag);
+    if (count > 1) {
+        tag.further.assign(count - 1, tag);
+    }
     for_each_part(tag, name);
 }
 

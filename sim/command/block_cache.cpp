@@ -39,6 +39,8 @@ void* operator new(std::size_t bytes) {
         FreeList& list = free_lists[class_of(bytes)];
         if (FreeBlock* const block = list.first) {
             list = {block->next, list.length - 1};
+            __builtin_prefetch(
+                list.first);  // after a crash, the list holds blocks of the whole run
             return block;
         }
         bytes = bytes_of(class_of(bytes));

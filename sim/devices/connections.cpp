@@ -61,11 +61,11 @@ std::uint32_t Connections::open(std::uint32_t client, std::uint32_t broker) {
     return id;
 }
 
-void Connections::request(std::uint32_t id, RequestTag&& tag, Bytes frame) {
+RequestTag* Connections::request(std::uint32_t id, const RequestTag& tag, Bytes frame) {
     ++requests_;
     Connection& connection = connections_[id];
     if (connection.answers_lost) {
-        return;  // it broke just now, and the client is about to be notified
+        return nullptr;  // it broke just now, and the client is about to be notified
     }
     std::uint32_t const member = links_.client_member(connection.client);
     if (!connection.dead) {
@@ -79,11 +79,11 @@ void Connections::request(std::uint32_t id, RequestTag&& tag, Bytes frame) {
             links_.mark_cut(member, connection.broker, word);
             connection.dead = true;
         }
-        return;
+        return nullptr;
     }
     bool const owed = tag.kind != RequestKind::produce || tag.acks != 0;
     if (owed) {
-        connection.expected.push_back(std::move(tag));
+        connection.expected.push_back(tag);
         number_attempts(connection.expected.back(), id, connection.asked);
         ++connection.asked;
     }
@@ -92,6 +92,7 @@ void Connections::request(std::uint32_t id, RequestTag&& tag, Bytes frame) {
     connection.last_to_broker = at;
     std::uint32_t const slot = frames_.put(FrameInFlight{.bytes = std::move(frame), .owed = owed});
     scheduler_.push_in_order(at, Work{WorkKind::request, id, 0, slot});
+    return owed ? &connection.expected.back() : nullptr;
 }
 
 bool Connections::respond(std::uint32_t id, Bytes frame, std::int64_t leader_epoch,

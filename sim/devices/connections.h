@@ -24,7 +24,8 @@ public:
 
     /// Returns the id of the new connection, which all other functions take.
     std::uint32_t open(std::uint32_t client, std::uint32_t broker);
-    void request(std::uint32_t connection, RequestTag&& tag, Bytes frame);
+    /// Returns the connection's copy of the tag; nullptr: the request is lost, or has no response.
+    RequestTag* request(std::uint32_t connection, const RequestTag& tag, Bytes frame);
     /// tag: of its request, if there is one. successes: batches that it reports as stored. Returns
     /// whether the response was sent.
     bool respond(std::uint32_t connection, Bytes frame, std::int64_t leader_epoch,

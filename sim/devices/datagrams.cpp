@@ -61,26 +61,34 @@ Time Datagrams::leave(MessageFault& fault, std::uint32_t to, std::uint32_t slot)
     return lane->free_at;
 }
 
-void Datagrams::dispatch(Time at, DatagramInFlight&& datagram) {
-    std::uint32_t const to = datagram.to;
-    std::uint32_t const ends = broker_bit(datagram.from) | broker_bit(to);
-    std::uint32_t const word = datagram.word;
-    std::uint32_t const slot = in_flight_.put(std::move(datagram));
-    enqueue(slot);
+std::optional<Time> Datagrams::pass_queues(Time at, std::uint32_t slot) {
+    const DatagramInFlight& datagram = in_flight_.at(slot);
+    std::uint32_t const ends = broker_bit(datagram.from) | broker_bit(datagram.to);
     for (MessageFault& fault : links_.faults()) {
-        if (!fault.strikes(ends, word)) {
+        if (!fault.strikes(ends, datagram.word)) {
             continue;
         }
         if (fault.kind == FaultKind::clog) {
             links_.mark_effective(fault.element);
-            fault.held.emplace_back(to, slot);
-            return;
+            fault.held.emplace_back(datagram.to, slot);
+            return std::nullopt;
         }
         if (fault.kind == FaultKind::bandwidth) {
-            at = at + (leave(fault, to, slot) - scheduler_.now());
+            at = at + (leave(fault, datagram.to, slot) - scheduler_.now());
         }
     }
-    scheduler_.push(at, Work{WorkKind::datagram, to, 0, slot});
+    return at;
+}
+
+void Datagrams::dispatch(Time at, DatagramInFlight&& datagram) {
+    std::uint32_t const to = datagram.to;
+    std::uint32_t const slot = in_flight_.put(std::move(datagram));
+    if (limits_queues()) {
+        enqueue(slot);
+    }
+    if (std::optional<Time> const arrival = links_.has_queues() ? pass_queues(at, slot) : at) {
+        scheduler_.push(*arrival, Work{WorkKind::datagram, to, 0, slot});
+    }
 }
 
 void Datagrams::send(std::uint32_t from, std::uint32_t to, Bytes bytes, std::uint32_t word) {
@@ -169,9 +177,6 @@ void Datagrams::limit_queues(std::uint32_t most) {
 }
 
 void Datagrams::enqueue(std::uint32_t slot) {
-    if (queue_max_ == 0) {
-        return;
-    }
     const DatagramInFlight& datagram = in_flight_.at(slot);
     std::vector<std::uint32_t>& queue = queues_[datagram.from * brokers_ + datagram.to];
     queue.push_back(slot);

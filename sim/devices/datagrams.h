@@ -12,6 +12,7 @@
 #include "sim/engine/scheduler.h"
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <vector>
 
@@ -62,8 +63,10 @@ private:
                                           std::uint32_t to, std::uint32_t number) const;
     /// Sends a datagram: at once, behind others, or into the queue of a clog.
     void dispatch(Time at, DatagramInFlight&& datagram);
-    /// The datagram enters the link; if the link is full, one datagram is lost.
-    void enqueue(std::uint32_t slot);
+    /// When the datagram arrives after limits of bandwidth; nothing: a clog holds it.
+    [[gnu::noinline]] std::optional<Time> pass_queues(Time at, std::uint32_t slot);
+    /// The datagram enters a link with a limit; if the link is full, one datagram is lost.
+    [[gnu::noinline]] void enqueue(std::uint32_t slot);
     /// When it has left a link of limited bandwidth; a message of a full queue is evicted.
     Time leave(MessageFault& fault, std::uint32_t to, std::uint32_t slot);
 

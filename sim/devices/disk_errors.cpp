@@ -85,6 +85,9 @@ DiskStrike DiskErrors::strike(DiskWork work, std::uint32_t inode, bool covers) {
     ++met_[static_cast<std::size_t>(work)];
     covering_syncs_ += covers ? 1U : 0U;
     DiskStrike strike;
+    if (errors_.empty()) {
+        return strike;
+    }
     // Of several that strike at once the first one is reported.
     std::erase_if(errors_, [&](Active& active) {
         if (!strikes(active, work, inode, covers)) {

@@ -22,7 +22,7 @@ void Links::unblock(std::uint32_t from, std::uint32_t to, std::uint32_t element)
     cuts.erase(at);
 }
 
-bool Links::stops(std::uint32_t from, std::uint32_t to, std::uint32_t word) const {
+bool Links::stops_word(std::uint32_t from, std::uint32_t to, std::uint32_t word) const {
     const std::vector<Cut>& cuts = cuts_[number(from, to)];
     return std::ranges::any_of(cuts, [=](const Cut& cut) { return cut.stops(word); });
 }
@@ -35,6 +35,18 @@ void Links::mark_cut(std::uint32_t from, std::uint32_t to, std::uint32_t word) {
     }
 }
 
+void Links::summarise_faults() {
+    has_delays_ = std::ranges::any_of(faults_, &MessageFault::delays);
+    has_queues_ = std::ranges::any_of(faults_, [](const MessageFault& fault) {
+        return fault.kind == FaultKind::clog || fault.kind == FaultKind::bandwidth;
+    });
+}
+
+void Links::begin(const MessageFault& fault) {
+    faults_.push_back(fault);
+    summarise_faults();
+}
+
 std::optional<MessageFault> Links::end(std::uint32_t element) {
     auto const at = std::find_if(faults_.begin(), faults_.end(), [=](const MessageFault& fault) {
         return fault.element == element;
@@ -44,6 +56,7 @@ std::optional<MessageFault> Links::end(std::uint32_t element) {
     }
     MessageFault fault = std::move(*at);
     faults_.erase(at);
+    summarise_faults();
     return fault;
 }
 
@@ -61,6 +74,7 @@ void Links::lift_all() {
         cuts.clear();
     }
     faults_.clear();
+    summarise_faults();
 }
 
 std::int64_t Links::slowed(std::uint32_t ends, std::uint32_t word) {

@@ -99,11 +99,13 @@ public:
         return !cuts_[number(from, to)].empty();
     }
     /// Whether a cut stops messages about `word`, a bit of MessageWord or 0.
-    [[nodiscard]] bool stops(std::uint32_t from, std::uint32_t to, std::uint32_t word) const;
+    [[nodiscard]] bool stops(std::uint32_t from, std::uint32_t to, std::uint32_t word) const {
+        return cut(from, to) && stops_word(from, to, word);
+    }
     /// Credits the cuts that stop such a message.
     void mark_cut(std::uint32_t from, std::uint32_t to, std::uint32_t word);
 
-    void begin(const MessageFault& fault) { faults_.push_back(fault); }
+    void begin(const MessageFault& fault);
     /// Ends the message fault of this element and returns it, if it is in force.
     std::optional<MessageFault> end(std::uint32_t element);
     /// In the order in which they began.
@@ -114,9 +116,9 @@ public:
     void lift_all();
 
     /// Whether slowed() or added_delay() may change a message.
-    [[nodiscard]] bool has_delays() const {
-        return std::ranges::any_of(faults_, &MessageFault::delays);
-    }
+    [[nodiscard]] bool has_delays() const { return has_delays_; }
+    /// Whether a clog or a limit of bandwidth is in force.
+    [[nodiscard]] bool has_queues() const { return has_queues_; }
     /// How many times longer a message travels. ends: the brokers between which it does, one bit
     /// each.
     std::int64_t slowed(std::uint32_t ends, std::uint32_t word);
@@ -141,11 +143,17 @@ private:
         }
     };
 
+    [[nodiscard]] bool stops_word(std::uint32_t from, std::uint32_t to, std::uint32_t word) const;
+    /// Call after every change of faults_.
+    void summarise_faults();
+
     std::uint32_t brokers_;
     std::uint32_t members_;
     std::vector<std::vector<Cut>> cuts_;  // in force, by link
     std::vector<std::uint32_t> wanted_;   // by link
     std::vector<MessageFault> faults_;
+    bool has_delays_ = false;
+    bool has_queues_ = false;
     std::vector<std::uint32_t> effective_;  // Invariant: no element stands twice.
 };
 

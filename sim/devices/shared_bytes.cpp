@@ -48,6 +48,12 @@ bool SharedBytes::disturbs_copies(std::size_t offset, ByteSpan data) const {
 }
 
 void SharedBytes::write(std::size_t offset, ByteSpan data) {
+    bool const appends = buffer_ && offset == size_ && size_ == buffer_->size();
+    if (appends && size_ + data.size() <= buffer_->capacity()) {
+        broker::append(*buffer_, data);
+        size_ += data.size();
+        return;
+    }
     std::size_t const end = std::max(size(), offset + data.size());
     if (!buffer_ || end > capacity() || disturbs_copies(offset, data)) {
         move_to_own_buffer(std::max(end, capacity()));

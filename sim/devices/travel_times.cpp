@@ -22,12 +22,9 @@ void TravelTimes::take_other_seed(std::uint64_t seed) {
     }
 }
 
-Time TravelTimes::arrival(std::int64_t latency, std::uint32_t ends, std::uint32_t word) {
-    if (!links_.has_delays()) {
-        return scheduler_.now() + Duration{latency};
-    }
+Duration TravelTimes::delayed(std::int64_t latency, std::uint32_t ends, std::uint32_t word) {
     std::int64_t const factor = links_.slowed(ends, word);
-    return scheduler_.now() + Duration{latency * factor} + links_.added_delay(ends, word);
+    return Duration{latency * factor} + links_.added_delay(ends, word);
 }
 
 Time TravelTimes::client_arrival(std::uint32_t from, std::uint32_t to, std::uint32_t word) {

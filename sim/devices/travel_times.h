@@ -32,7 +32,10 @@ public:
     }
     /// When a message arrives that leaves now. latency: nanoseconds, without faults. ends: the
     /// brokers between which it travels, one bit each. word: a bit of MessageWord, or 0.
-    Time arrival(std::int64_t latency, std::uint32_t ends, std::uint32_t word);
+    Time arrival(std::int64_t latency, std::uint32_t ends, std::uint32_t word) {
+        return scheduler_.now() +
+               (links_.has_delays() ? delayed(latency, ends, word) : Duration{latency});
+    }
     /// The same of a message between a client and a broker, whose latency is drawn.
     Time client_arrival(std::uint32_t from, std::uint32_t to, std::uint32_t word = 0);
 
@@ -44,6 +47,7 @@ public:
     [[nodiscard]] Duration largest() const;
 
 private:
+    Duration delayed(std::int64_t latency, std::uint32_t ends, std::uint32_t word);
     Distribution between_brokers_;
     Distribution to_clients_;
     const Scheduler& scheduler_;

@@ -250,9 +250,10 @@ void ClientSet::send(std::uint32_t connection, const RequestTag& tag, Bytes fram
         setting_.trace.observer()->on_request_sent(
             connection, setting_.network.connections().at(connection), tag, frame);
     }
-    RequestTag noted = tag;
-    checks_.on_request(noted);
-    setting_.network.connections().request(connection, std::move(noted), std::move(frame));
+    if (RequestTag* const noted =
+            setting_.network.connections().request(connection, tag, std::move(frame))) {
+        checks_.on_request(*noted);
+    }
 }
 
 void ClientSet::close(std::uint32_t connection) {

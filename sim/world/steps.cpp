@@ -328,8 +328,6 @@ void Steps::send_datagram(const Host& host, Effect& effect) {
 
 void Steps::respond(Host& host, Effect& effect) {
     Connection& connection = setting_.network.connections().at(effect.to);
-    RequestTag tag;
-    RunChecks::Answer answer;
     if (connection.closed_by_broker) {
         checks_.violations().add("B13", host.number, [&] {
             return fmt::format("n{} answered on a connection that it had closed", host.number);
@@ -339,18 +337,24 @@ void Steps::respond(Host& host, Effect& effect) {
         checks_.violations().add("B13", host.number, [&] {
             return fmt::format("n{} sent a response without a request", host.number);
         });
-    } else {
-        tag = std::move(connection.expected.front());
-        connection.expected.pop_front();
-        connection.arrived -= std::min<std::size_t>(connection.arrived, 1);
-        ByteSpan const payload = ByteSpan{effect.bytes}.subspan(frame_prefix_bytes);
-        if (setting_.trace.observer() != nullptr) {
-            setting_.trace.observer()->on_answer_sent(host.number, host.incarnation, effect.to, tag,
-                                                      payload);
-        }
-        answer = checks_.on_response(setting_.now(), host.number, tag, payload, *host.node(),
-                                     setting_.phase == Phase::drain);
+        send_response(host, effect, RequestTag{}, {});
+        return;
     }
+    RequestTag tag = std::move(connection.expected.front());
+    connection.expected.pop_front();
+    connection.arrived -= std::min<std::size_t>(connection.arrived, 1);
+    ByteSpan const payload = ByteSpan{effect.bytes}.subspan(frame_prefix_bytes);
+    if (setting_.trace.observer() != nullptr) {
+        setting_.trace.observer()->on_answer_sent(host.number, host.incarnation, effect.to, tag,
+                                                  payload);
+    }
+    RunChecks::Answer const answer = checks_.on_response(
+        setting_.now(), host.number, tag, payload, *host.node(), setting_.phase == Phase::drain);
+    send_response(host, effect, tag, answer);
+}
+
+void Steps::send_response(Host& host, Effect& effect, const RequestTag& tag,
+                          const RunChecks::Answer& answer) {
     setting_.trace.fold(broker::hash_bytes(effect.bytes));
     if (!setting_.network.connections().respond(effect.to, std::move(effect.bytes), answer.epoch,
                                                 tag, answer.stored)) {

@@ -51,6 +51,8 @@ private:
     void note_recovered(Host& host);
     void send_datagram(const Host& host, Effect& effect);
     void respond(Host& host, Effect& effect);
+    void send_response(Host& host, Effect& effect, const RequestTag& tag,
+                       const RunChecks::Answer& answer);
     void set_reading(std::uint32_t connection, bool reads) const;
 
     Setting setting_;
