@@ -3,80 +3,132 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <type_traits>
+#include <memory>
 #include <utility>
-#include <vector>
 
 namespace broker {
 
 /// For short queues that every step reads: unlike std::deque, it iterates by pointer and allocates
-/// nothing while its length stays the same. Any change invalidates all references.
+/// nothing while its length stays the same. Unlike std::vector, it adds an item inline and leaves
+/// only growth to a call. Any change invalidates all references, so the arguments of a new item
+/// must not refer to the queue.
 template <class T>
 class Fifo {
 public:
     using value_type = T;
 
-    [[nodiscard]] bool empty() const { return items_.empty(); }
-    [[nodiscard]] std::size_t size() const { return items_.size() - first_; }
-
-    [[nodiscard]] auto begin() { return items_.begin() + static_cast<std::ptrdiff_t>(first_); }
-    [[nodiscard]] auto begin() const {
-        return items_.begin() + static_cast<std::ptrdiff_t>(first_);
+    Fifo() = default;
+    Fifo(const Fifo& other) : Fifo{} {
+        for (const T& item : other) {
+            push_back(item);
+        }
     }
-    [[nodiscard]] auto end() { return items_.end(); }
-    [[nodiscard]] auto end() const { return items_.end(); }
-    [[nodiscard]] T& operator[](std::size_t position) { return items_[first_ + position]; }
-    [[nodiscard]] const T& operator[](std::size_t position) const {
-        return items_[first_ + position];
+    /// The other queue is empty afterwards.
+    Fifo(Fifo&& other) noexcept { swap(other); }
+    Fifo& operator=(Fifo other) noexcept {
+        swap(other);
+        return *this;
     }
-    [[nodiscard]] T& front() { return items_[first_]; }
-    [[nodiscard]] const T& front() const { return items_[first_]; }
-    [[nodiscard]] T& back() { return items_.back(); }
-    [[nodiscard]] const T& back() const { return items_.back(); }
+    ~Fifo() {
+        std::destroy(begin_, end_);
+        deallocate();
+    }
 
-    void push_back(const T& item) { items_.push_back(item); }
-    void push_back(T&& item) { items_.push_back(std::move(item)); }
-    void insert(typename std::vector<T>::const_iterator before, const T& item) {
-        items_.insert(before, item);
+    [[nodiscard]] bool empty() const { return begin_ == end_; }
+    [[nodiscard]] std::size_t size() const { return static_cast<std::size_t>(end_ - begin_); }
+
+    [[nodiscard]] T* begin() { return begin_; }
+    [[nodiscard]] const T* begin() const { return begin_; }
+    [[nodiscard]] T* end() { return end_; }
+    [[nodiscard]] const T* end() const { return end_; }
+    [[nodiscard]] T& operator[](std::size_t position) { return begin_[position]; }
+    [[nodiscard]] const T& operator[](std::size_t position) const { return begin_[position]; }
+    [[nodiscard]] T& front() { return *begin_; }
+    [[nodiscard]] const T& front() const { return *begin_; }
+    [[nodiscard]] T& back() { return end_[-1]; }
+    [[nodiscard]] const T& back() const { return end_[-1]; }
+
+    template <class... Arguments>
+    T& emplace_back(Arguments&&... arguments) {
+        if (end_ == memory_end_) [[unlikely]] {
+            make_room();
+        }
+        T* const item = std::construct_at(end_, std::forward<Arguments>(arguments)...);
+        end_ = item + 1;
+        return *item;
+    }
+    void push_back(const T& item) { emplace_back(item); }
+    void push_back(T&& item) { emplace_back(std::move(item)); }
+    void insert(const T* before, T item) {
+        std::ptrdiff_t const position = before - begin_;
+        push_back(std::move(item));
+        for (T* at = end_ - 1; at != begin_ + position; --at) {
+            std::swap(at[-1], *at);
+        }
     }
     /// Requires !empty().
-    void pop_front() {
-        if (size() == 1) {
-            clear();
-            return;
-        }
-        if constexpr (!std::is_trivially_destructible_v<T>) {
-            front() = T{};  // releases what it owns
-        }
-        ++first_;
-        if (first_ >= unused_min && first_ >= size()) {  // one move per item in the long run
-            items_.erase(items_.begin(), begin());
-            first_ = 0;
-        }
-    }
+    void pop_front() { std::destroy_at(begin_++); }
+    /// Requires !empty().
+    void pop_back() { std::destroy_at(--end_); }
     /// Requires that `from` and `to` are a range of this queue.
-    void erase(typename std::vector<T>::const_iterator from,
-               typename std::vector<T>::const_iterator to) {
-        items_.erase(from, to);
-        if (size() == 0) {
-            clear();
+    void erase(T* from, T* to) {
+        if (from != to) {
+            T* const kept_end = std::move(to, end_, from);
+            std::destroy(kept_end, end_);
+            end_ = kept_end;
         }
     }
     /// Calls `matches` once for each item, from the front.
     template <class Matches>
     void erase_if(Matches matches) {
-        erase(std::remove_if(begin(), end(), matches), end());
+        erase(std::remove_if(begin_, end_, matches), end_);
     }
+    /// Keeps the memory.
     void clear() {
-        items_.clear();
-        first_ = 0;
+        std::destroy(begin_, end_);
+        begin_ = memory_;
+        end_ = memory_;
+    }
+    void swap(Fifo& other) noexcept {
+        std::swap(memory_, other.memory_);
+        std::swap(begin_, other.begin_);
+        std::swap(end_, other.end_);
+        std::swap(memory_end_, other.memory_end_);
     }
 
 private:
-    static constexpr std::size_t unused_min = 8;
+    static constexpr std::size_t capacity_min = 4;
 
-    std::vector<T> items_;
-    std::size_t first_ = 0;  // Invariant: first_ < items_.size(), or both are 0.
+    [[nodiscard]] std::size_t capacity() const {
+        return static_cast<std::size_t>(memory_end_ - memory_);
+    }
+    /// Moves the items to the start of the memory, which doubles if they fill half of it. So each
+    /// item moves a constant number of times in the long run.
+    [[gnu::noinline]] void make_room() {
+        bool const grows = 2 * size() >= capacity();
+        std::size_t const room = grows ? std::max(capacity_min, 2 * capacity()) : capacity();
+        T* const memory = grows ? std::allocator<T>{}.allocate(room) : memory_;
+        T* const end = std::uninitialized_move(begin_, end_, memory);
+        std::destroy(begin_, end_);
+        if (grows) {
+            deallocate();
+        }
+        memory_ = memory;
+        begin_ = memory;
+        end_ = end;
+        memory_end_ = memory + room;
+    }
+    void deallocate() {
+        if (memory_ != nullptr) {
+            std::allocator<T>{}.deallocate(memory_, capacity());
+        }
+    }
+
+    // Invariant: memory_ <= begin_ <= end_ <= memory_end_; only [begin_, end_) holds items.
+    T* memory_ = nullptr;
+    T* begin_ = nullptr;
+    T* end_ = nullptr;
+    T* memory_end_ = nullptr;
 };
 
 }  // namespace broker

@@ -12,9 +12,9 @@ namespace broker {
 std::uint64_t Connections::open_slot(ConnectionId connection, std::int32_t correlation_id,
                                      std::int16_t api_version) {
     Connection& entry = connections_[connection];
-    entry.slots.emplace_back();
-    entry.slots.back().correlation_id = correlation_id;
-    entry.slots.back().api_version = api_version;
+    Slot& slot = entry.slots.emplace_back();
+    slot.correlation_id = correlation_id;
+    slot.api_version = api_version;
     ++unanswered_;
     update_reading(connection, entry);
     return entry.first + entry.slots.size() - 1;
@@ -161,9 +161,9 @@ std::uint64_t Connections::forget(ConnectionId connection) {
     return released;
 }
 
-std::uint64_t Connections::drop_slots(Connection& connection, std::deque<Slot>::iterator first) {
+std::uint64_t Connections::drop_slots(Connection& connection, Slot* first) {
     std::uint64_t released = 0;
-    for (auto slot = first; slot != connection.slots.end(); ++slot) {
+    for (const Slot* slot = first; slot != connection.slots.end(); ++slot) {
         unanswered_ -= slot->answered ? 0U : 1U;
         connection.fetches -= slot->is_fetch ? 1U : 0U;
         for (const ProduceResult& result : slot->produce) {
@@ -181,7 +181,7 @@ std::uint64_t Connections::drop_unsent_acks() {
     };
     std::uint64_t released = 0;
     for (auto& [id, connection] : connections_) {
-        auto const first =
+        Slot* const first =
             std::find_if(connection.slots.begin(), connection.slots.end(), [&](const Slot& slot) {
                 return std::any_of(slot.produce.begin(), slot.produce.end(), says_stored);
             });

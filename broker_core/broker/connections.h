@@ -2,6 +2,7 @@
 #pragma once
 
 #include "broker_core/base/bytes.h"
+#include "broker_core/base/fifo.h"
 #include "broker_core/base/ids.h"
 #include "broker_core/base/probes.h"
 #include "broker_core/broker/topics.h"
@@ -10,7 +11,6 @@
 #include "broker_core/wal/promise.h"
 
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <optional>
 #include <string>
@@ -89,7 +89,7 @@ public:
 
 private:
     struct Connection {
-        std::deque<Slot> slots;
+        Fifo<Slot> slots;
         std::uint64_t first = 0;    // number of slots.front()
         std::uint32_t fetches = 0;  // among the slots
         bool waiting = false;       // one of its requests waits for admission
@@ -102,7 +102,7 @@ private:
 
     void flush(ConnectionId id, Connection& connection);
     /// Removes the slots from `first` on; returns their admitted bytes.
-    std::uint64_t drop_slots(Connection& connection, std::deque<Slot>::iterator first);
+    std::uint64_t drop_slots(Connection& connection, Slot* first);
     void encode_produce(Slot& slot);
 
     const Topics& topics_;

@@ -139,7 +139,7 @@ public:
     std::uint64_t read(LogIndex first, std::uint64_t max_bytes);
 
     struct Output {
-        std::vector<wal::Reply> opened;
+        Fifo<wal::Reply> opened;
         std::vector<wal::ProducePart> unknown;    // fate unknown: leadership or entry lost
         std::vector<wal::ProducePart> timed_out;  // fate unknown, too; their append continues
         std::vector<raft::ReadReady> reads;       // leadership confirmed or lost

@@ -34,6 +34,7 @@
 #pragma once
 
 #include "broker_core/base/bytes.h"
+#include "broker_core/base/fifo.h"
 #include "broker_core/base/ids.h"
 #include "broker_core/base/result.h"
 #include "broker_core/base/time.h"
@@ -46,7 +47,6 @@
 #include <map>
 #include <optional>
 #include <span>
-#include <vector>
 
 namespace broker::partition {
 
@@ -209,7 +209,7 @@ public:
     [[nodiscard]] LogIndex stable() const { return stable_; }
     [[nodiscard]] const ProducerStateOptions& options() const { return options_; }
     /// Changes that could still be taken back.
-    [[nodiscard]] std::size_t undo_size() const { return undo_.size() - undo_begin_; }
+    [[nodiscard]] std::size_t undo_size() const { return undo_.size(); }
 
     /// Appends the table as it is after last_index(); the format is in producer_snapshot.cpp, the
     /// checksum is the container's.
@@ -266,9 +266,7 @@ private:
     // Invariant: no producer that was not expired at the last scan was last used before this. Until
     // one of them expires, the number of expired ones does not grow, and no scan is needed.
     std::int64_t oldest_use_bound_ms_ = INT64_MAX;
-    // Ascending by entry; the first undo_begin_ are forgotten and erased when they are many.
-    std::vector<Undo> undo_;
-    std::size_t undo_begin_ = 0;
+    Fifo<Undo> undo_;  // ascending by entry
 };
 
 }  // namespace broker::partition

@@ -16,6 +16,7 @@
 // transfer and reads in leadership.cpp, voters with a damaged log in repair.cpp.
 #pragma once
 
+#include "broker_core/base/fifo.h"
 #include "broker_core/base/hard_state.h"
 #include "broker_core/base/probes.h"
 #include "broker_core/base/random.h"
@@ -73,10 +74,13 @@ using Input = std::variant<Tick, const Received*, DurableLog, DurableVote>;
 /// every message waits for the hard state of its step, so that it never names a term that this node
 /// may forget.
 struct SealedMessage {
+    SealedMessage(const Message& content, LogIndex needed)
+        : to{content.to}, durable_first{needed}, message{content} {}
+
     BrokerId to;
     LogIndex durable_first;
     Sealed<Message> message;
-    std::vector<Entry> read_back = {};  // the entries of an append, if the log has only their heads
+    std::vector<Entry> read_back;  // the entries of an append, if the log has only their heads
 };
 
 /// Entries that a follower needs but whose payloads are not in memory: the caller reads `first` and
@@ -103,7 +107,7 @@ struct Ready {
     bool install = false;
     std::optional<LogIndex> truncate_from;
     std::optional<LogIndex> append_from;  // entries from here to the end of the log are new
-    std::vector<SealedMessage> messages;
+    Fifo<SealedMessage> messages;
     std::vector<ReadBack> wanted;
     std::optional<LogIndex> commit;  // the new commit index
     bool became_leader = false;

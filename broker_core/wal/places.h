@@ -2,12 +2,12 @@
 #pragma once
 
 #include "broker_core/base/check.h"
+#include "broker_core/base/fifo.h"
 #include "broker_core/base/ids.h"
 #include "broker_core/base/paged_list.h"
 
 #include <algorithm>
 #include <cstdint>
-#include <deque>
 #include <iterator>
 
 namespace broker::wal {
@@ -75,7 +75,7 @@ public:
     /// Requires holds(index).
     [[nodiscard]] FramePosition at(LogIndex index) const {
         CHECK(holds(index));
-        auto const behind =
+        const Run* const behind =
             std::upper_bound(runs_.begin(), runs_.end(), index,
                              [](LogIndex wanted, const Run& run) { return wanted < run.first; });
         const Run& run = *std::prev(behind);
@@ -84,7 +84,7 @@ public:
     }
     /// The last entry that is in this segment or an earlier one; first() - 1 if there is none.
     [[nodiscard]] LogIndex last_in(SegmentId segment) const {
-        for (auto run = runs_.end(); run != runs_.begin();) {
+        for (const Run* run = runs_.end(); run != runs_.begin();) {
             --run;
             if (run->segment <= segment) {
                 return end_of(run);
@@ -105,14 +105,14 @@ private:
         Term term;
     };
 
-    [[nodiscard]] LogIndex end_of(std::deque<Run>::const_iterator run) const {
-        auto const next = std::next(run);
+    [[nodiscard]] LogIndex end_of(const Run* run) const {
+        const Run* const next = std::next(run);
         return next == runs_.end() ? last() : next->first.previous();
     }
 
     LogIndex start_;
     PagedList<Place> places_;  // entry start_ + 1 + i is at position i
-    std::deque<Run> runs_;
+    Fifo<Run> runs_;
 };
 
 }  // namespace broker::wal

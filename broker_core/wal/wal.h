@@ -58,6 +58,7 @@
 
 #include <deque>
 #include <optional>
+#include <utility>
 #include <vector>
 
 namespace broker::wal {
@@ -168,7 +169,7 @@ public:
 
     /// Results since the last call, for the caller to process.
     struct Output {
-        std::vector<Reply> opened;
+        Fifo<Reply> opened;
         std::vector<ProducePart> dropped;  // their promises never open: entries truncated
         std::optional<DurableLog> stored;
         std::optional<DurableLog> synced;  // in the modes where it differs from `stored`
@@ -229,6 +230,9 @@ private:
         std::uint64_t end_number = 0;  // of store_end()
     };
     struct Pending {
+        Pending(const Requirement& needed, Sealed<Reply>&& sealed)
+            : requirement{needed}, reply{std::move(sealed)} {}
+
         Requirement requirement;
         Sealed<Reply> reply;
     };
@@ -416,7 +420,7 @@ private:
     std::optional<Installing> installing_;
     std::vector<LogIndex> base_files_;  // on the disk, ascending; the last one is valid
     Term base_term_;                    // of the last one
-    std::vector<Bytes> spare_;          // buffers of finished groups, for reuse
+    Fifo<Bytes> spare_;                 // buffers of finished groups, for reuse
 
     Generation generation_;  // incremented by each truncation and install
     // Invariant: flushed_ <= written_ <= last_index_.
@@ -429,7 +433,7 @@ private:
     bool failed_ = false;
     Time now_;  // of the event being handled
 
-    std::vector<Pending> pending_;
+    Fifo<Pending> pending_;
     bool promises_may_open_ = false;
     Metrics metrics_;
     Output output_;
