@@ -20,9 +20,9 @@ inline ByteSpan as_bytes(std::string_view text) {
     return std::as_bytes(std::span{text.data(), text.size()});
 }
 
-inline void append(Bytes& target, ByteSpan source) {
-    target.insert(target.end(), source.begin(), source.end());
-}
+/// As insert() and resize() at the end of the vector, in half the instructions for a few bytes.
+void append(Bytes& target, ByteSpan source);
+void append_zeros(Bytes& target, std::size_t count);
 
 namespace detail {
 template <std::integral T>
@@ -69,13 +69,13 @@ void append_le(Bytes& target, T value, More... more) {
     store_le(raw, value);
     [[maybe_unused]] std::byte* at = raw + sizeof(T);
     ((store_le(at, more), at += sizeof(More)), ...);
-    target.insert(target.end(), raw, raw + sizeof raw);
+    append(target, raw);
 }
 template <std::integral T>
 void append_be(Bytes& target, T value) {
     std::byte raw[sizeof(T)];
     store_be(raw, value);
-    target.insert(target.end(), raw, raw + sizeof raw);
+    append(target, raw);
 }
 
 /// Writes into bytes that the caller has sized beforehand: much faster than to append each field.
@@ -96,43 +96,48 @@ private:
     std::byte* at_;
 };
 
-/// Reads from bytes that may be too short or hostile. After the first read past the end, every
-/// further read returns zero and ok() stays false, so a decoder needs to check only once, at its
-/// end.
+/// Reads from bytes that may be too short or hostile. After the first read past the end, no bytes
+/// remain, every further read returns zero and ok() stays false, so a decoder needs to check only
+/// once, at its end.
 class ByteReader {
 public:
-    explicit ByteReader(ByteSpan bytes) : bytes_{bytes} {}
+    explicit ByteReader(ByteSpan bytes)
+        : begin_{bytes.data()}, at_{begin_}, end_{begin_ + bytes.size()} {}
 
     [[nodiscard]] bool ok() const { return ok_; }
-    [[nodiscard]] std::size_t position() const { return position_; }
-    [[nodiscard]] std::size_t remaining() const { return bytes_.size() - position_; }
+    [[nodiscard]] std::size_t position() const { return static_cast<std::size_t>(at_ - begin_); }
+    [[nodiscard]] std::size_t remaining() const { return static_cast<std::size_t>(end_ - at_); }
 
     template <std::integral T>
     T le() {
-        return take(sizeof(T)) ? load_le<T>(bytes_.data() + position_ - sizeof(T)) : T{0};
+        return take(sizeof(T)) ? load_le<T>(at_ - sizeof(T)) : T{0};
     }
     template <std::integral T>
     T be() {
-        return take(sizeof(T)) ? load_be<T>(bytes_.data() + position_ - sizeof(T)) : T{0};
+        return take(sizeof(T)) ? load_be<T>(at_ - sizeof(T)) : T{0};
     }
     /// The next `count` bytes; an empty span, and ok() false, if fewer are left.
     ByteSpan bytes(std::size_t count) {
-        return take(count) ? bytes_.subspan(position_ - count, count) : ByteSpan{};
+        return take(count) ? ByteSpan{at_ - count, count} : ByteSpan{};
     }
-    void fail() { ok_ = false; }
+    void fail() {
+        ok_ = false;
+        at_ = end_;
+    }
 
 private:
     bool take(std::size_t count) {
-        if (!ok_ || count > remaining()) {
-            ok_ = false;
+        if (count > remaining()) [[unlikely]] {
+            fail();
             return false;
         }
-        position_ += count;
+        at_ += count;
         return true;
     }
 
-    ByteSpan bytes_;
-    std::size_t position_ = 0;  // Invariant: position_ <= bytes_.size().
+    const std::byte* begin_;
+    const std::byte* at_;  // Invariant: begin_ <= at_ <= end_; at_ == end_ unless ok_.
+    const std::byte* end_;
     bool ok_ = true;
 };
 

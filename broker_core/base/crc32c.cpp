@@ -139,7 +139,7 @@ std::uint32_t crc32c_portable(ByteSpan data, std::uint32_t seed) {
 
 std::uint32_t crc32c(ByteSpan data, std::uint32_t seed) {
 #if defined(__x86_64__)
-    // The only machine-dependent choice here; both versions return identical results.
+    // The choice depends on the machine; both versions return identical results.
     if (__builtin_cpu_supports("sse4.2") != 0) {
         return data.size() < 3 * lane_bytes ? in_one_lane(data, seed) : in_three_lanes(data, seed);
     }

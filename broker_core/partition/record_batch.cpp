@@ -152,7 +152,7 @@ void set_max_timestamp(MutableByteSpan batch, std::int64_t timestamp_ms) {
 RecordBatchBuilder::RecordBatchBuilder(Bytes& target, const BatchProducer& producer,
                                        std::uint16_t attributes)
     : target_{target}, start_{target.size()} {
-    target.resize(start_ + batch_header_size_bytes);
+    append_zeros(target, batch_header_size_bytes);
     std::byte* const header = target.data() + start_;
     store_be<std::int32_t>(header + leader_epoch_at, -1);
     store_be(header + magic_at, magic_v2);
@@ -176,7 +176,7 @@ void RecordBatchBuilder::add(const Record& record) {
                                    blob_size_bytes(record.value);
     auto const body_length = static_cast<std::int64_t>(body_bytes);
     std::size_t const record_at = target_.size();
-    target_.resize(record_at + varint_size_bytes(body_length) + body_bytes);
+    append_zeros(target_, varint_size_bytes(body_length) + body_bytes);
 
     std::byte* place = target_.data() + record_at;
     place = store_varint(place, body_length);
@@ -262,7 +262,7 @@ Blob RecordReader::read_blob(ByteReader& reader) {
     return reader.bytes(static_cast<std::size_t>(length));
 }
 
-bool RecordReader::next(Record& record) {
+[[gnu::flatten]] bool RecordReader::next(Record& record) {
     if (index_ >= records_count_) {
         if (reader_.remaining() != 0) {
             reader_.fail();

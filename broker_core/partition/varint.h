@@ -41,8 +41,12 @@ inline std::byte* store_varint(std::byte* target, std::int64_t value) {
 /// Reads a VARLONG. On failure (short input, more than ten bytes, bits beyond 64) the reader
 /// fails and the result is 0.
 inline std::int64_t read_varlong(ByteReader& reader) {
-    std::uint64_t raw = 0;
-    for (unsigned shift = 0; shift < 64; shift += 7) {
+    std::uint64_t raw = reader.be<std::uint8_t>();
+    if (raw < 0x80U) {
+        return unzigzag(raw);
+    }
+    raw &= 0x7fU;
+    for (unsigned shift = 7; shift < 64; shift += 7) {
         auto const byte = reader.be<std::uint8_t>();
         if (shift == 63 && byte > 1) {
             break;

@@ -12,7 +12,7 @@ namespace {
 /// answered after reading only the correlation id (KIP-511), so its tagged fields stay in the body.
 bool has_tags(const RequestHeader& header) {
     auto const key = static_cast<ApiKey>(header.api_key);
-    return offers(key, header.api_version) && is_flexible(key, header.api_version);
+    return is_flexible(key, header.api_version) && offers(key, header.api_version);
 }
 
 template <class Codec>
@@ -44,7 +44,7 @@ Result<std::optional<ByteSpan>> next_frame(ByteSpan stream, std::size_t size_max
     return rest.size() < size_bytes ? std::nullopt : std::optional{rest.first(size_bytes)};
 }
 
-Result<RequestFrame> decode_request_frame(ByteSpan payload) {
+[[gnu::flatten]] Result<RequestFrame> decode_request_frame(ByteSpan payload) {
     RequestFrame frame;
     Decoder decoder{payload};
     header_layout(decoder, frame.header);
@@ -71,7 +71,7 @@ std::size_t begin_frame(Bytes& target) {
     constexpr std::size_t usual_bytes = 192;
     std::size_t const begun_at = target.size();
     target.reserve(begun_at + usual_bytes);
-    target.resize(begun_at + frame_length_size_bytes);
+    append_zeros(target, frame_length_size_bytes);
     return begun_at;
 }
 

@@ -33,12 +33,7 @@ public:
             inline_count_ = 1;
             return first_;
         }
-        if (is_inline()) {
-            many_.reserve(4);
-            many_.push_back(std::exchange(first_, T{}));
-            inline_count_ = 0;
-        }
-        return many_.emplace_back();
+        return add_to_many();
     }
     void push_back(T element) { add() = std::move(element); }
     void clear() {
@@ -63,6 +58,14 @@ public:
 
 private:
     [[nodiscard]] bool is_inline() const { return many_.empty(); }
+    [[gnu::noinline]] T& add_to_many() {
+        if (is_inline()) {
+            many_.reserve(4);
+            many_.push_back(std::exchange(first_, T{}));
+            inline_count_ = 0;
+        }
+        return many_.emplace_back();
+    }
 
     // Invariant: many_ is empty or holds every element; inline_count_ is 0 while it is not empty.
     T first_{};  // Invariant: a default element while inline_count_ is 0.

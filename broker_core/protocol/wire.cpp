@@ -13,12 +13,17 @@ void Encoder::flush() {
     append(target_, ByteSpan{fields_}.first(std::exchange(collected_, 0)));
 }
 
-void Encoder::raw(ByteSpan bytes) {
-    if (bytes.size() <= fields_.size() - collected_) {
-        std::copy(bytes.begin(), bytes.end(), fields_.data() + collected_);
-        collected_ += bytes.size();
+inline void Encoder::raw(ByteSpan bytes) {
+    if (bytes.size() > fields_.size() - collected_) {
+        flush_with(bytes);
         return;
     }
+    std::byte* const at = fields_.data() + collected_;
+    collected_ += bytes.size();
+    std::copy(bytes.begin(), bytes.end(), at);
+}
+
+void Encoder::flush_with(ByteSpan bytes) {
     // With room for the fields that follow, so that the records are copied only once.
     std::size_t const needed = target_.size() + collected_ + bytes.size() + fields_.size();
     if (needed > target_.capacity()) {
@@ -75,36 +80,6 @@ void Encoder::uvarint(std::uint32_t value) {
     field(static_cast<std::uint8_t>(value));
 }
 
-void Decoder::field(IsolationLevel& value) {
-    auto const raw = reader_.be<std::int8_t>();
-    if (raw != 0 && raw != 1) {
-        reader_.fail();
-    }
-    value = raw == 1 ? IsolationLevel::read_committed : IsolationLevel::read_uncommitted;
-}
-
-std::string_view Decoder::text_of(std::int64_t length) {
-    if (length < 0) {
-        reader_.fail();
-        return {};
-    }
-    ByteSpan const bytes = reader_.bytes(static_cast<std::size_t>(length));
-    return {reinterpret_cast<char const*>(bytes.data()), bytes.size()};
-}
-
-void Decoder::string(std::string_view& text) {
-    text = text_of(reader_.be<std::int16_t>());
-}
-
-void Decoder::nullable_string(std::optional<std::string_view>& text) {
-    auto const length = reader_.be<std::int16_t>();
-    if (length == -1) {
-        text.reset();
-    } else {
-        text = text_of(length);
-    }
-}
-
 void Decoder::compact_string(std::string_view& text) {
     text = text_of(std::int64_t{uvarint()} - 1);
 }
@@ -116,14 +91,6 @@ void Decoder::compact_nullable_string(std::optional<std::string_view>& text) {
     } else {
         text = text_of(length);
     }
-}
-
-void Decoder::records(ByteSpan& bytes) {
-    auto const length = reader_.be<std::int32_t>();
-    if (length < -1) {
-        reader_.fail();
-    }
-    bytes = reader_.bytes(length > 0 ? static_cast<std::size_t>(length) : 0);
 }
 
 void Decoder::no_tags() {

@@ -49,11 +49,12 @@ public:
 
     template <std::integral T>
     void field(T value) {
-        if (collected_ + sizeof value > fields_.size()) {
+        if (collected_ + sizeof value > fields_.size()) [[unlikely]] {
             flush();
         }
-        store_be(fields_.data() + collected_, value);
-        collected_ += sizeof value;
+        std::size_t const at = collected_;
+        store_be(fields_.data() + at, value);
+        collected_ = at + sizeof value;
     }
     void field(bool value) { field(static_cast<std::int8_t>(value ? 1 : 0)); }
     template <class Enum>
@@ -73,7 +74,7 @@ public:
     void records(ByteSpan bytes);
     void no_tags() { uvarint(0); }
     /// Appends the fields collected so far; call it after the last one.
-    void flush();
+    [[gnu::noinline]] void flush();
 
     template <class T, class Each>
     void array(const List<T>& list, Each&& each) {
@@ -112,6 +113,8 @@ private:
     }
     void uvarint(std::uint32_t value);
     void raw(ByteSpan bytes);
+    /// For bytes that do not fit behind the collected fields.
+    [[gnu::noinline]] void flush_with(ByteSpan bytes);
 
     Bytes& target_;
     // A vector takes about as long to append one field as to append all of them.
@@ -134,17 +137,36 @@ public:
     }
     void field(bool& value) { value = reader_.be<std::int8_t>() != 0; }
     void field(KafkaError& value) { value = static_cast<KafkaError>(reader_.be<std::int16_t>()); }
-    void field(IsolationLevel& value);
+    void field(IsolationLevel& value) {
+        auto const raw = reader_.be<std::int8_t>();
+        if (raw != 0 && raw != 1) {
+            reader_.fail();
+        }
+        value = raw == 1 ? IsolationLevel::read_committed : IsolationLevel::read_uncommitted;
+    }
     template <class Tag, class Rep>
     void field(Number<Tag, Rep>& value) {
         value = Number<Tag, Rep>{reader_.be<Rep>()};
     }
-    void string(std::string_view& text);
-    void nullable_string(std::optional<std::string_view>& text);
+    void string(std::string_view& text) { text = text_of(reader_.be<std::int16_t>()); }
+    void nullable_string(std::optional<std::string_view>& text) {
+        auto const length = reader_.be<std::int16_t>();
+        if (length == -1) {
+            text.reset();
+        } else {
+            text = text_of(length);
+        }
+    }
     void compact_string(std::string_view& text);
     void compact_nullable_string(std::optional<std::string_view>& text);
     /// Null reads as empty: neither is a valid batch.
-    void records(ByteSpan& bytes);
+    void records(ByteSpan& bytes) {
+        auto const length = reader_.be<std::int32_t>();
+        if (length < -1) {
+            reader_.fail();
+        }
+        bytes = reader_.bytes(length > 0 ? static_cast<std::size_t>(length) : 0);
+    }
     /// Skips tagged fields; this broker uses none.
     void no_tags();
 
@@ -192,7 +214,14 @@ private:
             each(list.add());
         }
     }
-    std::string_view text_of(std::int64_t length);
+    std::string_view text_of(std::int64_t length) {
+        if (length < 0) {
+            reader_.fail();
+            return {};
+        }
+        ByteSpan const bytes = reader_.bytes(static_cast<std::size_t>(length));
+        return {reinterpret_cast<char const*>(bytes.data()), bytes.size()};
+    }
     std::uint32_t uvarint();
 
     ByteReader reader_;
@@ -217,9 +246,11 @@ void array_of_topics(Codec& codec, Topics& topics, Partition&& partition) {
 }
 
 /// Decodes one message body with its layout(). where: static text for the error. Errors:
-/// unsupported (version not offered), corrupt (malformed, or bytes left over).
+/// unsupported (version not offered), corrupt (malformed, or bytes left over). Flattened, so
+/// that the decoder stays in registers.
 template <class Message>
-Result<Message> decode_body(ByteSpan body, std::int16_t version, const char* where) {
+[[gnu::flatten]] Result<Message> decode_body(ByteSpan body, std::int16_t version,
+                                             const char* where) {
     Result<Message> message;  // the only object that is returned, so it is never moved
     if (!offers(Message::api, version)) {
         message = fail(ErrorCode::unsupported, where);
@@ -235,7 +266,7 @@ Result<Message> decode_body(ByteSpan body, std::int16_t version, const char* whe
 
 /// Appends one message body with its layout(). Requires: the version is offered.
 template <class Message>
-void encode_body(Bytes& target, const Message& message, std::int16_t version) {
+[[gnu::flatten]] void encode_body(Bytes& target, const Message& message, std::int16_t version) {
     require_offered(Message::api, version);
     Encoder encoder{target};
     layout(encoder, message, version);

@@ -80,6 +80,7 @@ struct Received {
 void encode(Bytes& target, const Message& message, const Log& log,
             std::span<const Entry> read_back = {});
 /// The same from `header_bytes` on, with a single allocation; the caller writes the header.
+/// Requires target.size() <= header_bytes.
 void encode(Bytes& target, std::size_t header_bytes, const Message& message, const Log& log,
             std::span<const Entry> read_back = {});
 

@@ -20,7 +20,7 @@ std::uint32_t header_crc_of(ByteSpan header, SegmentId segment, std::uint64_t of
     std::byte covered[16 + frame_header_bytes - 4];
     ByteWriter{covered}.le(segment.value(), offset);
     std::memcpy(covered + 16, header.data() + 4, frame_header_bytes - 4);
-    return crc32c(covered);
+    return crc32c_of_array(covered);
 }
 
 }  // namespace
@@ -30,7 +30,7 @@ std::uint32_t encode_frame(Bytes& target, const FrameHeader& header, ByteSpan pa
     CHECK(offset == frame_start(offset));
     CHECK(payload.size() < UINT32_MAX);
     std::size_t const at = target.size();
-    target.resize(at + frame_bytes(payload.size()));
+    append_zeros(target, frame_bytes(payload.size()));
     std::byte* const frame = target.data() + at;
     if (!payload.empty()) {
         std::memcpy(frame + frame_header_bytes, payload.data(), payload.size());

@@ -29,3 +29,28 @@ TEST_CASE("bytes: a reader past the end returns zeros and reports it once", "[ba
     CHECK(reader.bytes(1).empty());
     CHECK(reader.remaining() == 0);
 }
+
+TEST_CASE("bytes: a reader that failed does not read the bytes that were left", "[base]") {
+    ByteReader reader{as_bytes("abc")};
+
+    CHECK(reader.le<std::uint32_t>() == 0);
+
+    CHECK(reader.remaining() == 0);
+    CHECK(reader.le<std::uint8_t>() == 0);
+    CHECK(reader.bytes(0).empty());
+    CHECK_FALSE(reader.ok());
+}
+
+TEST_CASE("bytes: appending keeps the content, with and without spare capacity", "[base]") {
+    std::size_t const capacity = GENERATE(0U, 2U, 4U, 7U, 64U);
+    Bytes bytes(capacity, std::byte{0xff});
+    bytes.clear();
+
+    append_zeros(bytes, 0);
+    append_zeros(bytes, 2);
+    append(bytes, as_bytes("ab"));
+    append(bytes, {});
+    append_zeros(bytes, 3);
+
+    CHECK(std::ranges::equal(bytes, as_bytes(std::string_view{"\0\0ab\0\0\0", 7})));
+}

@@ -44,3 +44,19 @@ TEST_CASE("crc32c: three parallel lanes give the same result as one", "[base]") 
         CHECK(crc32c(some, 7) == crc32c_portable(some, 7));
     }
 }
+
+TEST_CASE("crc32c: an array has the checksum of its bytes", "[base]") {
+    auto const check = [](auto& array) {
+        for (std::size_t i = 0; i < sizeof array; ++i) {
+            array[i] = static_cast<std::byte>(i * 37 + 1);
+        }
+        CHECK(crc32c_of_array(array) == crc32c_portable(array));
+    };
+    std::byte half_word[4];
+    std::byte words[32];
+    std::byte words_and_a_half[60];
+
+    check(half_word);
+    check(words);
+    check(words_and_a_half);
+}
