@@ -248,6 +248,8 @@ private:
     void advance(LogIndex entry);
     void remember(ProducerId id, const ProducerEntry* before);
     void push_batch(const ProducedRange& range, const ProducerBatch& batch);
+    /// The producer is new, or forgets the batches of its old epoch.
+    void begin_epoch(const ProducedRange& range, const ProducerBatch& batch);
     void expire();
     /// Log time begins anew, and every producer counts as used now.
     void begin_log_time();

@@ -74,10 +74,6 @@ std::byte* store_blob(std::byte* target, const Blob& blob) {
 
 }  // namespace
 
-Sequence RecordBatchView::last_sequence() const {
-    return has_producer() ? sequence_after(base_sequence(), last_offset_delta()) : Sequence{-1};
-}
-
 const char* name_of(BatchFault fault) {
     switch (fault) {
         case BatchFault::too_large:

@@ -65,6 +65,14 @@ inline constexpr std::uint16_t attribute_append_time = 0x08;
 inline constexpr std::uint16_t attribute_transactional = 0x10;
 inline constexpr std::uint16_t attribute_control = 0x20;
 
+/// The sequence number `count` records after `sequence`: 2^31 - 1 is followed by 0.
+/// Requires: sequence >= 0, count >= 0.
+constexpr Sequence sequence_after(Sequence sequence, std::int32_t count) {
+    auto const sum =
+        static_cast<std::uint32_t>(sequence.value()) + static_cast<std::uint32_t>(count);
+    return Sequence{static_cast<std::int32_t>(sum & 0x7fffffffU)};
+}
+
 /// A view of a batch; valid while the underlying bytes are. Requires: the bytes passed
 /// validate_produced or validate_served, or were encoded by this file.
 class RecordBatchView {
@@ -134,7 +142,9 @@ public:
         return Sequence{at<std::int32_t>(batch_layout::base_sequence_at)};
     }
     /// Sequence of the last record, after wrapping; -1 without a producer.
-    [[nodiscard]] Sequence last_sequence() const;
+    [[nodiscard]] Sequence last_sequence() const {
+        return has_producer() ? sequence_after(base_sequence(), last_offset_delta()) : Sequence{-1};
+    }
     [[nodiscard]] std::int32_t records_count() const {
         return at<std::int32_t>(batch_layout::records_count_at);
     }
@@ -147,14 +157,6 @@ private:
 
     ByteSpan bytes_;  // Invariant: size >= batch_header_size_bytes.
 };
-
-/// The sequence number `count` records after `sequence`: 2^31 - 1 is followed by 0.
-/// Requires: sequence >= 0, count >= 0.
-constexpr Sequence sequence_after(Sequence sequence, std::int32_t count) {
-    auto const sum =
-        static_cast<std::uint32_t>(sequence.value()) + static_cast<std::uint32_t>(count);
-    return Sequence{static_cast<std::int32_t>(sum & 0x7fffffffU)};
-}
 
 /// Why a batch is rejected, in the order of the checks; the first failing check is reported. In
 /// brackets: the Kafka error code that the producer receives.
