@@ -37,7 +37,7 @@ public:
 
     void push_back(T&& item) {
         if (first_ + size_ == blocks_.size() * block_items) {
-            blocks_.push_back(std::make_unique<Block>());
+            add_block();
         }
         slot(size_++) = std::move(item);
     }
@@ -62,6 +62,7 @@ private:
         std::size_t const at = first_ + position;
         return (*blocks_[at / block_items])[at % block_items];
     }
+    [[gnu::noinline]] void add_block() { blocks_.push_back(std::make_unique<Block>()); }
     void swap(BlockQueue& other) noexcept {
         std::swap(blocks_, other.blocks_);
         std::swap(first_, other.first_);

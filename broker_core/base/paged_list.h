@@ -203,7 +203,7 @@ private:
         std::memcpy(&value, page + position * sizeof(T), sizeof(T));
         return value;
     }
-    void page_out() {
+    [[gnu::noinline]] void page_out() {
         firsts_.push_back(newest_.front());
         pages_.push_back(std::as_bytes(std::span{newest_}.first(page_size_)));
         paged_ += page_size_;

@@ -411,6 +411,7 @@ private:
     void begin_syncing();
     bool marked();
     void close(bool clean);
+    [[nodiscard]] Time next_deadline_while_stopping() const;
 
     static void count_log(const wal::Wal& log, NodeMetrics& metrics);
 

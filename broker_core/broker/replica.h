@@ -18,6 +18,7 @@
 #include "broker_core/raft/raft.h"
 #include "broker_core/wal/wal.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <optional>
@@ -153,7 +154,10 @@ public:
     };
     [[nodiscard]] Output& output() { return output_; }
 
-    [[nodiscard]] Time next_deadline() const;
+    [[nodiscard]] Time next_deadline() const {
+        Time const deadline = std::min(wal_.next_deadline(), earliest_waiter_deadline_);
+        return raft_ ? std::min(deadline, raft_->next_deadline()) : deadline;
+    }
     [[nodiscard]] PartitionId partition() const { return info_.id; }
     /// Requires serving().
     [[nodiscard]] const raft::Raft& raft() const {
@@ -189,6 +193,12 @@ private:
             (!raft_->ready().empty() || wal_.has_output() ||
              (!waiters_.empty() && waiters_.front().index <= raft_->commit()))) {
             settle_pending(now);
+        }
+    }
+    /// The same if Raft had no input since the last settle(): then only the log can have news.
+    void settle_log(Time now) {
+        if (wal_.has_output()) {
+            settle(now);
         }
     }
     void settle_pending(Time now);
@@ -266,7 +276,6 @@ private:
     Fifo<Waiter> waiters_;                           // ascending by index
     Time earliest_waiter_deadline_ = Time::never();  // no later than any waiter's
     raft::Received received_;
-    wal::Wal::Output wal_output_;
     Output output_;
 };
 

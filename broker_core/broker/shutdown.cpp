@@ -153,4 +153,15 @@ void Node::close(bool clean) {
     parked_reads_.clear();
 }
 
+Time Node::next_deadline_while_stopping() const {
+    Time deadline = std::min(shutdown_deadline_, handover_deadline_);
+    if (state_ != NodeState::syncing) {
+        return std::min(deadline, deadlines_.earliest());
+    }
+    for (const std::unique_ptr<Replica>& replica : replicas_) {
+        deadline = replica ? std::min(deadline, replica->wal().next_deadline()) : deadline;
+    }
+    return deadline;
+}
+
 }  // namespace broker

@@ -207,6 +207,7 @@ public:
     /// Appends the proposal. send_proposals() sends it to the followers: one append carries all
     /// proposals of a broker's step (thesis 10.2.2, batching).
     void propose(Propose&& proposal);
+    [[nodiscard]] bool has_unsent_proposals() const { return proposals_unsent_; }
     void send_proposals(Time now);
 
     /// Starts a change of members, through a joint configuration if voters change; its next steps

@@ -188,16 +188,17 @@ public:
             read.clear();
         }
     };
-    [[nodiscard]] bool has_output() const { return !output_.empty(); }
+    [[nodiscard]] bool has_output() const { return has_output_; }
+    /// For a caller that processes the output in place. It calls clear_output() before it changes
+    /// the log in any other way.
+    [[nodiscard]] Output& output() { return output_; }
+    void clear_output() {
+        output_.clear();
+        has_output_ = false;
+    }
     /// Swaps the output into `into`, which must be empty; both keep their capacity. Returns false
     /// if there is no output, as after most steps.
-    bool take(Output& into) {
-        if (output_.empty()) {
-            return false;
-        }
-        take_output(into);
-        return true;
-    }
+    bool take(Output& into);
 
 private:
     /// Frames that are written to the disk in one write. Closed groups wait in log order.
@@ -368,7 +369,11 @@ private:
     void raise_stored(LogIndex index, Term term, Survives survives);
     [[nodiscard]] bool met(const Requirement& requirement) const;
     void open_promises();
-    void take_output(Output& into);
+    /// The output, for a function that adds to it.
+    Output& report() {
+        has_output_ = true;
+        return output_;
+    }
 
     WalTuning tuning_;
     DiskIdentity identity_;
@@ -437,6 +442,7 @@ private:
     bool promises_may_open_ = false;
     Metrics metrics_;
     Output output_;
+    bool has_output_ = false;  // Invariant: equals !output_.empty(), which every step would ask.
 };
 
 }  // namespace broker::wal
