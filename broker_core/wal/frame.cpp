@@ -16,7 +16,7 @@ constexpr std::uint16_t segment_version = 2;
 constexpr std::size_t segment_fields_bytes = 8 + 2 + 8 + 4 + 8 + 4 + 8 + 8 + 8 + 8 + 8 + 8 + 4;
 
 /// Also covers the position, which binds a frame to it.
-std::uint32_t header_crc_of(ByteSpan header, SegmentId segment, std::uint64_t offset) {
+inline std::uint32_t header_crc_of(ByteSpan header, SegmentId segment, std::uint64_t offset) {
     std::byte covered[16 + frame_header_bytes - 4];
     ByteWriter{covered}.le(segment.value(), offset);
     std::memcpy(covered + 16, header.data() + 4, frame_header_bytes - 4);

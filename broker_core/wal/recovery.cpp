@@ -21,6 +21,14 @@ public:
         restart(first, term_before);
     }
 
+    /// Allocates room for the frames of the segments that have their payloads.
+    void reserve(const std::vector<const SegmentScan*>& segments) {
+        std::size_t frames = 0;
+        for (const SegmentScan* segment : segments) {
+            frames += segment->frames.packed() ? 0 : segment->frames.size();
+        }
+        entries_.reserve(frames);
+    }
     /// Applies a frame; returns false if it is not a valid successor.
     bool apply(const SegmentScan& segment, const ScannedFrame& frame) {
         if ((frame.flags & frame_truncate) != 0) {
@@ -400,6 +408,7 @@ Result<RecoveredLog> recover_log(const std::vector<SegmentScan>& segments,
                                      "wal: entries between the base and the log are missing");
     }
     Replay replay{first.first_index, first.term_before, pages};
+    replay.reserve(*chain);
     WalPosition proven;
     for (std::size_t i = 0; i + 1 < chain->size(); ++i) {
         const SegmentScan& segment = *(*chain)[i];
