@@ -287,13 +287,20 @@ void Node::on_offset_fetch(Time now, ConnectionId connection,
         touch(groups_->partition).confirm_leadership(now, reads_ + 1)) {
         ++reads_;
         read.waits_for.push_back(reads_);
-        parked_reads_.push_back(std::move(read));
-        return;
     }
-    serve_offset_fetch(read);
+    if (!read.waits_for.empty() || !serve_offset_fetch(read)) {
+        parked_reads_.push_back(std::move(read));
+    }
 }
 
-void Node::serve_offset_fetch(const ParkedRead& read) {
+bool Node::serve_offset_fetch(const ParkedRead& read) {
+    // Kafka handles the requests of a connection one after another, so a client that sends a fetch
+    // right behind its commit reads that commit.
+    const Replica* const leader = groups_ ? leading(groups_->partition) : nullptr;
+    if (leader != nullptr && state_ == NodeState::running &&
+        groups_->is_behind({read.connection, read.slot}, leader->raft().commit())) {
+        return false;
+    }
     protocol::OffsetFetchRequest const fetch =
         *protocol::decode_offset_fetch_request(read.request, read.version);
     protocol::OffsetFetchResponse response;
@@ -334,6 +341,7 @@ void Node::serve_offset_fetch(const ParkedRead& read) {
         }
     }
     answer_slot(read.connection, read.slot, response);
+    return true;
 }
 
 // ---------------------------------------------------------------------------------------------

@@ -6,6 +6,7 @@
 #include "broker_core/groups/coordinator.h"
 #include "broker_core/groups/offset_rewrite.h"
 
+#include <algorithm>
 #include <deque>
 #include <map>
 #include <optional>
@@ -46,6 +47,17 @@ struct Node::GroupService {
         Bytes stored;
         Bytes unknown;  // whether it is stored
     };
+
+    /// Whether the table of offsets may still lack what an earlier request of this caller's
+    /// connection commits. commit: the commit index of the partition.
+    [[nodiscard]] bool is_behind(const groups::Caller& caller, LogIndex commit) const {
+        bool const has_unapplied = leadership && !leadership->pending.empty() &&
+                                   leadership->pending.front().index <= commit;
+        return has_unapplied || std::ranges::any_of(commits, [&](const auto& each) {
+                   return each.second.caller.connection == caller.connection &&
+                          each.second.caller.slot < caller.slot;
+               });
+    }
 
     PartitionId partition;
     std::optional<Leadership> leadership;  // nullopt: another broker serves the groups

@@ -344,7 +344,7 @@ private:
     void on_offset_commit(Instant now, ConnectionId connection,
                           const protocol::RequestFrame& request);
     void on_offset_fetch(Time now, ConnectionId connection, const protocol::RequestFrame& request);
-    void serve_offset_fetch(const ParkedRead& read);
+    bool serve_offset_fetch(const ParkedRead& read);
     void on_list_groups(ConnectionId connection, const protocol::RequestFrame& request);
     void on_describe_groups(ConnectionId connection, const protocol::RequestFrame& request);
     void on_delete_groups(Instant now, ConnectionId connection,

@@ -264,6 +264,26 @@ TEST_CASE("groups: an acknowledged offset is visible without a read of the disk"
               .offset == Offset{5});
 }
 
+TEST_CASE("groups: a fetch of offsets right behind a commit reads that commit", "[broker]") {
+    GroupBench bench;
+    bench.serve_groups(1);
+    REQUIRE(bench.commit(1, 4) == KafkaError::none);
+
+    bench.send_commit(1, 5);
+    bench.request(1, 1, GroupBench::to_fetch("g"), 5);
+    // The followers confirm the leadership before any disk has stored the commit.
+    for (std::uint32_t const number : {1U, 2U, 3U}) {
+        bench.deliver_from(number);
+    }
+    bench.settle();
+
+    CHECK(bench.take_committed(1) == KafkaError::none);
+    CHECK(bench.take_response(1, 5, protocol::decode_offset_fetch_response)
+              .topics[0]
+              .partitions[0]
+              .offset == Offset{5});
+}
+
 TEST_CASE("groups: a broker that leads again gives no member id twice", "[broker]") {
     GroupBench bench;
     protocol::JoinGroupRequest join;
