@@ -23,8 +23,15 @@ public:
     void read(ConnectionId, Reading) override {}
 };
 
-/// Returns the end of each partition's sound records.
-Result<std::vector<Offset>> recover_all(PosixDisk& disk, const NodeConfig& config) {
+/// What the log of a partition says up to its damage.
+struct SoundPart {
+    Offset end;
+    bool names_others = false;  // as members
+    bool is_damaged = false;
+};
+
+/// By partition.
+Result<std::vector<SoundPart>> recover_all(PosixDisk& disk, const NodeConfig& config) {
     NoNetwork network;
     Node node{config, disk, network};
     if (auto const booted = node.boot(); !booted) {
@@ -39,17 +46,18 @@ Result<std::vector<Offset>> recover_all(PosixDisk& disk, const NodeConfig& confi
     if (!node.serving() || node.over()) {
         return fail(ErrorCode::io_error, "disk: the recovered log cannot be written");
     }
-    std::vector<Offset> ends;
+    std::vector<SoundPart> parts;
     for (const PartitionInfo& info : config.topics->partitions()) {
         const Replica* const replica = node.replica(info.id);
-        ends.push_back(replica == nullptr ? Offset{} : replica->offsets().log_end());
+        SoundPart& part = parts.emplace_back();
+        if (replica != nullptr) {
+            part.end = replica->offsets().log_end();
+            part.names_others =
+                !is_sole_member(replica->raft().configuration(), config.identity.node);
+            part.is_damaged = !replica->raft().can_vote();
+        }
     }
-    return ends;
-}
-
-/// Whether no other replica can repair the partition.
-bool is_alone(const PartitionInfo& info, const NodeConfig& config) {
-    return info.replicas == std::vector<BrokerId>{config.identity.node};
+    return parts;
 }
 
 std::string in_words(const std::optional<DamagedPlace>& place) {
@@ -57,8 +65,7 @@ std::string in_words(const std::optional<DamagedPlace>& place) {
                  : std::string{"a file is missing"};
 }
 
-/// Returns whether the partition had no vote.
-Result<bool> return_vote(PosixDisk& disk, const wal::DiskIdentity& identity,
+Result<void> return_vote(PosixDisk& disk, const wal::DiskIdentity& identity,
                          PartitionId partition) {
     std::string const name = wal::hard_state_name(partition);
     Result<Bytes> const content = disk.read_all(name);
@@ -69,46 +76,50 @@ Result<bool> return_vote(PosixDisk& disk, const wal::DiskIdentity& identity,
     if (!slot) {
         return tl::unexpected{slot.error()};
     }
-    if (slot->state.floor == Term{}) {
-        return false;
-    }
+
     slot->state.floor = Term{};
     slot->sequence = (slot->sequence + 1) | 1U;  // odd numbers use the first slot
     Bytes file = wal::encode_hard_state_slot(*slot);
     file.resize(wal::hard_state_slot_stride);
     ++slot->sequence;
     append(file, wal::encode_hard_state_slot(*slot));
-    Result<void> const replaced = replace_file(disk, name, file);
-    return replaced ? Result<bool>{true} : tl::unexpected{replaced.error()};
+    return replace_file(disk, name, file);
 }
 
 }  // namespace
 
-Result<void> accept_loss(PosixDisk& disk, const NodeConfig& config, const Log& log) {
+Result<void> accept_loss(PosixDisk& disk, const NodeConfig& config, const SoleReplicas& sole,
+                         const Log& log) {
     const Topics& topics = *config.topics;
     // Before the recovery, which replaces the damaged files.
     std::vector<std::optional<DamagedPlace>> places;
     for (const PartitionInfo& info : topics.partitions()) {
-        places.push_back(is_alone(info, config) ? find_damage(disk, config.identity, info.id)
+        places.push_back(sole.contains(info.id) ? find_damage(disk, config.identity, info.id)
                                                 : std::nullopt);
     }
-    Result<std::vector<Offset>> const ends = recover_all(disk, config);
-    if (!ends) {
-        return tl::unexpected{ends.error()};
+    Result<std::vector<SoundPart>> const parts = recover_all(disk, config);
+    if (!parts) {
+        return tl::unexpected{parts.error()};
     }
     for (const PartitionInfo& info : topics.partitions()) {
-        if (!is_alone(info, config)) {
+        const SoundPart& part = (*parts)[info.id.value()];
+        if (!sole.contains(info.id) || !part.is_damaged) {
             continue;
         }
-        Result<bool> const returned = return_vote(disk, config.identity, info.id);
-        if (!returned) {
-            return tl::unexpected{returned.error()};
+        std::string const damage =
+            fmt::format("{}: {}", topics.label(info.id), in_words(places[info.id.value()]));
+        if (part.names_others) {
+            log.say(
+                "{}. It stays without a leader: the damage took the entries that removed its other "
+                "replicas",
+                damage);
+            continue;
         }
-        if (*returned) {
-            log.say("{}: {}. It goes on with the records before the damage, below offset {}",
-                    topics.label(info.id), in_words(places[info.id.value()]),
-                    (*ends)[info.id.value()].value());
+        if (Result<void> const returned = return_vote(disk, config.identity, info.id); !returned) {
+            return returned;
         }
+        log.say("{}. It goes on with the records before the damage, below offset {}", damage,
+                part.end.value());
     }
     return {};
 }

@@ -10,6 +10,7 @@
 #include "broker_core/posix/health.h"
 #include "broker_core/posix/held_partitions.h"
 #include "broker_core/posix/log.h"
+#include "broker_core/posix/sole_replicas.h"
 #include "broker_core/posix/stop_signals.h"
 #include "broker_core/posix/watch_file.h"
 #include "broker_core/posix/whole_file.h"
@@ -59,10 +60,16 @@ std::vector<std::string> labels_of(const std::vector<TopicConfig>& topics) {
     return labels;
 }
 
+/// What a data directory says about its partitions, besides their logs.
+struct PartitionLists {
+    HeldPartitions held;
+    SoleReplicas sole;
+};
+
 class Daemon {
 public:
     Daemon(const DaemonConfig& config, const NodeConfig& node, PosixDisk& disk,
-           SocketNetwork& network, const StopSignals& signals, HeldPartitions held,
+           SocketNetwork& network, const StopSignals& signals, PartitionLists lists,
            WatchFile* watch)
         : log_{config.id},
           signals_{signals},
@@ -71,7 +78,8 @@ public:
           layout_{identity_.cluster, topics_.brokers(), labels_of(config.topics)},
           disk_{disk},
           network_{network},
-          held_{std::move(held)},
+          held_{std::move(lists.held)},
+          sole_{std::move(lists.sole)},
           watch_{watch},
           node_{node, disk, network},
           health_{log_, topics_, config.brokers} {
@@ -117,7 +125,8 @@ public:
                 step(StopRequested{});
             }
             bool const busy = handle_pending();
-            if (!store_held_partitions()) {
+            if (!may_go_on(held_.store(disk_), "held-partitions") ||
+                !may_go_on(sole_.store(disk_), "moved-partitions")) {
                 return exit_failed;
             }
             if (!admits_clients_ && is_able_to_answer()) {
@@ -152,14 +161,13 @@ private:
                      "be promised; see the kernel's log, then start again";
     }
 
-    /// Returns false if the broker must stop.
-    bool store_held_partitions() {
-        Result<void> const stored = held_.store(disk_);
+    /// stored: the result of writing that file.
+    bool may_go_on(const Result<void>& stored, std::string_view file) {
         if (stored) {
             return true;
         }
         if (stored.error().code == ErrorCode::no_space) {
-            log_.say("has no space for the file held-partitions; the next start writes it");
+            log_.say("has no space for the file {}; the next start writes it", file);
             return true;
         }
         // The kernel reports a failed sync of the directory once, and the logs rely on it, too.
@@ -178,7 +186,7 @@ private:
     void say_recovery(const wal::RecoveryReport& report) {
         std::string const name = topics_.label(report.partition);
         if (report.damaged) {
-            bool const alone = topics_.partition(report.partition).replicas.size() == 1;
+            bool const alone = sole_.contains(report.partition);
             log_.say("{} recovered, damaged: {}", name,
                      alone ? "it has no other replica and stays without a leader; --accept-loss "
                              "goes on with the records before the damage"
@@ -197,12 +205,23 @@ private:
         }
     }
 
+    void note_members(const Fact& fact) {
+        bool const may_change = fact.kind == FactKind::serving || fact.kind == FactKind::appended ||
+                                fact.kind == FactKind::committed ||
+                                fact.kind == FactKind::installed;
+        const Replica* const replica = may_change ? node_.replica(fact.partition) : nullptr;
+        if (replica != nullptr && replica->serving()) {
+            sole_.update(*replica);
+        }
+    }
+
     void step(const Event& event) {
         if (node_.over()) {
             return;
         }
         node_.step(instant_now(), event);
         for (const Fact& fact : node_.facts()) {
+            note_members(fact);
             if (fact.kind == FactKind::serving) {
                 log_.say("{} is recovered up to index {}", topics_.label(fact.partition),
                          fact.index.value());
@@ -224,6 +243,8 @@ private:
         if (std::optional<ClusterLayout> const layout = decode_layout_notice(datagram.bytes)) {
             if (std::optional<Contradiction> const found = contradiction(layout_, *layout)) {
                 log_.say("disagrees with n{}: {}", datagram.from.value(), found->how);
+                std::erase_if(contradictions_,
+                              [this](const auto& each) { return !network_.is_open(each.first); });
                 contradictions_.insert_or_assign(network_.last_sender(), *found);
             }
             return false;
@@ -296,6 +317,7 @@ private:
     PosixDisk& disk_;
     SocketNetwork& network_;
     HeldPartitions held_;
+    SoleReplicas sole_;
     WatchFile* watch_;  // nullptr: none
     Node node_;
     Health health_;
@@ -401,6 +423,10 @@ int serve(const DaemonConfig& config) {
     if (!is_complete(held->missing(**disk), config, topics, log)) {
         return exit_failed;
     }
+    Result<SoleReplicas> const sole = SoleReplicas::read(**disk, topics, BrokerId{config.id});
+    if (!sole) {
+        return refuse(log, config.directory, sole.error());
+    }
     limit_connections(config, *held, **network, log);
     NodeConfig const node{label->identity,
                           &topics,
@@ -409,7 +435,7 @@ int serve(const DaemonConfig& config) {
                           config.advertised.empty() ? config.brokers : config.advertised,
                           &partition::decompress};
     if (config.accept_loss) {
-        if (Result<void> const accepted = accept_loss(**disk, node, log); !accepted) {
+        if (Result<void> const accepted = accept_loss(**disk, node, *sole, log); !accepted) {
             return refuse(log, config.directory, accepted.error());
         }
     }
@@ -422,7 +448,8 @@ int serve(const DaemonConfig& config) {
         watch.emplace(std::move(*opened));
     }
     try {
-        return Daemon{config, node, **disk, **network, signals, *held, watch ? &*watch : nullptr}
+        return Daemon{
+            config, node, **disk, **network, signals, {*held, *sole}, watch ? &*watch : nullptr}
             .run();
     } catch (const PageLost& lost) {
         log.say("stopped at once: {}; see the kernel's log, then start again", lost.what());

@@ -65,6 +65,9 @@ public:
     void introduce_with(Bytes datagram) { introduction_ = std::move(datagram); }
     /// The connection of the frame that next() returned last.
     [[nodiscard]] ConnectionId last_sender() const { return ConnectionId{turn_}; }
+    [[nodiscard]] bool is_open(ConnectionId connection) const {
+        return connections_.contains(connection.value());
+    }
     /// Existing connections stay. Errors: busy, io_error: another process took a port meanwhile.
     /// After `none` the ports are given up.
     Result<void> admit(Admits whom);

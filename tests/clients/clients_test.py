@@ -16,6 +16,24 @@ from cluster import Cluster, Forwarder, free_port, wait_for
 from setting import BROKERD, client, numbers, run_cases
 
 
+def move(cluster, *replicas):
+    """Puts orders/0 on these brokers, and waits until they hold it."""
+    ids = ",".join(map(str, replicas))
+    moved = programs.run([*client("kafkajs").words, "move", cluster.brokers, "orders", "0", ids])
+    assert moved.strip() == ids, moved
+
+
+def flip_record(cluster, broker, number):
+    """Damages that record of orders/0. Returns the file and the place in it."""
+    files = (cluster.folder / str(broker)).glob("p0-*.log")
+    segment = max(files, key=lambda path: path.stat().st_size)
+    content = bytearray(segment.read_bytes())
+    place = content.index(b"%d" % number, content.index(b"%d" % (number - 1)))
+    content[place] ^= 1
+    segment.write_bytes(content)
+    return segment, place
+
+
 class ThreeBrokers(unittest.TestCase):
     """Cases that share one cluster; each uses a topic of its own."""
 
@@ -180,28 +198,82 @@ class Members(unittest.TestCase):
 
     def test_reassignment(self):
         """A partition moves to a broker that had none while a client writes."""
-        mover, writer, reader = client("kafkajs"), client("librdkafka"), client("kcat")
+        writer, reader = client("librdkafka"), client("kcat")
         cluster = Cluster(BROKERD, brokers=4, flags=("--topic", "orders:1:3"))
         self.addCleanup(cluster.__exit__)
         cluster.form()
 
-        def move(*replicas):
-            ids = ",".join(map(str, replicas))
-            moved = programs.run([*mover.words, "move", cluster.brokers, "orders", "0", ids])
-            self.assertEqual(moved.strip(), ids)
-
         count = 3000
         producer = programs.SteadyProducer(writer, cluster.brokers, "orders", 1, count, 500)
         wait_for("500 messages", lambda: producer.acked >= 500)
-        move(1, 2, 4)
+        move(cluster, 1, 2, 4)
         cluster.hear(4, "orders/0 has caught up: this broker votes")
         cluster.end(3, signal.SIGKILL)
-        move(4)
+        move(cluster, 4)
         cluster.end(2, signal.SIGKILL)
         cluster.end(1, signal.SIGKILL)
         self.assertEqual(producer.end(), 0, producer.summary)
         read = reader.consume(cluster.addresses[3], "orders")
         self.assertEqual(sorted(read, key=int), numbers(count))
+
+
+class MovedAndDamaged(unittest.TestCase):
+    """--accept-loss goes by the replicas that a partition has now."""
+
+    FIRST = 700_000  # no other bytes of a log look like these numbers
+
+    def cluster(self, topic):
+        made = Cluster(BROKERD, flags=("--topic", topic))
+        self.addCleanup(made.__exit__)
+        return made.form()
+
+    def produce(self, cluster, begin, end):
+        for first in range(begin, end, 10):
+            client("kcat").produce(cluster.brokers, "orders", self.FIRST + first, 10)
+
+    def read(self, brokers):
+        return [int(value) - self.FIRST for value in client("kcat").consume(brokers, "orders")]
+
+    def damage(self, cluster, record):
+        for broker in (3, 2, 1):
+            self.assertEqual(cluster.end(broker), 0)
+        flip_record(cluster, 1, self.FIRST + record)
+
+    def test_gained_replicas(self):
+        """The damaged log no longer shows the move, and its broker must not lead alone."""
+        cluster = self.cluster("orders:1:1")
+        self.produce(cluster, 0, 30)
+        move(cluster, 1, 2, 3)
+        self.produce(cluster, 30, 40)
+        self.damage(cluster, 15)
+
+        cluster.start(1, "--accept-loss")
+        cluster.hear(1, "accepts clients", times=2)
+        self.assertNotIn("goes on with the records", cluster.said(1))
+        cluster.start(2)
+        cluster.start(3)
+        cluster.hear(1, "orders/0 is repaired")
+        self.assertEqual(self.read(cluster.brokers), list(range(40)))
+
+    def test_lost_replicas(self):
+        cluster = self.cluster("orders:1:3")
+        move(cluster, 1)
+        self.produce(cluster, 0, 30)
+        self.damage(cluster, 15)
+
+        cluster.start(1, "--accept-loss")
+        cluster.hear(1, "goes on with the records before the damage, below offset 10")
+        cluster.hear(1, "accepts clients", times=2)
+        self.assertEqual(self.read(cluster.addresses[0]), list(range(10)))
+
+    def test_damage_before_the_move(self):
+        cluster = self.cluster("orders:1:3")
+        self.produce(cluster, 0, 30)
+        move(cluster, 1)
+        self.damage(cluster, 15)
+
+        cluster.start(1, "--accept-loss")
+        cluster.hear(1, "the damage took the entries that removed its other replicas")
 
 
 class OneBroker(unittest.TestCase):
@@ -341,11 +413,7 @@ class OneBroker(unittest.TestCase):
         for first in range(0, 60, 10):
             kcat.produce(cluster.brokers, "orders", first, 10)
         self.assertEqual(cluster.end(1), 0)
-        segment = max((cluster.folder / "1").glob("p0-*.log"), key=lambda path: path.stat().st_size)
-        content = bytearray(segment.read_bytes())
-        place = content.index(b"35", content.index(b"34"))
-        content[place] ^= 1
-        segment.write_bytes(content)
+        segment, place = flip_record(cluster, 1, 35)
 
         cluster.start(1)
         cluster.hear(1, f"damaged in file {segment.name} at byte ")
