@@ -2,19 +2,15 @@
 #include "broker_core/posix/held_partitions.h"
 
 #include "broker_core/broker/tombstone.h"
-#include "broker_core/posix/whole_file.h"
 #include "broker_core/wal/frame.h"
 
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <sstream>
 #include <string>
 
 namespace broker::posix {
 namespace {
-
-constexpr const char* held_file_name = "held-partitions";
 
 std::string lines_of(const std::set<PartitionId>& partitions) {
     std::string text;
@@ -28,22 +24,14 @@ std::string lines_of(const std::set<PartitionId>& partitions) {
 
 Result<HeldPartitions> HeldPartitions::read(PosixDisk& disk) {
     HeldPartitions found;
-    Result<Bytes> const content = disk.read_all(held_file_name);
-    if (!content) {
-        return content.error().code == ErrorCode::not_found ? Result<HeldPartitions>{found}
-                                                            : tl::unexpected{content.error()};
-    }
-    std::string const text{reinterpret_cast<const char*>(content->data()), content->size()};
-    std::istringstream lines{text};
-    for (std::uint32_t id = 0; lines >> id;) {
-        found.held_.emplace(id);
-    }
-    if (text != lines_of(found.held_)) {
-        return fail(
-            ErrorCode::damaged,
-            "disk: its file held-partitions is unreadable; delete it if no other is missing");
-    }
-    return found;
+    auto const parse = [&](std::istream& lines) {
+        for (std::uint32_t id = 0; lines >> id;) {
+            found.held_.emplace(id);
+        }
+    };
+    return found.file_.read(disk, parse, [&] { return lines_of(found.held_); }).map([&] {
+        return found;
+    });
 }
 
 std::vector<PartitionId> HeldPartitions::missing(PosixDisk& disk) const {
@@ -58,12 +46,14 @@ std::vector<PartitionId> HeldPartitions::missing(PosixDisk& disk) const {
     return gone;
 }
 
-Result<void> HeldPartitions::store(PosixDisk& disk) {
-    if (!is_stale_ || disk.pending() > 0) {
-        return {};
+void HeldPartitions::add(PartitionId partition) {
+    if (held_.insert(partition).second) {
+        file_.mark_stale();
     }
-    is_stale_ = false;
-    return replace_file(disk, held_file_name, as_bytes(lines_of(held_)));
+}
+
+Result<void> HeldPartitions::store(PosixDisk& disk) {
+    return file_.store(disk, [this] { return lines_of(held_); });
 }
 
 }  // namespace broker::posix

@@ -4,6 +4,7 @@
 // broker would vote with an empty log, and could make the others truncate committed records.
 #pragma once
 
+#include "broker_core/posix/list_file.h"
 #include "broker_core/posix/posix_disk.h"
 
 #include <set>
@@ -19,7 +20,7 @@ public:
     /// Those that lack their hard state, and were not deleted.
     [[nodiscard]] std::vector<PartitionId> missing(PosixDisk& disk) const;
     /// Requires that the hard state of the partition is durable.
-    void add(PartitionId partition) { is_stale_ = held_.insert(partition).second || is_stale_; }
+    void add(PartitionId partition);
     /// Writes the file if partitions were added and the disk is idle. Errors: no_space, io_error;
     /// it does not try again.
     Result<void> store(PosixDisk& disk);
@@ -27,7 +28,9 @@ public:
 
 private:
     std::set<PartitionId> held_;
-    bool is_stale_ = false;
+    ListFile file_{
+        "held-partitions",
+        "disk: its file held-partitions is unreadable; delete it if no other is missing"};
 };
 
 }  // namespace broker::posix

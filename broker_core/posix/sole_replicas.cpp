@@ -1,18 +1,13 @@
 // The file has a line for each partition, ascending: its id, then "sole" or "replicated".
 #include "broker_core/posix/sole_replicas.h"
 
-#include "broker_core/posix/whole_file.h"
-
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <sstream>
 #include <string>
 
 namespace broker::posix {
 namespace {
-
-constexpr const char* moved_file_name = "moved-partitions";
 
 std::string lines_of(const std::map<PartitionId, bool>& moved) {
     std::string text;
@@ -33,23 +28,15 @@ bool is_sole_member(const raft::Configuration& members, BrokerId self) {
 
 Result<SoleReplicas> SoleReplicas::read(PosixDisk& disk, const Topics& topics, BrokerId self) {
     SoleReplicas found{topics, self};
-    Result<Bytes> const content = disk.read_all(moved_file_name);
-    if (!content) {
-        return content.error().code == ErrorCode::not_found ? Result<SoleReplicas>{found}
-                                                            : tl::unexpected{content.error()};
-    }
-    std::string const text{reinterpret_cast<const char*>(content->data()), content->size()};
-    std::istringstream lines{text};
-    std::string word;
-    for (std::uint32_t id = 0; lines >> id >> word;) {
-        found.moved_.emplace(id, word == "sole");
-    }
-    if (text != lines_of(found.moved_)) {
-        return fail(ErrorCode::damaged,
-                    "disk: its file moved-partitions is unreadable; delete it, and start without "
-                    "--accept-loss");
-    }
-    return found;
+    auto const parse = [&](std::istream& lines) {
+        std::string word;
+        for (std::uint32_t id = 0; lines >> id >> word;) {
+            found.moved_.emplace(id, word == "sole");
+        }
+    };
+    return found.file_.read(disk, parse, [&] { return lines_of(found.moved_); }).map([&] {
+        return found;
+    });
 }
 
 bool SoleReplicas::contains(PartitionId partition) const {
@@ -71,15 +58,11 @@ void SoleReplicas::update(const Replica& replica) {
         return;
     }
     moved_.insert_or_assign(replica.partition(), is_sole);
-    is_stale_ = true;
+    file_.mark_stale();
 }
 
 Result<void> SoleReplicas::store(PosixDisk& disk) {
-    if (!is_stale_ || disk.pending() > 0) {
-        return {};
-    }
-    is_stale_ = false;
-    return replace_file(disk, moved_file_name, as_bytes(lines_of(moved_)));
+    return file_.store(disk, [this] { return lines_of(moved_); });
 }
 
 }  // namespace broker::posix

@@ -7,6 +7,7 @@
 
 #include "broker_core/broker/replica.h"
 #include "broker_core/broker/topics.h"
+#include "broker_core/posix/list_file.h"
 #include "broker_core/posix/posix_disk.h"
 
 #include <map>
@@ -34,7 +35,9 @@ private:
     const Topics* topics_;
     BrokerId self_;
     std::map<PartitionId, bool> moved_;  // whether this replica is the only one now
-    bool is_stale_ = false;
+    ListFile file_{"moved-partitions",
+                   "disk: its file moved-partitions is unreadable; delete it, and start without "
+                   "--accept-loss"};
 };
 
 }  // namespace broker::posix

@@ -275,6 +275,19 @@ class MovedAndDamaged(unittest.TestCase):
         cluster.start(1, "--accept-loss")
         cluster.hear(1, "the damage took the entries that removed its other replicas")
 
+    def test_emptied_lists(self):
+        """A copy that stopped early leaves empty files, which must not read as empty lists."""
+        cluster = self.cluster("orders:1:1")
+        self.produce(cluster, 0, 30)
+        move(cluster, 1, 2, 3)
+        self.damage(cluster, 15)
+
+        for name in ("moved-partitions", "held-partitions"):
+            (cluster.folder / "1" / name).write_bytes(b"")
+            cluster.start(1, "--accept-loss")
+            self.assertEqual(cluster.processes[1].wait(30), 75)
+            self.assertIn(f"its file {name} is unreadable", cluster.said(1))
+
 
 class OneBroker(unittest.TestCase):
     """What an operator sets, and what happens to a disk."""
