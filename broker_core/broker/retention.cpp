@@ -82,6 +82,9 @@ void Replica::enforce_retention(Instant now, const TopicConfig& topic) {
     std::uint64_t const slack = std::min(bytes, env_.tuning.wal.segment_bytes);
     std::uint64_t excess =
         bytes != 0 && retained_bytes_ > bytes + slack ? retained_bytes_ - bytes : 0;
+    if (excess == 0 && time == Duration{}) {
+        return;
+    }
     LogIndex keep = offsets_.index_of(log_start_);
     for (LogIndex index = keep; index <= raft_->commit(); ++index) {
         const raft::Entry& entry = raft_->log().at(index);
@@ -122,7 +125,7 @@ void Replica::fold(LogIndex index) {
     if (!entry.control) {
         partition::RecordBatchView const batch{entry.payload};
         CHECK(batch.base_offset() == offsets_.log_end());
-        offsets_.append_batch(batch.records_count());
+        offsets_.append_batch(batch.records_count(), batch.latest_ms());
         return;
     }
     raft::ControlKind const kind = raft::control_kind(entry.payload);

@@ -10,6 +10,7 @@
 
 #include "broker_core/base/ids.h"
 #include "broker_core/base/paged_list.h"
+#include "broker_core/partition/time_index.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -28,6 +29,7 @@ public:
         base_index_ = base_index;
         base_end_ = base_end;
         ends_.clear();
+        times_.restart(base_index);
         counts_from_ = counts_records ? base_index : never;
     }
 
@@ -56,8 +58,13 @@ public:
         return base_index_ + before + 1;
     }
 
-    /// Appends a batch of `records` >= 1 records.
-    void append_batch(std::int64_t records) { ends_.push_back(log_end() + records); }
+    [[nodiscard]] const TimeIndex& times() const { return times_; }
+
+    /// Appends a batch of `records` >= 1 records. latest_ms: the largest of their timestamps.
+    void append_batch(std::int64_t records, std::int64_t latest_ms) {
+        ends_.push_back(log_end() + records);
+        times_.add(last_index(), latest_ms);
+    }
     enum class Control : std::uint8_t { count_records, other };
     void append_control(Control kind) {
         if (kind == Control::count_records && !counts_records()) {
@@ -77,6 +84,7 @@ public:
     void compact(LogIndex index) {
         base_end_ = end_of(index);
         ends_.drop_front(index.value() - base_index_.value());
+        times_.compact(index);
         base_index_ = index;
     }
 
@@ -87,6 +95,7 @@ private:
     Offset base_end_;
     PagedList<Offset> ends_;        // entry base_index_ + 1 + i is at position i; ascending
     LogIndex counts_from_ = never;  // the first entry from which on offsets count records
+    TimeIndex times_;
 };
 
 }  // namespace broker::partition

@@ -11,7 +11,7 @@ target_compile_definitions(test_protocol PRIVATE
     BROKERSIM_VECTORS_DIR="tests/vectors")
 brokersim_test(test_partition
     SOURCES partition/compression_test.cpp partition/producer_state_test.cpp
-            partition/record_batch_test.cpp
+            partition/record_batch_test.cpp partition/time_index_test.cpp
     LINK broker::partition broker::compression)
 target_compile_definitions(test_partition PRIVATE
     BROKERSIM_DATADRIVEN_DIR="tests/datadriven")
