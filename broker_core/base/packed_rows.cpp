@@ -24,11 +24,11 @@ std::uint64_t group_of(ByteSpan bytes, std::size_t at) {
     if (at + group_bytes <= bytes.size()) {
         return load_le<std::uint64_t>(bytes.data() + at);
     }
-    std::array<std::byte, group_bytes> group{};
-    for (std::size_t i = at; i < bytes.size(); ++i) {
-        group[i - at] = bytes[i];
+    std::uint64_t group = 0;
+    for (std::size_t i = bytes.size(); i > at; --i) {
+        group = group << 8U | std::to_integer<std::uint64_t>(bytes[i - 1]);
     }
-    return load_le<std::uint64_t>(group.data());
+    return group;
 }
 
 void pack(Bytes& target, ByteSpan before, ByteSpan row) {
@@ -43,8 +43,9 @@ void pack(Bytes& target, ByteSpan before, ByteSpan row) {
     for (std::size_t begin = 0; begin < row.size(); begin += part_bytes) {
         unsigned groups = 0;
         std::size_t end = 1;
-        for (unsigned group = 0; group < 8; ++group) {
-            std::size_t const at = begin + group * group_bytes;
+        std::size_t const part_end = std::min(row.size(), begin + part_bytes);
+        unsigned group = 0;
+        for (std::size_t at = begin; at < part_end; at += group_bytes, ++group) {
             std::uint64_t difference = group_of(row, at) ^ group_of(before, at);
             if (difference == 0) {
                 continue;
@@ -52,11 +53,11 @@ void pack(Bytes& target, ByteSpan before, ByteSpan row) {
             groups |= 1U << group;
             std::byte& which = part[end++];
             unsigned bytes = 0;
-            for (unsigned i = 0; difference != 0; ++i, difference >>= 8U) {
-                if ((difference & 0xffU) != 0) {
-                    bytes |= 1U << i;
-                    part[end++] = static_cast<std::byte>(difference & 0xffU);
-                }
+            while (difference != 0) {
+                unsigned const i = static_cast<unsigned>(std::countr_zero(difference)) / 8;
+                bytes |= 1U << i;
+                part[end++] = static_cast<std::byte>(difference >> (8 * i));
+                difference &= ~(std::uint64_t{0xff} << (8 * i));
             }
             which = static_cast<std::byte>(bytes);
         }
@@ -71,12 +72,13 @@ std::size_t unpack(ByteSpan packed, std::size_t at, Bytes& row) {
         row.resize(load_le<std::uint32_t>(packed.data() + at));
         at += sizeof(std::uint32_t);
     }
-    for (std::size_t begin = 0; begin < row.size(); begin += part_bytes) {
+    MutableByteSpan const target = row;  // else each store of a byte reloads the vector
+    for (std::size_t begin = 0; begin < target.size(); begin += part_bytes) {
         for (auto groups = static_cast<unsigned>(packed[at++]); groups != 0; groups &= groups - 1) {
             std::size_t const group =
                 begin + static_cast<unsigned>(std::countr_zero(groups)) * group_bytes;
             for (auto bytes = static_cast<unsigned>(packed[at++]); bytes != 0; bytes &= bytes - 1) {
-                row[group + static_cast<unsigned>(std::countr_zero(bytes))] ^= packed[at++];
+                target[group + static_cast<unsigned>(std::countr_zero(bytes))] ^= packed[at++];
             }
         }
     }

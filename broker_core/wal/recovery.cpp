@@ -206,6 +206,9 @@ void note_unused(const SegmentScan& segment, std::vector<UnusedEnd>& unused) {
 /// or the successor follows another one.
 std::optional<std::size_t> frames_before(const SegmentScan& segment,
                                          const SegmentHeader& successor) {
+    if (segment.end == successor.previous_length && segment.chain == successor.previous_chain) {
+        return segment.frames.size();  // the usual case, which unpacks no frame
+    }
     auto const positions = std::views::iota(std::size_t{0}, segment.frames.size());
     auto const behind = std::ranges::partition_point(positions, [&](std::size_t position) {
         return segment.frames[position].end <= successor.previous_length;

@@ -28,9 +28,22 @@ std::uint64_t content_end(ByteSpan bytes) {
     return end;
 }
 
+/// The chain of checksums stands for the bytes of the frames, so this reads only the other bytes.
 std::uint64_t fingerprint_of(const SegmentScan& segment, const FileImage& image) {
-    std::uint64_t print =
-        fold64(segment.size_bytes, crc32c(ByteSpan{segment.content}.first(segment.content_end)));
+    std::uint64_t print = fold64(segment.size_bytes, segment.chain);
+    std::uint64_t covered = 0;
+    auto const fold_up_to = [&](std::uint64_t offset) {
+        std::uint64_t const end = std::min(offset, segment.content_end);
+        if (covered < end) {
+            print =
+                fold64(print, crc32c(ByteSpan{segment.content}.subspan(covered, end - covered)));
+        }
+    };
+    for (const ScannedFrame& frame : segment.frames) {
+        fold_up_to(frame.offset);
+        covered = frame.offset + frame_bytes(frame.length);
+    }
+    fold_up_to(segment.content_end);
     for (const FileImage::Hole& hole : image.holes) {
         print = fold64(fold64(print, hole.begin), hole.end);
     }
@@ -50,9 +63,9 @@ SegmentScan scan_bytes(FileImage& image) {
     segment.size_bytes = bytes.size() + image.unwritten_bytes;
     segment.content_end = content_end(bytes);
     segment.has_holes = !image.holes.empty();
-    segment.fingerprint = fingerprint_of(segment, image);
     segment.header = decode_segment_header(bytes);
     if (!segment.header) {
+        segment.fingerprint = fingerprint_of(segment, image);
         return segment;
     }
     segment.header_crc = segment_header_crc(bytes);
@@ -78,6 +91,7 @@ SegmentScan scan_bytes(FileImage& image) {
         segment.end = end;
     }
     segment.has_holes_behind = !image.was_read(segment.end, bytes.size());
+    segment.fingerprint = fingerprint_of(segment, image);
     return segment;
 }
 
@@ -137,14 +151,8 @@ void ScannedFrames::pack(PageFile* file) {
     Bytes row;
     for (const ScannedFrame& frame : frames_) {
         row.clear();
-        append_le(row, frame.offset);
-        append_le(row, frame.end);
-        append_le(row, frame.index.value());
-        append_le(row, frame.term.value());
-        append_le(row, frame.frontier.value());
-        append_le(row, frame.header_crc);
-        append_le(row, frame.length);
-        append_le(row, frame.flags);
+        append_le(row, frame.offset, frame.end, frame.index.value(), frame.term.value(),
+                  frame.frontier.value(), frame.header_crc, frame.length, frame.flags);
         append(row, head_of(frame.payload, frame.flags));
         rows_.push_back(row);
     }
