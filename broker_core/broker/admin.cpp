@@ -50,10 +50,9 @@ void Node::on_metadata(Time now, ConnectionId connection, const protocol::Reques
     // This one is alive; of another one, that would be known an election timeout late.
     response.controller_id = static_cast<std::int32_t>(config_.identity.node.value());
 
-    auto const describe = [&](std::string_view name) {
+    auto const describe = [&](std::string_view name, const TopicConfig* known) {
         protocol::MetadataTopic& topic = response.topics.add();
         topic.name = name;
-        const TopicConfig* const known = existing_topic(name, now);
         if (known == nullptr) {
             topic.error = KafkaError::unknown_topic_or_partition;
             return;
@@ -65,9 +64,9 @@ void Node::on_metadata(Time now, ConnectionId connection, const protocol::Reques
             const PartitionInfo& info = topics_.partition(id);
             protocol::MetadataPartition& partition = topic.partitions.add();
             partition.index = info.index;
-            Leadership const leadership = leadership_of(id, now);
+            Leadership leadership = leadership_of(id, now);
             // As in Kafka, the preferred replica comes first.
-            std::vector<BrokerId> replicas = leadership.voters;
+            std::vector<BrokerId>& replicas = leadership.voters;
             if (!replicas.empty()) {
                 auto const preferred =
                     std::find(replicas.begin(), replicas.end(), topics_.preferred(id, replicas));
@@ -90,13 +89,13 @@ void Node::on_metadata(Time now, ConnectionId connection, const protocol::Reques
         !metadata->topics || (request.header.api_version == 0 && metadata->topics->empty());
     if (lists_all) {
         for (const TopicConfig& topic : topics_.topics()) {
-            if (existing_topic(topic.name, now) != nullptr) {
-                describe(topic.name);
+            if (const TopicConfig* const known = existing_topic(topic.name, now)) {
+                describe(topic.name, known);
             }
         }
     } else {
         for (std::string_view const name : *metadata->topics) {
-            describe(name);
+            describe(name, existing_topic(name, now));
         }
     }
     answer(connection, request.header, response);

@@ -1,17 +1,20 @@
-// A list with inline storage for one element, since most messages carry exactly one.
+// A list with inline storage for one element or a few numbers, since most messages carry no more.
 #pragma once
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <initializer_list>
+#include <iterator>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
 namespace broker::protocol {
 
 /// Contiguous; grows only at the end. Almost every request and response carries one topic with one
-/// partition, and then nothing is allocated; from two elements on it uses a std::vector. T: default
-/// constructible and movable. References stay valid until the list grows or moves.
+/// partition and its replicas, and then nothing is allocated; for more it uses a std::vector. T:
+/// default constructible and movable. References stay valid until the list grows or moves.
 template <class T>
 class List {
 public:
@@ -29,21 +32,20 @@ public:
 
     /// Appends a default element and returns it.
     T& add() {
-        if (is_inline() && inline_count_ == 0) {
-            inline_count_ = 1;
-            return first_;
+        if (is_inline() && inline_count_ < inline_max) {
+            return first_[inline_count_++];
         }
         return add_to_many();
     }
     void push_back(T element) { add() = std::move(element); }
     void clear() {
-        first_ = T{};
+        first_ = {};
         many_.clear();
         inline_count_ = 0;
     }
 
-    [[nodiscard]] T* data() { return is_inline() ? &first_ : many_.data(); }
-    [[nodiscard]] const T* data() const { return is_inline() ? &first_ : many_.data(); }
+    [[nodiscard]] T* data() { return is_inline() ? first_.data() : many_.data(); }
+    [[nodiscard]] const T* data() const { return is_inline() ? first_.data() : many_.data(); }
     [[nodiscard]] T* begin() { return data(); }
     [[nodiscard]] T* end() { return data() + size(); }
     [[nodiscard]] const T* begin() const { return data(); }
@@ -57,18 +59,20 @@ public:
     }
 
 private:
+    static constexpr std::size_t inline_max = std::is_integral_v<T> ? 6 : 1;
     [[nodiscard]] bool is_inline() const { return many_.empty(); }
     [[gnu::noinline]] T& add_to_many() {
         if (is_inline()) {
-            many_.reserve(4);
-            many_.push_back(std::exchange(first_, T{}));
+            many_.reserve(4 * inline_max);
+            std::move(first_.begin(), first_.end(), std::back_inserter(many_));
+            first_ = {};
             inline_count_ = 0;
         }
         return many_.emplace_back();
     }
 
     // Invariant: many_ is empty or holds every element; inline_count_ is 0 while it is not empty.
-    T first_{};  // Invariant: a default element while inline_count_ is 0.
+    std::array<T, inline_max> first_{};  // Invariant: default elements from inline_count_ on.
     std::size_t inline_count_ = 0;
     std::vector<T> many_;
 };

@@ -197,6 +197,22 @@ TEST_CASE("protocol: a list holds none, one inside, and more on the heap", "[pro
     CHECK(List<int>{1} != List<int>{});
 }
 
+TEST_CASE("protocol: a list keeps its elements when it moves to the heap", "[protocol]") {
+    List<int> numbers;
+    List<std::string> words;
+    std::vector<int> expected;
+    for (int i = 0; i < 30; ++i) {
+        numbers.push_back(i);
+        words.push_back(std::to_string(i));
+        expected.push_back(i);
+        CHECK(std::ranges::equal(numbers, expected));
+        CHECK(std::ranges::equal(words, expected, {},
+                                 [](const std::string& word) { return std::stoi(word); }));
+    }
+    numbers.clear();
+    CHECK(numbers.add() == 0);
+}
+
 TEST_CASE("protocol: FindCoordinator at every version", "[protocol]") {
     must_hold<FindCoordinatorRequest>(decode_find_coordinator_request);
     must_hold<FindCoordinatorResponse>(decode_find_coordinator_response);
