@@ -77,13 +77,14 @@ public:
         (void)scene;
         (void)host;
     }
-    /// A broker became the leader of a partition, after this began.
+    /// A broker became the leader of a partition after this began, if watches_leaders().
     virtual void on_leader(FaultScene& scene, std::uint32_t host, std::uint32_t partition) {
         (void)scene;
         (void)host;
         (void)partition;
     }
     [[nodiscard]] virtual bool watches_steps() const { return false; }
+    [[nodiscard]] virtual bool watches_leaders() const { return false; }
 
     /// Whether it stays active after begin(), until its time is over.
     [[nodiscard]] virtual bool lasting() const { return true; }

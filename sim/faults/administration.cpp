@@ -278,6 +278,7 @@ public:
             scene.effective = true;
         }
     }
+    [[nodiscard]] bool watches_leaders() const override { return true; }
     /// A leader may refuse, or lose leadership before it is done, so a missing effect proves
     /// nothing.
     [[nodiscard]] bool had_chance(const Element& element, std::uint64_t chances) const override {

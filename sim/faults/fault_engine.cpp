@@ -22,29 +22,16 @@ bool counts_operations(const Trigger& trigger) {
            (trigger.on == ArmOn::io_submit || trigger.on == ArmOn::io_done);
 }
 
-/// The kinds of work that a host has in flight. A long run has dozens of armed faults, which ask
-/// the same after every step.
-class WorkInFlight {
-public:
-    WorkInFlight(const ClusterView& cluster, std::uint32_t host) : cluster_{cluster}, host_{host} {}
-
-    bool has(ArmOn work) {
-        std::uint32_t const bit = 1U << static_cast<unsigned>(work);
-        if ((known_ & bit) == 0) {
-            known_ |= bit;
-            present_ = cluster_.in_flight(host_, work) ? present_ | bit : present_ & ~bit;
-        }
-        return (present_ & bit) != 0;
+StepWatcher armed_watcher(std::uint32_t number, const Element& element) {
+    StepWatcher watcher{.element = number};
+    if (!counts_operations(element.trigger)) {
+        watcher.waits_for = element.trigger.on;
     }
-    /// A fault has acted.
-    void forget() { known_ = 0; }
-
-private:
-    const ClusterView& cluster_;
-    std::uint32_t host_;
-    std::uint32_t known_ = 0;
-    std::uint32_t present_ = 0;
-};
+    if (element.target.kind == TargetKind::leader) {
+        watcher.leads = element.target.partition;
+    }
+    return watcher;
+}
 
 }  // namespace
 
@@ -60,6 +47,7 @@ std::string fault_text(const Element& element) {
 FaultEngine::FaultEngine(std::vector<Element> plan, const FaultLimits& limits, std::uint64_t seed,
                          const FaultReach& reach, Trace& trace)
     : seed_{seed}, limits_{limits}, reach_{reach}, trace_{trace} {
+    states_.reserve(plan.size());
     for (Element& element : plan) {
         if (element.age > Duration{}) {
             // If the time of the trigger is known, the image is taken this much earlier.
@@ -146,9 +134,7 @@ void FaultEngine::on_fire(std::uint32_t element) {
         for (std::uint32_t host = 0; host < reach_.cluster.brokers(); ++host) {
             state.io_before.push_back(io_count(state, host));
         }
-        const Trigger& armed = state.element.trigger;
-        watchers_.add(
-            {element, false, counts_operations(armed) ? std::nullopt : std::optional{armed.on}});
+        watchers_.add(armed_watcher(element, state.element));
         for (std::uint32_t host = 0; host < reach_.cluster.brokers(); ++host) {
             look(host);
         }
@@ -163,17 +149,16 @@ std::uint64_t FaultEngine::io_count(const ElementState& state, std::uint32_t hos
 }
 
 void FaultEngine::look(std::uint32_t host) {
-    WorkInFlight in_flight{reach_.cluster, host};
+    HostAnswers answers{reach_.cluster, host};
     watchers_.for_each([&](const StepWatcher& watcher) {
         if (watcher.is_active) {
             FaultScene scene = scene_of(watcher.element);
             states_[watcher.element].fault->on_step(scene, host);
             settle(scene);
-        } else if ((watcher.waits_for && !in_flight.has(*watcher.waits_for)) ||
-                   !try_armed(watcher.element, host)) {
+        } else if (!answers.fits(watcher) || !try_armed(watcher.element, host)) {
             return false;
         }
-        in_flight.forget();
+        answers.forget();
         return true;
     });
 }
@@ -186,9 +171,7 @@ bool FaultEngine::try_armed(std::uint32_t element, std::uint32_t host) {
     }
     // A role is resolved again each time; a drawn target is any broker with such work.
     const Target& target = state.element.target;
-    if (target.kind == TargetKind::leader && reach_.cluster.leader_of(target.partition) != host) {
-        return false;  // the usual case, which needs no list
-    }
+
     std::vector<std::uint32_t> hosts = target.kind == TargetKind::one
                                            ? std::vector{host}
                                            : finder(state.random, state.source).hosts(target);
@@ -336,6 +319,9 @@ void FaultEngine::fire(std::uint32_t element) {
     bool const looks_again = state.fault != nullptr;
     if (!looks_again) {
         state.fault = make_fault(state.element.kind);
+        if (state.fault->watches_leaders()) {
+            leader_watchers_.add(element);
+        }
     }
     if (trace_.observer() != nullptr &&
         !looks_again) {  // before it acts, while roles are still the targeted ones
@@ -345,10 +331,11 @@ void FaultEngine::fire(std::uint32_t element) {
     state.refusal.clear();
     // Active before it acts, because events that it causes at once may refer to it.
     state.active = true;
+    active_.add(element);
     bool const acted = state.fault->begin(scene);
     settle(scene);
     if (!acted) {
-        state.active = false;
+        deactivate(element);
         if (std::optional<Duration> const wait = state.fault->look_again(scene)) {
             // Less and less often, so that a fault whose time does not come costs few events.
             constexpr std::int64_t share = 32;
@@ -367,18 +354,23 @@ void FaultEngine::fire(std::uint32_t element) {
     }
     state.chances_before = chances_now(element);
     if (state.fault->watches_steps()) {
-        watchers_.add({element, true, std::nullopt});
+        watchers_.add({.element = element, .is_active = true});
     }
     std::uint32_t const host = state.hosts.empty() ? 0 : state.hosts.front();
     on_event("fault_started", host, 1, state.element.id);
     if (!state.fault->lasting()) {
         state.had_chance = state.fault->had_chance(state.element, 0);
         watchers_.remove(element);
-        state.active = false;
+        deactivate(element);
         end_at_once(element);
     } else if (state.element.lasts) {
         scene.end_in(*state.element.lasts);
     }
+}
+
+void FaultEngine::deactivate(std::uint32_t element) {
+    states_[element].active = false;
+    active_.remove(element);
 }
 
 void FaultEngine::end_at_once(std::uint32_t element) {
@@ -389,13 +381,16 @@ void FaultEngine::end_at_once(std::uint32_t element) {
 }
 
 void FaultEngine::on_leader(std::uint32_t host, std::uint32_t partition) {
-    for (std::uint32_t i = 0; i < states_.size(); ++i) {
-        if (states_[i].fault && states_[i].fate == ElementFate::fired) {
+    leader_watchers_.for_each([&](std::uint32_t i) {
+        if (states_[i].fate == ElementFate::fired) {
             FaultScene scene = scene_of(i);
             states_[i].fault->on_leader(scene, host, partition);
             settle(scene);
         }
-    }
+        if (states_[i].fate == ElementFate::effective) {
+            leader_watchers_.remove(i);
+        }
+    });
 }
 
 void FaultEngine::on_end(std::uint32_t element) {
@@ -419,7 +414,7 @@ void FaultEngine::finish(std::uint32_t element, Told told) {
     }
     state.had_chance = state.fault->had_chance(state.element, chances);
     watchers_.remove(element);
-    state.active = false;
+    deactivate(element);
     state.done = true;
     on_event("fault_ended", state.hosts.empty() ? 0 : state.hosts.front(), 1, state.element.id);
 }
@@ -430,10 +425,9 @@ std::uint64_t FaultEngine::chances_now(std::uint32_t element) {
 }
 
 void FaultEngine::on_host_down(std::uint32_t down) {
-    for (std::uint32_t i = 0; i < states_.size(); ++i) {
+    active_.for_each([&](std::uint32_t i) {
         const ElementState& state = states_[i];
-        if (state.active &&
-            std::find(state.hosts.begin(), state.hosts.end(), down) != state.hosts.end()) {
+        if (std::ranges::find(state.hosts, down) != state.hosts.end()) {
             states_[i].fault->on_host_down(scene_of(i), down);
         }
         bool const over =
@@ -443,17 +437,17 @@ void FaultEngine::on_host_down(std::uint32_t down) {
         if (over) {
             finish(i);
         }
-    }
+    });
 }
 
 bool FaultEngine::heal(const std::string& id) {
     bool ended = false;
-    for (std::uint32_t i = 0; i < states_.size(); ++i) {
-        if (states_[i].active && (id.empty() || states_[i].element.id == id)) {
+    active_.for_each([&](std::uint32_t i) {
+        if (id.empty() || states_[i].element.id == id) {
             finish(i);
             ended = true;
         }
-    }
+    });
     return ended;
 }
 

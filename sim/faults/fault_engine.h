@@ -13,6 +13,7 @@
 #include "scenarios/scenario.h"
 #include "sim/engine/trace.h"
 #include "sim/faults/active_fault.h"
+#include "sim/faults/element_set.h"
 #include "sim/faults/step_watchers.h"
 
 #include <cstdint>
@@ -103,6 +104,7 @@ private:
     void trigger(std::uint32_t element);
     void fire(std::uint32_t element);
     void end_at_once(std::uint32_t element);
+    void deactivate(std::uint32_t element);
     enum class Told : std::uint8_t { yes, no };
     void finish(std::uint32_t element, Told told = Told::yes);
     FaultScene scene_of(std::uint32_t element);
@@ -127,6 +129,8 @@ private:
     Time began_;
     bool running_ = false;
     StepWatchers watchers_;
+    ElementSet active_;
+    ElementSet leader_watchers_;            // their faults watch leaders, and may still take effect
     std::vector<std::uint32_t> listeners_;  // ascending: elements that a named event triggers
 };
 

@@ -51,6 +51,7 @@ public:
         bool const forced = std::find(forced_.begin(), forced_.end(), partition) != forced_.end();
         scene.effective = scene.effective || (left && forced);
     }
+    [[nodiscard]] bool watches_leaders() const override { return true; }
     /// The remaining voters may go down, too, before they elect a leader.
     [[nodiscard]] bool had_chance(const Element& element, std::uint64_t chances) const override {
         (void)element;

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "faults/fault.h"
+#include "sim/faults/cluster_view.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -15,8 +16,50 @@ namespace brokersim {
 
 struct StepWatcher {
     std::uint32_t element = 0;
-    bool is_active = false;          // a fault that watches steps; else an armed element
-    std::optional<ArmOn> waits_for;  // work in flight; none if it counts disk operations
+    bool is_active = false;              // a fault that watches steps; else an armed element
+    std::optional<ArmOn> waits_for;      // work in flight; none if it counts disk operations
+    std::optional<std::uint32_t> leads;  // the partition, if its leader is the target
+};
+
+/// What armed elements ask about a host after its step. Dozens ask the same, so it keeps the
+/// answers.
+class HostAnswers {
+public:
+    HostAnswers(const ClusterView& cluster, std::uint32_t host) : cluster_{cluster}, host_{host} {}
+
+    /// Whether the host has the work and the role that the armed element waits for.
+    bool fits(const StepWatcher& armed) {
+        return (!armed.waits_for || has(*armed.waits_for)) && (!armed.leads || leads(*armed.leads));
+    }
+    /// A fault has acted.
+    void forget() {
+        known_ = 0;
+        asked_partition_.reset();
+    }
+
+private:
+    bool has(ArmOn work) {
+        std::uint32_t const bit = 1U << static_cast<unsigned>(work);
+        if ((known_ & bit) == 0) {
+            known_ |= bit;
+            present_ = cluster_.in_flight(host_, work) ? present_ | bit : present_ & ~bit;
+        }
+        return (present_ & bit) != 0;
+    }
+    bool leads(std::uint32_t partition) {
+        if (asked_partition_ != partition) {
+            asked_partition_ = partition;
+            leads_ = cluster_.leader_of(partition) == host_;
+        }
+        return leads_;
+    }
+
+    const ClusterView& cluster_;
+    std::uint32_t host_;
+    std::uint32_t known_ = 0;  // bits of ArmOn
+    std::uint32_t present_ = 0;
+    std::optional<std::uint32_t> asked_partition_;
+    bool leads_ = false;  // that partition
 };
 
 class StepWatchers {

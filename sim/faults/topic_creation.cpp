@@ -43,6 +43,7 @@ public:
             std::find(partitions_.begin(), partitions_.end(), partition) != partitions_.end();
         scene.effective = scene.effective || mine;
     }
+    [[nodiscard]] bool watches_leaders() const override { return true; }
     /// A broker that accepted it may go down before another one knows of it.
     [[nodiscard]] bool had_chance(const Element& element, std::uint64_t chances) const override {
         (void)element;

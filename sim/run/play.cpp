@@ -84,7 +84,7 @@ RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& o
     result.drawn = config.drawn_values;
     result.checkpoints = trace.checkpoints();
     result.states = trace.states();
-    result.plan = config.plan;
+
     if (options.checks.invariants) {
         result.violations = world.violations().list();
         result.checks = world.violations().checks();
@@ -102,6 +102,7 @@ RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& o
     if (options.history_json != nullptr) {
         *options.history_json = reports::history_text(history);
     }
+    result.plan = std::move(config.plan);
     collect_faults(world.faults().elements(), result);
     collect_violated(result);
     collect_probes(scenario, config.tuning.raft.commit_before_own_sync, result);

@@ -18,6 +18,14 @@ namespace brokersim {
 using broker::LogIndex;
 using broker::PartitionId;
 
+namespace {
+
+bool plans(const RunConfig& config, FaultKind kind) {
+    return std::ranges::find(config.plan, kind, &Element::kind) != config.plan.end();
+}
+
+}  // namespace
+
 Disks::Disks(const Setting& setting, RunChecks& checks, Cluster& cluster, const TopicLives& lives,
              Processes& processes, FaultEngine& faults)
     : setting_{setting},
@@ -26,7 +34,9 @@ Disks::Disks(const Setting& setting, RunChecks& checks, Cluster& cluster, const 
       cluster_{cluster},
       lives_{lives},
       processes_{processes},
-      faults_{faults} {}
+      faults_{faults},
+      plans_lost_fsync_{plans(setting.config, FaultKind::lost_fsync)},
+      plans_sync_error_{plans(setting.config, FaultKind::sync_error)} {}
 
 VirtualDisk& Disks::disk(std::uint32_t host) {
     return *cluster_[host].disk;
@@ -217,13 +227,8 @@ void Disks::exceed_budget(const Host& host, DamageClass damage, std::string_view
 // Power losses and other disks
 
 bool Disks::syncs_may_lie(const DiskTraits& traits) const {
-    auto const plans = [this](FaultKind kind) {
-        const std::vector<Element>& plan = setting_.config.plan;
-        return std::any_of(plan.begin(), plan.end(),
-                           [=](const Element& element) { return element.kind == kind; });
-    };
-    return plans(FaultKind::lost_fsync) || traits.syncs_lie || !traits.atomic_sectors ||
-           (traits.sync_failure == SyncFailure::late && plans(FaultKind::sync_error));
+    return plans_lost_fsync_ || traits.syncs_lie || !traits.atomic_sectors ||
+           (traits.sync_failure == SyncFailure::late && plans_sync_error_);
 }
 
 void Disks::declare_taken(const Host& host) const {

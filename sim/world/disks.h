@@ -83,6 +83,8 @@ private:
     const TopicLives& lives_;
     Processes& processes_;
     FaultEngine& faults_;
+    bool plans_lost_fsync_;
+    bool plans_sync_error_;
 };
 
 }  // namespace brokersim
