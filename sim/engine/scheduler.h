@@ -88,6 +88,7 @@ private:
     static constexpr unsigned tie_shift = sequence_bits;  // 24 bits are left
     static constexpr Duration soon_within{20'000'000};
     static constexpr std::size_t soon_max = 24;
+    static constexpr Duration far_beyond{1'000'000'000};
 
     struct Item {
         Time at;
@@ -113,14 +114,26 @@ private:
         }
         *place = item;
     }
-    [[gnu::noinline]] void add_to_heap(Item item) {
-        heap_.push_back(item);
-        std::push_heap(heap_.begin(), heap_.end(), Later{});
+    [[gnu::noinline, gnu::flatten]] void add_to_heap(Item item) {
+        bool const is_far =
+            item.at - now_ > far_beyond && !heap_.empty() && Later{}(item, heap_.front());
+        add(is_far ? far_ : heap_, item);
     }
-    [[gnu::noinline]] Item take_from_heap() {
-        std::pop_heap(heap_.begin(), heap_.end(), Later{});
-        Item const item = heap_.back();
-        heap_.pop_back();
+    [[gnu::noinline, gnu::flatten]] Item take_from_heap() {
+        Item const item = take(heap_);
+        if (!far_.empty() && (heap_.empty() || Later{}(heap_.front(), far_.front()))) {
+            add(heap_, take(far_));
+        }
+        return item;
+    }
+    static void add(std::vector<Item>& heap, const Item& item) {
+        heap.push_back(item);
+        std::push_heap(heap.begin(), heap.end(), Later{});
+    }
+    static Item take(std::vector<Item>& heap) {
+        std::pop_heap(heap.begin(), heap.end(), Later{});
+        Item const item = heap.back();
+        heap.pop_back();
         return item;
     }
     [[nodiscard]] bool heap_is_next() const {
@@ -134,6 +147,9 @@ private:
     std::array<Item, soon_max> soon_{};  // the earliest is last
     std::size_t soon_count_ = 0;
     std::vector<Item> heap_;
+    // A plan schedules thousands of faults at once, which would make the heap of the timers deep.
+    // Invariant: none of these comes before the first item of heap_, which then exists.
+    std::vector<Item> far_;
     std::uint64_t sequence_ = 0;  // < 2^40 in any run
     std::uint64_t events_ = 0;
     Time now_;

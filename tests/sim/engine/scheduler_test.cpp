@@ -40,13 +40,13 @@ TEST_CASE("scheduler: work comes in order of time, and time moves with it", "[si
 }
 
 TEST_CASE("scheduler: near and distant work share one order", "[sim]") {
+    Duration const unit{GENERATE(1'000'000, 25'000'000, 200'000'000)};
     Scheduler scheduler{1};
     std::set<std::pair<Time, std::uint32_t>> expected;
     for (std::uint32_t i = 0; i < 5000 || !expected.empty(); ++i) {
         std::uint64_t const drawn = broker::mix64(i);
         if (i < 5000 && (expected.empty() || drawn % 7 < 4)) {
-            Time const at =
-                scheduler.now() + Duration{1'000'000} * static_cast<std::int64_t>(drawn % 50);
+            Time const at = scheduler.now() + unit * static_cast<std::int64_t>(drawn % 50);
             scheduler.push_in_order(at, Work{WorkKind::phase, i, 0, 0});
             expected.emplace(at, i);
         } else {
