@@ -1,6 +1,7 @@
 // From the bytes of a segment file to its frames.
 #include "sim/oracle/disk/segment.h"
 
+#include "broker_core/base/check.h"
 #include "sim/oracle/disk/folded_log.h"
 #include "sim/oracle/disk/intact_bytes.h"
 #include "sim/oracle/search_from_end.h"
@@ -23,6 +24,23 @@ auto first_from(Frames& frames, std::uint64_t offset) {
                                     [=](const Frame& frame) { return frame.offset < offset; });
 }
 
+/// bytes: begin with the frame, at this offset of its segment.
+Frame frame_of(const wal::FrameHeader& header, ByteSpan bytes, std::uint64_t offset, bool durable) {
+    std::uint64_t const end = wal::frame_end(offset, header);
+    CHECK(end <= UINT32_MAX);  // a segment has at most 1 GiB and one group
+    return {.offset = static_cast<std::uint32_t>(offset),
+            .end = static_cast<std::uint32_t>(end),
+            .index = header.index,
+            .term = header.term,
+            .frontier = header.frontier,
+            .payload_hash = payload_hash_of(bytes.subspan(wal::frame_header_bytes, header.length)),
+            .header_crc = header.header_crc,
+            .padding = static_cast<std::uint16_t>(end - offset - wal::frame_bytes(header.length)),
+            .truncate = (header.flags & wal::frame_truncate) != 0,
+            .control = (header.flags & wal::frame_control) != 0,
+            .durable = durable};
+}
+
 }  // namespace
 
 std::uint64_t Segment::known_at(std::uint64_t offset, bool durable) const {
@@ -38,7 +56,7 @@ std::uint64_t Segment::known_at(std::uint64_t offset, bool durable) const {
     }
     const Frame& before = *std::prev(behind);
     // A log writes nothing but the same bytes where a frame stands: after a full disk, once more.
-    bool const known = before.padded_from <= offset || !durable || before.durable;
+    bool const known = before.padded_from() <= offset || !durable || before.durable;
     return known && offset < before.end ? before.end - offset : 0;
 }
 
@@ -79,7 +97,7 @@ std::uint64_t Segment::parse(std::uint64_t offset, ByteSpan data, bool durable) 
         auto const place = first_from(frames, start);
         bool const is_known = place != frames.end() && place->offset == start;
         // A sync reports the bytes of a write again, whose checksums were verified then.
-        if (durable && is_known && place->padded_from - start <= rest.size() &&
+        if (durable && is_known && place->padded_from() - start <= rest.size() &&
             broker::load_le<std::uint32_t>(rest.data()) == place->header_crc) {
             place->durable = true;
             at = place->end;
@@ -95,20 +113,12 @@ std::uint64_t Segment::parse(std::uint64_t offset, ByteSpan data, bool durable) 
             place->durable = place->durable || durable;
             continue;
         }
-        Frame frame;
-        frame.offset = start;
-        frame.end = at;
-        frame.padded_from = start + wal::frame_bytes(frame_header->length);
-        frame.header_crc = frame_header->header_crc;
-        frame.index = frame_header->index;
-        frame.term = frame_header->term;
-        frame.frontier = frame_header->frontier;
-        frame.truncate = (frame_header->flags & wal::frame_truncate) != 0;
-        frame.control = (frame_header->flags & wal::frame_control) != 0;
-        frame.payload_hash =
-            payload_hash_of(rest.subspan(wal::frame_header_bytes, frame_header->length));
-        frame.durable = durable;
-        frames.insert(place, frame);
+        Frame const frame = frame_of(*frame_header, rest, start, durable);
+        if (place == frames.end()) {
+            frames.push_back(frame);
+        } else {
+            frames.insert(place, frame);
+        }
     }
     return at;
 }

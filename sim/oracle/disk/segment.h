@@ -13,19 +13,21 @@ namespace brokersim {
 
 using broker::ByteSpan;
 
-/// One frame, at its place in the segment.
+/// One frame, at its place in the segment. A run keeps one for each entry on each disk.
 struct Frame {
-    std::uint64_t offset = 0;
-    std::uint64_t end = 0;
-    std::uint64_t padded_from = 0;
+    std::uint32_t offset = 0;
+    std::uint32_t end = 0;
     broker::LogIndex index;
     broker::Term term;
     broker::WalPosition frontier;
     std::uint64_t payload_hash = 0;
     std::uint32_t header_crc = 0;
-    bool truncate = false;
-    bool control = false;
-    bool durable = false;
+    std::uint16_t padding = 0;  // bytes before `end`
+    bool truncate : 1 = false;
+    bool control : 1 = false;
+    bool durable : 1 = false;
+
+    [[nodiscard]] std::uint64_t padded_from() const { return end - padding; }
 };
 
 struct Segment {

@@ -59,9 +59,10 @@ std::optional<ProducerOrder::Disorder> ProducerOrder::commit(broker::LogIndex in
     std::vector<Producer>& steps = producers_[batch.producer];
     bool const fresh = steps.empty();
     Producer const before = fresh ? Producer{} : steps.back();
-    steps.push_back(Producer{index, batch.epoch,
-                             (std::int64_t{batch.first_sequence} + batch.records) % sequences,
-                             clock_ms_});
+    steps.push_back(Producer{
+        index, batch.epoch,
+        static_cast<std::int32_t>((std::int64_t{batch.first_sequence} + batch.records) % sequences),
+        clock_ms_});
     bool const begins = batch.first_sequence == 0;
     // An earlier batch expired it. This one does not: it is a use of its producer.
     bool const expired = !fresh && clock_before_ms - before.last_use_ms >= idle_limit_ms_;

@@ -60,7 +60,7 @@ private:
     struct Producer {
         broker::LogIndex index;  // of the batch
         std::int16_t epoch = 0;
-        std::int64_t next = 0;         // sequence of the record that must come next
+        std::int32_t next = 0;         // sequence of the record that must come next
         std::int64_t last_use_ms = 0;  // the producer clock at its last batch
     };
 

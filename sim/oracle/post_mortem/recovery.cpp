@@ -33,8 +33,9 @@ Mechanisms misread_log(const Evidence& evidence, const Scene& scene, const Breac
             return {Mechanism::entries_before_term};
         }
         for (const Segment& segment : evidence.truth.files(scene.number, info.id).segments) {
-            has_truncation =
-                has_truncation || std::ranges::any_of(segment.frames, &Frame::truncate);
+            has_truncation = has_truncation ||
+                             std::ranges::any_of(segment.frames,
+                                                 [](const Frame& frame) { return frame.truncate; });
         }
     }
     // An entry that no broker ever had can only come from a torn write.

@@ -18,8 +18,8 @@ ReplicaFiles files_with(std::initializer_list<int> frames) {
     std::uint64_t at = broker::wal::segment_header_bytes;
     for (int const index : frames) {
         Frame frame;
-        frame.offset = at;
-        frame.end = at + frame_length;
+        frame.offset = static_cast<std::uint32_t>(at);
+        frame.end = static_cast<std::uint32_t>(at + frame_length);
         frame.index = LogIndex{static_cast<std::uint64_t>(std::abs(index))};
         frame.truncate = index < 0;
         segment.frames.push_back(frame);
