@@ -43,8 +43,10 @@ void Directory::lead(std::uint32_t inode) {
 }
 
 void Directory::link(Names& names, const std::string& name, std::uint32_t inode) {
-    unlink(names, name);
-    names[name] = inode;
+    auto const [at, is_new] = names.try_emplace(name, inode);
+    if (!is_new) {
+        --leads_[std::exchange(at->second, inode)];
+    }
     lead(inode);
     watcher_.linked(node_, inode, name, &names == &durable_);
 }

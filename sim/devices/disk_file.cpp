@@ -35,10 +35,10 @@ void FileBytes::apply(const FileChange& change) {
 }
 
 Bytes FileBytes::part(std::uint64_t offset, std::uint64_t length) const {
-    ByteSpan const rest = written.span().subspan(std::min(offset, written.size()));
+    std::uint64_t const begin = std::min(offset, written.size());
     Bytes bytes;
     bytes.reserve(length);
-    broker::append(bytes, rest.first(std::min(length, rest.size())));
+    written.copy(begin, std::min(length, written.size() - begin), bytes);
     bytes.resize(length);
     return bytes;
 }

@@ -68,6 +68,7 @@ VirtualDisk::VirtualDisk(std::uint64_t seed, std::uint32_t node, DiskTimer& time
 
 std::vector<std::string> VirtualDisk::list() {
     std::vector<std::string> names;
+    names.reserve(files_.names().size());
     for (const auto& [name, inode] : files_.names()) {
         names.push_back(name);
     }

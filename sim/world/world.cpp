@@ -16,6 +16,7 @@ namespace {
 
 constexpr Duration look_every{25'000'000};                 // while settling and draining
 constexpr std::uint64_t livelock_check_every = 1U << 17U;  // events
+constexpr std::uint64_t pack_files_every = 1U << 16U;      // events
 
 /// The disks that the cluster is formed with.
 std::vector<broker::DiskUuid> disks_of(const RunConfig& config) {
@@ -72,6 +73,9 @@ void World::run() {
             hung_ = !cut_off_;
             finish();
             break;
+        }
+        if (events % pack_files_every == 0) {
+            pack_closed_files(parts_.cluster.hosts());
         }
         next_event();
         if (!parts_.processes.start_failure().empty() && phase_ != Phase::done) {

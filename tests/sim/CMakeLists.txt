@@ -3,7 +3,7 @@ brokersim_test(test_sim
             clients/payload_test.cpp devices/directory_test.cpp devices/disk_damage_test.cpp
             devices/disk_errors_test.cpp devices/disk_operations_test.cpp
             devices/disk_profiles_test.cpp devices/link_faults_test.cpp devices/links_test.cpp
-            devices/open_files_test.cpp devices/owed_errors_test.cpp
+            devices/open_files_test.cpp devices/owed_errors_test.cpp devices/packed_files_test.cpp
             devices/power_loss_test.cpp devices/shared_bytes_test.cpp devices/virtual_disk_test.cpp
             devices/virtual_network_test.cpp engine/holds_test.cpp engine/host_clock_test.cpp
             engine/metrics_test.cpp engine/scheduler_test.cpp engine/strengths_test.cpp
