@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <memory>
+#include <span>
 #include <utility>
 
 namespace broker {
@@ -41,12 +42,12 @@ public:
     [[nodiscard]] const T* begin() const { return begin_; }
     [[nodiscard]] T* end() { return end_; }
     [[nodiscard]] const T* end() const { return end_; }
-    [[nodiscard]] T& operator[](std::size_t position) { return begin_[position]; }
-    [[nodiscard]] const T& operator[](std::size_t position) const { return begin_[position]; }
-    [[nodiscard]] T& front() { return *begin_; }
-    [[nodiscard]] const T& front() const { return *begin_; }
-    [[nodiscard]] T& back() { return end_[-1]; }
-    [[nodiscard]] const T& back() const { return end_[-1]; }
+    [[nodiscard]] T& operator[](std::size_t position) { return items()[position]; }
+    [[nodiscard]] const T& operator[](std::size_t position) const { return items()[position]; }
+    [[nodiscard]] T& front() { return items().front(); }
+    [[nodiscard]] const T& front() const { return items().front(); }
+    [[nodiscard]] T& back() { return items().back(); }
+    [[nodiscard]] const T& back() const { return items().back(); }
 
     template <class... Arguments>
     T& emplace_back(Arguments&&... arguments) {
@@ -67,9 +68,15 @@ public:
         }
     }
     /// Requires !empty().
-    void pop_front() { std::destroy_at(begin_++); }
+    void pop_front() {
+        std::destroy_at(&front());
+        ++begin_;
+    }
     /// Requires !empty().
-    void pop_back() { std::destroy_at(--end_); }
+    void pop_back() {
+        std::destroy_at(&back());
+        --end_;
+    }
     /// Requires that `from` and `to` are a range of this queue.
     void erase(T* from, T* to) {
         if (from != to) {
@@ -97,6 +104,9 @@ public:
     }
 
 private:
+    /// Builds with the assertions of the library check each access to it.
+    [[nodiscard]] std::span<T> items() const { return {begin_, end_}; }
+
     static constexpr std::size_t capacity_min = 4;
 
     [[nodiscard]] std::size_t capacity() const {
