@@ -102,7 +102,7 @@ RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& o
     if (options.history_json != nullptr) {
         *options.history_json = reports::history_text(history);
     }
-    result.plan = std::move(config.plan);
+
     collect_faults(world.faults().elements(), result);
     collect_violated(result);
     collect_probes(scenario, config.tuning.raft.commit_before_own_sync, result);
@@ -122,6 +122,7 @@ RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& o
     decide(result,
            Ending{drained, balanced, hung, partitions > 0 && result.excuses.size() == partitions});
     collect_symptoms(world.violations(), hung, result);
+    result.plan = std::move(config.plan);  // last, since the world refers to it
     return result;
 }
 

@@ -23,7 +23,7 @@ namespace brokersim {
 
 class World final : private EventHandler {
 public:
-    /// What `intervention` points to must stay valid during the run.
+    /// `config`, and what `intervention` points to, must stay valid during the run.
     World(const RunConfig& config, const Checks& checks, Trace& trace,
           const Intervention& intervention = {});
 
@@ -58,7 +58,7 @@ private:
     template <class Visit>
     void for_each_replica(Visit visit);
 
-    RunConfig config_;
+    const RunConfig& config_;
     broker::Topics topics_;
     Phase phase_ = Phase::warm_up;
     Trace& trace_;
