@@ -9,29 +9,13 @@ namespace brokersim::reports {
 
 namespace {
 
-constexpr std::array rules{lost_acked,
-                           duplicate,
-                           aborted_read,
-                           phantom,
-                           wrong_partition,
-                           read_before_send,
-                           corrupt_record,
-                           inconsistent_offset,
-                           ack_offset_mismatch,
-                           realtime_reorder,
-                           producer_reorder,
-                           poll_nonmonotonic_and_skip,
-                           offset_gap,
-                           read_then_lost,
-                           read_above_hw,
-                           hw_regression,
-                           hw_ahead,
-                           ack_before_durable,
-                           replica_divergence,
-                           committed_truncated,
-                           torn_batch,
-                           acked_after_deletion};
-static_assert(rules.size() == anomaly_count - 1);  // two of them share a function
+constexpr std::array rules{lost_acked,       duplicate,           aborted_read,
+                           phantom,          wrong_partition,     read_before_send,
+                           corrupt_record,   inconsistent_offset, ack_offset_mismatch,
+                           realtime_reorder, producer_reorder,    poll_nonmonotonic_and_skip,
+                           offset_gap,       read_then_lost,      read_above_hw,
+                           broker_rules,     torn_batch,          acked_after_deletion};
+static_assert(rules.size() == anomaly_count - 5);  // 12 and 13 share a function, as 17 to 21 do
 
 constexpr std::array notes{duplicate_allowed, recovered,      lost_excused, unseen,
                            removed,           rewind_allowed, gap_allowed};

@@ -1,189 +1,235 @@
-// Rules 19 to 21: what brokers had stored when acks were sent, what they truncated, and their final
-// logs.
+// Rules 17 to 21 in one walk over the ops: the high watermarks that brokers showed, what they had
+// stored at that time or when they sent an ack, and what they truncated.
+#include "reports/exposed.h"
 #include "reports/judge_rules.h"
 #include "reports/node_ends.h"
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
 namespace brokersim::reports {
-
-/// Rule 19: ACKED with acks "all" and a known offset a, although from inv to the completion fewer
-/// than required_acks brokers ever had a log end above a.
-void ack_before_durable(const Tables& tables, Findings& findings) {
-    const History& history = tables.history;
-    if (!history.config.realtime || tables.facts.empty()) {
-        return;
-    }
-    NodeEnds ends{tables};
-    auto const check = [&](const Message& message, const Send& send) {
-        if (message.acked == absent || !ends.any(message.key) ||
-            tables.keys[message.key].budget_before(send.completed)) {
-            return;
-        }
-        findings.look(Code::ack_before_durable);
-        std::int64_t const have = ends.count_having_held(message.key, message.acked, send.invoked);
-        if (have < history.config.required_acks) {
-            findings.add(Code::ack_before_durable,
-                         {findings.key(message.key), findings.value("value", message.value),
-                          Findings::number("offset", message.acked), Findings::number("have", have),
-                          Findings::number("need", history.config.required_acks)});
-        }
-    };
-    for (std::uint32_t position = 0; position < history.ops().size(); ++position) {
-        const History::Op& op = history.ops()[position];
-        if (op.kind == OpKind::leo) {
-            ends.on_leo(op.key, history.fact_of(op), position);
-        } else if (op.kind == OpKind::send && op.type == OpType::ok && op.count != 0) {
-            const SendMop& mop = history.sends(op).front();
-            const Message& first = tables.pairing.messages[tables.pairing.find(mop.key, mop.value)];
-            const Send& send = tables.pairing.sends[first.send];
-            if (send.status == Status::acked && send.acks == Acks::all) {
-                for (std::uint32_t i = 0; i < send.message_count; ++i) {
-                    check(tables.pairing.messages[send.first_message + i], send);
-                }
-            }
-        }
-    }
-}
-
-namespace {
-
-struct Dump {
-    std::uint32_t node;
-    std::int64_t start;
-    std::int64_t hw;
-    std::vector<ReplicaEntry> entries;  // ascending
-};
-
-/// Offsets of [from, to) at which the two dumps have different entries, or only one has an entry.
-std::vector<std::int64_t> differences(const Dump& left, const Dump& right) {
-    std::int64_t const from = std::max(left.start, right.start);
-    std::int64_t const to = std::min(left.hw, right.hw);
-    auto const begin_of = [from](const Dump& dump) {
-        return std::lower_bound(
-            dump.entries.begin(), dump.entries.end(), from,
-            [](const ReplicaEntry& entry, std::int64_t wanted) { return entry.offset < wanted; });
-    };
-    auto const end_of_offset = [](const Dump& dump, auto begin) {
-        auto end = begin;
-        while (end != dump.entries.end() && end->offset == begin->offset) {
-            ++end;
-        }
-        return end;
-    };
-    std::vector<std::int64_t> offsets;
-    auto l = begin_of(left);
-    auto r = begin_of(right);
-    while (true) {
-        bool const more_left = l != left.entries.end() && l->offset < to;
-        bool const more_right = r != right.entries.end() && r->offset < to;
-        if (!more_left && !more_right) {
-            return offsets;
-        }
-        if (!more_right || (more_left && l->offset < r->offset)) {
-            offsets.push_back(l->offset);
-            l = end_of_offset(left, l);
-        } else if (!more_left || r->offset < l->offset) {
-            offsets.push_back(r->offset);
-            r = end_of_offset(right, r);
-        } else {
-            auto const l_end = end_of_offset(left, l);
-            auto const r_end = end_of_offset(right, r);
-            if (!std::equal(l, l_end, r, r_end)) {
-                offsets.push_back(l->offset);
-            }
-            l = l_end;
-            r = r_end;
-        }
-    }
-}
-
-}  // namespace
-
-/// Rule 20: two final logs differ in (epoch, value) at an offset in [larger start, smaller hw), or
-/// one lacks it. Off for keys with a budget_exceeded.
-void replica_divergence(const Tables& tables, Findings& findings) {
-    const History& history = tables.history;
-    std::map<KeyId, std::map<std::uint32_t, Dump>> dumps;  // by broker; the last dump counts
-    for (std::uint32_t const position : tables.dumps) {
-        const History::Op& op = history.ops()[position];
-        if (tables.keys[op.key].first_budget != none) {
-            continue;
-        }
-        const History::Fact& fact = history.fact_of(op);
-        auto const entries = history.entries(op);
-        Dump dump{fact.node, fact.first, fact.second, {entries.begin(), entries.end()}};
-        if (!std::is_sorted(dump.entries.begin(), dump.entries.end())) {
-            std::sort(dump.entries.begin(), dump.entries.end());
-        }
-        dumps[op.key].insert_or_assign(fact.node, std::move(dump));
-    }
-    for (const auto& [key, by_node] : dumps) {
-        for (auto left = by_node.begin(); left != by_node.end(); ++left) {
-            for (auto right = std::next(left); right != by_node.end(); ++right) {
-                findings.look(Code::replica_divergence);
-                for (std::int64_t const offset : differences(left->second, right->second)) {
-                    findings.add(Code::replica_divergence,
-                                 {findings.key(key), Findings::number("offset", offset),
-                                  Findings::numbers("nodes", {left->first, right->first})});
-                }
-            }
-        }
-    }
-}
 
 namespace {
 
 /// What one broker showed and stored of one key.
 struct Held {
+    std::uint32_t node;
+    const std::uint32_t* disk_losses;  // of the broker, so far
+    std::uint32_t shown_in_life = 0;   // number of disk losses before `shown`
+    std::int64_t shown = absent;       // largest HW since the disk was last lost
     std::int64_t flushed = absent;
-    std::int64_t shown = absent;      // largest HW since the disk was last lost
-    std::uint32_t shown_in_life = 0;  // number of disk losses before it was shown
+};
+
+struct BrokersOfKey {
+    Exposed exposed;
+    NodeEnds ends;
+    std::vector<Held> held;
+    bool over_budget = false;  // a budget_exceeded came before: rules 18, 19 and 21 are off
+};
+
+class BrokerWalk {
+public:
+    BrokerWalk(const History& history, Findings& findings)
+        : history_{history},
+          findings_{findings},
+          keys_(history.names.key_count()),
+          open_polls_(history.names.process_count(), none) {}
+
+    void run(std::span<const QuorumAck> acks) {
+        std::span const ops{history_.ops()};
+        bool const realtime = history_.config.realtime;
+        auto ack = acks.begin();
+        std::vector<std::uint32_t> dumps;
+        for (std::uint32_t position = 0; position < ops.size(); ++position) {
+            const History::Op& op = ops[position];
+            if (op.kind == OpKind::send) {
+                if (realtime && ack != acks.end() && ack->completed == position) {
+                    ack_before_durable(op, (ack++)->invoked);
+                }
+            } else if (op.kind == OpKind::replica) {
+                dumps.push_back(position);
+            } else if (op.kind == OpKind::budget_exceeded) {
+                on_budget_exceeded(op);
+            } else if (realtime) {
+                on_timed_op(op, position);
+            }
+        }
+        std::erase_if(dumps, [&](std::uint32_t dump) { return keys_[ops[dump].key].over_budget; });
+        replica_divergence(history_, dumps, findings_);
+    }
+
+private:
+    void on_timed_op(const History::Op& op, std::uint32_t position) {
+        if (op.kind == OpKind::leo) {
+            const History::Fact& fact = history_.fact_of(op);
+            bool const flushed = history_.config.durable == DurableEnd::flushed;
+            keys_[op.key].ends.on_leo(fact.node, flushed ? fact.second : fact.first, position);
+            committed_truncated(op.key, fact);
+        } else if (op.kind == OpKind::poll) {
+            on_poll(op, position);
+        } else if (op.kind == OpKind::hw) {
+            const History::Fact& fact = history_.fact_of(op);
+            hw_ahead(op.key, fact);
+            hw_regression(op.key, {position, position, fact.epoch, fact.first});
+            Held& held = held_by(op.key, fact.node);
+            held.shown = std::max(held.shown, fact.first);
+        } else if (op.kind == OpKind::drain) {
+            const History::StoredDrain& drain = history_.drain_of(op);
+            if (drain.source != DrainSource::oracle) {  // else no broker showed it
+                hw_regression(op.key, {position, position, drain.epoch, drain.hw});
+            }
+        } else if (op.kind == OpKind::crash &&
+                   (op.disk == Disk::wiped || op.disk == Disk::damaged)) {
+            ++disk_losses_[history_.fact_of(op).node];
+        }
+    }
+
+    void on_poll(const History::Op& op, std::uint32_t position) {
+        std::uint32_t& open = open_polls_[op.process];
+        if (op.type == OpType::invoke) {
+            open = position;
+            return;
+        }
+        std::uint32_t const invoked = std::min(std::exchange(open, none), position);
+        for (const History::StoredPart& part : history_.parts(op)) {
+            if (part.hw != absent) {
+                hw_regression(part.key, {invoked, position, part.epoch, part.hw});
+            }
+        }
+    }
+
+    void on_budget_exceeded(const History::Op& op) {
+        if (!history_.excuses(op)) {
+            return;
+        }
+        std::span const all{keys_};
+        for (BrokersOfKey& key : op.key == no_key ? all : all.subspan(op.key, 1)) {
+            key.exposed.forget();
+            key.over_budget = true;
+        }
+    }
+
+    Held& held_by(KeyId key, std::uint32_t node) {
+        std::vector<Held>& all = keys_[key].held;
+        for (Held& held : all) {
+            if (held.node != node) {
+                continue;
+            }
+            if (std::exchange(held.shown_in_life, *held.disk_losses) != *held.disk_losses) {
+                held.shown = absent;
+            }
+            return held;
+        }
+        const std::uint32_t& losses = disk_losses_[node];
+        return all.emplace_back(Held{node, &losses, losses});
+    }
+
+    struct Shown {
+        std::uint32_t asked;  // position of the request
+        std::uint32_t position;
+        std::int64_t epoch;
+        std::int64_t hw;
+    };
+
+    /// Rule 17: a shown high watermark below the largest one that was shown before it (for a poll:
+    /// before its inv) in the same or an earlier epoch. Starts again after a budget_exceeded on the
+    /// key.
+    void hw_regression(KeyId key, Shown shown) {
+        Exposed& exposed = keys_[key].exposed;
+        findings_.look(Code::hw_regression);
+        std::int64_t const from =
+            shown.hw < exposed.maximum() ? exposed.largest(shown.asked, shown.epoch) : absent;
+        if (shown.hw < from) {
+            findings_.add(Code::hw_regression, {findings_.key(key), Findings::number("from", from),
+                                                Findings::number("to", shown.hw)});
+        }
+        exposed.show(shown.position, shown.epoch, shown.hw);
+    }
+
+    /// Rule 18: an hw op above every high watermark shown before for the key, while fewer than
+    /// required_acks brokers have a log end that reaches it.
+    void hw_ahead(KeyId id, const History::Fact& fact) {
+        const BrokersOfKey& key = keys_[id];
+        if (fact.first <= key.exposed.maximum() || !key.ends.any() || key.over_budget) {
+            return;
+        }
+        findings_.look(Code::hw_ahead);
+        std::int64_t const have = key.ends.count_reaching(fact.first);
+        if (have < history_.config.required_acks) {
+            findings_.add(Code::hw_ahead,
+                          {findings_.key(id), Findings::number("node", fact.node),
+                           Findings::number("hw", fact.first), Findings::number("have", have),
+                           Findings::number("need", history_.config.required_acks)});
+        }
+    }
+
+    /// Rule 19: ACKED with acks "all" and a known offset a, although from inv to the completion
+    /// fewer than required_acks brokers ever had a log end above a.
+    void ack_before_durable(const History::Op& op, std::uint32_t invoked) {
+        for (const SendMop& mop : history_.sends(op)) {
+            const BrokersOfKey& key = keys_[mop.key];
+            if (mop.offset == absent || !key.ends.any() || key.over_budget) {
+                continue;
+            }
+            findings_.look(Code::ack_before_durable);
+            std::int64_t const have = key.ends.count_having_held(mop.offset, invoked);
+            if (have < history_.config.required_acks) {
+                findings_.add(
+                    Code::ack_before_durable,
+                    {findings_.key(mop.key), findings_.value("value", mop.value),
+                     Findings::number("offset", mop.offset), Findings::number("have", have),
+                     Findings::number("need", history_.config.required_acks)});
+            }
+        }
+    }
+
+    /// Rule 21: a leo op whose flushed end is below both the broker's previous flushed end and the
+    /// largest high watermark that it showed for the key since its disk was last wiped or damaged.
+    void committed_truncated(KeyId key, const History::Fact& fact) {
+        Held& held = held_by(key, fact.node);
+        std::int64_t const from = std::min(std::exchange(held.flushed, fact.second), held.shown);
+        if (from == absent || keys_[key].over_budget) {
+            return;
+        }
+        findings_.look(Code::committed_truncated);
+        if (fact.second < from) {
+            findings_.add(Code::committed_truncated,
+                          {findings_.key(key), Findings::number("node", fact.node),
+                           Findings::number("from", from), Findings::number("to", fact.second)});
+        }
+    }
+
+    const History& history_;
+    Findings& findings_;
+    std::vector<BrokersOfKey> keys_;
+    std::vector<std::uint32_t> open_polls_;               // by process: its invocation, or none
+    std::map<std::uint32_t, std::uint32_t> disk_losses_;  // by broker
 };
 
 }  // namespace
 
-/// Rule 21: a leo op whose flushed end is below both the broker's previous flushed end and the
-/// largest high watermark that it showed for the key since its disk was last wiped or damaged.
-void committed_truncated(const Tables& tables, Findings& findings) {
+void judge_brokers(const History& history, std::span<const QuorumAck> acks, Findings& findings) {
+    BrokerWalk{history, findings}.run(acks);
+}
+
+void broker_rules(const Tables& tables, Findings& findings) {
     const History& history = tables.history;
-    if (!history.config.realtime) {
-        return;
-    }
-    std::map<std::pair<KeyId, std::uint32_t>, Held> held;
-    std::map<std::uint32_t, std::uint32_t> lives;  // number of disk losses, by broker
-    for (std::uint32_t const position : tables.facts) {
+    std::vector<QuorumAck> acks;
+    for (std::uint32_t position = 0; tables.has_log_ends && position < history.ops().size();
+         ++position) {
         const History::Op& op = history.ops()[position];
-        const History::Fact& fact = history.fact_of(op);
-        if (op.kind == OpKind::crash) {
-            lives[fact.node] += op.disk == Disk::wiped || op.disk == Disk::damaged ? 1U : 0U;
+        if (op.kind != OpKind::send || op.type != OpType::ok || op.count == 0) {
             continue;
         }
-        if (op.kind != OpKind::hw && op.kind != OpKind::leo) {
-            continue;
+        const SendMop& mop = history.sends(op).front();
+        const Send& send =
+            *tables.send_of(tables.pairing.messages[tables.pairing.find(mop.key, mop.value)]);
+        if (send.status == Status::acked && send.acks == Acks::all) {
+            push_large(acks, {send.invoked, position});
         }
-        Held& node = held[{op.key, fact.node}];
-        if (node.shown_in_life != lives[fact.node]) {
-            node.shown = absent;
-            node.shown_in_life = lives[fact.node];
-        }
-        if (op.kind == OpKind::hw) {
-            node.shown = std::max(node.shown, fact.first);
-            continue;
-        }
-        std::int64_t const from = std::min(node.flushed, node.shown);
-        bool const off = tables.keys[op.key].budget_before(position);
-        if (node.flushed != absent && node.shown != absent && !off) {
-            findings.look(Code::committed_truncated);
-            if (fact.second < from) {
-                findings.add(Code::committed_truncated,
-                             {findings.key(op.key), Findings::number("node", fact.node),
-                              Findings::number("from", from), Findings::number("to", fact.second)});
-            }
-        }
-        node.flushed = fact.second;
     }
+    judge_brokers(history, acks, findings);
 }
 
 }  // namespace brokersim::reports

@@ -7,6 +7,7 @@
 #include <array>
 #include <initializer_list>
 #include <optional>
+#include <span>
 #include <vector>
 
 namespace brokersim::reports {
@@ -72,12 +73,19 @@ void producer_reorder(const Tables& tables, Findings& findings);
 /// Rules 12 and 13 share one walk over the positions of consumers.
 void poll_nonmonotonic_and_skip(const Tables& tables, Findings& findings);
 
-// judge_watermarks.cpp, judge_nodes.cpp: what brokers showed and stored.
-void hw_regression(const Tables& tables, Findings& findings);
-void hw_ahead(const Tables& tables, Findings& findings);
-void ack_before_durable(const Tables& tables, Findings& findings);
-void replica_divergence(const Tables& tables, Findings& findings);
-void committed_truncated(const Tables& tables, Findings& findings);
+// judge_nodes.cpp, judge_replicas.cpp: what brokers showed and stored. These rules need no tables.
+/// The ops of an ACKED send with acks "all".
+struct QuorumAck {
+    std::uint32_t invoked;  // or none
+    std::uint32_t completed;
+};
+/// Rules 17 to 21. acks: in the order of `completed`; those before the first leo op may be missing.
+void judge_brokers(const History& history, std::span<const QuorumAck> acks, Findings& findings);
+/// The same, with the acks of the tables.
+void broker_rules(const Tables& tables, Findings& findings);
+/// positions: of the replica ops of keys without a budget_exceeded.
+void replica_divergence(const History& history, std::span<const std::uint32_t> positions,
+                        Findings& findings);
 
 // judge_notes.cpp
 void duplicate_allowed(const Tables& tables, Findings& findings);

@@ -129,7 +129,6 @@ void Tables::scan_poll(const History::Op& op) {
                 break;
             case OpKind::crash:
                 last_crash_ = position;
-                facts.push_back(position);
                 break;
             case OpKind::budget_exceeded: {
                 name_key(op.key);
@@ -140,17 +139,13 @@ void Tables::scan_poll(const History::Op& op) {
                 std::uint32_t& first = all ? first_budget_all_ : keys[op.key].first_budget;
                 first = std::min(first, position);
                 (all ? last_budget_all_ : keys[op.key].last_budget) = position;
-                facts.push_back(position);
                 break;
             }
             case OpKind::hw:
             case OpKind::leo:
-                keys[op.key].named = true;
-                facts.push_back(position);
-                break;
             case OpKind::replica:
                 keys[op.key].named = true;
-                dumps.push_back(position);
+                has_log_ends |= op.kind == OpKind::leo;
                 break;
             case OpKind::deleted:
                 keys[op.key].named = true;

@@ -68,10 +68,6 @@ struct KeyTable {
     [[nodiscard]] bool budget_after(std::uint32_t position) const {
         return last_budget != none && last_budget > position;
     }
-    /// Whether one came before `position`; then rules 18, 19 and 21 are off.
-    [[nodiscard]] bool budget_before(std::uint32_t position) const {
-        return first_budget < position;
-    }
 };
 
 struct CompletedPoll {
@@ -91,11 +87,10 @@ public:
     std::vector<KeyTable> keys;
     std::vector<Sighting> sightings;  // the first one of each slot, then the further ones
     std::vector<CompletedPoll> polls;
-    std::vector<std::uint32_t> facts;    // positions of hw, leo, crash, budget_exceeded ops
     std::vector<std::uint32_t> assigns;  // positions of assign and subscribe ops
-    std::vector<std::uint32_t> dumps;    // positions of replica ops
     std::vector<std::uint32_t> corrupt;  // slots listed as corrupt, each once
     std::int64_t ignored = 0;            // ops that no rule uses
+    bool has_log_ends = false;           // there is a leo op
 
     /// Nearly every message is ordinary: ACKED with an offset, read there and nowhere else, in the
     /// drain if its key has one, with no other flag but `excused`, not counted (J15), and of a key

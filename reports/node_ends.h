@@ -1,8 +1,9 @@
-// NodeEnds: the log ends of brokers during a walk over the history, both the current ones and those
-// before they fell (rules 18 and 19). An end stays valid across crashes until a leo op changes it.
+// NodeEnds: the log ends of the brokers of one key during a walk over the history, both the current
+// ones and those before they fell (rules 18 and 19). An end stays valid across crashes until a leo
+// op changes it.
 #pragma once
 
-#include "reports/judge_tables.h"
+#include "reports/pairing.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -12,13 +13,8 @@ namespace brokersim::reports {
 
 class NodeEnds {
 public:
-    explicit NodeEnds(const Tables& tables)
-        : durable_{tables.history.config.durable}, of_key_(tables.keys.size()) {}
-
-    /// `position` is used only by count_having_held().
-    void on_leo(KeyId key, const History::Fact& fact, std::uint32_t position = 0) {
-        std::int64_t const end = durable_ == DurableEnd::flushed ? fact.second : fact.first;
-        Node& node = node_of(key, fact.node);
+    void on_leo(std::uint32_t broker, std::int64_t end, std::uint32_t position) {
+        Node& node = node_of(broker);
         if (node.end != absent && end < node.end) {
             // An earlier fall from the same or a lower end can never matter again.
             while (!node.falls.empty() && node.falls.back().from <= node.end) {
@@ -30,18 +26,17 @@ public:
     }
 
     /// Whether there was a leo op of the key.
-    [[nodiscard]] bool any(KeyId key) const { return !of_key_[key].empty(); }
+    [[nodiscard]] bool any() const { return !nodes_.empty(); }
 
     /// The number of brokers whose end is >= `end` now.
-    [[nodiscard]] std::int64_t count_reaching(KeyId key, std::int64_t end) const {
-        return std::count_if(of_key_[key].begin(), of_key_[key].end(),
+    [[nodiscard]] std::int64_t count_reaching(std::int64_t end) const {
+        return std::count_if(nodes_.begin(), nodes_.end(),
                              [&](const Node& node) { return node.end >= end; });
     }
 
     /// The number of brokers whose end was > `offset` at some position from `since` to now,
     /// including the end that was valid at `since`. since: none means from the beginning.
-    [[nodiscard]] std::int64_t count_having_held(KeyId key, std::int64_t offset,
-                                                 std::uint32_t since) const {
+    [[nodiscard]] std::int64_t count_having_held(std::int64_t offset, std::uint32_t since) const {
         auto const held = [&](const Node& node) {
             if (node.end > offset) {
                 return true;
@@ -56,7 +51,7 @@ public:
                                                      });
             return fall != node.falls.end() && fall->from > offset;
         };
-        return std::count_if(of_key_[key].begin(), of_key_[key].end(), held);
+        return std::count_if(nodes_.begin(), nodes_.end(), held);
     }
 
 private:
@@ -70,18 +65,16 @@ private:
         std::vector<Fall> falls;  // Invariant: positions ascend, `from` descends.
     };
 
-    Node& node_of(KeyId key, std::uint32_t node) {
-        auto& nodes = of_key_[key];
-        auto const found = std::find_if(nodes.begin(), nodes.end(),
+    Node& node_of(std::uint32_t node) {
+        auto const found = std::find_if(nodes_.begin(), nodes_.end(),
                                         [&](const Node& other) { return other.node == node; });
-        if (found != nodes.end()) {
+        if (found != nodes_.end()) {
             return *found;
         }
-        return nodes.emplace_back(Node{node, absent, {}});
+        return nodes_.emplace_back(Node{node, absent, {}});
     }
 
-    DurableEnd durable_;
-    std::vector<std::vector<Node>> of_key_;
+    std::vector<Node> nodes_;
 };
 
 }  // namespace brokersim::reports
