@@ -3,7 +3,8 @@ brokersim_library(brokersim_judge brokersim::judge
     SOURCES names.cpp history.cpp large_arrays.cpp finding.cpp pairing.cpp judge.cpp
             judge_tables.cpp judge_brackets.cpp judge_messages.cpp judge_offsets.cpp judge_order.cpp
             judge_producers.cpp judge_nodes.cpp judge_replicas.cpp judge_notes.cpp
-            judge_accounting.cpp judge_unknown.cpp trust.cpp doubt.cpp
+            judge_accounting.cpp judge_unknown.cpp judge_clean.cpp judge_clean_sends.cpp
+            trust.cpp doubt.cpp
             equal_payloads.cpp check_counts.cpp flat_json.cpp history_read.cpp
             history_read_header.cpp history_read_plain.cpp history_read_world.cpp plain_op.cpp
     LINK broker::base brokersim::files fmt::fmt)

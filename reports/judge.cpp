@@ -1,6 +1,7 @@
 // The judge: builds the tables, applies every rule, balances the sums, and sets the verdict.
 #include "reports/judge.h"
 
+#include "reports/judge_clean.h"
 #include "reports/judge_rules.h"
 
 #include <algorithm>
@@ -70,7 +71,25 @@ Field Findings::process(ProcessId process) const {
                                              : text("process", names_.process_text(process));
 }
 
-tl::expected<Judgement, JudgeError> judge(const History& history) {
+Judgement conclude(Findings anomalies, Findings noted, const Sums& sums) {
+    bool const conclusive =
+        std::none_of(noted.list.begin(), noted.list.end(), [](const Finding& finding) {
+            return finding.code == Code::unseen || finding.code == Code::vacuous;
+        });
+    Judgement judgement;
+    judgement.sums = sums;
+    std::sort(anomalies.list.begin(), anomalies.list.end());
+    std::sort(noted.list.begin(), noted.list.end());
+    judgement.verdict = !anomalies.list.empty() ? Verdict::fail
+                        : conclusive            ? Verdict::pass
+                                                : Verdict::inconclusive;
+    std::copy_n(anomalies.looked_at.begin(), anomaly_count, judgement.looked_at.begin());
+    judgement.anomalies = std::move(anomalies.list);
+    judgement.notes = std::move(noted.list);
+    return judgement;
+}
+
+tl::expected<Judgement, JudgeError> judge_by_rules(const History& history) {
     Tables tables{history};
     if (auto flaw = tables.build()) {
         return tl::unexpected{
@@ -84,29 +103,22 @@ tl::expected<Judgement, JudgeError> judge(const History& history) {
     for (auto const note : notes) {
         note(tables, noted);
     }
-    bool const none_unseen =
-        std::none_of(noted.list.begin(), noted.list.end(),
-                     [](const Finding& finding) { return finding.code == Code::unseen; });
-    std::size_t const before_vacuous = noted.list.size();
     if (anomalies.list.empty()) {
         vacuous(tables, noted);
     }
-    bool const conclusive = none_unseen && noted.list.size() == before_vacuous;
-
-    Judgement judgement;
-    if (auto imbalance = account(tables, judgement.sums)) {
+    Sums sums;
+    if (auto imbalance = account(tables, sums)) {
         return tl::unexpected{
             JudgeError{JudgeError::Kind::broken_accounting, none, std::move(*imbalance)}};
     }
-    std::sort(anomalies.list.begin(), anomalies.list.end());
-    std::sort(noted.list.begin(), noted.list.end());
-    judgement.verdict = !anomalies.list.empty() ? Verdict::fail
-                        : conclusive            ? Verdict::pass
-                                                : Verdict::inconclusive;
-    std::copy_n(anomalies.looked_at.begin(), anomaly_count, judgement.looked_at.begin());
-    judgement.anomalies = std::move(anomalies.list);
-    judgement.notes = std::move(noted.list);
-    return judgement;
+    return conclude(std::move(anomalies), std::move(noted), sums);
+}
+
+tl::expected<Judgement, JudgeError> judge(const History& history) {
+    if (std::optional<Judgement> clean = judge_clean(history)) {
+        return std::move(*clean);
+    }
+    return judge_by_rules(history);
 }
 
 }  // namespace brokersim::reports

@@ -87,8 +87,9 @@
 // Notes that name what unknown things explain: REMOVED (J14), REWIND_ALLOWED (J13), GAP_ALLOWED
 // (offsets that may hold control entries), RECEIVED_AGAIN (only of two lists: csv_check.h).
 //
-// The exact condition of each anomaly is at its function. The judge makes two passes, linear in ops
-// and records: it builds Tables, then applies every rule to them.
+// The exact condition of each anomaly is at its function. The judge is linear in ops and records.
+// It first tries to prove the history clean (judge_clean.h); else it builds Tables, then applies
+// every rule to them.
 #pragma once
 
 #include "reports/finding.h"

@@ -2,6 +2,7 @@
 // show on which side of the log start they were. Without this, every duplicate that was confirmed
 // without an offset would leave a run with retention undecided.
 #include "reports/judge_tables.h"
+#include "reports/send_fields.h"
 
 #include <algorithm>
 #include <map>
@@ -39,17 +40,6 @@ using LineName = std::tuple<KeyId, bool, std::int64_t>;
 
 }  // namespace
 
-SendFields Tables::fields_of(const Send& send) const {
-    SendFields fields = history.send_fields(history.ops()[send.last_op()]);
-    if (send.invoked != none && send.completed != none) {
-        SendFields const earlier = history.send_fields(history.ops()[send.invoked]);
-        fields.pid = fields.pid == absent ? earlier.pid : fields.pid;
-        fields.epoch = fields.epoch == absent ? earlier.epoch : fields.epoch;
-        fields.sequence = fields.sequence == absent ? earlier.sequence : fields.sequence;
-    }
-    return fields;
-}
-
 bool Tables::is_unplaced(const Message& message) const {
     const KeyTable& key = key_of(message);
     return key.drained() && key.start > 0 && message.acked == absent && is_acked(message) &&
@@ -73,7 +63,7 @@ void Tables::place_unseen() {
         if (!send.idempotent || send.status == Status::failed || send.copies_max != 1) {
             continue;
         }
-        SendFields const fields = fields_of(send);
+        SendFields const fields = fields_of_send(history, send.invoked, send.completed);
         bool const has_pid = fields.pid != absent;
         std::int64_t const producer = has_pid ? fields.pid : send.process;
         std::int64_t const epoch = fields.epoch == absent ? 0 : fields.epoch;

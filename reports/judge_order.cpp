@@ -1,4 +1,5 @@
 // Rules 10, 12 and 13: the real-time order of writes, and the positions of each consumer.
+#include "reports/consumer_positions.h"
 #include "reports/judge_rules.h"
 
 #include <algorithm>
@@ -107,58 +108,6 @@ void realtime_reorder(const Tables& tables, Findings& findings) {
 
 namespace {
 
-/// J13: the last offset that each consumer received, per process and key.
-class Positions {
-public:
-    explicit Positions(std::size_t processes) : of_process_(processes) {}
-
-    [[nodiscard]] std::int64_t of(ProcessId process, KeyId key) const {
-        auto const place = find(process, key);
-        const auto& list = of_process_[process];
-        return place != list.end() && place->key == key ? place->offset : absent;
-    }
-    /// The op that set the position; valid only if of() is not absent.
-    [[nodiscard]] std::uint32_t moved_by(ProcessId process, KeyId key) const {
-        return find(process, key)->op;
-    }
-    void set(ProcessId process, KeyId key, std::int64_t offset, std::uint32_t op) {
-        auto const place = find(process, key);
-        auto& list = of_process_[process];
-        if (place != list.end() && place->key == key) {
-            Position& position = list[static_cast<std::size_t>(place - list.begin())];
-            position.offset = offset;
-            position.op = op;
-        } else {
-            list.insert(place, {key, offset, op});
-        }
-    }
-    /// A completed assign or subscribe keeps only the listed keys, or none if it seeks.
-    void keep_only(ProcessId process, std::span<const KeyId> keys, bool seek) {
-        std::vector<KeyId> kept(keys.begin(), keys.end());
-        std::sort(kept.begin(), kept.end());
-        std::erase_if(of_process_[process], [&](const Position& position) {
-            return seek || !std::binary_search(kept.begin(), kept.end(), position.key);
-        });
-    }
-
-private:
-    struct Position {
-        KeyId key;
-        std::int64_t offset;
-        std::uint32_t op;
-    };
-    using List = std::vector<Position>;  // ascending by key
-
-    [[nodiscard]] List::const_iterator find(ProcessId process, KeyId key) const {
-        const List& list = of_process_[process];
-        return std::lower_bound(
-            list.begin(), list.end(), key,
-            [](const Position& position, KeyId wanted) { return position.key < wanted; });
-    }
-
-    std::vector<List> of_process_;
-};
-
 /// Whether a consumer may go back without a seek, in a history whose rebalances are unknown: not if
 /// it chooses its partitions itself; and if it records what a rebalance assigns, only after that.
 class Memberships {
@@ -219,7 +168,7 @@ public:
         }
         if (op.type == OpType::ok) {
             for (const auto& [key, offset] : moved_) {
-                positions_.set(op.process, key, offset, poll.op);
+                positions_.of(op.process, key) = {key, poll.op, offset};
             }
         }
     }
@@ -247,9 +196,9 @@ private:
         std::int64_t previous = moved.offset;
         std::uint32_t since = poll.op;
         if (previous == absent) {
-            previous = positions_.of(op.process, part.key);
-            since = previous == absent ? since : positions_.moved_by(op.process, part.key);
-            previous = after_rewind(op, part, previous, since);
+            const ConsumerPositions::Position& position = positions_.of(op.process, part.key);
+            since = position.offset == absent ? since : position.op;
+            previous = after_rewind(op, part, position.offset, since);
         }
         if (previous == absent && part.from != absent) {
             previous = part.from - 1;
@@ -368,7 +317,7 @@ private:
     Memberships memberships_;
     const Tables& tables_;
     Findings& findings_;
-    Positions positions_;
+    ConsumerPositions positions_;
     std::vector<Moved> moved_;
     std::vector<std::vector<std::uint32_t>> known_before_;  // by key, filled when first needed
 };

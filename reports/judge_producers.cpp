@@ -1,5 +1,6 @@
 // Rule 11: messages of one producer are in the log in the order in which it sent them.
 #include "reports/judge_rules.h"
+#include "reports/send_fields.h"
 
 #include <algorithm>
 #include <map>
@@ -39,7 +40,7 @@ public:
             if (!send.idempotent || !send.has_sequence || send.status == Status::failed) {
                 continue;
             }
-            SendFields const fields = tables_.fields_of(send);
+            SendFields const fields = fields_of_send(tables_.history, send.invoked, send.completed);
             bool const has_pid = fields.pid != absent;
             std::int64_t const producer = has_pid ? fields.pid : send.process;
             std::int64_t const epoch = fields.epoch == absent ? 0 : fields.epoch;

@@ -49,6 +49,9 @@ private:
     const Names& names_;
 };
 
+/// Sorts the findings and sets the verdict.
+[[nodiscard]] Judgement conclude(Findings anomalies, Findings noted, const Sums& sums);
+
 // judge_messages.cpp: what happened to each message.
 void lost_acked(const Tables& tables, Findings& findings);
 void duplicate(const Tables& tables, Findings& findings);

@@ -51,10 +51,8 @@ void Tables::name_key(KeyId key) {
 }
 
 void Tables::extend(KeyId key, std::int64_t offset) {
-    Extent& extent = extents_[key];
-    extent.first = std::min(extent.first, offset);
-    extent.last = std::max(extent.last, offset);
-    ++extent.count;
+    extents_[key].widen(offset);
+    ++extents_[key].count;
 }
 
 void Tables::extend_all(KeyId key, std::span<const std::int64_t> offsets) {
@@ -178,12 +176,9 @@ void Tables::lay_out_slots() {
         if (extent.count == 0) {
             continue;
         }
-        auto const width = static_cast<std::uint64_t>(extent.last - extent.first) + 1;
-        // An array may be up to four times as long as the offsets that ops name; sparser ones are
-        // sorted.
-        if (width <= 4 * extent.count + 64) {
+        if (extent.is_dense()) {
             keys[id].base = extent.first;
-            keys[id].slot_count = static_cast<std::uint32_t>(width);
+            keys[id].slot_count = static_cast<std::uint32_t>(extent.width());
         } else {
             keys[id].sparse_first = 0;
             any_sparse = true;

@@ -47,6 +47,23 @@ inline constexpr std::uint8_t foreign = 128;     // J8
 inline constexpr std::uint16_t removed = 256;    // J14; only for messages that the drain lacks
 }  // namespace message_flag
 
+/// The offsets that ops name in one key.
+struct Extent {
+    std::int64_t first = number_max;
+    std::int64_t last = -number_max;
+    std::uint64_t count = 0;  // with repetitions
+
+    void widen(std::int64_t offset) {
+        first = std::min(first, offset);
+        last = std::max(last, offset);
+    }
+    [[nodiscard]] std::uint64_t width() const {
+        return count == 0 ? 0 : static_cast<std::uint64_t>(last - first) + 1;
+    }
+    /// Whether each offset from `first` to `last` gets a slot. Else only those that ops name do.
+    [[nodiscard]] bool is_dense() const { return width() <= 4 * count + 64; }
+};
+
 /// What is known about one key.
 struct KeyTable {
     std::int64_t base = 0;  // offset of the first slot, if dense
@@ -129,10 +146,6 @@ public:
         }
     }
 
-    /// The producer's fields from both ops of a send; each field of the completion overrides the
-    /// other.
-    [[nodiscard]] SendFields fields_of(const Send& send) const;
-
     [[nodiscard]] std::int64_t offset_of(const KeyTable& key, std::uint32_t slot) const {
         std::uint32_t const place = slot - key.first_slot;
         return key.sparse_first == none ? key.base + place : sparse_[key.sparse_first + place];
@@ -196,12 +209,6 @@ public:
     }
 
 private:
-    struct Extent {
-        std::int64_t first = number_max;
-        std::int64_t last = -number_max;
-        std::uint64_t count = 0;
-    };
-
     void scan_ops();
     void scan_poll(const History::Op& op);
     void name_key(KeyId key);

@@ -2,6 +2,7 @@
 #include "reports/pairing.h"
 
 #include "reports/large_arrays.h"
+#include "reports/send_fields.h"
 
 #include <fmt/format.h>
 
@@ -146,17 +147,13 @@ private:
         return stack.empty() ? none : stack.back();
     }
 
-    /// J3 and J4 from both ops; each field of the completion overrides the other.
+    /// J3 and J4.
     void settle(Send& send) {
         const History::Op& last = history_.ops()[send.last_op()];
-        SendFields fields = history_.send_fields(last);
-        if (send.completed != none && send.invoked != none) {
-            fill_in(fields, history_.send_fields(history_.ops()[send.invoked]));
-        }
+        SendFields const fields = fields_of_send(history_, send.invoked, send.completed);
         const Config& config = history_.config;
-        send.acks = fields.acks == Acks::unset ? config.acks : fields.acks;
-        send.idempotent = fields.idempotent == Choice::unset ? config.idempotent
-                                                             : fields.idempotent == Choice::yes;
+        send.acks = fields.acks;
+        send.idempotent = fields.idempotent == Choice::yes;
         send.batch = fields.batch == Choice::yes;
         send.has_sequence = fields.sequence != absent;
         send.attempts = std::max(fields.attempts, 1U);
@@ -184,18 +181,6 @@ private:
         auto const mops = history_.sends(history_.ops()[send.completed]);
         return std::any_of(mops.begin(), mops.end(),
                            [&](const SendMop& mop) { return drained_[mop.key] < send.completed; });
-    }
-
-    static void fill_in(SendFields& fields, const SendFields& earlier) {
-        auto const fill = [](auto& field, auto other, auto unset) {
-            field = field == unset ? other : field;
-        };
-        fill(fields.sequence, earlier.sequence, absent);
-        fill(fields.attempts, earlier.attempts, 0U);
-        fill(fields.max_copies, earlier.max_copies, 0U);
-        fill(fields.acks, earlier.acks, Acks::unset);
-        fill(fields.idempotent, earlier.idempotent, Choice::unset);
-        fill(fields.batch, earlier.batch, Choice::unset);
     }
 
     [[nodiscard]] std::uint32_t copies_max(std::uint32_t given, const Send& send) const {

@@ -1,6 +1,6 @@
 // The mistakes Y1 to Y12 that a judge can make; each test turns red if ours makes it.
 #include "reports/history_json.h"
-#include "reports/judge.h"
+#include "tests/reports/both_ways.h"
 
 #include <catch2/catch.hpp>
 
@@ -34,7 +34,7 @@ Judgement judged(const std::string& ops,
     std::istringstream in{R"({"format":"brokersim-history/1","config":{)" + config + "}}\n" + ops};
     auto const history = read_history(in, "test");
     REQUIRE(history.has_value());
-    auto judgement = judge(*history);
+    auto judgement = tests::judge_both_ways(*history);
     REQUIRE(judgement.has_value());
     return *judgement;
 }

@@ -4,6 +4,7 @@
 #include "reference_judge.h"
 #include "reports/history_json.h"
 #include "reports/judge.h"
+#include "tests/reports/both_ways.h"
 
 #include <catch2/catch.hpp>
 #include <rapidcheck.h>
@@ -22,7 +23,7 @@ std::string judge_text(const std::string& text) {
         return history.error().text.find("sent twice") != std::string::npos ? "malformed"
                                                                             : history.error().text;
     }
-    auto const judgement = reports::judge(*history);
+    auto const judgement = judge_both_ways(*history);
     return judgement ? reports::to_json(*judgement) : judgement.error().text;
 }
 
