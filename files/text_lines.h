@@ -30,10 +30,17 @@ public:
         return std::string_view{begin, end};
     }
 
-    /// Where the next line begins, if next() will return it without moving or reading anything;
-    /// else nullptr.
-    [[nodiscard]] const char* peek() const {
-        return next_ == whole_ ? nullptr : buffer_.get() + next_;
+    /// For a parser that finds the ends of lines itself: the next lines, each with its line feed;
+    /// empty at the end of the text. They are valid until all of them were skipped or returned.
+    [[nodiscard]] std::string_view peek() {
+        if (next_ == whole_ && !read_lines()) {
+            return {};
+        }
+        return {buffer_.get() + next_, whole_ - next_};
+    }
+    /// Skips the lines of peek() up to this line feed.
+    void skip_through(const char* line_feed) {
+        next_ = static_cast<std::size_t>(line_feed - buffer_.get()) + 1;
     }
 
     /// Whether no text follows the line that next() returned. May wait for input.

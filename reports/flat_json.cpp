@@ -199,9 +199,9 @@ const JsonValue* FlatJson::parse(std::string_view text) {
     if (text.starts_with(byte_order_mark)) {
         text.remove_prefix(byte_order_mark.size());
     }
-    text_.resize(std::max(text_.size(), text.size() + word_bytes));
+    text_.resize(std::max(text_.size(), text.size() + vector_bytes));
     char* const end = std::copy(text.begin(), text.end(), text_.data());
-    std::fill_n(end, word_bytes, '\0');
+    std::fill_n(end, vector_bytes, '\0');
     unescaped_.clear();
     duplicate_key_.reset();
     used_ = 0;

@@ -12,9 +12,11 @@ template <class T>
 History::Range append_range(std::vector<T>& pool, std::span<const T> from) {
     History::Range const range{static_cast<std::uint32_t>(pool.size()),
                                static_cast<std::uint32_t>(from.size())};
-    make_room(pool, from.size());
-    for (const T& element : from) {  // usually one or none, for which insert() is slower
-        pool.push_back(element);
+    if (from.size() == 1) {  // the usual case, for which insert() is slower
+        push_large(pool, from.front());
+    } else if (!from.empty()) {
+        make_room(pool, from.size());
+        pool.insert(pool.end(), from.begin(), from.end());
     }
     return range;
 }
@@ -37,8 +39,9 @@ History::Range History::store_list(std::span<const std::uint32_t> list) {
     return append_range(lists_, list);
 }
 
-void History::append_send(OpType type, std::int64_t time, ProcessId process,
-                          std::span<const SendMop> mops, const SendFields& fields) {
+[[gnu::flatten]] void History::append_send(OpType type, std::int64_t time, ProcessId process,
+                                           std::span<const SendMop> mops,
+                                           const SendFields& fields) {
     Op& op = append(OpKind::send, type, time, process);
     Range const range = append_range(sends_, mops);
     op.first = range.first;
@@ -63,7 +66,7 @@ void History::begin_poll(std::int64_t time, ProcessId process, OpType type) {
     append(OpKind::poll, type, time, process).first = static_cast<std::uint32_t>(parts_.size());
 }
 
-void History::add_part(const PollPart& part, bool has_records) {
+[[gnu::flatten]] void History::add_part(const PollPart& part, bool has_records) {
     push_large(parts_, {.hw = part.hw,
                         .from = part.from,
                         .epoch = part.epoch,
@@ -207,6 +210,7 @@ void History::reserve(std::size_t sends, std::size_t records) {
     reserve_large(ops_, 2 * sends + records / 8);
     reserve_large(sends_, 2 * sends);
     reserve_large(fields_, sends);
+    reserve_large(parts_, records / 2);
     reserve_large(records_, records);
 }
 

@@ -1,7 +1,6 @@
 // Reads brokersim-history/1 line by line, and the ops of clients.
 #include "files/json_text.h"
 #include "files/text_lines.h"
-#include "reports/decimal.h"
 #include "reports/history_reader.h"
 #include "reports/pairing.h"
 
@@ -27,14 +26,16 @@ constexpr std::array client_kinds{KindName{"send", OpKind::send}, KindName{"poll
 
 tl::expected<History, ReadError> HistoryReader::read(TextInput& in, FastPath fast_path) {
     TextLines lines{in};
-    while (auto const next = lines.next()) {
+    while (true) {
+        if (has_header_ && fast_path == FastPath::on) {
+            read_plain_lines(lines);
+        }
+        auto const next = lines.next();
+        if (!next) {
+            break;
+        }
         std::string_view const line = *next;
         ++line_;
-        const PlainOp* const plain =
-            has_header_ && fast_path == FastPath::on ? scan(line, lines.peek()) : nullptr;
-        if (plain != nullptr && read_plain_op(*plain)) {
-            continue;
-        }
         std::size_t const begin = line.find_first_not_of(" \t");
         if (begin == std::string_view::npos || line.substr(begin).starts_with("//")) {
             continue;
@@ -194,16 +195,6 @@ ValueId HistoryReader::value(const Json& json) {
         return history_.names.value(deletion_value);
     }
     return json.is_string() ? value(json.text()) : history_.names.value(value_number(json));
-}
-
-/// Many recorders send a number and read it back as text: 5 and "5" are one value.
-ValueId HistoryReader::value(std::string_view text) {
-    bool const negative = text.starts_with('-');
-    auto const number = parse_decimal(text.substr(negative ? 1 : 0), number_max);
-    if (!number || (negative && *number == 0)) {
-        return history_.names.value(text);
-    }
-    return history_.names.value(negative ? -*number : *number);
 }
 
 std::int64_t HistoryReader::value_number(const Json& json) {

@@ -2,28 +2,61 @@
 //
 // A check that fails here may leave a part of the op behind. The general reader then refuses the
 // same line, which ends the reading.
+#include "reports/decimal.h"
 #include "reports/history_reader.h"
 #include "reports/large_arrays.h"
+#include "reports/short_text.h"
 
 namespace brokersim::reports {
 
-const PlainOp* HistoryReader::scan(std::string_view line, const char* following) {
-    Scanned& current = scanned_[line_ % 2];
-    if (current.line != line_) {
-        // NOLINTNEXTLINE(bugprone-suspicious-stringview-data-usage): a line feed ends it
-        current.is_plain = current.op.scan(line.data());
+[[gnu::flatten]] void HistoryReader::read_plain_lines(TextLines& lines) {
+    for (std::string_view text = lines.peek(); !text.empty(); text = lines.peek()) {
+        auto const [count, declined] = scan(text);
+        reserve_ahead();
+        for (const PlainOp& op : std::span{scanned_}.first(count)) {
+            if (!read_plain_op(op)) {
+                return;
+            }
+            push_large(lines_of_ops_, ++line_);
+            lines.skip_through(op.line_feed);
+        }
+        if (declined) {
+            return;
+        }
     }
-    if (following != nullptr) {
-        Scanned& next = scanned_[(line_ + 1) % 2];
-        next.line = line_ + 1;
-        next.is_plain = next.op.scan(following);
-        if (next.is_plain && next.op.type == OpType::invoke) {
-            for (const PlainOp::Sent& sent : next.op.sends) {
+}
+
+HistoryReader::Scanned HistoryReader::scan(std::string_view lines) {
+    const char* line = lines.data();
+    std::size_t count = 0;
+    for (; count < scanned_.size() && line != lines.data() + lines.size(); ++count) {
+        PlainOp& op = scanned_[count];
+        if (!op.scan(line)) {
+            return {count, true};
+        }
+        if (op.type == OpType::invoke) {
+            for (const PlainOp::Sent& sent : op.sends) {
                 prefetch(sent.value);
             }
         }
+        line = op.line_feed + 1;
     }
-    return current.is_plain ? &current.op : nullptr;
+    return {count, false};
+}
+
+/// Arrays that double copy all ops once more, to pages that the kernel must clear first. The
+/// header's number of ops is believed once the file has shown a part of them.
+void HistoryReader::reserve_ahead() {
+    constexpr std::size_t believed_times = 64;
+    std::size_t const ops = history_.ops().size();
+    if (ops + scanned_.size() <= history_.ops().capacity() ||
+        ops_promised_ <= std::ssize(history_.ops())) {
+        return;
+    }
+    auto const promised = static_cast<std::size_t>(ops_promised_);
+    if (promised <= believed_times * ops) {
+        history_.reserve((promised + 1) / 2, promised);
+    }
 }
 
 void HistoryReader::prefetch(PlainOp::Name value) const {
@@ -42,13 +75,26 @@ bool HistoryReader::read_plain_op(const PlainOp& op) {
     if (process_ == Names::sim || (process_ == Names::drain) != (op.kind == OpKind::drain)) {
         return false;
     }
-    bool const added = op.kind == OpKind::send   ? add_plain_send(op)
-                       : op.kind == OpKind::poll ? add_plain_poll(op)
-                                                 : add_plain_drain(op);
-    if (added) {
-        lines_of_ops_.push_back(line_);
+    return op.kind == OpKind::send   ? add_plain_send(op)
+           : op.kind == OpKind::poll ? add_plain_poll(op)
+                                     : add_plain_drain(op);
+}
+
+/// Many recorders send a number and read it back as text: 5 and "5" are one value.
+ValueId HistoryReader::value(std::string_view text) {
+    bool const negative = text.starts_with('-');
+    auto const number = parse_decimal(text.substr(negative ? 1 : 0), number_max);
+    if (!number || (negative && *number == 0)) {
+        return history_.names.value(text);
     }
-    return added;
+    return history_.names.value(negative ? -*number : *number);
+}
+
+KeyId HistoryReader::key(std::string_view text) {
+    if (last_key_ == no_key || !is_same_text(history_.names.key_text(last_key_), text)) {
+        last_key_ = history_.names.key(text);
+    }
+    return last_key_;
 }
 
 ValueId HistoryReader::value(PlainOp::Name name) {
@@ -70,10 +116,11 @@ std::span<const Record> HistoryReader::records(const PlainOp& op, History::Range
 }
 
 bool HistoryReader::add_plain_send(const PlainOp& op) {
-    mops_.clear();
+    mops_.resize(op.sends.size());  // usually the size that it has
+    SendMop* mop = mops_.data();
     for (const PlainOp::Sent& sent : op.sends) {
-        push_large(mops_, {history_.names.key(sent.key), value(sent.value), sent.offset});
-        if (op.fields.batch == Choice::yes && mops_.back().key != mops_.front().key) {
+        *mop = {key(sent.key), value(sent.value), sent.offset};
+        if ((mop++)->key != mops_.front().key && op.fields.batch == Choice::yes) {
             return false;
         }
     }
@@ -95,7 +142,7 @@ bool HistoryReader::add_plain_send(const PlainOp& op) {
 bool HistoryReader::add_plain_poll(const PlainOp& op) {
     history_.begin_poll(op.time, process_, op.type);
     for (const PlainOp::Part& part : op.parts) {
-        KeyId const key = part.key ? history_.names.key(*part.key) : no_key;
+        KeyId const key = part.key ? this->key(*part.key) : no_key;
         if (is_drained(key)) {
             return false;
         }

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "files/text_input.h"
+#include "files/text_lines.h"
 #include "reports/history_json.h"
 #include "reports/json_fields.h"
 #include "reports/plain_op.h"
@@ -62,15 +63,21 @@ private:
         return history_.names.key(json_fields::text(json, "key"));
     }
 
-    /// The op of a line; nullptr if the scanner declines it. Also scans the following line, if
-    /// there is one, so that its values are in the cache when the next call returns it.
-    const PlainOp* scan(std::string_view line, const char* following);
+    /// Reads lines up to the end of the text, or up to the first one that is for read_line().
+    void read_plain_lines(TextLines& lines);
+    struct Scanned {
+        std::size_t count;  // of the ops in `scanned_`
+        bool declined;      // the line behind them
+    };
+    Scanned scan(std::string_view lines);
+    void reserve_ahead();
     void prefetch(PlainOp::Name value) const;
     /// Returns false if the line is for read_line().
     bool read_plain_op(const PlainOp& op);
     bool add_plain_send(const PlainOp& op);
     bool add_plain_poll(const PlainOp& op);
     bool add_plain_drain(const PlainOp& op);
+    KeyId key(std::string_view text);
     ValueId value(PlainOp::Name name);
     /// Valid until the next call.
     std::span<const Record> records(const PlainOp& op, History::Range range);
@@ -120,15 +127,12 @@ private:
     bool transactional_ = false;
     // State of the op being read.
     FlatJson document_;
-    struct Scanned {
-        std::uint32_t line = 0;
-        bool is_plain = false;
-        PlainOp op;
-    };
-    std::array<Scanned, 2> scanned_;  // even and odd lines
+    // The scanner runs ahead, so that the cache misses of new values overlap.
+    std::array<PlainOp, 16> scanned_;
     std::vector<SendMop> mops_;
     std::vector<Record> records_;
     OpType type_ = OpType::info;
+    KeyId last_key_ = no_key;
     ProcessId process_ = 0;
     std::int64_t time_ = absent;
 };

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "reports/decimal.h"
+#include "reports/short_text.h"
 
 #include <array>
 #include <bit>
@@ -15,33 +16,29 @@
 
 namespace brokersim::reports {
 
-inline constexpr std::size_t word_bytes = sizeof(std::uint64_t);
+/// skip_plain_characters() may load so many bytes from its result on.
+inline constexpr std::size_t vector_bytes = 2 * word_bytes;
 
-inline std::uint64_t word_at(const char* at) {
-    static_assert(std::endian::native == std::endian::little);
-    std::uint64_t word = 0;
-    std::memcpy(&word, at, word_bytes);
-    return word;
-}
-
-/// The first quote, backslash, control character or non-ASCII byte; tests a word at a time.
+/// The first quote, backslash, control character or non-ASCII byte; tests a vector at a time.
 inline const char* skip_plain_characters(const char* at) {
-    constexpr std::uint64_t each = 0x0101010101010101ULL;
-    for (;; at += word_bytes) {
-        // A subtraction sets the top bit of a byte that is too small. Borrows disturb only the
-        // bytes behind the first such byte.
-        std::uint64_t const word = word_at(at);
-        std::uint64_t const marks = word | (word - each * 0x20U) | ((word ^ each * 0x22U) - each) |
-                                    ((word ^ each * 0x5cU) - each);
-        if (std::uint64_t const found = marks & each * 0x80U; found != 0) {
-            return at + std::countr_zero(found) / 8;
+    using Vector [[gnu::vector_size(vector_bytes)]] = signed char;  // non-ASCII is negative
+    for (;; at += vector_bytes) {
+        Vector bytes{};
+        std::memcpy(&bytes, at, vector_bytes);
+        auto const found = std::bit_cast<std::array<std::uint64_t, 2>>(
+            (bytes < ' ') | (bytes == '"') | (bytes == '\\'));
+        if (found[0] != 0) {
+            return at + static_cast<unsigned>(std::countr_zero(found[0])) / 8;
+        }
+        if (found[1] != 0) {
+            return at + word_bytes + static_cast<unsigned>(std::countr_zero(found[1])) / 8;
         }
     }
 }
 
-/// A constant text that the cursor compares as one or two words.
+/// A constant text that the cursor compares as one to four words.
 struct JsonToken {
-    static constexpr std::size_t bytes_max = 2 * word_bytes;
+    static constexpr std::size_t bytes_max = 4 * word_bytes;
 
     // NOLINTNEXTLINE(google-explicit-constructor): a string literal is a token
     consteval JsonToken(const char* literal) { append(literal); }
@@ -56,9 +53,23 @@ struct JsonToken {
         return *this;
     }
 
-    std::array<std::uint64_t, 2> words{};
-    std::array<std::uint64_t, 2> masks{};
+    std::array<std::uint64_t, 4> words{};
+    std::array<std::uint64_t, 4> masks{};
     std::size_t size = 0;
+};
+
+/// Several tokens in a row, as programs print them: without spaces, or with one behind each comma
+/// and colon.
+struct JsonPhrase {
+    // NOLINTNEXTLINE(google-explicit-constructor): a string literal is a phrase
+    consteval JsonPhrase(const char* literal) : compact{literal} {
+        for (char const& c : std::string_view{literal}) {
+            spaced.append({&c, 1}).append(c == ',' || c == ':' ? " " : "");
+        }
+    }
+
+    JsonToken compact;
+    JsonToken spaced = "";
 };
 
 class JsonCursor {
@@ -74,6 +85,7 @@ public:
     }
     /// Whether the cursor understood the whole line.
     [[nodiscard]] bool is_at_end() const { return *at_ == '\n'; }
+    [[nodiscard]] const char* place() const { return at_; }
     [[nodiscard]] bool is_at_string() const { return *at_ == '"'; }
 
     // Each of these moves behind its text if that comes next, and returns whether it did.
@@ -85,12 +97,18 @@ public:
         return true;
     }
     bool take(const JsonToken& token) {
-        if ((word_at(at_) & token.masks[0]) != token.words[0] ||
-            (word_at(at_ + word_bytes) & token.masks[1]) != token.words[1]) {
+        auto const has_word = [&](std::size_t i) {
+            return (word_at(at_ + i * word_bytes) & token.masks[i]) == token.words[i];
+        };
+        if (!has_word(0) || !has_word(1) || !has_word(2) || !has_word(3)) {
             return false;
         }
         at_ += token.size;
         return true;
+    }
+    /// A phrase must differ from its spaced form before its end.
+    bool take_phrase(const JsonPhrase& phrase) {
+        return take(phrase.compact) || take(phrase.spaced);
     }
     /// Also takes a space behind the mark.
     bool take_separator(char mark) {
@@ -129,9 +147,22 @@ public:
 
     /// From -most to most. A fraction or an exponent stays unread, so no separator follows.
     std::int64_t integer(std::int64_t most) {
+        // Without a loop, whose end the processor would often guess wrong: up to seven digits.
+        std::uint64_t const word = word_at(at_);
+        if (std::uint64_t const ends = non_digits(word); ends != 0 && is_digit(*at_)) [[likely]] {
+            unsigned const count = static_cast<unsigned>(std::countr_zero(ends)) / 8;
+            auto const number = static_cast<std::int64_t>(value_of_digits(word, count));
+            bool const is_right = (*at_ != '0' || count == 1) && number <= most;
+            at_ += count;
+            require(is_right);
+            return number;
+        }
         bool const negative = take('-');
         const char* const first = at_;
         std::uint64_t number = 0;
+        for (; non_digits(word_at(at_)) == 0; at_ += word_bytes) {
+            number = number * 100'000'000 + value_of_digits(word_at(at_), word_bytes);
+        }
         for (; is_digit(*at_); ++at_) {
             number = number * 10 + static_cast<std::uint64_t>(*at_ - '0');
         }

@@ -46,7 +46,9 @@ void make_room(std::vector<T>& array, std::size_t more) {
 /// the array: copying them from the stack in wider words would stall the processor.
 template <class T>
 [[gnu::always_inline]] inline T& push_large(std::vector<T>& array, T value) {
-    make_room(array, 1);
+    if (array.size() == array.capacity()) [[unlikely]] {
+        reserve_large(array, std::max<std::size_t>(1, 2 * array.capacity()));
+    }
     return array.emplace_back() = value;
 }
 

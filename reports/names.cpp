@@ -4,11 +4,12 @@
 #include "broker_core/base/hash.h"
 #include "reports/decimal.h"
 #include "reports/large_arrays.h"
+#include "reports/short_text.h"
 
 #include <fmt/format.h>
 
 #include <array>
-#include <cstring>
+#include <bit>
 
 namespace brokersim::reports {
 
@@ -16,32 +17,42 @@ namespace {
 
 constexpr ProcessId no_process = std::numeric_limits<ProcessId>::max();
 
-template <class Word>
-std::uint64_t load(const char* at) {
-    Word word = 0;
-    std::memcpy(&word, at, sizeof word);
-    return word;
-}
-
 /// Takes a word at a time; the last one overlaps the one before it. No id depends on the result.
 [[gnu::always_inline]] inline std::uint32_t hash_of(std::string_view text) {
-    const char* at = text.data();
-    const char* const end = at + text.size();
     std::uint64_t state = text.size();
-    std::uint64_t last = 0;
-    if (text.size() >= 8) {
-        for (; end - at > 8; at += 8) {
-            state = broker::fold64(state, load<std::uint64_t>(at));
-        }
-        last = load<std::uint64_t>(end - 8);
-    } else if (text.size() >= 4) {
-        last = (load<std::uint32_t>(at) << 32U) | load<std::uint32_t>(end - 4);
-    } else if (text.size() >= 2) {
-        last = (load<std::uint16_t>(at) << 16U) | load<std::uint16_t>(end - 2);
-    } else if (text.size() == 1) {
-        last = load<std::uint8_t>(at);
+    if (text.size() < word_bytes) {
+        return static_cast<std::uint32_t>(broker::mix64(state ^ word_of(text)));
     }
-    return static_cast<std::uint32_t>(broker::mix64(state ^ last));
+    std::size_t const last = text.size() - word_bytes;
+    for (std::size_t i = 0; i < last; i += word_bytes) {
+        state = broker::fold64(state, word_at(&text[i]));
+    }
+    return static_cast<std::uint32_t>(broker::mix64(state ^ word_at(&text[last])));
+}
+
+/// The number of digits at the end of a text.
+[[gnu::always_inline]] inline std::size_t trailing_digits(std::string_view text) {
+    if (text.size() >= word_bytes) {
+        if (std::uint64_t const ends = non_digits(word_at(&text[text.size() - word_bytes]))) {
+            return static_cast<unsigned>(std::countl_zero(ends)) / 8;
+        }
+    }
+    std::size_t count = 0;
+    while (count < text.size() && is_digit(text[text.size() - 1 - count])) {
+        ++count;
+    }
+    return count;
+}
+
+/// As parse_decimal(), of so many digits at the end of a text.
+[[gnu::always_inline]] inline std::optional<std::int64_t> trailing_number(std::string_view text,
+                                                                          std::size_t digits) {
+    if (digits == 0 || digits > word_bytes || text.size() < word_bytes ||
+        text[text.size() - digits] == '0') {
+        return parse_decimal(text.substr(text.size() - digits), INT64_MAX);
+    }
+    std::uint64_t const word = word_at(&text[text.size() - word_bytes]) >> (64 - 8 * digits);
+    return static_cast<std::int64_t>(value_of_digits(word, static_cast<unsigned>(digits)));
 }
 
 ProcessId& entry_of(std::vector<ProcessId>& ids, std::size_t index) {
@@ -58,7 +69,7 @@ ProcessId& entry_of(std::vector<ProcessId>& ids, std::size_t index) {
     std::size_t const mask = table_.size() - 1;
     for (std::size_t place = hash & mask;; place = (place + 1) & mask) {
         Slot const slot = table_[place];
-        if (slot.id == missing || (slot.hash == hash && this->text(slot.id) == text)) {
+        if (slot.id == missing || (slot.hash == hash && is_same_text(this->text(slot.id), text))) {
             return place;
         }
     }
@@ -71,6 +82,7 @@ TextId Texts::find(std::string_view text) const {
 void Texts::prefetch(std::string_view text) const {
     if (!table_.empty()) {
         __builtin_prefetch(&table_[hash_of(text) & (table_.size() - 1)]);
+        asm volatile("");  // else g++ finds no effect in this function, and drops the calls of it
     }
 }
 
@@ -83,7 +95,7 @@ TextId Texts::intern(std::string_view text) {
     return table_[place].id != missing ? table_[place].id : add(text, hash, place);
 }
 
-TextId Texts::add(std::string_view text, std::uint32_t hash, std::size_t place) {
+[[gnu::noinline]] TextId Texts::add(std::string_view text, std::uint32_t hash, std::size_t place) {
     TextId const id = size();
     table_[place] = {id, hash};
     make_room(arena_, text.size());
@@ -95,7 +107,7 @@ TextId Texts::add(std::string_view text, std::uint32_t hash, std::size_t place) 
     return id;
 }
 
-void Texts::grow() {
+[[gnu::noinline]] void Texts::grow() {
     std::vector<Slot> larger;
     assign_large(larger, table_.empty() ? 16 : 2 * table_.size(), Slot{});
     std::size_t const mask = larger.size() - 1;
@@ -118,27 +130,23 @@ Names::Names() {
     process("sim");
 }
 
-ValueId Names::value(std::string_view text) {
-    if (last_prefix_ != Texts::missing && text.starts_with(prefixes_.text(last_prefix_))) {
-        std::size_t const digits = prefixes_.text(last_prefix_).size();
-        if (auto const sequence = parse_decimal(text.substr(digits), INT64_MAX)) {
-            return in_lane(lane_of_prefix_[last_prefix_], *sequence, Kind::message);
-        }
-    }
-    std::size_t digits = text.size();  // where those at the end begin
-    while (digits > 0 && is_digit(text[digits - 1])) {
-        --digits;
-    }
-    if (digits > 0 && text[digits - 1] == '/') {
-        auto const sequence = parse_decimal(text.substr(digits), INT64_MAX);
-        last_prefix_ = sequence ? prefix_id(text.substr(0, digits)) : Texts::missing;
-        if (last_prefix_ != Texts::missing) {
-            return in_lane(lane_of_prefix_[last_prefix_], *sequence, Kind::message);
+[[gnu::flatten, gnu::noinline]] ValueId Names::value(std::string_view text) {
+    std::size_t const digits = trailing_digits(text);
+    std::string_view const prefix{text.data(), text.size() - digits};
+    if (prefix.ends_with('/')) {
+        if (auto const sequence = trailing_number(text, digits)) {
+            if (last_prefix_ == Texts::missing ||
+                !is_same_text(prefixes_.text(last_prefix_), prefix)) {
+                last_prefix_ = prefix_id(prefix);
+            }
+            if (last_prefix_ != Texts::missing) {
+                return in_lane(lane_of_prefix_[last_prefix_], *sequence, Kind::message);
+            }
         }
     }
     TextId const id = value_texts_.intern(text);
     if (id == value_of_text_.size()) {
-        value_of_text_.push_back(value_count());
+        push_large(value_of_text_, value_count());
         push_large(values_, {.number = id, .lane = 0, .kind = Kind::text});
     }
     return value_of_text_[id];
@@ -165,7 +173,7 @@ std::uint32_t Names::lane_of(RunId run, std::uint32_t client) {
     return last_lane_;
 }
 
-TextId Names::prefix_id(std::string_view prefix) {
+[[gnu::noinline]] TextId Names::prefix_id(std::string_view prefix) {
     if (TextId const known = prefixes_.find(prefix); known != Texts::missing) {
         return known;
     }
@@ -190,9 +198,15 @@ ValueId Names::in_lane(std::uint32_t lane, std::int64_t number, Kind kind) {
                                                         : add_to_lane(lane, number, kind);
 }
 
-ValueId Names::add_to_lane(std::uint32_t lane, std::int64_t number, Kind kind) {
+[[gnu::flatten, gnu::noinline]] ValueId Names::add_to_lane(std::uint32_t lane, std::int64_t number,
+                                                           Kind kind) {
     std::vector<ValueId>& ids = lanes_[lane].ids;
     auto const index = static_cast<std::uint64_t>(number);
+    if (index == ids.size() && value_of_far_.empty()) {  // the next number, as clients count
+        push_large(ids, value_count());
+        push_large(values_, {.number = number, .lane = lane, .kind = kind});
+        return ids.back();
+    }
     std::array<std::int64_t, 2> const name{lane, number};
     std::string_view const bytes{reinterpret_cast<const char*>(name.data()), sizeof name};
     // One new number may at most double the array (or add a first page); numbers further out, or
@@ -206,7 +220,7 @@ ValueId Names::add_to_lane(std::uint32_t lane, std::int64_t number, Kind kind) {
     }
     if (near) {
         while (ids.size() <= index) {
-            ids.push_back(no_value);
+            push_large(ids, no_value);
         }
         ids[index] = id;
     } else if (is_new) {

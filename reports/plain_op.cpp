@@ -5,12 +5,13 @@
 #include "files/text_lines.h"
 #include "reports/json_cursor.h"
 #include "reports/large_arrays.h"
+#include "reports/short_text.h"
 
 namespace brokersim::reports {
 
 namespace {
 
-static_assert(TextLines::padding_bytes >= JsonToken::bytes_max);
+static_assert(TextLines::padding_bytes >= std::max(JsonToken::bytes_max, vector_bytes));
 
 constexpr std::array<std::string_view, 23> member_names{
     "process", "type",    "f",    "mops",  "time",       "pos",        "key",      "value",
@@ -43,6 +44,7 @@ public:
         seen_ |= name.bit;
         return true;
     }
+    void add(const MemberName& name) { seen_ |= name.bit; }
     [[nodiscard]] bool has(const MemberName& name) const { return (seen_ & name.bit) != 0; }
 
 private:
@@ -55,14 +57,100 @@ public:
 
     bool scan() {
         Members members;
-        for (bool more = in_.enter('{', '}'); more; more = in_.next('}')) {
+        bool more = in_.enter('{', '}') && !scan_usual_start(members);
+        for (; more; more = in_.next('}')) {
             in_.require(scan_usual_member(members) || scan_send_field(members) ||
                         scan_drain_member(members));
         }
+        op_.line_feed = in_.place();
         return in_.is_at_end() && is_complete(members);
     }
 
 private:
+    /// Takes members while they come in the order of the documentation, which needs no search for
+    /// their names. Returns whether the object ended there; else another member comes next.
+    bool scan_usual_start(Members& members) {
+        if (!members.take(in_, "process")) {
+            return false;
+        }
+        op_.process = name();
+        if (!in_.take_phrase(R"(,"type":)")) {
+            return !in_.next('}');
+        }
+        members.add("type");
+        op_.type = type();
+        if (in_.take_phrase(R"(,"f":"send","mops":[)")) {
+            op_.kind = OpKind::send;
+        } else if (in_.take_phrase(R"(,"f":"poll","mops":[)")) {
+            op_.kind = OpKind::poll;
+        } else {
+            return !in_.next('}');
+        }
+        members.add("f");
+        members.add("mops");
+        std::uint32_t number = 0;
+        do {
+            if (!(op_.kind == OpKind::send ? scan_usual_send() : scan_usual_poll(number))) {
+                scan_mop(number);
+            }
+            ++number;
+        } while (in_.next(']'));
+        if (in_.take_phrase(R"(,"time":)")) {
+            members.add("time");
+            op_.time = optional_integer();
+        }
+        return !in_.next('}');
+    }
+
+    /// A whole mop in the usual order. Else returns false, with the cursor before the mop.
+    bool scan_usual_send() {
+        JsonCursor const before = in_;
+        if (in_.take_phrase(R"({"f":"send","key":)")) {
+            std::string_view const key = in_.string();
+            in_.require(in_.take_phrase(R"(,"value":)"));
+            PlainOp::Name const value = name();
+            std::int64_t const offset =
+                in_.take_phrase(R"(,"offset":)") ? optional_integer() : absent;
+            if (in_.take('}')) {
+                push_large(op_.sends, {key, value, offset});
+                return true;
+            }
+        }
+        in_ = before;
+        return false;
+    }
+
+    /// The same for a mop of a poll about one key.
+    bool scan_usual_poll(std::uint32_t number) {
+        JsonCursor const before = in_;
+        if (!in_.take_phrase(R"({"f":"poll","records":)") || !in_.take('{')) {
+            in_ = before;
+            return false;
+        }
+        std::string_view const key = in_.string();
+        in_.require(in_.take_separator(':'));
+        History::Range const read = records();
+        in_.require(in_.take('}'));
+        std::int64_t const hw = in_.take_phrase(R"(,"hw":{)") ? number_of(key) : absent;
+        std::int64_t const from = in_.take_phrase(R"(,"from":{)") ? number_of(key) : absent;
+        std::int64_t const epoch = in_.take_phrase(R"(,"epoch":{)") ? number_of(key) : absent;
+        if (in_.take('}')) {
+            push_large(op_.parts, {key, hw, from, epoch, read, number, true});
+            return true;
+        }
+        op_.reads.resize(read.first);
+        in_ = before;
+        return false;
+    }
+
+    /// The rest of an object that has this key only.
+    std::int64_t number_of(std::string_view key) {
+        in_.require(is_same_text(in_.string(), key) && in_.take_separator(':'));
+        std::int64_t const number = integer();
+        in_.require(in_.take('}'));
+        return number;
+    }
+
     [[nodiscard]] bool is_complete(Members members) const {
         if (!members.has("process") || !members.has("type") || !members.has("f")) {
             return false;
@@ -213,7 +301,7 @@ private:
         in_.require(in_.take_separator(':'));
         std::size_t index = mop.first_part;
         for (; index < op_.parts.size(); ++index) {
-            if (op_.parts[index].key == key) {
+            if (is_same_text(*op_.parts[index].key, key)) {
                 return index;
             }
         }
@@ -276,7 +364,7 @@ private:
 
 }  // namespace
 
-[[gnu::flatten]] bool PlainOp::scan(const char* line) {
+[[gnu::flatten, gnu::noinline]] bool PlainOp::scan(const char* line) {
     time = absent;
     pos = absent;
     fields = {};

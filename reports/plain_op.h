@@ -63,6 +63,7 @@ struct PlainOp {
     /// then mean nothing.
     [[nodiscard]] bool scan(const char* line);
 
+    const char* line_feed = nullptr;
     OpKind kind = OpKind::send;
     OpType type = OpType::info;
     Name process;

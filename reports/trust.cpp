@@ -163,6 +163,24 @@ private:
         }
     }
 
+    /// Not if all messages are of one run, and their ids tell their clients apart.
+    [[nodiscard]] bool may_share_bare_ids() const {
+        std::optional<MessageName> first;
+        for (ValueId value = 0; value < history_.names.value_count(); ++value) {
+            MessageName name{};
+            if (!history_.names.message_name(value, name)) {
+                continue;
+            }
+            if (!first) {
+                first = name;
+            } else if (name.run != first->run ||
+                       (name.client != first->client && !several_clients_)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     void compare_bare_ids() {
         struct Uses {
             bool sent = false;
@@ -179,12 +197,13 @@ private:
         }
         // With one client, ids are the bare sequence numbers; with several, they include the
         // client. Messages of different runs may share one; any other value is its own id.
+        bool const may_share = may_share_bare_ids();
         Names bare;
         RunId const any_run = bare.run("");
         std::vector<Uses> shared;  // by id in `bare`
         for (ValueId value = 0; value < acked_.size(); ++value) {
             MessageName name{};
-            if (!history_.names.message_name(value, name)) {
+            if (!may_share || !history_.names.message_name(value, name)) {
                 count({acked_[value], received[value]});
                 continue;
             }

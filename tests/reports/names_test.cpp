@@ -26,6 +26,21 @@ TEST_CASE("names: only the usual spelling of RUN/CLIENT/SEQUENCE is a message", 
     }
 }
 
+TEST_CASE("names: sequences of every length behind prefixes of every length", "[reports]") {
+    Names names;
+    for (std::string run = "r"; run.size() < 20; run += '9') {
+        for (std::int64_t sequence = 7; sequence < INT64_MAX / 10; sequence = sequence * 10 + 3) {
+            std::string const text = run + "/1/" + std::to_string(sequence);
+            MessageName name{};
+            INFO(text);
+            REQUIRE(names.value(text) == names.value(names.run(run), 1, sequence));
+            REQUIRE_FALSE(names.message_name(names.value(text + ":"), name));
+            REQUIRE_FALSE(
+                names.message_name(names.value(run + "/1/0" + std::to_string(sequence)), name));
+        }
+    }
+}
+
 TEST_CASE("names: dense, sparse and negative numbers and texts keep their ids", "[reports]") {
     broker::Random random{1, "names", 0};
     Names names;

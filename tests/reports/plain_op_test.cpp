@@ -34,6 +34,9 @@ const std::vector<std::string> plain_lines{
      R"("t/1":[]},"hw":{"t/1":0,"t/0":2},"from":{"t/0":0},"epoch":{"t/1":1}}]})"),
     (R"({"f": "poll", "mops": [{"hw": {"t/1": 1, "t/0": 1}, "records": {"t/1": [[0, "x"]], )"
      R"("t/0": [[0, "y"]]}, "f": "poll"}], "process": 3, "type": "ok"})"),
+    // In the usual order, of which the scanner takes several tokens at once.
+    (R"({"process": 3, "type": "ok", "f": "poll", "mops": [{"f": "poll", "records": {"t/2": )"
+     R"([[12, "z"]]}, "hw": {"t/2": 13}, "from": {"t/2": 12}, "epoch": {"t/2": 1}}], "time": 5})"),
     (R"({"process":"drain","type":"ok","f":"drain","key":"t/0","start":0,"hw":4,)"
      R"("records":[[0,"-5"],[1,"r/1/0"]],"control":[2,3],"epoch":1})")};
 
@@ -189,6 +192,44 @@ TEST_CASE("plain ops: both paths agree on a history of many blocks", "[reports]"
     std::string const outcome = outcome_of(text, HistoryReader::FastPath::on);
     CHECK((outcome == outcome_of(text, HistoryReader::FastPath::off)));
     CHECK(outcome.starts_with(R"({"format")"));
+}
+
+TEST_CASE("plain ops: both paths agree on numbers and keys of every length", "[reports]") {
+    auto const poll = [](const std::string& key, const std::string& other, const std::string& n) {
+        return fmt::format(R"({{"process":1,"type":"ok","f":"poll","mops":[{{"f":"poll",)"
+                           R"("records":{{"{0}":[[{2},"{0}{2}"]]}},"hw":{{"{1}":{2}}}}}]}})",
+                           key, other, n);
+    };
+    std::string const digits = "3908172645390817264539";
+    for (std::size_t size = 1; size <= digits.size(); ++size) {
+        for (const std::string sign : {"", "-", "0"}) {
+            std::string const line = poll("r/1/", "r/1/", sign + digits.substr(0, size));
+            CHECK(is_plain(line) == (size <= 19 && sign != "0"));
+            require_same_outcome(plain_header + line);
+        }
+    }
+    for (std::string key; key.size() < 40; key += 'k') {
+        CHECK(is_plain(poll(key, key, "1")));
+        require_same_outcome(plain_header + poll(key, key, "1") + "\n" + poll(key, key + "k", "1"));
+        for (std::size_t place = 0; place < key.size(); ++place) {
+            for (char const odd : {'x', '"', '\\', '\x1f', '\x80'}) {
+                std::string other = key;
+                other[place] = odd;
+                require_same_outcome(plain_header + poll(key, other, "1") + "\n" +
+                                     poll(other, other, "2"));
+            }
+        }
+    }
+}
+
+TEST_CASE("plain ops: a header that names too many ops reserves nothing", "[reports]") {
+    std::string text = R"({"format":"brokersim-history/1","config":{"acks":"all",)"
+                       R"("idempotent":false},"ops":4000000000000})";
+    for (int i = 0; i < 100; ++i) {
+        text += "\n" + plain_lines[3];
+    }
+    CHECK(outcome_of(text, HistoryReader::FastPath::on) ==
+          "file:101: the header names 4000000000000 ops, but the file has 100");
 }
 
 TEST_CASE("plain ops: both paths agree on random histories", "[reports]") {
