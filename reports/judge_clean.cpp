@@ -3,7 +3,6 @@
 
 #include "reports/consumer_positions.h"
 #include "reports/large_arrays.h"
-#include "reports/send_fields.h"
 #include "reports/taken_offsets.h"
 
 #include <algorithm>
@@ -18,7 +17,6 @@ struct CleanKey {
     TakenOffsets taken;
     std::uint64_t mentions = 0;  // of offsets, with repetitions
     std::int64_t floor = -1;     // the largest offset of an ack or a poll; at least that of rule 10
-    std::int64_t hw = absent;    // the largest one that a reader was shown
     const History::StoredDrain* drain = nullptr;
     bool named = false;
 };
@@ -30,6 +28,10 @@ struct Passed {
     std::int64_t end;
 };
 
+constexpr auto is_same_message = [](const SendMop& left, const SendMop& right) {
+    return left.key == right.key && left.value == right.value;
+};
+
 class CleanWalk {
 public:
     explicit CleanWalk(const History& history)
@@ -37,6 +39,7 @@ public:
           keys_(history.names.key_count()),
           open_sends_(history.names.process_count()),
           positions_{history.names.process_count()},
+          brokers_{history.names.key_count()},
           anomalies_{history.names},
           notes_{history.names} {
         assign_large(fates_, history.names.value_count(), Fate{});
@@ -47,11 +50,7 @@ public:
             !check_sends()) {
             return std::nullopt;
         }
-        if (needs_broker_rules_) {
-            judge_brokers(history_, acks_, anomalies_);
-        } else if (history_.config.realtime) {
-            anomalies_.look(Code::hw_regression, watermarks_);
-        }
+        judge_brokers(history_, brokers_, acks_, anomalies_);
         return conclude(std::move(anomalies_), std::move(notes_), sums_);
     }
 
@@ -59,6 +58,7 @@ private:
     [[gnu::flatten, gnu::noinline]] bool walk() {
         std::uint32_t position = 0;
         for (const History::Op& op : history_.ops()) {
+            prefetch_behind(&op);
             bool const is_clean = op.kind == OpKind::send   ? on_send(op, position)
                                   : op.kind == OpKind::poll ? on_poll(op)
                                                             : on_other(op);
@@ -72,34 +72,53 @@ private:
     }
 
     bool on_send(const History::Op& op, std::uint32_t position) {
-        if (op.count == 0) {
-            return false;
+        auto const mops = history_.sends(op);
+        prefetch_behind(mops.data());
+        if (mops.size() == 1) {  // the usual send, for which the compiler drops the loops
+            return on_send(op, mops.first<1>(), position);
         }
-        if (op.count > 1 || op.details != none) {
-            SendFields const fields = history_.send_fields(op);
-            has_ordered_sends_ |=
-                op.count > 1 || fields.sequence != absent || fields.batch == Choice::yes;
+        has_ordered_sends_ = true;
+        return !mops.empty() && on_send(op, mops, position);
+    }
+
+    template <class Mops>
+    bool on_send(const History::Op& op, Mops mops, std::uint32_t position) {
+        SendFields const fields = history_.send_fields(op);
+        if (fields.sequence != absent || fields.batch == Choice::yes) {
+            has_ordered_sends_ = true;
         }
         if (op.type == OpType::invoke) {
             ++open_sends_[op.process];
-            return begin_send(op, position, Fate::invoked);
+            return begin_send(mops, fields, position, Fate::invoked);
         }
-        const Fate& first = fates_[history_.sends(op).front().value];
+        const Fate& first = fates_[mops.front().value];
         if (first.key == Fate::unsent) {
-            return open_sends_[op.process] == 0 && begin_send(op, position, 0) &&
-                   complete_send(op, {none, position});
+            return open_sends_[op.process] == 0 && begin_send(mops, fields, position, 0) &&
+                   complete_send(op.type, mops, fields.acks, {none, position});
+        }
+        const History::Op& invocation = history_.ops()[first.op];
+        if (first.is(Fate::completed) || invocation.process != op.process ||
+            !std::ranges::equal(mops, history_.sends(invocation), is_same_message)) {
+            return false;
         }
         --open_sends_[op.process];
-        return !first.is(Fate::completed) && is_same_send(history_.ops()[first.op], op) &&
-               complete_send(op, {first.op, position});
+        SendFields const earlier = history_.send_fields(invocation);
+        if (fields.attempts != 0) {
+            sums_.attempts += std::int64_t{fields.attempts} - std::max(earlier.attempts, 1U);
+        }
+        return complete_send(op.type, mops, fields.acks == Acks::unset ? earlier.acks : fields.acks,
+                             {first.op, position});
     }
 
-    bool begin_send(const History::Op& op, std::uint32_t position, std::uint16_t flags) {
+    template <class Mops>
+    bool begin_send(Mops mops, const SendFields& fields, std::uint32_t position,
+                    std::uint16_t flags) {
         ++sums_.send_ops;
-        sums_.attempts += std::max(history_.send_fields(op).attempts, 1U);
+        sums_.attempts += std::max(fields.attempts, 1U);
         bool const has_floor = flags == Fate::invoked && history_.config.realtime;
-        for (const SendMop& mop : history_.sends(op)) {
+        for (const SendMop& mop : mops) {
             Fate& fate = fates_[mop.value];
+            prefetch_behind(&fate);
             if (fate.key != Fate::unsent) {
                 return false;
             }
@@ -111,33 +130,21 @@ private:
         return true;
     }
 
-    [[nodiscard]] bool is_same_send(const History::Op& one, const History::Op& other) const {
-        auto const is_same = [](const SendMop& left, const SendMop& right) {
-            return left.key == right.key && left.value == right.value;
-        };
-        return one.process == other.process &&
-               std::ranges::equal(history_.sends(one), history_.sends(other), is_same);
-    }
-
-    bool complete_send(const History::Op& op, QuorumAck ops) {
-        if (std::uint32_t const attempts = history_.send_fields(op).attempts;
-            attempts != 0 && ops.invoked != none) {
-            sums_.attempts += attempts;
-            sums_.attempts -= std::max(fields_of_send(history_, ops.invoked, none).attempts, 1U);
-        }
-        bool const ok = op.type == OpType::ok;
-        Acks const acks = fields_of_send(history_, ops.invoked, ops.completed).acks;
-        std::uint16_t flags = Fate::completed | (op.type == OpType::fail ? Fate::failed : 0);
+    template <class Mops>
+    bool complete_send(OpType type, Mops mops, Acks given, QuorumAck ops) {
+        bool const ok = type == OpType::ok;
+        Acks const acks = given == Acks::unset ? history_.config.acks : given;
+        std::uint16_t flags = Fate::completed | (type == OpType::fail ? Fate::failed : 0);
         if (ok) {
             if (acks == Acks::zero) {
                 return false;
             }
             flags |= acks == Acks::one ? Fate::acked | Fate::lone_copy : Fate::acked;
-            if (has_log_ends_ && acks == Acks::all) {
+            if (brokers_.has_log_ends() && acks == Acks::all) {
                 push_large(acks_, ops);
             }
         }
-        for (const SendMop& mop : history_.sends(op)) {
+        for (SendMop const mop : mops) {
             Fate& fate = fates_[mop.value];
             CleanKey& key = keys_[mop.key];
             fate.op = ops.completed;
@@ -168,6 +175,7 @@ private:
 
     bool on_poll(const History::Op& op) {
         for (const History::StoredPart& part : history_.parts(op)) {
+            prefetch_behind(&part);
             if (part.key == no_key) {
                 if (part.records.count != 0) {
                     return false;
@@ -184,7 +192,7 @@ private:
             }
             if (part.hw != absent) {
                 anomalies_.look(Code::read_above_hw, part.records.count);
-                show(key, part.hw);
+                brokers_.on_watermark(part.key, part.hw);
             }
         }
         return true;
@@ -201,6 +209,7 @@ private:
         }
         for (const Record& record : records) {
             Fate& fate = fates_[record.value];
+            prefetch_behind(&record);
             if (fate.key != part.key || !place(fate, key, record.offset, Fate::polled) ||
                 (record.offset != previous + 1 && !pass({part.key, previous + 1, record.offset}))) {
                 return false;
@@ -222,16 +231,6 @@ private:
         return passed.first < passed.end && passed.end - width_max <= passed.first;
     }
 
-    /// Without brokers' own ops, only a watermark that falls needs rule 17.
-    void show(CleanKey& key, std::int64_t hw) {
-        ++watermarks_;
-        if (hw < key.hw) {
-            needs_broker_rules_ = true;
-        } else {
-            key.hw = hw;
-        }
-    }
-
     [[gnu::noinline]] bool on_drain(const History::Op& op) {
         const History::StoredDrain& drain = history_.drain_of(op);
         CleanKey& key = keys_[op.key];
@@ -248,7 +247,7 @@ private:
         key.mentions += std::uint64_t{drain.records.count} + drain.control.count;
         anomalies_.look(Code::read_above_hw, drain.records.count);
         if (drain.source != DrainSource::oracle) {
-            show(key, drain.hw);
+            brokers_.on_watermark(op.key, drain.hw);
         }
         return true;
     }
@@ -268,11 +267,9 @@ private:
         }
         switch (op.kind) {
             case OpKind::leo:
-                has_log_ends_ = true;
-                [[fallthrough]];
             case OpKind::hw:
             case OpKind::replica:
-                needs_broker_rules_ = true;
+                brokers_.on_broker_op(op.kind);
                 return true;
             case OpKind::drain:
                 return on_drain(op);
@@ -436,13 +433,11 @@ private:
     std::vector<std::int64_t> starts_;       // by key: S, or absent without a drain
     std::vector<std::uint32_t> open_sends_;  // by process: how many
     ConsumerPositions positions_;
+    BrokerEvidence brokers_;
     std::vector<Passed> passed_;
     std::vector<QuorumAck> acks_;
     std::uint64_t steps_ = 0;  // records that follow a position: the looks of rules 12 and 13
-    std::uint64_t watermarks_ = 0;
     bool has_ordered_sends_ = false;  // rule 11 or 22 may look at a send
-    bool has_log_ends_ = false;
-    bool needs_broker_rules_ = false;
     Findings anomalies_;
     Findings notes_;
     Sums sums_;

@@ -36,7 +36,7 @@ public:
           keys_(history.names.key_count()),
           open_polls_(history.names.process_count(), none) {}
 
-    void run(std::span<const QuorumAck> acks) {
+    [[gnu::flatten]] void run(std::span<const QuorumAck> acks) {
         std::span const ops{history_.ops()};
         bool const realtime = history_.config.realtime;
         auto ack = acks.begin();
@@ -209,15 +209,20 @@ private:
 
 }  // namespace
 
-void judge_brokers(const History& history, std::span<const QuorumAck> acks, Findings& findings) {
-    BrokerWalk{history, findings}.run(acks);
+void judge_brokers(const History& history, const BrokerEvidence& evidence,
+                   std::span<const QuorumAck> acks, Findings& findings) {
+    if (evidence.needs_walk()) {
+        BrokerWalk{history, findings}.run(acks);
+    } else if (history.config.realtime) {
+        findings.look(Code::hw_regression, evidence.watermarks());
+    }
 }
 
 void broker_rules(const Tables& tables, Findings& findings) {
     const History& history = tables.history;
     std::vector<QuorumAck> acks;
-    for (std::uint32_t position = 0; tables.has_log_ends && position < history.ops().size();
-         ++position) {
+    for (std::uint32_t position = 0;
+         tables.brokers.has_log_ends() && position < history.ops().size(); ++position) {
         const History::Op& op = history.ops()[position];
         if (op.kind != OpKind::send || op.type != OpType::ok || op.count == 0) {
             continue;
@@ -229,7 +234,7 @@ void broker_rules(const Tables& tables, Findings& findings) {
             push_large(acks, {send.invoked, position});
         }
     }
-    judge_brokers(history, acks, findings);
+    judge_brokers(history, tables.brokers, acks, findings);
 }
 
 }  // namespace brokersim::reports

@@ -146,12 +146,16 @@ void read_above_hw(const Tables& tables, Findings& findings) {
             }
         }
     };
-    for (const CompletedPoll& poll : tables.polls) {
-        for (const History::StoredPart& part : history.parts(history.ops()[poll.op])) {
-            if (part.hw != absent) {
-                check(part.key, part.records, part.hw);
+    if (tables.is_polled_above_hw) {
+        for (const CompletedPoll& poll : tables.polls) {
+            for (const History::StoredPart& part : history.parts(history.ops()[poll.op])) {
+                if (part.hw != absent) {
+                    check(part.key, part.records, part.hw);
+                }
             }
         }
+    } else {
+        findings.look(Code::read_above_hw, tables.records_with_hw);
     }
     for (KeyId id = 0; id < tables.keys.size(); ++id) {
         if (tables.keys[id].drained()) {

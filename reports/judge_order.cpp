@@ -48,7 +48,7 @@ void raise_by_poll(const Tables& tables, const CompletedPoll& poll, Floors& floo
 
 /// Rule 10: not FAILED, inv exists, low <= floor. floor: the largest offset of the key that was
 /// known before inv, from acks in A of messages that are not excused, or from polls.
-void realtime_reorder(const Tables& tables, Findings& findings) {
+[[gnu::flatten]] void realtime_reorder(const Tables& tables, Findings& findings) {
     if (!tables.history.config.realtime) {
         return;
     }
@@ -251,8 +251,8 @@ private:
         return tables_.known(slot) && stayed && !moved;
     }
 
-    void skip(std::uint32_t since, const CompletedPoll& poll, KeyId id, std::int64_t previous,
-              const Record& record) {
+    [[gnu::noinline]] void skip(std::uint32_t since, const CompletedPoll& poll, KeyId id,
+                                std::int64_t previous, const Record& record) {
         // After an exceeded budget, the position may come from a log that was legally lost.
         const KeyTable& key = tables_.keys[id];
         if (key.budget_after(since)) {
@@ -322,7 +322,7 @@ private:
     std::vector<std::vector<std::uint32_t>> known_before_;  // by key, filled when first needed
 };
 
-void walk_polls(const Tables& tables, PollWalk& walk) {
+[[gnu::flatten]] void walk_polls(const Tables& tables, PollWalk& walk) {
     tables.each_consumer_op([&](const CompletedPoll& poll) { walk.on_poll(poll); },
                             [&](std::uint32_t position) {
                                 const History::Op& op = tables.history.ops()[position];

@@ -24,7 +24,9 @@ public:
     void look(Code code, std::uint64_t times = 1) {
         looked_at[static_cast<std::size_t>(code)] += times;
     }
-    void add(Code code, std::vector<Field> fields) { list.push_back({code, std::move(fields)}); }
+    [[gnu::noinline]] void add(Code code, std::vector<Field> fields) {
+        list.push_back({code, std::move(fields)});
+    }
 
     [[nodiscard]] Field key(KeyId key) const { return text("key", names_.key_text(key)); }
     [[nodiscard]] Field sent_key(KeyId key) const { return text("sent_key", names_.key_text(key)); }
@@ -83,7 +85,8 @@ struct QuorumAck {
     std::uint32_t completed;
 };
 /// Rules 17 to 21. acks: in the order of `completed`; those before the first leo op may be missing.
-void judge_brokers(const History& history, std::span<const QuorumAck> acks, Findings& findings);
+void judge_brokers(const History& history, const BrokerEvidence& evidence,
+                   std::span<const QuorumAck> acks, Findings& findings);
 /// The same, with the acks of the tables.
 void broker_rules(const Tables& tables, Findings& findings);
 /// positions: of the replica ops of keys without a budget_exceeded.

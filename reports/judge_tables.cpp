@@ -63,13 +63,19 @@ void Tables::extend_all(KeyId key, std::span<const std::int64_t> offsets) {
 
 void Tables::scan_poll(const History::Op& op) {
     for (const History::StoredPart& part : history.parts(op)) {
-        if (part.key == no_key) {
+        name_key(part.key);
+        if (part.key == no_key || op.type == OpType::invoke) {
             continue;
         }
         for (const Record& record : history.records(part.records)) {
             extend(part.key, record.offset);
+            is_polled_above_hw |= record.offset >= part.hw && part.hw != absent;
         }
         extend_all(part.key, history.offsets(part.corrupt));
+        if (part.hw != absent) {
+            records_with_hw += part.records.count;
+            brokers.on_watermark(part.key, part.hw);
+        }
     }
 }
 
@@ -88,16 +94,13 @@ void Tables::scan_poll(const History::Op& op) {
                 }
                 break;
             case OpKind::poll:
-                for (const History::StoredPart& part : history.parts(op)) {
-                    name_key(part.key);
-                }
+                scan_poll(op);
                 if (op.type == OpType::invoke) {
                     open_polls[op.process] = position;
                 } else {
                     std::uint32_t& open = open_polls[op.process];
                     push_large(polls, {position, open == none ? position : open});
                     open = none;
-                    scan_poll(op);
                 }
                 break;
             case OpKind::drain: {
@@ -107,6 +110,9 @@ void Tables::scan_poll(const History::Op& op) {
                 key.drain_op = position;
                 key.start = drain.start;
                 key.hw = drain.hw;
+                if (drain.source != DrainSource::oracle) {
+                    brokers.on_watermark(op.key, drain.hw);
+                }
                 for (const Record& record : history.records(drain.records)) {
                     extend(op.key, record.offset);
                 }
@@ -143,7 +149,7 @@ void Tables::scan_poll(const History::Op& op) {
             case OpKind::leo:
             case OpKind::replica:
                 keys[op.key].named = true;
-                has_log_ends |= op.kind == OpKind::leo;
+                brokers.on_broker_op(op.kind);
                 break;
             case OpKind::deleted:
                 keys[op.key].named = true;

@@ -6,6 +6,7 @@
 // it. The terms (J1 to J13) are defined in judge.h.
 #pragma once
 
+#include "reports/broker_evidence.h"
 #include "reports/pairing.h"
 
 #include <algorithm>
@@ -94,7 +95,7 @@ struct CompletedPoll {
 
 class Tables {
 public:
-    explicit Tables(const History& judged) : history{judged} {}
+    explicit Tables(const History& judged) : history{judged}, brokers{judged.names.key_count()} {}
 
     /// Pass 1. Returns an error if the history is malformed; the tables are then unusable.
     [[nodiscard]] std::optional<Malformed> build();
@@ -107,7 +108,9 @@ public:
     std::vector<std::uint32_t> assigns;  // positions of assign and subscribe ops
     std::vector<std::uint32_t> corrupt;  // slots listed as corrupt, each once
     std::int64_t ignored = 0;            // ops that no rule uses
-    bool has_log_ends = false;           // there is a leo op
+    BrokerEvidence brokers;
+    std::uint64_t records_with_hw = 0;  // polled in a response that names its high watermark
+    bool is_polled_above_hw = false;
 
     /// Nearly every message is ordinary: ACKED with an offset, read there and nowhere else, in the
     /// drain if its key has one, with no other flag but `excused`, not counted (J15), and of a key

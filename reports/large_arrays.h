@@ -6,12 +6,21 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <vector>
 
 namespace brokersim::reports {
 
 /// Only a hint, and only for large blocks: a kernel without huge pages ignores it.
 void prefer_huge_pages(void* block, std::size_t size_bytes);
+
+/// In a walk over an array: begins to load what comes later, since the processor's own prefetching
+/// stops at the end of each page. The address may be behind the array.
+[[gnu::always_inline]] inline void prefetch_behind(const void* element) {
+    constexpr std::uintptr_t ahead_bytes = 1024;
+    __builtin_prefetch(
+        reinterpret_cast<const void*>(reinterpret_cast<std::uintptr_t>(element) + ahead_bytes));
+}
 
 /// As vector::reserve().
 template <class T>
@@ -28,10 +37,10 @@ template <class T>
 
 /// As vector::assign().
 template <class T>
-void assign_large(std::vector<T>& array, std::size_t size, const T& value) {
+[[gnu::flatten]] void assign_large(std::vector<T>& array, std::size_t size, T value) {
     array.clear();
     reserve_large(array, size);
-    array.resize(size, value);
+    array.assign(size, value);
 }
 
 /// Reserves room for `more` elements, in amortised constant time for each.

@@ -66,10 +66,10 @@ private:
     };
 
     Node& node_of(std::uint32_t node) {
-        auto const found = std::find_if(nodes_.begin(), nodes_.end(),
-                                        [&](const Node& other) { return other.node == node; });
-        if (found != nodes_.end()) {
-            return *found;
+        for (Node& known : nodes_) {
+            if (known.node == node) {
+                return known;
+            }
         }
         return nodes_.emplace_back(Node{node, absent, {}});
     }

@@ -201,8 +201,20 @@ TEST_CASE("judge, clean: the rules about brokers still report", "[judge]") {
         return judge(history_of(ops)).value().count(code);
     };
     CHECK(count(two + polls(both, R"(,"hw":{"k":3})") + drain_of_both, Code::hw_regression) == 1);
+    CHECK(count(two + polls(both, R"(,"hw":{"k":2})") + drain_of_both, Code::hw_regression) == 0);
     CHECK(count(observes("leo", R"(,"leo":1,"flushed":1)") + two + drain_of_both,
                 Code::ack_before_durable) == 1);
+}
+
+TEST_CASE("judge: watermarks that never fall count as if their rule had walked", "[judge]") {
+    for (std::uint64_t seed = 0; seed < 300; ++seed) {
+        std::istringstream file{tests::legal_history(seed)};
+        History history = read_history(file, "file").value();
+        auto const counted = judge(history).value().looked_at;
+        history.leo(absent, history.names.key("unused"), 1, 0, 0);
+        INFO(seed);
+        REQUIRE(counted == judge(history).value().looked_at);
+    }
 }
 
 TEST_CASE("judge, clean: many of the random legal histories are clean", "[judge]") {
