@@ -46,10 +46,16 @@ History::Range History::store_list(std::span<const std::uint32_t> list) {
     Range const range = append_range(sends_, mops);
     op.first = range.first;
     op.count = range.count;
-    if (fields != SendFields{}) {
-        op.details = static_cast<std::uint32_t>(fields_.size());
+    if (fields == SendFields{}) {
+        return;
+    }
+    // Most completions say the same: one attempt.
+    std::uint32_t& latest = latest_fields_[type == OpType::invoke ? 0 : 1];
+    if (latest == none || fields_[latest] != fields) {
+        latest = static_cast<std::uint32_t>(fields_.size());
         push_large(fields_, fields);
     }
+    op.details = latest;
 }
 
 void History::send_invoke(std::int64_t time, ProcessId process, std::span<const SendMop> mops,
@@ -79,8 +85,7 @@ void History::begin_poll(std::int64_t time, ProcessId process, OpType type) {
 }
 
 void History::poll_invoke(std::int64_t time, ProcessId process) {
-    begin_poll(time, process, OpType::invoke);
-    add_part({.key = no_key, .records = {}, .corrupt = {}}, false);
+    poll_done(time, process, OpType::invoke, {});
 }
 
 void History::poll_done(std::int64_t time, ProcessId process, OpType type,
@@ -89,8 +94,12 @@ void History::poll_done(std::int64_t time, ProcessId process, OpType type,
     for (const PollPart& part : parts) {
         add_part(part, true);
     }
-    if (parts.empty()) {
+    if (parts.empty() && empty_part_ == none) {
+        empty_part_ = ops_.back().first;
         add_part({.key = no_key, .records = {}, .corrupt = {}}, false);
+    } else if (parts.empty()) {
+        ops_.back().first = empty_part_;
+        ops_.back().count = 1;
     }
 }
 
@@ -219,6 +228,8 @@ void History::clear_ops() {
     sends_.clear();
     fields_.clear();
     parts_.clear();
+    latest_fields_ = {none, none};
+    empty_part_ = none;
     records_.clear();
     offsets_.clear();
     lists_.clear();

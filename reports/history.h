@@ -349,6 +349,9 @@ private:
     std::vector<ReplicaEntry> entries_;
     std::vector<TextId> record_keys_;  // by place in sends_; as long as the last one needs
     std::vector<bool> counted_;        // by value
+    // Ops share these instead of repeating them.
+    std::array<std::uint32_t, 2> latest_fields_{none, none};  // of an invocation, of a completion
+    std::uint32_t empty_part_ = none;                         // of polls without a result
 };
 
 }  // namespace brokersim::reports
