@@ -18,9 +18,11 @@
 namespace brokersim::reports {
 
 /// "Not given", for offsets, watermarks, epochs and times. Every recorded number is within [-2^62,
-/// 2^62], so that the sum of two does not overflow.
+/// 2^62], except that offsets reach up to offset_max.
 inline constexpr std::int64_t absent = std::numeric_limits<std::int64_t>::min();
 inline constexpr std::int64_t number_max = std::int64_t{1} << 62;
+/// 2^63 - 2^28: Kafka's offsets have 63 bits, and the judge adds the length of a batch to them.
+inline constexpr std::int64_t offset_max = number_max - (std::int64_t{1} << 28) + number_max;
 
 enum class OpType : std::uint8_t { invoke, ok, fail, info };
 enum class OpKind : std::uint8_t {

@@ -8,6 +8,8 @@
 // ends are ops {"process":"sim","type":"info","f":"end","key":K, "start":S,"end":E,"control":N}:
 // offsets [S, E) have N control entries and otherwise records. The config key `reader_stops_at`
 // means that the reader was told to stop after that many records.
+//
+// Integers lie within [-2^62, 2^62]; offsets and watermarks reach up to 2^63 - 2^28.
 #pragma once
 
 #include "files/text_input.h"

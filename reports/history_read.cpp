@@ -235,7 +235,7 @@ void HistoryReader::read_send(const Json& json) {
             refuse("a mop of a send must have the f \"send\"");
         }
         SendMop const read{key(required(mop, "key")), value(required(mop, "value")),
-                           optional_integer(mop, "offset")};
+                           optional_offset(mop, "offset")};
         if (const Json* found = given(mop, "record_key")) {
             record_keys.emplace_back(static_cast<std::uint32_t>(mops.size()),
                                      text(*found, "record_key"));
@@ -286,7 +286,7 @@ std::vector<Record> HistoryReader::records(const Json& json) {
         if (!pair.is_array() || pair.size() != 2) {
             refuse("a record must be [offset, value]");
         }
-        read.push_back({integer(pair[0], "offset"), value(pair[1])});
+        read.push_back({offset_in(pair[0], "offset"), value(pair[1])});
     }
     return read;
 }
@@ -296,7 +296,7 @@ std::vector<std::int64_t> HistoryReader::offsets(const Json& parent, const JsonK
     const Json* found = given(parent, name);
     if (found != nullptr) {
         for (const Json& offset : list(*found, name)) {
-            read.push_back(integer(offset, name));
+            read.push_back(offset_in(offset, name));
         }
     }
     return read;
@@ -338,12 +338,12 @@ void HistoryReader::read_poll_mop(const Json& mop, std::uint32_t number) {
         part.records = records(read);
         part.has_records = true;
     });
-    each("hw", [](Part& part, const Json& read) { part.hw = integer(read, "hw"); });
-    each("from", [](Part& part, const Json& read) { part.from = integer(read, "from"); });
+    each("hw", [](Part& part, const Json& read) { part.hw = offset_in(read, "hw"); });
+    each("from", [](Part& part, const Json& read) { part.from = offset_in(read, "from"); });
     each("epoch", [](Part& part, const Json& read) { part.epoch = integer(read, "epoch"); });
     each("corrupt", [](Part& part, const Json& read) {
         for (const Json& offset : list(read, "corrupt")) {
-            part.corrupt.push_back(integer(offset, "corrupt"));
+            part.corrupt.push_back(offset_in(offset, "corrupt"));
         }
     });
     bool const any_records = std::any_of(parts.begin(), parts.end(),
@@ -387,8 +387,8 @@ void HistoryReader::read_drain(const Json& json, std::string_view f) {
     const Json* source = json.find("source");
     bool const oracle = source != nullptr && text(*source, "source") == "oracle";
     history_.drain(time_, {.key = drained,
-                           .start = integer(required(json, "start"), "start"),
-                           .hw = integer(required(json, "hw"), "hw"),
+                           .start = offset_in(required(json, "start"), "start"),
+                           .hw = offset_in(required(json, "hw"), "hw"),
                            .records = read,
                            .control = control,
                            .corrupt = corrupt,

@@ -71,12 +71,12 @@ void HistoryReader::read_sim_op(const Json& json, std::string_view f) {
             break;
         case OpKind::hw:
             history_.hw(time_, key(required(json, "key")), node(json),
-                        integer(required(json, "hw"), "hw"), optional_integer(json, "epoch"));
+                        offset_in(required(json, "hw"), "hw"), optional_integer(json, "epoch"));
             break;
         case OpKind::leo:
             history_.leo(time_, key(required(json, "key")), node(json),
-                         integer(required(json, "leo"), "leo"),
-                         integer(required(json, "flushed"), "flushed"));
+                         offset_in(required(json, "leo"), "leo"),
+                         offset_in(required(json, "flushed"), "flushed"));
             break;
         case OpKind::replica:
             read_replica(json);
@@ -112,9 +112,9 @@ void HistoryReader::read_end(const Json& json) {
         history_.ignored(time_, "end");
         return;
     }
-    std::int64_t const start = optional_integer(json, "start");
+    std::int64_t const start = optional_offset(json, "start");
     std::int64_t const control = optional_integer(json, "control");
-    history_.end(time_, key(*name), start == absent ? 0 : start, integer(*end, "end"),
+    history_.end(time_, key(*name), start == absent ? 0 : start, offset_in(*end, "end"),
                  control == absent ? 0 : control);
 }
 
@@ -138,13 +138,13 @@ void HistoryReader::read_replica(const Json& json) {
         if (!entry.is_array() || entry.size() != 3) {
             refuse("an entry must be [offset, epoch, value]");
         }
-        entries.push_back({integer(entry[0], "offset"), integer(entry[1], "epoch"),
+        entries.push_back({offset_in(entry[0], "offset"), integer(entry[1], "epoch"),
                            entry[2].is_null() ? no_value : value(entry[2])});
     }
     history_.replica(time_, {.key = key(required(json, "key")),
                              .node = node(json),
-                             .start = integer(required(json, "start"), "start"),
-                             .hw = integer(required(json, "hw"), "hw"),
+                             .start = offset_in(required(json, "start"), "start"),
+                             .hw = offset_in(required(json, "hw"), "hw"),
                              .entries = entries});
 }
 

@@ -50,15 +50,20 @@ template <class... Args>
 
 // The functions below refuse a value of another type. name: for the error.
 
-[[nodiscard]] inline std::int64_t integer(const Json& json, const JsonKey& name) {
+[[nodiscard]] inline std::int64_t integer(const Json& json, const JsonKey& name,
+                                          std::int64_t most = number_max) {
     if (!json.is_integer()) {
         refuse_member(name.text, json.is_string() ? "must be an integer, without quotes"
                                                   : "must be an integer");
     }
-    if (json.integer() < -number_max || json.integer() > number_max) {
+    if (json.integer() < -number_max || json.integer() > most) {
         refuse_member(name.text, "is out of range");
     }
     return json.integer();
+}
+
+[[nodiscard]] inline std::int64_t offset_in(const Json& json, const JsonKey& name) {
+    return integer(json, name, offset_max);
 }
 
 [[nodiscard]] inline std::int64_t integer_within(const Json& json, const JsonKey& name,
@@ -74,6 +79,11 @@ template <class... Args>
 [[nodiscard]] inline std::int64_t optional_integer(const Json& object, const JsonKey& name) {
     const Json* found = given(object, name);
     return found == nullptr ? absent : integer(*found, name);
+}
+
+[[nodiscard]] inline std::int64_t optional_offset(const Json& object, const JsonKey& name) {
+    const Json* found = given(object, name);
+    return found == nullptr ? absent : offset_in(*found, name);
 }
 
 [[nodiscard]] inline std::string_view text(const Json& json, const JsonKey& name) {

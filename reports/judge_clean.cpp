@@ -13,6 +13,8 @@ namespace brokersim::reports {
 
 namespace {
 
+static_assert(anomaly_count == 23, "a new rule about clients needs its condition in this walk");
+
 struct CleanKey {
     TakenOffsets taken;
     std::uint64_t mentions = 0;  // of offsets, with repetitions

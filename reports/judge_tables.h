@@ -50,7 +50,7 @@ inline constexpr std::uint16_t removed = 256;    // J14; only for messages that 
 
 /// The offsets that ops name in one key.
 struct Extent {
-    std::int64_t first = number_max;
+    std::int64_t first = offset_max;
     std::int64_t last = -number_max;
     std::uint64_t count = 0;  // with repetitions
 
@@ -59,7 +59,9 @@ struct Extent {
         last = std::max(last, offset);
     }
     [[nodiscard]] std::uint64_t width() const {
-        return count == 0 ? 0 : static_cast<std::uint64_t>(last - first) + 1;
+        return count == 0
+                   ? 0
+                   : static_cast<std::uint64_t>(last) - static_cast<std::uint64_t>(first) + 1;
     }
     /// Whether each offset from `first` to `last` gets a slot. Else only those that ops name do.
     [[nodiscard]] bool is_dense() const { return width() <= 4 * count + 64; }

@@ -147,19 +147,21 @@ private:
 
     /// The number of records up to the sampled end; a drain samples its own end.
     void sample_ends() {
-        std::int64_t sampled = 0;
+        __extension__ using Wide = __int128;
+        Wide sampled = 0;
         for (const auto& [key, op] : drained_) {
             const History::StoredDrain& drain = history_.drain_of(*op);
-            sampled += drain.hw - drain.start - drain.control.count;
+            sampled += Wide{drain.hw} - drain.start - drain.control.count;
         }
         for (const auto& [key, op] : ends_) {
             if (!drained_.contains(key)) {
                 const History::Fact& fact = history_.fact_of(*op);
-                sampled += fact.second - fact.first - fact.epoch;
+                sampled += Wide{fact.second} - fact.first - fact.epoch;
             }
         }
         if (!drained_.empty() || !ends_.empty()) {
-            trust_.sampled = sampled;
+            trust_.sampled =
+                static_cast<std::int64_t>(std::clamp<Wide>(sampled, -number_max, number_max));
         }
     }
 

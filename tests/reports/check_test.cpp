@@ -40,6 +40,22 @@ Answer check(const std::string& text, CheckOutput output = CheckOutput::json) {
 
 }  // namespace
 
+TEST_CASE("check: offsets reach further than other numbers", "[check]") {
+    auto const at = [](std::int64_t offset, std::int64_t hw, const std::string& more = "") {
+        std::string const first = std::to_string(offset);
+        return check(head +
+                     R"({"process":1,"type":"ok","f":"send","mops":[{"f":"send","key":"k",)" +
+                     R"("value":"a","offset":)" + first + "}]" + more + "}\n" +
+                     R"({"process":"drain","type":"ok","f":"drain","key":"k","start":)" + first +
+                     R"(,"hw":)" + std::to_string(hw) + R"(,"records":[[)" + first + R"(,"a"]]})");
+    };
+    CHECK(at(number_max, number_max + 1).code == 0);
+    CHECK(at(offset_max - 1, offset_max).code == 0);
+    CHECK(at(offset_max, offset_max).code == 1);  // above the high watermark
+    CHECK(at(offset_max, offset_max + 1).code == 125);
+    CHECK(at(0, 1, R"(,"time":)" + std::to_string(number_max + 1)).code == 125);
+}
+
 TEST_CASE("check: the verdict is the exit code, the object the last line", "[check]") {
     CHECK(check(head + acked + drained).code == 0);
     CHECK(check(head + acked).code == 6);

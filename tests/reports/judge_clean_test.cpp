@@ -178,7 +178,7 @@ TEST_CASE("judge, clean: what excuses or complicates a history goes to the rules
 TEST_CASE("judge, clean: offsets far apart count as the slots of the rules do", "[judge]") {
     auto const slots = [](std::int64_t first, std::int64_t second) {
         History history = history_of(acked(10, 0) + acked(11, 1) + polls("[[0,10]]"));
-        // In memory, because the simulator also records offsets above number_max.
+
         history.rename_sends(history.ops()[1])[0].offset = first;
         history.rename_sends(history.ops()[3])[0].offset = second;
         history.rename_records(history.parts(history.ops()[4])[0].records)[0].offset = first;
@@ -192,7 +192,7 @@ TEST_CASE("judge, clean: offsets far apart count as the slots of the rules do", 
     CHECK(slots(0, 79) == 80);
     CHECK(slots(0, 80) == 2);
     CHECK(slots(0, 1'000'000) == 0);
-    CHECK(slots(INT64_MAX - 9, INT64_MAX - 1) == 2);
+    CHECK(slots(offset_max - 8, offset_max) == 9);
 }
 
 TEST_CASE("judge, clean: the rules about brokers still report", "[judge]") {

@@ -1,6 +1,8 @@
 // Tests of whole runs: one seed, one hash; and a run that proved nothing is reported as void.
 #include "sim/run/run.h"
 
+#include "reports/history_json.h"
+#include "reports/judge.h"
 #include "sim/run/verdict.h"
 #include "tests/support/library_scenario.h"
 #include "tests/support/written_scenario.h"
@@ -8,6 +10,7 @@
 #include <catch2/catch.hpp>
 
 #include <algorithm>
+#include <sstream>
 #include <string>
 
 namespace brokersim {
@@ -155,6 +158,28 @@ TEST_CASE("run: a log sink, the judge and the full report change nothing", "[sim
     CHECK_FALSE(history.empty());
     CHECK(watched.trace_hash == plain.trace_hash);
     CHECK(unjudged.trace_hash == plain.trace_hash);
+}
+
+TEST_CASE("run: the file of its history gets the same judgement", "[sim]") {
+    Scenario const scenario = test::library_scenario("swarm/quick-swarm.json");
+    std::uint64_t with_largest_offsets = 0;
+    for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+        INFO(seed);
+        std::string text;
+        RunOptions options;
+        options.history_json = &text;
+        RunResult const run = run_once(scenario, seed, options);
+
+        std::istringstream file{text};
+        auto const history = reports::read_history(file, "history");
+        INFO((history ? "" : history.error().text));
+        REQUIRE(history.has_value());
+        auto const judgement = reports::judge(*history);
+        REQUIRE(judgement.has_value());
+        CHECK(reports::to_json(*judgement) == reports::to_json(run.judgement));
+        with_largest_offsets += text.find(R"("offset":9223372036)") == std::string::npos ? 0U : 1U;
+    }
+    CHECK(with_largest_offsets > 0);
 }
 
 TEST_CASE("run: every check and every stage is counted", "[sim]") {
