@@ -2,10 +2,10 @@
 
   instructions.py BROKERSIM [--accept] [--growth]
 
-Prints a JSON line for a standard run and one for `check`, and fails if either takes 5 % more than
-accepted, or if a heavy seed of a swarm takes too much memory. --accept stores the figures. --growth
-also prints the memory of a message, counts runs that are larger in one dimension, and fails if one
-of them grows faster than its limit.
+Prints a JSON line each for the memory of a message, for `check` and for a standard run. Fails if
+one takes more than accepted, or if a heavy seed of a swarm takes too much memory. --accept stores
+the figures. --growth also counts runs that are larger in one dimension, and fails if one of them
+grows faster than its limit.
 """
 
 import collections
@@ -21,6 +21,7 @@ import tempfile
 TOP = pathlib.Path(__file__).resolve().parents[2]
 ACCEPTED = pathlib.Path(__file__).with_name("instructions.json")
 LIMIT = 1.05
+MEMORY_LIMIT = 1.15  # resident memory depends on the size of the pages
 FEW, MANY = 1, 4  # seeds: the difference is free of the start of the program
 SEED_MIB_MAX = 256
 # Seeds of nightly-swarm that have exceeded it, by what took the memory.
@@ -171,21 +172,20 @@ def growth_is_bounded(brokersim):
 def main():
     brokersim, *flags = sys.argv[1:]
     accepted, passed = json.loads(ACCEPTED.read_text()), True
-    if "--growth" in flags:
-        print(json.dumps(memory(brokersim)))
-        if not growth_is_bounded(brokersim):
-            print("the cost of a run grows faster than its limit", file=sys.stderr)
-            passed = False
+    if "--growth" in flags and not growth_is_bounded(brokersim):
+        print("the cost of a run grows faster than its limit", file=sys.stderr)
+        passed = False
     if not heavy_seeds_fit(brokersim):
         print(f"a seed of nightly-swarm takes more than {SEED_MIB_MAX} MiB", file=sys.stderr)
         passed = False
-    for key, figures in (("instructions_per_message", checked_history(brokersim)),
-                         ("million_instructions", standard_run(brokersim))):
+    for key, limit, figures in (("bytes_per_message", MEMORY_LIMIT, memory(brokersim)),
+                                ("instructions_per_message", LIMIT, checked_history(brokersim)),
+                                ("million_instructions", LIMIT, standard_run(brokersim))):
         print(json.dumps(figures))
         if "--accept" in flags:
             accepted[key] = figures[key]
             ACCEPTED.write_text(json.dumps(accepted) + "\n")
-        elif figures[key] > accepted[key] * LIMIT:
+        elif figures[key] > accepted[key] * limit:
             print(f"{figures['name']}: {figures[key]} {key.replace('_', ' ')}, and {accepted[key]} "
                   "are accepted; find out why, or accept it: ./dev bench --accept", file=sys.stderr)
             passed = False
