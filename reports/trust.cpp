@@ -161,7 +161,7 @@ private:
         }
         if (!drained_.empty() || !ends_.empty()) {
             trust_.sampled =
-                static_cast<std::int64_t>(std::clamp<Wide>(sampled, -number_max, number_max));
+                static_cast<std::int64_t>(std::clamp<Wide>(sampled, -INT64_MAX, INT64_MAX));
         }
     }
 

@@ -56,6 +56,16 @@ TEST_CASE("check: offsets reach further than other numbers", "[check]") {
     CHECK(at(0, 1, R"(,"time":)" + std::to_string(number_max + 1)).code == 125);
 }
 
+TEST_CASE("check: a sampled end above 2^62 is reported as it is", "[check]") {
+    std::string const end = std::to_string(offset_max);
+    Answer const answer = check(
+        head + acked + R"({"process":"drain","type":"ok","f":"drain","key":"k","start":0,"hw":)" +
+            end + R"(,"records":[[0,"a"]]})",
+        CheckOutput::text);
+
+    CHECK_THAT(answer.out + answer.err, Catch::Contains("1 of " + end + " (sampled end)"));
+}
+
 TEST_CASE("check: the verdict is the exit code, the object the last line", "[check]") {
     CHECK(check(head + acked + drained).code == 0);
     CHECK(check(head + acked).code == 6);
