@@ -28,7 +28,7 @@ public:
         }
     }
 
-    /// If not, no watermark falls, rule 17 looks at watermarks(), and the others look at nothing.
+    /// If false, no watermark falls, rule 17 looks at watermarks(), and the others look at nothing.
     [[nodiscard]] bool needs_walk() const { return needs_walk_; }
     [[nodiscard]] std::uint64_t watermarks() const { return watermarks_; }
     [[nodiscard]] bool has_log_ends() const { return has_log_ends_; }

@@ -9,8 +9,8 @@
 //       order of the producer's sequence numbers and of the op; a batch is whole;
 //   C4  each consumer reads forwards, below the high watermark, and passes no record;
 //   C5  each ACKED message is in the drain, or polled if its key has none, or below the log start;
-//       the same holds for each polled message; a drain has no gap, and is the last op of clients
-//       about its key; at least one message is ACKED;
+//       the same holds for each polled message; a drain that must be contiguous has no gap; no
+//       send or read of a key completes after its drain; at least one message is ACKED;
 //   C6  nothing is corrupt, compacted, counted, deleted, handed or excused by a budget.
 // Then no rule about clients can report anything, and the only note is RECOVERED. The walk counts
 // what each rule would have looked at. Rules 17 to 21 run as for any history.

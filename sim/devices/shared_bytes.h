@@ -4,8 +4,8 @@
 // so a copy remains a prefix of its original: appending copies nothing. Only a write that changes
 // bytes which another copy reads gives the writer a buffer of its own.
 //
-// Bytes that will probably not change can be packed together with similar ones. Whatever needs them
-// in one piece unpacks them again.
+// Bytes that will probably not change can be packed together with similar ones. span(), capacity()
+// and write() unpack them again.
 #pragma once
 
 #include "broker_core/base/bytes.h"

@@ -171,7 +171,6 @@ bool FaultEngine::try_armed(std::uint32_t element, std::uint32_t host) {
     }
     // A role is resolved again each time; a drawn target is any broker with such work.
     const Target& target = state.element.target;
-
     std::vector<std::uint32_t> hosts = target.kind == TargetKind::one
                                            ? std::vector{host}
                                            : finder(state.random, state.source).hosts(target);

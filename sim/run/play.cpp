@@ -84,7 +84,6 @@ RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& o
     result.drawn = config.drawn_values;
     result.checkpoints = trace.checkpoints();
     result.states = trace.states();
-
     if (options.checks.invariants) {
         result.violations = world.violations().list();
         result.checks = world.violations().checks();
