@@ -14,6 +14,7 @@
 #include "broker_core/broker/leader_notice.h"
 #include "broker_core/broker/metrics.h"
 #include "broker_core/broker/outcome.h"
+#include "broker_core/broker/partition_set.h"
 #include "broker_core/broker/reassignment.h"
 #include "broker_core/broker/refused_batches.h"
 #include "broker_core/broker/replica.h"
@@ -94,7 +95,7 @@ public:
     /// What the last step changed.
     [[nodiscard]] const std::vector<Fact>& facts() const { return facts_; }
     /// The partitions whose replicas took part in the last step, without duplicates.
-    [[nodiscard]] const std::vector<PartitionId>& stepped() const { return stepped_; }
+    [[nodiscard]] std::span<const PartitionId> stepped() const { return stepped_.list(); }
     [[nodiscard]] const Probes& probes() const { return probes_; }
     [[nodiscard]] NodeState state() const { return state_; }
     /// Whether the host may accept new client connections.
@@ -441,18 +442,17 @@ private:
     HeardLeaders heard_leaders_;
     Time next_notice_;  // not before
     SyncNotices sync_notices_;
-    /// never: this broker has the disk that the cluster was formed with.
-    Time next_disk_notice_ = Time::never();
+    Time next_disk_notice_ = Time::never();  // never: the cluster was formed with this disk
     struct HeardDisk {
         DiskUuid disk;
         Time until;  // counts before this time
     };
     std::map<BrokerId, HeardDisk> heard_disks_;  // of brokers that are not on their first one
     Reassignments reassignments_;
-    Time next_reassignment_notice_;     // not before
-    NodeMetrics past_;                  // counters of destroyed replicas
-    std::vector<PartitionId> touched_;  // in this step and not yet finished, without duplicates
-    std::vector<PartitionId> stepped_;
+    Time next_reassignment_notice_;  // not before
+    NodeMetrics past_;               // counters of destroyed replicas
+    PartitionSet touched_;           // in this step and not yet finished
+    PartitionSet stepped_;
     Deadlines deadlines_;  // only touched replicas change theirs
     Connections connections_;
     RefusedBatches refused_;

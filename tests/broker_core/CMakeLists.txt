@@ -49,6 +49,7 @@ brokersim_test(test_broker
             broker/count_records_test.cpp broker/leaders_test.cpp broker/topic_requests_test.cpp
             broker/duplicates_test.cpp broker/hand_back_test.cpp broker/in_sync_test.cpp
             broker/new_disk_test.cpp broker/reassignment_test.cpp broker/deadlines_test.cpp
+            broker/partition_set_test.cpp
     LINK broker::node broker::compression)
 brokersim_test(test_posix
     SOURCES posix/command_line_test.cpp posix/cluster_layout_test.cpp posix/page_file_test.cpp
