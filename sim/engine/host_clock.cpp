@@ -9,13 +9,14 @@ namespace {
 constexpr std::int64_t million = 1'000'000;
 constexpr std::int32_t stands = -1'000'000;
 
-/// nanoseconds * ppm / 10^6, rounded towards zero, without overflow for any run.
-std::int64_t gained(std::int64_t nanoseconds, std::int64_t ppm) {
+/// nanoseconds * factor / divisor, rounded towards zero, without overflow for any run.
+[[gnu::always_inline]] inline std::int64_t scaled(std::int64_t nanoseconds, std::int64_t factor,
+                                                  std::int64_t divisor) {
     std::int64_t product = 0;
-    if (__builtin_mul_overflow(nanoseconds, ppm, &product)) {
-        return nanoseconds / million * ppm + nanoseconds % million * ppm / million;
+    if (__builtin_mul_overflow(nanoseconds, factor, &product)) {
+        return nanoseconds / divisor * factor + nanoseconds % divisor * factor / divisor;
     }
-    return product / million;
+    return product / divisor;
 }
 
 }  // namespace
@@ -27,7 +28,7 @@ HostClock::HostClock(const NodeClock& clock)
 
 Time HostClock::Line::at(Time now) const {
     Duration const passed = now - from;
-    return value + passed + Duration{gained(passed.nanoseconds(), ppm)};
+    return value + passed + Duration{scaled(passed.nanoseconds(), ppm, million)};
 }
 
 void HostClock::Line::turn(Time now, std::int32_t to_ppm) {
@@ -72,8 +73,7 @@ Time HostClock::when(Time monotonic) const {
     std::int64_t const rate = million + monotonic_.ppm;
     std::int64_t const wanted = (monotonic - monotonic_.value).nanoseconds();
     // Rounding may leave the result a few nanoseconds off.
-    Time time =
-        monotonic_.from + Duration{wanted / rate * million + wanted % rate * million / rate};
+    Time time = monotonic_.from + Duration{scaled(wanted, million, rate)};
     while (monotonic_.at(time) >= monotonic) {
         time = time + Duration{-1};
     }

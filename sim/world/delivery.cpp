@@ -49,14 +49,17 @@ void Delivery::count(const Work& work) {
 
 void Delivery::on_timer(const Work& work) {
     Host& host = cluster_[work.target];
-    // One timer event counts per host; those that an earlier deadline replaced are ignored.
-    if (!host.up() || host.incarnation != work.incarnation || setting_.now() < host.process.armed ||
+    ProcessTimers& timers = host.process.timers;
+    if (!host.up() || host.incarnation != work.incarnation || setting_.now() < timers.next().at ||
         machines_.defers(host, work)) {
         return;
     }
-    bool const late = host.process.armed > host.process.due;
-    host.process.armed = Time::never();
-    host.process.armed_for = Time::never();
+    bool const late = timers.next().is_late;
+    if (host.limits.slowness.timers.any()) {
+        timers.clear();  // the fault also delays the deadlines that had punctual timers
+    } else {
+        timers.expire(setting_.now());
+    }
     // The deadline may have moved since this was scheduled.
     if (!host.clock.has_reached(host.node()->next_deadline(), setting_.now())) {
         arm_timer(host, setting_.scheduler);

@@ -55,24 +55,19 @@ bool meets_stall(Host& host, Time now, FaultEngine& faults) {
     return host.limits.stalls.at(now);
 }
 
-void arm_timer(Host& host, Scheduler& scheduler) {
-    Process& process = host.process;
-    Time const deadline = process.node->next_deadline();
-    if (deadline >= process.armed_for) {
-        return;  // the timer on its way comes early enough, and looks again then
-    }
+[[gnu::noinline]] void schedule_timer(Host& host, Time deadline, Scheduler& scheduler) {
     Time const due = host.clock.when(deadline);
     if (due == Time::never()) {
         return;  // its clock stands; clock_changed() looks again
     }
-    process.armed_for = deadline;
-    process.due = std::max(due, scheduler.now());
-    process.armed = process.due;
+    ProcessTimers::Timer timer{deadline, std::max(due, scheduler.now())};
     if (std::optional<Strengths::Strength> const late = host.limits.slowness.timers.strongest()) {
         std::int64_t const by = host.draws.late_timers.exponential(late->value, late->value * 10);
-        process.armed = process.due + Duration{by};
+        timer.at = timer.at + Duration{by};
+        timer.is_late = by > 0;
     }
-    scheduler.push(process.armed, Work{WorkKind::node_timer, host.index(), host.incarnation, 0});
+    host.process.timers.add(timer);
+    scheduler.push(timer.at, Work{WorkKind::node_timer, host.index(), host.incarnation, 0});
 }
 
 void credit_disk(Host& host, FaultEngine& faults) {

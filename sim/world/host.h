@@ -8,6 +8,7 @@
 #include "sim/devices/virtual_disk.h"
 #include "sim/engine/holds.h"
 #include "sim/engine/host_clock.h"
+#include "sim/engine/process_timers.h"
 #include "sim/engine/scheduler.h"
 #include "sim/faults/cluster_view.h"
 #include "sim/faults/machine_control.h"
@@ -102,11 +103,7 @@ struct Process {
     bool recovered = false;                // it has served everything that it recovered
     std::uint32_t files_at_recovery = 0;   // that its disk had created by then
     std::uint64_t damage_at_recovery = 0;  // wrong reads of its disk by then
-    // The timer event on its way: when it comes, the deadline of the node that it serves, and when
-    // it would come without a fault that delays timers.
-    Time armed = Time::never();
-    Time armed_for = Time::never();
-    Time due = Time::never();
+    ProcessTimers timers;
     Time busy_until;                      // its boot or its last step takes so long
     std::optional<Time> slow_step_at;     // of the last step that took time
     std::optional<Time> backlog_at;       // its next backlog event; others are of former processes
@@ -220,8 +217,15 @@ class FaultEngine;
 
 /// Counts one disk operation, and credits the stalls that hold it. Returns whether it is held.
 bool meets_stall(Host& host, Time now, FaultEngine& faults);
+/// Requires a deadline before that of the next timer.
+void schedule_timer(Host& host, Time deadline, Scheduler& scheduler);
 /// Schedules the timer event for the node's next deadline, unless an earlier one is on its way.
-void arm_timer(Host& host, Scheduler& scheduler);
+inline void arm_timer(Host& host, Scheduler& scheduler) {
+    Time const deadline = host.node()->next_deadline();
+    if (deadline < host.process.timers.next().deadline) {
+        schedule_timer(host, deadline, scheduler);
+    }
+}
 /// Marks the disk faults that took effect since the last call.
 void credit_disk(Host& host, FaultEngine& faults);
 

@@ -134,8 +134,7 @@ HostClock& Machines::clock(std::uint32_t host) {
 
 void Machines::clock_changed(std::uint32_t index) {
     Host& host = cluster_[index];
-    host.process.armed = Time::never();
-    host.process.armed_for = Time::never();
+    host.process.timers.clear();
     if (host.up()) {
         arm_timer(host, setting_.scheduler);
     }
