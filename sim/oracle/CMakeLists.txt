@@ -1,5 +1,5 @@
 brokersim_library(brokersim_oracle brokersim::oracle
-    SOURCES disk/disk_log.cpp disk/folded_log.cpp disk/intact_bytes.cpp disk/owed_log.cpp
+    SOURCES disk/disk_log.cpp disk/intact_bytes.cpp disk/owed_log.cpp
             disk/proven_frames.cpp disk/replica_files.cpp disk/segment.cpp disk/unparsed_bytes.cpp
             disk_truth.cpp invariants/attempt_fates.cpp
             invariants/beliefs.cpp invariants/cluster_log.cpp invariants/commit_rules.cpp

@@ -2,6 +2,7 @@
 #include "sim/world/client_set.h"
 
 #include "broker_core/base/hash.h"
+#include "sim/engine/content_hash.h"
 #include "sim/oracle/observer.h"
 #include "sim/world/announcements.h"
 #include "sim/world/cluster.h"
@@ -245,7 +246,7 @@ std::uint32_t ClientSet::open(std::uint32_t client, std::uint32_t broker) {
 }
 
 void ClientSet::send(std::uint32_t connection, const RequestTag& tag, Bytes frame) {
-    setting_.trace.fold(broker::hash_bytes(frame));
+    setting_.trace.fold(content_hash(frame));
     if (setting_.trace.observer() != nullptr) {
         setting_.trace.observer()->on_request_sent(
             connection, setting_.network.connections().at(connection), tag, frame);

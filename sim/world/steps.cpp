@@ -2,8 +2,8 @@
 #include "sim/world/steps.h"
 
 #include "broker_core/base/check.h"
-#include "broker_core/base/hash.h"
 #include "sim/engine/check_tripped.h"
+#include "sim/engine/content_hash.h"
 #include "sim/faults/fault_engine.h"
 #include "sim/oracle/observer.h"
 #include "sim/oracle/post_mortem/step.h"
@@ -317,8 +317,8 @@ void Steps::release_effects(Host& host) {
 void Steps::send_datagram(const Host& host, Effect& effect) {
     constexpr std::size_t traced_bytes = 64;
     checks_.on_datagram(host.number, broker::BrokerId{effect.to + 1}, effect.bytes);
-    setting_.trace.fold(broker::hash_bytes(
-        ByteSpan{effect.bytes}.first(std::min(effect.bytes.size(), traced_bytes))));
+    setting_.trace.fold(
+        content_hash(ByteSpan{effect.bytes}.first(std::min(effect.bytes.size(), traced_bytes))));
     if (setting_.trace.observer() != nullptr) {
         setting_.trace.observer()->on_datagram_sent(host.number, effect.to + 1, effect.bytes);
     }
@@ -355,7 +355,7 @@ void Steps::respond(Host& host, Effect& effect) {
 
 void Steps::send_response(Host& host, Effect& effect, const RequestTag& tag,
                           const RunChecks::Answer& answer) {
-    setting_.trace.fold(broker::hash_bytes(effect.bytes));
+    setting_.trace.fold(content_hash(effect.bytes));
     if (!setting_.network.connections().respond(effect.to, std::move(effect.bytes), answer.epoch,
                                                 tag, answer.stored)) {
         announcements_.tell("response_lost", host.index());

@@ -5,7 +5,6 @@
 // committed chain is part of the trace hash.
 #pragma once
 
-#include "broker_core/base/bytes.h"
 #include "broker_core/base/hash.h"
 #include "broker_core/base/ids.h"
 #include "sim/oracle/shared_log.h"
@@ -18,11 +17,8 @@ namespace brokersim {
 using broker::LogIndex;
 using broker::Term;
 
-/// The oracle hashes each payload on every disk and in every memory, so this takes 16 bytes in a
-/// step, twice as many as hash_bytes().
-std::uint64_t payload_hash_of(broker::ByteSpan payload);
-
 /// Hash of (index, term, kind, payload) of an entry, folded into that of the entry before.
+/// payload_hash: its content_hash().
 inline std::uint64_t chain_next(std::uint64_t previous, LogIndex index, Term term, bool control,
                                 std::uint64_t payload_hash) {
     std::uint64_t state = broker::fold64(previous, index.value());

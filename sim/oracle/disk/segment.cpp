@@ -2,7 +2,7 @@
 #include "sim/oracle/disk/segment.h"
 
 #include "broker_core/base/check.h"
-#include "sim/oracle/disk/folded_log.h"
+#include "sim/engine/content_hash.h"
 #include "sim/oracle/disk/intact_bytes.h"
 #include "sim/oracle/search_from_end.h"
 
@@ -33,7 +33,7 @@ Frame frame_of(const wal::FrameHeader& header, ByteSpan bytes, std::uint64_t off
             .index = header.index,
             .term = header.term,
             .frontier = header.frontier,
-            .payload_hash = payload_hash_of(bytes.subspan(wal::frame_header_bytes, header.length)),
+            .payload_hash = content_hash(bytes.subspan(wal::frame_header_bytes, header.length)),
             .header_crc = header.header_crc,
             .padding = static_cast<std::uint16_t>(end - offset - wal::frame_bytes(header.length)),
             .truncate = (header.flags & wal::frame_truncate) != 0,

@@ -4,6 +4,7 @@
 #include "broker_core/broker/partition_state.h"
 #include "broker_core/partition/record_batch.h"
 #include "broker_core/raft/configuration.h"
+#include "sim/engine/content_hash.h"
 #include "sim/oracle/search_from_end.h"
 
 #include <algorithm>
@@ -61,7 +62,7 @@ std::vector<Link> InfoLog::links_to(LogIndex last) const {
 }
 
 void InfoLog::push_entry(const broker::raft::Entry& entry, const Link* on_disk) {
-    std::uint64_t const payload_hash = entry.shed_bytes == 0 ? payload_hash_of(entry.payload) : 0;
+    std::uint64_t const payload_hash = entry.shed_bytes == 0 ? content_hash(entry.payload) : 0;
     // Offsets, clock and the start of the records continue from the entry before.
     EntryInfo info = entries_.empty()
                          ? EntryInfo{.end_offset = first_offset_, .log_start = first_offset_}

@@ -6,6 +6,7 @@
 // profiles, with groups padded or not, and with short writes and reads.
 #include "broker_core/base/random.h"
 #include "broker_core/wal/wal.h"
+#include "sim/engine/content_hash.h"
 #include "sim/oracle/disk_truth.h"
 #include "tests/support/manual_disk.h"
 
@@ -163,7 +164,7 @@ private:
             std::vector<Link>(committed_.begin(), committed_.begin() + at(booted.base.index)));
         terms_.assign(booted.base.index.value(), booted.base.term);
         for (wal::RecoveredEntry const& entry : booted.entries) {
-            found.append(entry.term, entry.control, payload_hash_of(entry.payload));
+            found.append(entry.term, entry.control, content_hash(entry.payload));
             terms_.push_back(entry.term);
         }
         base_ = booted.base.index;

@@ -123,22 +123,6 @@ TEST_CASE("disk truth: frames are found however their pieces overlap and interle
     }
 }
 
-TEST_CASE("disk truth: every bit and the length of a payload change its hash", "[sim]") {
-    std::set<std::uint64_t> hashes;
-    std::size_t payloads = 0;
-    for (std::size_t size = 0; size <= 100; ++size) {
-        broker::Bytes payload(size);
-        hashes.insert(payload_hash_of(payload));
-        for (std::size_t bit = 0; bit < size * 8; ++bit) {
-            payload[bit / 8] = std::byte{1} << bit % 8;
-            hashes.insert(payload_hash_of(payload));
-            payload[bit / 8] = std::byte{};
-        }
-        payloads += 1 + size * 8;
-    }
-    CHECK(hashes.size() == payloads);
-}
-
 TEST_CASE("disk truth: an entry is written with its write and durable with its sync", "[sim]") {
     DiskTruth truth{1, 1};
     ManualDisk disk{1, truth};
