@@ -221,8 +221,8 @@ void DiskTruth::linked(std::uint32_t node, std::uint32_t inode, std::string_view
     if (segment == nullptr || parsed->segment != segment->header.segment) {
         return;
     }
-    if (log.link(*segment, durably)) {
-        refold_after_damage(node, entry.partition);
+    if (Folds const stale = log.link(*segment, durably); stale.written || stale.durable) {
+        refold_after_damage(node, entry.partition, stale);
         return;
     }
     log.advance(false);
@@ -243,10 +243,10 @@ void DiskTruth::unlinked(std::uint32_t node, std::string_view name, bool durably
     }
 }
 
-void DiskTruth::refold_after_damage(std::uint32_t node, PartitionId partition) {
+void DiskTruth::refold_after_damage(std::uint32_t node, PartitionId partition, Folds folds) {
     Replica& of = replica(node, partition);
     FoldedLog const before = stored_log(node, partition);
-    of.log.refold();
+    of.log.refold(folds);
     losses_->gave_up(node, partition, before, of.hard_state.floor != Term{});
 }
 

@@ -143,7 +143,7 @@ private:
     File& file(std::uint32_t node, std::uint32_t inode);
     void read_state(std::uint32_t node, const File& file);
     /// Folds the log again, and reports what it lacks now.
-    void refold_after_damage(std::uint32_t node, PartitionId partition);
+    void refold_after_damage(std::uint32_t node, PartitionId partition, Folds folds = {});
 
     CommittedLinks committed_;
     broker::Durability durability_;

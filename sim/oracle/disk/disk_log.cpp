@@ -37,7 +37,7 @@ Segment& DiskLog::insert(Segment fresh) {
     return files_.segments[place];
 }
 
-bool DiskLog::link(Segment& segment, bool durably) {
+Folds DiskLog::link(Segment& segment, bool durably) {
     (durably ? segment.linked_durably : segment.linked) = true;
     // A fresh segment states where its predecessor ends: entries that were folded behind that are
     // gone. After a rotation there are none, and the folds only continue. A chain that begins anew
@@ -48,7 +48,8 @@ bool DiskLog::link(Segment& segment, bool durably) {
         cuts = cuts || (other.header.segment == segment.header.previous && !other.frames.empty() &&
                         other.frames.back().end > segment.header.previous_length);
     }
-    return files_.pass_over(durably) || cuts;
+    bool const replaces = files_.pass_over(durably);
+    return {.written = cuts || (replaces && !durably), .durable = cuts || (replaces && durably)};
 }
 
 void DiskLog::link(BaseFile& base, bool durably) {
@@ -128,9 +129,13 @@ void DiskLog::recover() {
     refold();
 }
 
-void DiskLog::refold() {
-    refold(written_, false);
-    refold(durable_, true);
+void DiskLog::refold(Folds folds) {
+    if (folds.written) {
+        refold(written_, false);
+    }
+    if (folds.durable) {
+        refold(durable_, true);
+    }
 }
 
 void DiskLog::begin_with_base(Fold& fold, LogIndex base, std::size_t segment) const {

@@ -20,6 +20,11 @@ using broker::PartitionId;
 /// base stands for.
 using CommittedLinks = std::function<std::vector<Link>(PartitionId, LogIndex)>;
 
+struct Folds {
+    bool written = true;
+    bool durable = true;
+};
+
 /// durably: as a power loss would leave the files; else as a crash of the process would.
 class DiskLog {
 public:
@@ -37,8 +42,8 @@ public:
 
     /// Adds a segment in its place by id, and removes a former one with that id.
     Segment& insert(Segment fresh);
-    /// A file got its final name. Returns whether the log must be folded again for that.
-    [[nodiscard]] bool link(Segment& segment, bool durably);
+    /// A file got its final name. Returns the folds that must begin again for that.
+    [[nodiscard]] Folds link(Segment& segment, bool durably);
     void link(BaseFile& base, bool durably);
     void unlink_segment(SegmentId id, bool durably);
     /// Returns whether the log must be folded again for that.
@@ -52,8 +57,8 @@ public:
 
     /// Continues a fold with what the files have got.
     void advance(bool durably) { advance(durably ? durable_ : written_, durably); }
-    /// Folds both logs again, from the start.
-    void refold();
+    /// Folds these logs again, from the start.
+    void refold(Folds folds = {});
 
 private:
     /// How far a fold has come: all of the segments before `segment`, and `frames` of it.
