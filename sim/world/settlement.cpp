@@ -76,6 +76,11 @@ bool Settlement::check() {
     return false;
 }
 
+template <class Text>
+Stuck Settlement::unmet(const char* id, const Text& text) const {
+    return Stuck{id, setting_.now() >= deadline_ ? text() : std::string{}};
+}
+
 bool Settlement::counts(PartitionId partition) const {
     return !standstill_.is_excused(partition) && lives_.exists(partition);
 }
@@ -107,8 +112,9 @@ std::optional<Stuck> Settlement::half_created() const {
     for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
         if (!lives_.exists(info.id) && !lives_.was_deleted(info.id) && lives_.is_begun(info) &&
             standstill_.excuse_for(info.id).empty()) {
-            return Stuck{"L1",
-                         fmt::format("{} is not created yet", setting_.topics.label(info.id))};
+            return unmet("L1", [&] {
+                return fmt::format("{} is not created yet", setting_.topics.label(info.id));
+            });
         }
     }
     return std::nullopt;
@@ -123,9 +129,11 @@ std::optional<Stuck> Settlement::leaderless() const {
         checks_.violations().checked(Rule::l1);
         if (!leader || cluster_[*leader].left_behind ||
             !cluster_[*leader].replica(info.id)->watermark_known()) {
-            return Stuck{"L1", fmt::format("{} has no leader that committed in its own term{}",
-                                           setting_.topics.label(info.id),
-                                           views_of(cluster_.hosts(), info.id))};
+            return unmet("L1", [&] {
+                return fmt::format("{} has no leader that committed in its own term{}",
+                                   setting_.topics.label(info.id),
+                                   views_of(cluster_.hosts(), info.id));
+            });
         }
     }
     return std::nullopt;
@@ -136,7 +144,9 @@ std::optional<Stuck> Settlement::unanswered_producer() const {
     const std::vector<Producer*>& producers = clients_.producers();
     for (std::size_t i = 0; i < producers.size(); ++i) {
         if (!producers[i]->idle()) {
-            return Stuck{"L4", fmt::format("producer p{} still has unanswered messages", i + 1)};
+            return unmet("L4", [&] {
+                return fmt::format("producer p{} still has unanswered messages", i + 1);
+            });
         }
     }
     return std::nullopt;
@@ -148,8 +158,9 @@ std::optional<Stuck> Settlement::half_deleted() const {
         is_to_go[info.id.value()] =
             lives_.is_to_be_deleted(info.id) && standstill_.excuse_for(info.id).empty();
         if (is_to_go[info.id.value()] && !lives_.was_deleted(info.id)) {
-            return Stuck{"L3",
-                         fmt::format("{} is not deleted yet", setting_.topics.label(info.id))};
+            return unmet("L3", [&] {
+                return fmt::format("{} is not deleted yet", setting_.topics.label(info.id));
+            });
         }
     }
     if (std::find(is_to_go.begin(), is_to_go.end(), true) == is_to_go.end() ||
@@ -163,8 +174,10 @@ std::optional<Stuck> Settlement::half_deleted() const {
         for (const std::string& name : host.disk->list()) {
             std::optional<PartitionId> const owner = broker::owner_of(name);
             if (owner && is_to_go[owner->value()] && name != broker::deletion_mark_name(*owner)) {
-                return Stuck{"L3", fmt::format("n{} still has {} of {}, which was deleted",
-                                               host.number, name, setting_.topics.label(*owner))};
+                return unmet("L3", [&] {
+                    return fmt::format("n{} still has {} of {}, which was deleted", host.number,
+                                       name, setting_.topics.label(*owner));
+                });
             }
         }
     }
@@ -218,28 +231,31 @@ std::optional<Stuck> Settlement::differing_replicas(const broker::PartitionInfo&
             continue;  // it will never equal the others, and the run says so
         }
         if (host.disk_uuid != member.disk) {
-            return Stuck{
-                "L3", fmt::format("n{} has a new disk, and the members of {} name its lost one{}",
-                                  host.number, setting_.topics.label(info.id),
-                                  views_of(cluster_.hosts(), info.id))};
+            return unmet("L3", [&] {
+                return fmt::format("n{} has a new disk, and the members of {} name its lost one{}",
+                                   host.number, setting_.topics.label(info.id),
+                                   views_of(cluster_.hosts(), info.id));
+            });
         }
         const broker::Replica* const replica = host.serving(info.id);
         if (replica == nullptr) {
-            return Stuck{"L3", fmt::format("n{} does not serve {}", host.number,
-                                           setting_.topics.label(info.id))};
+            return unmet("L3", [&] {
+                return fmt::format("n{} does not serve {}", host.number,
+                                   setting_.topics.label(info.id));
+            });
         }
         if (!are_equal(leader + 1, leading, host.number, *replica)) {
-            return Stuck{
-                "L3", fmt::format("n{} and n{} differ on {}: ends {} and {}, commits {} and {}, "
-                                  "records from {} and {}{}",
-                                  leader + 1, host.number, setting_.topics.label(info.id),
-                                  leading.raft().log().last_index().value(),
-                                  replica->raft().log().last_index().value(),
-                                  leading.raft().commit().value(), replica->raft().commit().value(),
-                                  leading.log_start().value(), replica->log_start().value(),
-                                  replica->producers().hash() == leading.producers().hash()
-                                      ? ""
-                                      : ", not the same producers")};
+            return unmet("L3", [&] {
+                return fmt::format(
+                    "n{} and n{} differ on {}: ends {} and {}, commits {} and {}, "
+                    "records from {} and {}{}",
+                    leader + 1, host.number, setting_.topics.label(info.id),
+                    leading.raft().log().last_index().value(),
+                    replica->raft().log().last_index().value(), leading.raft().commit().value(),
+                    replica->raft().commit().value(), leading.log_start().value(),
+                    replica->log_start().value(),
+                    replica->producers() == leading.producers() ? "" : ", not the same producers");
+            });
         }
     }
     return std::nullopt;
@@ -260,8 +276,7 @@ bool Settlement::are_equal(std::uint32_t leader, const broker::Replica& leading,
                            const broker::Replica& replica) const {
     LogIndex const end = leading.raft().log().last_index();
     bool const same = replica.raft().log().last_index() == end && replica.raft().commit() == end &&
-                      replica.producers().hash() == leading.producers().hash() &&
-                      begin_alike(replica, leading) &&
+                      replica.producers() == leading.producers() && begin_alike(replica, leading) &&
                       replica.raft().hard_state().floor == broker::Term{} &&
                       replica.raft().configuration() == leading.raft().configuration();
     if (!same || !checks_.enabled()) {
@@ -296,10 +311,12 @@ std::optional<Stuck> Settlement::starved_consumer() {
             std::int64_t const moves = consumers[i]->moves(info.id.value());
             before = before == not_asked ? moves : before;
             if (moves == before && position < end) {
-                return Stuck{"L2",
-                             fmt::format("consumer c{} receives nothing of {} from offset {} "
-                                         "on, though records up to {} are committed",
-                                         i + 1, setting_.topics.label(info.id), position, end)};
+                return unmet("L2", [&] {
+                    return fmt::format(
+                        "consumer c{} receives nothing of {} from offset {} "
+                        "on, though records up to {} are committed",
+                        i + 1, setting_.topics.label(info.id), position, end);
+                });
             }
             before = fed;
         }

@@ -43,6 +43,9 @@ public:
 private:
     /// The first thing that does not hold yet.
     [[nodiscard]] std::optional<Stuck> unsettled();
+    /// Calls `text` only at the deadline, since check() reports nothing before it.
+    template <class Text>
+    [[nodiscard]] Stuck unmet(const char* id, const Text& text) const;
     [[nodiscard]] std::optional<Stuck> half_created() const;
     [[nodiscard]] std::optional<Stuck> half_deleted() const;
     [[nodiscard]] std::optional<Stuck> leaderless() const;
