@@ -206,8 +206,11 @@ ShrinkResult shrink(const Scenario& scenario, const std::vector<Element>& plan, 
     for (int round = 0; round < rounds_max && !candidates.stopped(); ++round) {
         std::uint64_t const before = candidates.run().events;
         std::size_t const faults = candidates.best().faults.script.size();
-        // These two come first, because they make all later attempts cheaper.
+        // These come first, because they make all later attempts cheaper.
         end_after_violation(candidates);
+        if (candidates.run().stuck && !candidates.run().violations.empty()) {
+            limit_settle_phase(candidates);  // the standstill only follows the violation
+        }
         reduce_rate(candidates);
         reduce_plan(candidates);
         place_faults(candidates);

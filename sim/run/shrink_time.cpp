@@ -124,15 +124,21 @@ void reduce_time(Candidates& candidates) {
                   [](Scenario& scenario, std::int64_t value) {
                       scenario.run.warm_up = Distribution::fixed(value * tenth);
                   });
+    limit_settle_phase(candidates);
+}
+
+void limit_settle_phase(Candidates& candidates) {
+    if (candidates.best().run.settle) {
+        return;
+    }
     // A cluster that the bug has broken uses the whole settle phase. Any other needs a few election
     // timeouts; this leaves more than ten of the longest.
+    RunConfig const config = draw_run(candidates.best(), candidates.seed());
     Duration const timeout =
         config.tuning.raft.election_timeout + config.tuning.raft.election_jitter;
     Scenario candidate = candidates.best();
     candidate.run.settle = std::max(Duration{10 * second}, timeout * 12);
-    if (!candidates.best().run.settle) {
-        candidates.attempt(candidate);
-    }
+    candidates.attempt(candidate);
 }
 
 void round_values(Candidates& candidates) {

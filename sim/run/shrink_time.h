@@ -11,6 +11,8 @@ void end_after_violation(Candidates& candidates);
 void shorten_gaps(Candidates& candidates);
 /// Shortens the warm-up, the run phase and the time for settling.
 void reduce_time(Candidates& candidates);
+/// Gives the cluster a short fixed time for settling, unless the scenario sets one.
+void limit_settle_phase(Candidates& candidates);
 /// Replaces triggers and roles by the times and brokers that they resolved to, where the failure
 /// allows it.
 void place_faults(Candidates& candidates);
