@@ -95,7 +95,7 @@ void Delivery::on_disk_done(const Work& work) {
     steps_.step(host, done);
 }
 
-broker::DiskDone Delivery::complete(Host& host, std::uint32_t slot) {
+[[gnu::always_inline]] inline broker::DiskDone Delivery::complete(Host& host, std::uint32_t slot) {
     setting_.trace.line([&] { return operation_text(*host.disk, slot); });
     std::uint32_t const syncs = host.disk->operations().syncs_in_flight();
     broker::DiskDone done = host.disk->complete(slot);

@@ -148,7 +148,7 @@ void Steps::credit_memory(Host& host) {
     }
 }
 
-void Steps::after_step(Host& host, const StepDone& done) {
+[[gnu::always_inline]] inline void Steps::after_step(Host& host, const StepDone& done) {
     broker::Node& node = *host.node();
     std::uint32_t const incarnation = host.incarnation;
     if (!node.facts().empty()) {
@@ -314,7 +314,7 @@ void Steps::release_effects(Host& host) {
     }
 }
 
-void Steps::send_datagram(const Host& host, Effect& effect) {
+[[gnu::always_inline]] inline void Steps::send_datagram(const Host& host, Effect& effect) {
     constexpr std::size_t traced_bytes = 64;
     checks_.on_datagram(host.number, broker::BrokerId{effect.to + 1}, effect.bytes);
     setting_.trace.fold(

@@ -99,7 +99,7 @@ void World::begin() {
     parts_.clients.begin();
 }
 
-void World::next_event() {
+[[gnu::always_inline]] inline void World::next_event() {
     if (scheduler_.events() == branch_.event) {
         scheduler_.take_other_ties(branch_.seed);
         network_.take_other_times(branch_.seed);

@@ -76,7 +76,8 @@ const char* disorder(const Standing& of) {
     return ordered ? nullptr : "R15";
 }
 
-inline void Beliefs::check_order(std::uint32_t node, const broker::Replica& replica) {
+[[gnu::always_inline]] inline void Beliefs::check_order(std::uint32_t node,
+                                                        const broker::Replica& replica) {
     violations_.checked(Rule::r14);
     violations_.checked(Rule::r15);
     if (const char* const id = disorder(standing_of(replica.raft()))) {
