@@ -3,7 +3,7 @@
 // Every offset that an op names gets a slot. A slot holds its first sighting in place and links
 // further ones, so that a healthy history costs 16 bytes per offset and one step per record. A
 // sighting is a distinct (offset, value) of one key, with flags for the kind of op that reported
-// it. The terms (J1 to J13) are defined in judge.h.
+// it. The terms (J1 to J15) are defined in judge.h.
 #pragma once
 
 #include "reports/broker_evidence.h"
