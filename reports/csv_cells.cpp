@@ -119,7 +119,7 @@ std::optional<std::int64_t> parsed(std::string_view text) {
     std::int64_t value = 0;
     auto const [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
     bool const whole = error == std::errc{} && end == text.data() + text.size();
-    return whole && value <= number_max ? std::optional{value} : std::nullopt;
+    return whole && value <= offset_max ? std::optional{value} : std::nullopt;
 }
 
 /// The digits of 1.25e+02, which are 125; nothing if it is not a whole number.
@@ -143,6 +143,27 @@ std::optional<std::string> without_exponent(std::string_view text) {
            std::string(static_cast<std::size_t>(places) - fraction.size(), '0');
 }
 
+/// The digits of 1,230; nothing if the text has no marks between its thousands.
+std::optional<std::string> without_marks(std::string_view text) {
+    constexpr std::size_t group = 3;
+    constexpr std::array<std::string_view, 10> marks{
+        ".", ",", "'", " ", "_", "\u00a0", "\u202f", "\u2009", "\u2019", "\u066c"};
+    std::size_t const first = std::min(text.find_first_not_of(digits), text.size());
+    std::string number{text.substr(0, first)};
+    text.remove_prefix(first);
+    auto const mark = std::find_if(marks.begin(), marks.end(),
+                                   [&](std::string_view each) { return text.starts_with(each); });
+    if (number.empty() || number.size() > group || mark == marks.end()) {
+        return std::nullopt;
+    }
+    while (text.starts_with(*mark) && is_plain(text.substr(mark->size(), group)) &&
+           text.size() >= mark->size() + group) {
+        number += text.substr(mark->size(), group);
+        text.remove_prefix(mark->size() + group);
+    }
+    return text.empty() ? std::optional{number} : std::nullopt;
+}
+
 }  // namespace
 
 std::optional<std::int64_t> csv_number(std::string_view text) {
@@ -160,23 +181,19 @@ std::optional<std::int64_t> csv_number(std::string_view text) {
 }
 
 std::optional<std::int64_t> csv_grouped_number(std::string_view text) {
-    constexpr std::size_t group = 3;
-    constexpr std::array<std::string_view, 10> marks{
-        ".", ",", "'", " ", "_", "\u00a0", "\u202f", "\u2009", "\u2019", "\u066c"};
-    std::size_t const first = std::min(text.find_first_not_of(digits), text.size());
-    std::string number{text.substr(0, first)};
-    text.remove_prefix(first);
-    auto const mark = std::find_if(marks.begin(), marks.end(),
-                                   [&](std::string_view each) { return text.starts_with(each); });
-    if (number.empty() || number.size() > group || mark == marks.end()) {
-        return std::nullopt;
+    auto const number = without_marks(text);
+    return number ? parsed(*number) : std::nullopt;
+}
+
+bool is_above_offset_max(std::string_view cell) {
+    std::string const text = without_marks(cell).value_or(folded(cell));
+    if (is_plain(text)) {
+        return !parsed(text);
     }
-    while (text.starts_with(*mark) && is_plain(text.substr(mark->size(), group)) &&
-           text.size() >= mark->size() + group) {
-        number += text.substr(mark->size(), group);
-        text.remove_prefix(mark->size() + group);
-    }
-    return text.empty() ? parsed(number) : std::nullopt;
+    double number = 0;
+    auto const [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+    return error == std::errc{} && end == text.data() + text.size() && has_digit(text) &&
+           number >= static_cast<double>(offset_max) && !csv_number(cell);
 }
 
 bool is_missing(std::string_view cell) {

@@ -8,8 +8,8 @@
 
 namespace brokersim::reports {
 
-/// A whole number from 0 on, also as programs print it that keep all numbers as floating-point
-/// ones: 12.0 or 1.2E+01.
+/// A whole number from 0 to offset_max, also as programs print it that keep all numbers as
+/// floating-point ones: 12.0 or 1.2E+01.
 [[nodiscard]] std::optional<std::int64_t> csv_number(std::string_view text);
 
 /// Whether the cell has no content, or a word for that, such as n/a, NaN and NULL.
@@ -18,6 +18,9 @@ namespace brokersim::reports {
 /// The same, also with marks between the thousands, as spreadsheets show it: 1.230, 1,230, 1'230.
 /// What 1.000 is depends on its column: here it is 1000.
 [[nodiscard]] std::optional<std::int64_t> csv_grouped_number(std::string_view text);
+
+/// Whether the cell is a number, in one of these forms, that is too large for an offset.
+[[nodiscard]] bool is_above_offset_max(std::string_view cell);
 
 /// What an answer says about its message, as far as it does not depend on its column.
 enum class CsvWord : std::uint8_t {

@@ -28,17 +28,27 @@ struct Profile {
     std::size_t answers = 0;  // whose meaning is known
     std::size_t truths = 0;   // "yes" or "no", which keys may be too
     std::size_t distinct = 0;
-    bool has_times = false;  // numbers as large as milliseconds since 1970
+    std::int64_t largest = 0;
+    std::size_t successors = 0;  // distinct numbers that are one more than another
 };
 
+/// Whether the numbers are as large as milliseconds since 1970. Finer times and random ids are
+/// larger still, but unlike offsets they do not rise in steps of one.
+bool has_times(const Profile& profile) {
+    constexpr std::int64_t first_milliseconds = 100'000'000'000;
+    constexpr std::int64_t first_microseconds = 1'000 * first_milliseconds;
+    return profile.largest >= first_microseconds ? 2 * profile.successors < profile.distinct
+                                                 : profile.largest >= first_milliseconds;
+}
+
 Profile profile_of(const Reading& reading, std::size_t column) {
-    constexpr std::int64_t first_time = 100'000'000'000;
     Profile profile;
     std::map<std::string_view, std::size_t> cells;  // with their number
     const auto& rows = reading.table.rows;
     for (std::size_t i = reading.first_row(); i < rows.size(); ++i) {
         ++cells[rows[i][column]];
     }
+    std::optional<std::int64_t> previous;  // numbers of one length ascend as their texts do
     for (const auto& [cell, count] : cells) {
         CsvWord const word = csv_word(cell);
         if (word == CsvWord::nothing) {
@@ -51,7 +61,9 @@ Profile profile_of(const Reading& reading, std::size_t column) {
         ++profile.distinct;
         profile.filled += count;
         profile.numbers += is_number ? count : 0;
-        profile.has_times = profile.has_times || (number && *number >= first_time);
+        profile.largest = std::max(profile.largest, number.value_or(0));
+        profile.successors += number && previous == *number - 1 ? 1U : 0U;
+        previous = number;
         profile.truths += is_truth ? count : 0;
         profile.answers += is_answer ? count : 0;
     }
@@ -144,7 +156,7 @@ std::vector<CsvField> find_roles(const ValueColumn& value, List list) {
         }
         Profile const profile = profile_of(reading, c);
         if (profile.numbers * 10 >= profile.filled * 9 && profile.filled > 0) {
-            if (!profile.has_times && !names_any) {
+            if (!has_times(profile) && !names_any) {
                 numbers.emplace_back(profile.distinct, c);
             }
         } else if (!names_answers && has_answers(profile, rows, list)) {

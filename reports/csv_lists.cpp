@@ -36,7 +36,7 @@ bool is_grouped(const CsvSheet& sheet, std::size_t column) {
     return has_groups && has_plain;
 }
 
-/// Names the first cell among the offsets that is no number; nothing if there is none.
+/// Names the first cell among the offsets that is no offset; nothing if there is none.
 std::optional<std::string> doubt_offsets(const CsvSheet& sheet, std::string_view list) {
     for (std::size_t c = 0; c < sheet.roles.size(); ++c) {
         for (std::size_t i = sheet.has_heading ? 1U : 0U;
@@ -46,10 +46,15 @@ std::optional<std::string> doubt_offsets(const CsvSheet& sheet, std::string_view
             bool const says_none =
                 word == CsvWord::none || word == CsvWord::nothing || word == CsvWord::failed;
             if (!csv_number(cell) && !csv_grouped_number(cell) && !says_none) {
+                std::string const advice =
+                    is_above_offset_max(cell)
+                        ? fmt::format("the largest is {}. If the column has other numbers,",
+                                      offset_max)
+                        : "write whole numbers, or";
                 return fmt::format(
-                    "\"{}\" in column {} of the {} list is no offset: write whole numbers, or name "
-                    "the columns, for example with --{}-columns value,-",
-                    visible(cell), c + 1, list, list == "first" ? "sent" : "received");
+                    "\"{}\" in column {} of the {} list is no offset: {} name the columns, for "
+                    "example with --{}-columns value,-",
+                    visible(cell), c + 1, list, advice, list == "first" ? "sent" : "received");
             }
         }
     }

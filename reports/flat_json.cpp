@@ -113,7 +113,7 @@ const char* FlatJson::parse_other_scalar(const char* at, JsonValue& value) {
                (std::trunc(real) == real && std::abs(real) <= exact)) {
         value.bits_ = static_cast<std::uint64_t>(parsed->get<std::int64_t>());
     } else {
-        value.type_ = Type::fraction;
+        value.type_ = real >= 0x1p63 ? Type::huge : Type::fraction;
     }
     return end;
 }

@@ -70,6 +70,8 @@ public:
     [[nodiscard]] bool is_boolean() const { return type_ == Type::boolean; }
     /// Also true of 12.0, as languages without an integer type print it.
     [[nodiscard]] bool is_integer() const { return type_ == Type::integer; }
+    /// A number from 2^63 on that is_integer() does not cover, such as 1e19.
+    [[nodiscard]] bool is_huge() const { return type_ == Type::huge; }
     [[nodiscard]] bool is_string() const { return type_ == Type::string; }
     [[nodiscard]] bool is_array() const { return type_ == Type::array; }
     [[nodiscard]] bool is_object() const { return type_ == Type::object; }
@@ -109,7 +111,16 @@ public:
 
 private:
     friend class FlatJson;
-    enum class Type : std::uint8_t { null, boolean, integer, fraction, string, array, object };
+    enum class Type : std::uint8_t {
+        null,
+        boolean,
+        integer,
+        fraction,
+        huge,
+        string,
+        array,
+        object
+    };
 
     JsonKey key_;
     const char* text_ = nullptr;

@@ -63,6 +63,9 @@ template <class... Args>
 }
 
 [[nodiscard]] inline std::int64_t offset_in(const Json& json, const JsonKey& name) {
+    if (json.is_huge() || (json.is_integer() && json.integer() > offset_max)) {
+        refuse("'{}' is out of range: the largest offset is {}", name.text, offset_max);
+    }
     return integer(json, name, offset_max);
 }
 

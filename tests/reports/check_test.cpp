@@ -56,6 +56,19 @@ TEST_CASE("check: offsets reach further than other numbers", "[check]") {
     CHECK(at(0, 1, R"(,"time":)" + std::to_string(number_max + 1)).code == 125);
 }
 
+TEST_CASE("check: the message about too large an offset names the largest one", "[check]") {
+    for (std::string const offset :
+         {"9223372036586340353", "9223372036854775808", "18446744073709551616", "1e19"}) {
+        Answer const answer =
+            check(head + R"({"process":1,"type":"ok","f":"send","mops":[{"f":"send","key":"k",)" +
+                  R"("value":"a","offset":)" + offset + "}]}\n");
+
+        CHECK(answer.code == 125);
+        CHECK_THAT(answer.err, Catch::Contains("'offset' is out of range: the largest offset is "
+                                               "9223372036586340352"));
+    }
+}
+
 TEST_CASE("check: a sampled end above 2^62 is reported as it is", "[check]") {
     std::string const end = std::to_string(offset_max);
     Answer const answer = check(
