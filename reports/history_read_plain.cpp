@@ -71,13 +71,21 @@ bool HistoryReader::read_plain_op(const PlainOp& op) {
     }
     process_ = op.process.is_text() ? history_.names.process(op.process.text())
                                     : history_.names.process(op.process.number());
-    // The general reader interns the same process first, and may accept what `sim` says.
-    if (process_ == Names::sim || (process_ == Names::drain) != (op.kind == OpKind::drain)) {
-        return false;
+    // If the process does not fit the op, the general reader interns the same one first.
+    bool const is_client = process_ != Names::sim && process_ != Names::drain;
+    if (op.kind == OpKind::send) {
+        return is_client && add_plain_send(op);
     }
-    return op.kind == OpKind::send   ? add_plain_send(op)
-           : op.kind == OpKind::poll ? add_plain_poll(op)
-                                     : add_plain_drain(op);
+    if (op.kind == OpKind::poll) {
+        return is_client && add_plain_poll(op);
+    }
+    if (op.kind == OpKind::drain) {
+        return process_ == Names::drain && add_plain_drain(op);
+    }
+    if (process_ == Names::sim) {
+        add_plain_broker_op(op);
+    }
+    return process_ == Names::sim;
 }
 
 /// Many recorders send a number and read it back as text: 5 and "5" are one value.
@@ -131,8 +139,8 @@ bool HistoryReader::add_plain_send(const PlainOp& op) {
     }
     std::uint32_t number = 0;
     for (const PlainOp::Sent& sent : op.sends) {
-        if (sent.record_key) {
-            history_.name_record_key(number, *sent.record_key);
+        if (PlainOp::is_given(sent.record_key)) {
+            history_.name_record_key(number, sent.record_key);
         }
         ++number;
     }
@@ -142,7 +150,7 @@ bool HistoryReader::add_plain_send(const PlainOp& op) {
 bool HistoryReader::add_plain_poll(const PlainOp& op) {
     history_.begin_poll(op.time, process_, op.type);
     for (const PlainOp::Part& part : op.parts) {
-        KeyId const key = part.key ? this->key(*part.key) : no_key;
+        KeyId const key = PlainOp::is_given(part.key) ? this->key(part.key) : no_key;
         if (is_drained(key)) {
             return false;
         }
@@ -172,6 +180,14 @@ bool HistoryReader::add_plain_drain(const PlainOp& op) {
                              .corrupt = {},
                              .epoch = op.fields.epoch});
     return true;
+}
+
+void HistoryReader::add_plain_broker_op(const PlainOp& op) {
+    if (op.kind == OpKind::hw) {
+        history_.hw(op.time, key(op.key), op.node, op.hw, op.fields.epoch);
+    } else {
+        history_.leo(op.time, key(op.key), op.node, op.leo, op.flushed);
+    }
 }
 
 }  // namespace brokersim::reports

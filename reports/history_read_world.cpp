@@ -18,8 +18,7 @@ constexpr std::array sim_kinds{
 }  // namespace
 
 std::uint32_t HistoryReader::node(const Json& json) const {
-    return static_cast<std::uint32_t>(
-        integer_within(required(json, "node"), "node", 0, 1'000'000'000));
+    return static_cast<std::uint32_t>(integer_within(required(json, "node"), "node", 0, node_max));
 }
 
 Disk HistoryReader::disk(const Json& json) {
@@ -125,7 +124,7 @@ std::vector<std::uint32_t> HistoryReader::nodes(const Json& json) {
         for (const Json& node : *found) {
             if (node.is_integer()) {
                 read.push_back(
-                    static_cast<std::uint32_t>(integer_within(node, "nodes", 0, 1'000'000'000)));
+                    static_cast<std::uint32_t>(integer_within(node, "nodes", 0, node_max)));
             }
         }
     }

@@ -77,6 +77,7 @@ private:
     bool add_plain_send(const PlainOp& op);
     bool add_plain_poll(const PlainOp& op);
     bool add_plain_drain(const PlainOp& op);
+    void add_plain_broker_op(const PlainOp& op);
     KeyId key(std::string_view text);
     ValueId value(PlainOp::Name name);
     /// Valid until the next call.

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "reports/decimal.h"
+#include "reports/history.h"
 #include "reports/short_text.h"
 
 #include <array>
@@ -14,24 +15,39 @@
 #include <cstring>
 #include <string_view>
 
+#if defined(__SSE2__)
+#include <emmintrin.h>
+#endif
+
 namespace brokersim::reports {
 
 /// skip_plain_characters() may load so many bytes from its result on.
 inline constexpr std::size_t vector_bytes = 2 * word_bytes;
 
+using ByteVector [[gnu::vector_size(vector_bytes)]] = signed char;
+
+/// The index of the first byte that a comparison has set; vector_bytes if there is none.
+inline unsigned first_set(ByteVector flags) {
+#if defined(__SSE2__)
+    auto const bits = static_cast<unsigned>(_mm_movemask_epi8(std::bit_cast<__m128i>(flags)));
+    return bits == 0 ? unsigned{vector_bytes} : static_cast<unsigned>(std::countr_zero(bits));
+#else
+    auto const [low, high] = std::bit_cast<std::array<std::uint64_t, 2>>(flags);
+    return static_cast<unsigned>(low != 0 ? std::countr_zero(low) : 64 + std::countr_zero(high)) /
+           8;
+#endif
+}
+
 /// The first quote, backslash, control character or non-ASCII byte; tests a vector at a time.
 inline const char* skip_plain_characters(const char* at) {
-    using Vector [[gnu::vector_size(vector_bytes)]] = signed char;  // non-ASCII is negative
     for (;; at += vector_bytes) {
-        Vector bytes{};
+        ByteVector bytes{};
         std::memcpy(&bytes, at, vector_bytes);
-        auto const found = std::bit_cast<std::array<std::uint64_t, 2>>(
-            (bytes < ' ') | (bytes == '"') | (bytes == '\\'));
-        if (found[0] != 0) {
-            return at + static_cast<unsigned>(std::countr_zero(found[0])) / 8;
-        }
-        if (found[1] != 0) {
-            return at + word_bytes + static_cast<unsigned>(std::countr_zero(found[1])) / 8;
+        // Flipping bit 1 swaps the quote with the space, so that one comparison finds the quote,
+        // control characters and non-ASCII bytes, which are negative.
+        unsigned const index = first_set(((bytes ^ 2) < '!') | (bytes == '\\'));
+        if (index != vector_bytes) {
+            return at + index;
         }
     }
 }
@@ -110,6 +126,14 @@ public:
     bool take_phrase(const JsonPhrase& phrase) {
         return take(phrase.compact) || take(phrase.spaced);
     }
+    /// The text must have no line feed and no zero byte, so that the comparison ends in the line.
+    bool take_text(std::string_view text) {
+        if (!is_same_text({at_, text.size()}, text)) {
+            return false;
+        }
+        at_ += text.size();
+        return true;
+    }
     /// Also takes a space behind the mark.
     bool take_separator(char mark) {
         if (!take(mark)) {
@@ -145,7 +169,7 @@ public:
         return {};
     }
 
-    /// From -most to most. A fraction or an exponent stays unread, so no separator follows.
+    /// From -number_max to `most`. A fraction or an exponent stays unread, so no separator follows.
     std::int64_t integer(std::int64_t most) {
         // Without a loop, whose end the processor would often guess wrong: up to seven digits.
         std::uint64_t const word = word_at(at_);
@@ -157,24 +181,36 @@ public:
             require(is_right);
             return number;
         }
-        bool const negative = take('-');
-        const char* const first = at_;
-        std::uint64_t number = 0;
-        for (; non_digits(word_at(at_)) == 0; at_ += word_bytes) {
-            number = number * 100'000'000 + value_of_digits(word_at(at_), word_bytes);
-        }
-        for (; is_digit(*at_); ++at_) {
-            number = number * 10 + static_cast<std::uint64_t>(*at_ - '0');
-        }
-        if (at_ == first || at_ - first > (*first == '0' ? 1 : digits_max) ||
-            number > static_cast<std::uint64_t>(most)) [[unlikely]] {
-            give_up();
-            return 0;
-        }
-        return negative ? -static_cast<std::int64_t>(number) : static_cast<std::int64_t>(number);
+        auto const [end, number] = any_integer(at_, most);
+        at_ = end;
+        return number;
     }
 
 private:
+    struct Integer {
+        const char* end;
+        std::int64_t number;
+    };
+    /// Static, so that the cursor of the caller can stay in a register.
+    [[gnu::noinline]] static Integer any_integer(const char* at, std::int64_t most) {
+        bool const negative = *at == '-';
+        at += negative ? 1 : 0;
+        const char* const first = at;
+        std::uint64_t number = 0;
+        for (; non_digits(word_at(at)) == 0; at += word_bytes) {
+            number = number * 100'000'000 + value_of_digits(word_at(at), word_bytes);
+        }
+        for (; is_digit(*at); ++at) {
+            number = number * 10 + static_cast<std::uint64_t>(*at - '0');
+        }
+        if (at == first || at - first > (*first == '0' ? 1 : digits_max) ||
+            number > static_cast<std::uint64_t>(negative ? number_max : most)) {
+            return {nothing.data(), 0};
+        }
+        auto const magnitude = static_cast<std::int64_t>(number);
+        return {at, negative ? -magnitude : magnitude};
+    }
+
     static constexpr std::array<char, JsonToken::bytes_max> nothing{};
 
     const char* at_;

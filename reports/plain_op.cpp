@@ -13,10 +13,11 @@ namespace {
 
 static_assert(TextLines::padding_bytes >= std::max(JsonToken::bytes_max, vector_bytes));
 
-constexpr std::array<std::string_view, 23> member_names{
-    "process", "type",    "f",    "mops",  "time",       "pos",        "key",      "value",
-    "offset",  "records", "hw",   "from",  "epoch",      "record_key", "attempts", "max_copies",
-    "pid",     "seq",     "acks", "batch", "idempotent", "start",      "control"};
+constexpr std::array<std::string_view, 26> member_names{
+    "process",  "type",       "f",       "mops", "time",   "pos",   "key",
+    "value",    "offset",     "records", "hw",   "from",   "epoch", "record_key",
+    "attempts", "max_copies", "pid",     "seq",  "acks",   "batch", "idempotent",
+    "start",    "control",    "node",    "leo",  "flushed"};
 
 struct MemberName {
     // NOLINTNEXTLINE(google-explicit-constructor): a string literal is a name
@@ -60,7 +61,7 @@ public:
         bool more = in_.enter('{', '}') && !scan_usual_start(members);
         for (; more; more = in_.next('}')) {
             in_.require(scan_usual_member(members) || scan_send_field(members) ||
-                        scan_drain_member(members));
+                        scan_drain_member(members) || scan_broker_member(members));
         }
         op_.line_feed = in_.place();
         return in_.is_at_end() && is_complete(members);
@@ -84,6 +85,7 @@ private:
         } else if (in_.take_phrase(R"(,"f":"poll","mops":[)")) {
             op_.kind = OpKind::poll;
         } else {
+            scan_usual_broker_op(members);
             return !in_.next('}');
         }
         members.add("f");
@@ -102,6 +104,36 @@ private:
         return !in_.next('}');
     }
 
+    /// The members of `leo` or `hw` from `f` on, as far as they come in the usual order.
+    void scan_usual_broker_op(Members& members) {
+        if (in_.take_phrase(R"(,"f":"leo","key":)")) {
+            op_.kind = OpKind::leo;
+        } else if (in_.take_phrase(R"(,"f":"hw","key":)")) {
+            op_.kind = OpKind::hw;
+        } else {
+            return;
+        }
+        members.add("f");
+        members.add("key");
+        op_.key = in_.string();
+        if (in_.take_phrase(R"(,"node":)")) {
+            members.add("node");
+            op_.node = node();
+        }
+        if (in_.take_phrase(R"(,"leo":)")) {
+            members.add("leo");
+            op_.leo = offset();
+        }
+        if (in_.take_phrase(R"(,"flushed":)")) {
+            members.add("flushed");
+            op_.flushed = offset();
+        }
+        if (in_.take_phrase(R"(,"hw":)")) {
+            members.add("hw");
+            op_.hw = offset();
+        }
+    }
+
     /// A whole mop in the usual order. Else returns false, with the cursor before the mop.
     bool scan_usual_send() {
         JsonCursor const before = in_;
@@ -109,10 +141,10 @@ private:
             std::string_view const key = in_.string();
             in_.require(in_.take_phrase(R"(,"value":)"));
             PlainOp::Name const value = name();
-            std::int64_t const offset =
-                in_.take_phrase(R"(,"offset":)") ? optional_integer() : absent;
+            std::int64_t const acked =
+                in_.take_phrase(R"(,"offset":)") ? optional_offset() : absent;
             if (in_.take('}')) {
-                push_large(op_.sends, {key, value, offset});
+                push_large(op_.sends, {key, value, acked});
                 return true;
             }
         }
@@ -127,13 +159,18 @@ private:
             in_ = before;
             return false;
         }
+        const char* const opening = in_.place();
         std::string_view const key = in_.string();
+        std::string_view const quoted{opening, key.size() + 2};
         in_.require(in_.take_separator(':'));
         History::Range const read = records();
         in_.require(in_.take('}'));
-        std::int64_t const hw = in_.take_phrase(R"(,"hw":{)") ? number_of(key) : absent;
-        std::int64_t const from = in_.take_phrase(R"(,"from":{)") ? number_of(key) : absent;
-        std::int64_t const epoch = in_.take_phrase(R"(,"epoch":{)") ? number_of(key) : absent;
+        std::int64_t const hw =
+            in_.take_phrase(R"(,"hw":{)") ? number_of(quoted, offset_max) : absent;
+        std::int64_t const from =
+            in_.take_phrase(R"(,"from":{)") ? number_of(quoted, offset_max) : absent;
+        std::int64_t const epoch =
+            in_.take_phrase(R"(,"epoch":{)") ? number_of(quoted, number_max) : absent;
         if (in_.take('}')) {
             push_large(op_.parts, {key, hw, from, epoch, read, number, true});
             return true;
@@ -144,9 +181,9 @@ private:
     }
 
     /// The rest of an object that has this key only.
-    std::int64_t number_of(std::string_view key) {
-        in_.require(is_same_text(in_.string(), key) && in_.take_separator(':'));
-        std::int64_t const number = integer();
+    std::int64_t number_of(std::string_view quoted_key, std::int64_t most) {
+        in_.require(in_.take_text(quoted_key) && in_.take_separator(':'));
+        std::int64_t const number = in_.integer(most);
         in_.require(in_.take('}'));
         return number;
     }
@@ -155,12 +192,19 @@ private:
         if (!members.has("process") || !members.has("type") || !members.has("f")) {
             return false;
         }
+        if (op_.kind == OpKind::send) {
+            return !op_.sends.empty() && op_.parts.empty();
+        }
+        if (op_.kind == OpKind::poll) {
+            return op_.sends.empty() && !op_.parts.empty();
+        }
         if (op_.kind == OpKind::drain) {
             return op_.type == OpType::ok && members.has("key") && members.has("start") &&
                    members.has("hw") && members.has("records");
         }
-        return op_.kind == OpKind::send ? !op_.sends.empty() && op_.parts.empty()
-                                        : op_.sends.empty() && !op_.parts.empty();
+        return op_.type == OpType::info && members.has("key") && members.has("node") &&
+               (op_.kind == OpKind::hw ? members.has("hw")
+                                       : members.has("leo") && members.has("flushed"));
     }
 
     bool scan_usual_member(Members& members) {
@@ -213,15 +257,28 @@ private:
         if (members.take(in_, "key")) {
             op_.key = in_.string();
         } else if (members.take(in_, "start")) {
-            op_.start = integer();
+            op_.start = offset();
         } else if (members.take(in_, "hw")) {
-            op_.hw = integer();
+            op_.hw = offset();
         } else if (members.take(in_, "records")) {
             op_.records = records();
         } else if (members.take(in_, "control")) {
             for (bool more = in_.enter('[', ']'); more; more = in_.next(']')) {
-                op_.control.push_back(integer());
+                op_.control.push_back(offset());
             }
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    bool scan_broker_member(Members& members) {
+        if (members.take(in_, "node")) {
+            op_.node = node();
+        } else if (members.take(in_, "leo")) {
+            op_.leo = offset();
+        } else if (members.take(in_, "flushed")) {
+            op_.flushed = offset();
         } else {
             return false;
         }
@@ -249,15 +306,15 @@ private:
             } else if (members.take(in_, "value")) {
                 sent.value = name();
             } else if (members.take(in_, "offset")) {
-                sent.offset = optional_integer();
+                sent.offset = optional_offset();
             } else if (members.take(in_, "records")) {
                 scan_records_by_key(mop);
             } else if (members.take(in_, "hw")) {
-                scan_by_key(mop, &PlainOp::Part::hw);
+                scan_by_key(mop, &PlainOp::Part::hw, offset_max);
             } else if (members.take(in_, "from")) {
-                scan_by_key(mop, &PlainOp::Part::from);
+                scan_by_key(mop, &PlainOp::Part::from, offset_max);
             } else if (members.take(in_, "epoch")) {
-                scan_by_key(mop, &PlainOp::Part::epoch);
+                scan_by_key(mop, &PlainOp::Part::epoch, number_max);
             } else if (members.take(in_, "record_key")) {
                 sent.record_key = in_.string();
             } else {
@@ -287,11 +344,11 @@ private:
         }
     }
 
-    void scan_by_key(const Mop& mop, std::int64_t PlainOp::Part::* field) {
+    void scan_by_key(const Mop& mop, std::int64_t PlainOp::Part::* field, std::int64_t most) {
         for (bool more = in_.enter('{', '}'); more; more = in_.next('}')) {
             std::int64_t& number = op_.parts[part_of_next_key(mop)].*field;
             in_.require(number == absent);
-            number = integer();
+            number = in_.integer(most);
         }
     }
 
@@ -301,7 +358,7 @@ private:
         in_.require(in_.take_separator(':'));
         std::size_t index = mop.first_part;
         for (; index < op_.parts.size(); ++index) {
-            if (is_same_text(*op_.parts[index].key, key)) {
+            if (is_same_text(op_.parts[index].key, key)) {
                 return index;
             }
         }
@@ -313,9 +370,9 @@ private:
         History::Range range{static_cast<std::uint32_t>(op_.reads.size()), 0};
         for (bool more = in_.enter('[', ']'); more; more = in_.next(']')) {
             in_.require(in_.take('['));
-            std::int64_t const offset = integer();
+            std::int64_t const at = offset();
             in_.require(in_.take_separator(','));
-            push_large(op_.reads, {offset, name()});
+            push_large(op_.reads, {at, name()});
             in_.require(in_.take(']'));
             ++range.count;
         }
@@ -324,6 +381,8 @@ private:
 
     std::int64_t integer() { return in_.integer(number_max); }
     std::int64_t optional_integer() { return in_.take("null") ? absent : integer(); }
+    std::int64_t offset() { return in_.integer(offset_max); }
+    std::int64_t optional_offset() { return in_.take("null") ? absent : offset(); }
     PlainOp::Name name() {
         return in_.is_at_string() ? PlainOp::Name{in_.string()} : PlainOp::Name{integer()};
     }
@@ -331,6 +390,12 @@ private:
     std::uint32_t count() {
         std::int64_t const number = in_.integer(count_max);
         in_.require(number >= 1);
+        return static_cast<std::uint32_t>(number);
+    }
+
+    std::uint32_t node() {
+        std::int64_t const number = in_.integer(node_max);
+        in_.require(number >= 0);
         return static_cast<std::uint32_t>(number);
     }
 
@@ -343,6 +408,8 @@ private:
     OpKind kind() {
         return in_.take(R"("send")")   ? OpKind::send
                : in_.take(R"("poll")") ? OpKind::poll
+               : in_.take(R"("leo")")  ? OpKind::leo
+               : in_.take(R"("hw")")   ? OpKind::hw
                                        : last_choice(R"("drain")", OpKind::drain);
     }
     Acks acks() {

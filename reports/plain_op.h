@@ -1,4 +1,5 @@
-// The fast path of the reader: scans a send, a poll or a drain in one pass, without a tree.
+// The fast path of the reader: scans a send, a poll, a drain, or a broker's `hw` or `leo` in one
+// pass, without a tree.
 //
 // Nearly all lines of a long history are such ops in plain JSON (json_cursor.h). The scanner takes
 // their members in any order. It declines every line with another spelling, an unknown member or a
@@ -8,7 +9,6 @@
 #include "reports/history.h"
 
 #include <cstdint>
-#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -16,6 +16,8 @@ namespace brokersim::reports {
 
 /// The most `attempts` and `max_copies` of a send.
 inline constexpr std::int64_t count_max = 1'000'000'000;
+/// The largest number of a broker.
+inline constexpr std::int64_t node_max = 1'000'000'000;
 
 /// An op whose names have no ids yet, so that a declined line leaves no trace in the history. Texts
 /// are views into the line.
@@ -42,7 +44,7 @@ struct PlainOp {
         std::string_view key;
         Name value;
         std::int64_t offset = absent;
-        std::optional<std::string_view> record_key;
+        std::string_view record_key;  // see is_given()
     };
     struct Read {
         std::int64_t offset;
@@ -50,7 +52,7 @@ struct PlainOp {
     };
     /// What one mop of a poll has about one key. A mop without keys has one part without a key.
     struct Part {
-        std::optional<std::string_view> key;
+        std::string_view key;  // see is_given()
         std::int64_t hw = absent;
         std::int64_t from = absent;
         std::int64_t epoch = absent;
@@ -58,6 +60,10 @@ struct PlainOp {
         std::uint32_t mop = 0;
         bool has_records = false;
     };
+
+    /// Whether the line has this text, even an empty one. The compiler would copy a std::optional
+    /// through the stack, which stalls the processor.
+    static bool is_given(std::string_view text) { return text.data() != nullptr; }
 
     /// Scans a line of TextLines up to its line feed. Returns false if it declines; the members
     /// then mean nothing.
@@ -71,7 +77,7 @@ struct PlainOp {
     std::int64_t pos = absent;
     // Of a send:
     std::vector<Sent> sends;
-    SendFields fields;  // `epoch` is also that of a drain
+    SendFields fields;  // `epoch` is also that of a drain and of `hw`
     // Of a poll:
     std::vector<Part> parts;
     // Of a drain:
@@ -80,6 +86,10 @@ struct PlainOp {
     std::int64_t hw = 0;
     History::Range records;  // of `reads`
     std::vector<std::int64_t> control;
+    // Of `hw` and `leo`, besides `key` and `hw`:
+    std::uint32_t node = 0;
+    std::int64_t leo = 0;
+    std::int64_t flushed = 0;
 
     std::vector<Read> reads;
 };

@@ -33,7 +33,7 @@ inline std::uint64_t word_of(std::string_view text) {
                               : 0;
 }
 
-/// As `==`.
+/// As `==`. Reads from the front, and stops at the first word that differs.
 [[gnu::always_inline]] inline bool is_same_text(std::string_view one, std::string_view other) {
     if (one.size() != other.size()) {
         return false;

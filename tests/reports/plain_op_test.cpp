@@ -9,6 +9,7 @@
 
 #include <catch2/catch.hpp>
 
+#include <array>
 #include <sstream>
 
 namespace brokersim::reports {
@@ -38,7 +39,18 @@ const std::vector<std::string> plain_lines{
     (R"({"process": 3, "type": "ok", "f": "poll", "mops": [{"f": "poll", "records": {"t/2": )"
      R"([[12, "z"]]}, "hw": {"t/2": 13}, "from": {"t/2": 12}, "epoch": {"t/2": 1}}], "time": 5})"),
     (R"({"process":"drain","type":"ok","f":"drain","key":"t/0","start":0,"hw":4,)"
-     R"("records":[[0,"-5"],[1,"r/1/0"]],"control":[2,3],"epoch":1})")};
+     R"("records":[[0,"-5"],[1,"r/1/0"]],"control":[2,3],"epoch":1})"),
+    (R"({"process":"sim","type":"info","f":"leo","key":"t/0","node":1,"leo":5,"flushed":3,)"
+     R"("time":7})"),
+    (R"({"process": "sim", "type": "info", "f": "hw", "key": "t/1", "node": 2, "hw": 4, )"
+     R"("epoch": 1, "time": 8})"),
+    R"({"flushed":0,"leo":-1,"node":0,"key":"","f":"leo","type":"info","process":"sim"})",
+    R"({"hw":6,"node":1000000000,"f":"hw","key":"t/0","process":"sim","type":"info"})",
+    // An empty key is not a missing one.
+    (R"({"process":4,"type":"invoke","f":"send","mops":[{"f":"send","key":"","value":7},)"
+     R"({"f":"send","key":"","value":8,"record_key":""}]})"),
+    (R"({"process":5,"type":"ok","f":"poll","mops":[{"f":"poll","records":{"":[[0,7]]},)"
+     R"("hw":{"":1}},{"f":"poll"},{"hw":{"":2},"records":{"":[]},"f":"poll"}]})")};
 
 bool is_plain(const std::string& line) {
     std::string const padded = line + std::string(TextLines::padding_bytes, '\n');
@@ -64,6 +76,11 @@ std::string outcome_of(const std::string& text, HistoryReader::FastPath fast_pat
     }
     for (const History::Op& op : history->ops()) {
         outcome += fmt::format("op {} {} {} {}\n", op.process, op.first, op.count, op.details);
+        if (op.kind == OpKind::poll) {
+            for (const History::StoredPart& part : history->parts(op)) {
+                outcome += fmt::format("part {} {} {}\n", part.key, part.mop, part.has_records);
+            }
+        }
     }
     return outcome + std::to_string(names.process_count());
 }
@@ -93,6 +110,7 @@ std::vector<std::string> odd_tokens() {
     std::vector<std::string> tokens = tokens_of(
         R"(-0 00 01 - 1.0 1.5 1e2 1E2 +1 1000000000 1000000001 4611686018427387904 )"
         R"(4611686018427387905 -4611686018427387904 -4611686018427387905 9223372036854775808 )"
+        R"(9223372036586340352 9223372036586340353 -9223372036586340352 9223372036854775807 )"
         R"(-9223372036854775808 18446744073709551617 nul nulll truee "sim" "assign" "source" )"
         R"("corrupt" "format" "other" "\u0066" "t\/0" "größe" "-0" "007" "all" /**/ // )");
     tokens.insert(tokens.end(), {"", "\t", "\"", "[]", "{}", "\"\xff\"", "\"\x01\"", R"("\"")",
@@ -219,6 +237,81 @@ TEST_CASE("plain ops: both paths agree on numbers and keys of every length", "[r
                                      poll(other, other, "2"));
             }
         }
+    }
+}
+
+TEST_CASE("plain ops: the scanner takes offsets up to offset_max, and other numbers up to 2^62",
+          "[reports]") {
+    std::array<std::string_view, 10> const offsets{
+        R"("offset":)", R"("start":)", R"("leo":)",       R"("flushed":)",  R"("hw":)",
+        R"("hw":{)",    R"("from":{)", R"("records":[[)", R"("records":{)", R"("control":[)"};
+    std::array<std::string_view, 7> const others{R"("process":)", R"("time":)",  R"("pid":)",
+                                                 R"("seq":)",     R"("epoch":)", R"("epoch":{)",
+                                                 R"("value":)"};
+    // Replaces the first number behind the member, in each line that has one there.
+    auto const check_limit = [](std::string_view member, std::int64_t most) {
+        int found = 0;
+        for (std::string line : plain_lines) {
+            std::erase(line, ' ');
+            std::size_t at = line.find(member);
+            if (at == line.npos) {
+                continue;
+            }
+            at += member.size();
+            if (member.ends_with('{')) {
+                at = line.find_first_not_of('[', line.find(':', at) + 1);
+            }
+            std::size_t const size = line.find_first_not_of("-0123456789", at) - at;
+            if (size == 0) {
+                continue;
+            }
+            ++found;
+            for (std::int64_t const number : {most, most + 1, -number_max, -number_max - 1}) {
+                std::string const edited =
+                    std::string{line}.replace(at, size, std::to_string(number));
+                INFO(edited);
+                CHECK(is_plain(edited) == (number == most || number == -number_max));
+                require_same_outcome(plain_header + edited);
+            }
+        }
+        INFO(member);
+        CHECK(found > 0);
+    };
+    for (std::string_view const member : offsets) {
+        check_limit(member, offset_max);
+    }
+    for (std::string_view const member : others) {
+        check_limit(member, number_max);
+    }
+}
+
+TEST_CASE("plain ops: both paths agree on every process, type and f", "[reports]") {
+    // Has the members of every kind of op; each kind ignores those of the others.
+    std::string const members =
+        R"("key":"t/0","node":1,"leo":3,"flushed":2,"start":0,"hw":1,"records":[[0,"a"]]})";
+    for (std::string_view const process : {R"("sim")", R"("drain")", R"("p")", "1"}) {
+        for (std::string_view const type : {"invoke", "ok", "fail", "info"}) {
+            for (std::string_view const f : {"send", "poll", "drain", "hw", "leo"}) {
+                for (std::string_view const mops :
+                     {"", R"("mops":[{"f":"send","key":"k","value":"b"}],)",
+                      R"("mops":[{"f":"poll","records":{"k":[[0,"b"]]}}],)"}) {
+                    require_same_outcome(
+                        fmt::format(R"({}{{"process":{},"type":"{}","f":"{}",{}{})", plain_header,
+                                    process, type, f, mops, members));
+                }
+            }
+        }
+    }
+}
+
+TEST_CASE("plain ops: both paths agree on every byte in a string", "[reports]") {
+    for (int byte = 0; byte < 256; ++byte) {
+        auto const c = static_cast<char>(byte);
+        std::string const line = fmt::format(
+            R"({{"process":"sim","type":"info","f":"hw","key":"a{}b","node":1,"hw":0}})", c);
+        INFO(byte);
+        CHECK(is_plain(line) == (byte >= ' ' && byte < 0x80 && c != '"' && c != '\\'));
+        require_same_outcome(plain_header + line);
     }
 }
 
