@@ -241,6 +241,8 @@ private:
         }
         for (const Record& record : history_.records(drain.records)) {
             Fate& fate = fates_[record.value];
+            prefetch_behind(&record);
+            prefetch_behind(&fate);
             if (fate.key != op.key || fate.is(Fate::drained) || record.offset < drain.start ||
                 record.offset >= drain.hw || !place(fate, key, record.offset, Fate::drained)) {
                 return false;
@@ -354,6 +356,7 @@ private:
         std::array<std::uint32_t, 2 * Fate::drained> drained{};
         ValueId value = 0;
         for (const Fate& fate : fates_) {
+            prefetch_behind(&fate);
             if (history_.is_counted(value)) {
                 return false;
             }
