@@ -124,26 +124,34 @@ std::span<const Record> HistoryReader::records(const PlainOp& op, History::Range
 }
 
 bool HistoryReader::add_plain_send(const PlainOp& op) {
-    mops_.resize(op.sends.size());  // usually the size that it has
-    SendMop* mop = mops_.data();
+    auto const mop_of = [this](const PlainOp::Sent& sent) {
+        return SendMop{key(sent.key), value(sent.value), sent.offset};
+    };
+    auto const append = [&](std::span<const SendMop> mops) {
+        if (op.type == OpType::invoke) {
+            history_.send_invoke(op.time, process_, mops, op.fields);
+        } else {
+            history_.send_done(op.time, process_, op.type, mops, op.fields);
+        }
+        for (std::uint32_t number = 0; number < mops.size(); ++number) {
+            if (PlainOp::is_given(op.sends[number].record_key)) {
+                history_.name_record_key(number, op.sends[number].record_key);
+            }
+        }
+    };
+    if (op.sends.size() == 1) {  // the usual send, for which the compiler drops the loops
+        SendMop const mop = mop_of(op.sends.front());
+        append({&mop, 1});
+        return true;
+    }
+    mops_.clear();
     for (const PlainOp::Sent& sent : op.sends) {
-        *mop = {key(sent.key), value(sent.value), sent.offset};
-        if ((mop++)->key != mops_.front().key && op.fields.batch == Choice::yes) {
+        push_large(mops_, mop_of(sent));
+        if (mops_.back().key != mops_.front().key && op.fields.batch == Choice::yes) {
             return false;
         }
     }
-    if (op.type == OpType::invoke) {
-        history_.send_invoke(op.time, process_, mops_, op.fields);
-    } else {
-        history_.send_done(op.time, process_, op.type, mops_, op.fields);
-    }
-    std::uint32_t number = 0;
-    for (const PlainOp::Sent& sent : op.sends) {
-        if (PlainOp::is_given(sent.record_key)) {
-            history_.name_record_key(number, sent.record_key);
-        }
-        ++number;
-    }
+    append(mops_);
     return true;
 }
 

@@ -52,12 +52,14 @@ void make_room(std::vector<T>& array, std::size_t more) {
 }
 
 /// As vector::push_back(). Inlined, so that the caller writes the fields of `value` straight into
-/// the array: copying them from the stack in wider words would stall the processor.
+/// the array: copying them from the stack in wider words would stall the processor. So would
+/// stores that wait for memory, hence the prefetch.
 template <class T>
 [[gnu::always_inline]] inline T& push_large(std::vector<T>& array, T value) {
     if (array.size() == array.capacity()) [[unlikely]] {
         reserve_large(array, std::max<std::size_t>(1, 2 * array.capacity()));
     }
+    prefetch_behind(array.data() + array.size());
     return array.emplace_back() = value;
 }
 

@@ -1,7 +1,6 @@
 // Interning: an open-addressing table for texts, arrays indexed by sequence for messages.
 #include "reports/names.h"
 
-#include "broker_core/base/hash.h"
 #include "reports/decimal.h"
 #include "reports/large_arrays.h"
 #include "reports/short_text.h"
@@ -17,17 +16,23 @@ namespace {
 
 constexpr ProcessId no_process = std::numeric_limits<ProcessId>::max();
 
+/// Both halves of a product with a constant, so that each bit of the word changes the low bits too.
+std::uint64_t scramble(std::uint64_t word) {
+    __uint128_t const product = __uint128_t{word} * 0x9e3779b97f4a7c15ULL;
+    return static_cast<std::uint64_t>(product) ^ static_cast<std::uint64_t>(product >> 64U);
+}
+
 /// Takes a word at a time; the last one overlaps the one before it. No id depends on the result.
 [[gnu::always_inline]] inline std::uint32_t hash_of(std::string_view text) {
     std::uint64_t state = text.size();
     if (text.size() < word_bytes) {
-        return static_cast<std::uint32_t>(broker::mix64(state ^ word_of(text)));
+        return static_cast<std::uint32_t>(scramble(scramble(state ^ word_of(text))));
     }
     std::size_t const last = text.size() - word_bytes;
     for (std::size_t i = 0; i < last; i += word_bytes) {
-        state = broker::fold64(state, word_at(&text[i]));
+        state = scramble(state ^ word_at(&text[i]));
     }
-    return static_cast<std::uint32_t>(broker::mix64(state ^ word_at(&text[last])));
+    return static_cast<std::uint32_t>(scramble(scramble(state ^ word_at(&text[last]))));
 }
 
 /// The number of digits at the end of a text.
@@ -92,7 +97,14 @@ TextId Texts::intern(std::string_view text) {
     }
     std::uint32_t const hash = hash_of(text);
     std::size_t const place = place_of(text, hash);
-    return table_[place].id != missing ? table_[place].id : add(text, hash, place);
+    TextId const id = table_[place].id;
+    if (id == missing) {
+        return add(text, hash, place);
+    }
+    // Consumers and drains read values in about the order in which they were sent.
+    prefetch_behind(&begins_[id]);
+    prefetch_behind(arena_.data() + begins_[id]);
+    return id;
 }
 
 [[gnu::noinline]] TextId Texts::add(std::string_view text, std::uint32_t hash, std::size_t place) {
@@ -137,7 +149,8 @@ Names::Names() {
         if (auto const sequence = trailing_number(text, digits)) {
             if (last_prefix_ == Texts::missing ||
                 !is_same_text(prefixes_.text(last_prefix_), prefix)) {
-                last_prefix_ = prefix_id(prefix);
+                TextId const known = prefixes_.find(prefix);
+                last_prefix_ = known != Texts::missing ? known : add_prefix(prefix);
             }
             if (last_prefix_ != Texts::missing) {
                 return in_lane(lane_of_prefix_[last_prefix_], *sequence, Kind::message);
@@ -173,10 +186,7 @@ std::uint32_t Names::lane_of(RunId run, std::uint32_t client) {
     return last_lane_;
 }
 
-[[gnu::noinline]] TextId Names::prefix_id(std::string_view prefix) {
-    if (TextId const known = prefixes_.find(prefix); known != Texts::missing) {
-        return known;
-    }
+[[gnu::noinline]] TextId Names::add_prefix(std::string_view prefix) {
     std::string_view const both = prefix.substr(0, prefix.size() - 1);
     std::size_t const slash = both.find('/');
     if (slash == 0 || slash == std::string_view::npos) {

@@ -136,8 +136,8 @@ private:
 
     ProcessId find_or_add(ProcessId& id, Process process);
     std::uint32_t lane_of(RunId run, std::uint32_t client);
-    /// Finds or adds RUN/CLIENT/ in `prefixes_`; Texts::missing if the text has another form.
-    TextId prefix_id(std::string_view prefix);
+    /// Adds RUN/CLIENT/ to `prefixes_`; Texts::missing if the text has another form.
+    TextId add_prefix(std::string_view prefix);
     ValueId in_lane(std::uint32_t lane, std::int64_t number, Kind kind);
     ValueId add_to_lane(std::uint32_t lane, std::int64_t number, Kind kind);
 
