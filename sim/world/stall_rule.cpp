@@ -25,11 +25,11 @@ bool StallRule::should_leave(const Host& leader, const broker::Replica& replica)
     LogIndex const waiting = raft.stable().next();
     const EntryInfo* const entry =
         checks_.logs().memory(leader.number, replica.partition()).at(waiting);
-    if (!leader.runs_freely() || entry == nullptr) {
+    if (entry == nullptr) {
         return false;
     }
     Time const now = setting_.now();
-    return has_quorum(raft.configuration(), [&](const broker::Member& voter) {
+    bool const others_store_it = has_quorum(raft.configuration(), [&](const broker::Member& voter) {
         const Host& host = cluster_[voter.id.value() - 1];
         return host.index() != leader.index() && watch_.works(host.index(), now) &&
                watch_.exchange(leader.index(), host.index(), now) && host.disk_uuid == voter.disk &&
@@ -37,6 +37,7 @@ bool StallRule::should_leave(const Host& leader, const broker::Replica& replica)
                    .stored_log(host.number, replica.partition())
                    .holds(waiting, entry->chain);
     });
+    return others_store_it && leader.runs_freely();  // which visits all replicas of the broker
 }
 
 void StallRule::look(PartitionId partition) {
