@@ -371,7 +371,7 @@ class LongRun(unittest.TestCase):
         scenario.write_text(json.dumps({
             "format": 1, "name": "long-run", "why": "A test.",
             "extends": os.path.relpath(base, scenario.parent.resolve()),
-            "workload": {"messages": 7600, "rate": "1000/s"}}))
+            "workload": {"messages": 8300, "rate": "1000/s"}}))
         page = report("long", scenario, "--seed", "1")
         self.assertLess(page.stat().st_size, 5_000_000)
         events = re.search(r"\d+ events", page.read_text()).group()
