@@ -4,12 +4,14 @@
 #include "reports/csv_cells.h"
 #include "reports/csv_headings.h"
 #include "reports/csv_matcher.h"
+#include "reports/csv_places.h"
 #include "reports/csv_readings.h"
 
 #include <algorithm>
 #include <array>
 #include <map>
 #include <set>
+#include <span>
 #include <string_view>
 
 namespace brokersim::reports {
@@ -223,6 +225,28 @@ bool has_no_message(const std::vector<Reading>& readings) {
     });
 }
 
+CsvSheets sheets_of(const Matcher& match, const CsvColumns& columns) {
+    auto const sheet = [](const ValueColumn& place, const std::vector<CsvRole>& given, List list) {
+        return CsvSheet{place.reading->table,
+                        given.empty() ? find_roles(place, list) : fields_of(given),
+                        place.reading->has_heading};
+    };
+    return {sheet(match.sent, columns.sent, List::sent),
+            sheet(match.received, columns.received, List::received), match.may_be_offsets()};
+}
+
+/// Two lists in one layout agree in whole lines, too. Returns their columns if these have places.
+std::optional<CsvSheets> sheets_with_places(std::span<const Reading> sent,
+                                            std::span<const Reading> received) {
+    Matcher const match{sent.subspan(1), received.subspan(1)};
+    if (!match.has_found() || match.may_be_offsets()) {
+        return std::nullopt;
+    }
+    CsvSheets sheets = sheets_of(match, {});
+    bool const has_places = shows_places(sheets.sent) && sheets.received.roles == sheets.sent.roles;
+    return has_places ? std::optional{std::move(sheets)} : std::nullopt;
+}
+
 }  // namespace
 
 std::string_view csv_field_name(CsvField role) {
@@ -273,13 +297,10 @@ std::optional<CsvSheets> find_columns(const std::vector<std::string>& sent,
         match.sent = likely_place(sent_readings, sent_fields);
         match.received = likely_place(received_readings, received_fields);
     }
-    auto const sheet = [](const ValueColumn& place, const std::vector<CsvField>& given, List list) {
-        return CsvSheet{place.reading->table, given.empty() ? find_roles(place, list) : given,
-                        place.reading->has_heading};
-    };
-    CsvSheets sheets{sheet(match.sent, sent_fields, List::sent),
-                     sheet(match.received, received_fields, List::received),
-                     match.may_be_offsets()};
+    std::optional<CsvSheets> with_places =
+        match.has_found_whole_lines() ? sheets_with_places(sent_readings, received_readings)
+                                      : std::nullopt;
+    CsvSheets sheets = with_places ? std::move(*with_places) : sheets_of(match, columns);
     for (const CsvRole& role : columns.sent) {
         sheets.sent.success_words.insert(sheets.sent.success_words.end(),
                                          role.success_words.begin(), role.success_words.end());

@@ -29,7 +29,7 @@ std::size_t headings_of(const Reading& sent, const Reading& received) {
 
 }  // namespace
 
-Matcher::Matcher(const std::vector<Reading>& sent, const std::vector<Reading>& received) {
+Matcher::Matcher(std::span<const Reading> sent, std::span<const Reading> received) {
     for (const Reading& reading : received) {
         for (std::size_t c = reading.table.columns; c-- > 0;) {
             if (reading.may_be_value(c)) {

@@ -5,6 +5,7 @@
 
 #include <compare>
 #include <cstddef>
+#include <span>
 #include <string_view>
 #include <unordered_set>
 #include <vector>
@@ -34,12 +35,16 @@ struct Fit {
 class Matcher {
 public:
     /// The readings must outlive this object.
-    Matcher(const std::vector<Reading>& sent, const std::vector<Reading>& received);
+    Matcher(std::span<const Reading> sent, std::span<const Reading> received);
 
     ValueColumn sent;
     ValueColumn received;
 
     [[nodiscard]] bool has_found() const { return fit_.common > 0; }
+    [[nodiscard]] bool has_found_whole_lines() const {
+        return has_found() && sent.reading->table.columns == 1 &&
+               received.reading->table.columns == 1;
+    }
     /// Whether the numbers that were found may be offsets: a later column of what was received fits
     /// the sent messages as well, and tools print the message last.
     [[nodiscard]] bool may_be_offsets() const;

@@ -29,7 +29,8 @@ struct Reading {
     }
 };
 
-/// All readings of a list; a single one if the user names the columns. roles: empty if not.
+/// All readings of a list, whole lines first; a single one if the user names the columns. roles:
+/// empty if not.
 [[nodiscard]] std::vector<Reading> read_as(const std::vector<std::string>& lines,
                                            const std::vector<CsvField>& roles);
 
