@@ -105,7 +105,7 @@ struct Process {
     std::uint64_t damage_at_recovery = 0;  // wrong reads of its disk by then
     ProcessTimers timers;
     Time busy_until;                      // its boot or its last step takes so long
-    std::optional<Time> slow_step_at;     // of the last step that took time
+    Time slow_step_ends;                  // by the slowness that applied when it began
     std::optional<Time> backlog_at;       // its next backlog event; others are of former processes
     std::vector<HeldOperation> held_ops;  // until the last stall of the disk ends
     std::uint64_t memory_waits = 0;       // requests that waited for a memory limit

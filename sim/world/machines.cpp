@@ -19,9 +19,7 @@ bool Machines::waits_for_cpu(Host& host, const Work& work) {
     Process const& process = host.process;
     Inbox& inbox = host.inbox;
     std::optional<Strengths::Strength> const slow = host.limits.slowness.cpu.strongest();
-    bool const close = slow && process.slow_step_at &&
-                       setting_.now() < *process.slow_step_at + Duration{slow->value};
-    host.activity.close_events += close ? 1U : 0U;
+    host.activity.close_events += slow && setting_.now() < process.slow_step_ends ? 1U : 0U;
     bool const waits = setting_.now() < process.busy_until || !inbox.backlog.empty();
     if (inbox.takes_backlog || !waits) {
         return false;

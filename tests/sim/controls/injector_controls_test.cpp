@@ -176,6 +176,27 @@ TEST_CASE("control: every kind of fault has an effect, and without it its run is
     }
 }
 
+TEST_CASE("control: a step that began before a slow_cpu gives it no chance", "[control]") {
+    // The only event of the strong fault comes within 100 ms of a step that took 1 us.
+    Scenario const scenario = test::written_scenario("two-slow-cpus", R"({
+        "format": 1, "name": "two-slow-cpus", "why": "A test.",
+        "cluster": {"brokers": 1, "topics": [{"name": "orders", "replication_factor": 1}]},
+        "workload": {"messages": 1, "consumers": 0},
+        "faults": {"script": [
+            {"id": "weak", "at": "1s", "do": "slow_cpu", "target": "n1", "for": "545ms",
+             "args": {"by": "1us"}, "may_miss": true},
+            {"id": "it", "at": "1500ms", "do": "slow_cpu", "target": "n1", "for": "45ms",
+             "args": {"by": "100ms"}, "may_miss": true}]},
+        "run": {"virtual_time": "3s"}, "expect": {"holds": ["safety", "liveness"]}})");
+
+    for (std::uint64_t const seed : seeds) {
+        RunResult const run = run_once(scenario, seed);
+
+        CHECK(fate_of_it(run) == ElementFate::fired);
+        CHECK(run.verdict == RunVerdict::pass);
+    }
+}
+
 TEST_CASE("control: a heal that ends nothing makes its run void", "[control]") {
     Control too_late = *control_of(FaultKind::heal);
     too_late.it = R"j("at":"5s","args":{"fault":"sleep"})j";
