@@ -113,12 +113,9 @@ void save_others(const Subject& subject, const ShrinkResult& result) {
 
 /// The smallest scenario so far, named after its file.
 std::string text_for(const ShrinkResult& result, const std::string& out) {
-    files::path const beside = files::path{out}.parent_path() / "shrunk.json";
-    ParseOutcome draft = parse_scenario_text(beside.string(), result.file);
-    if (draft.scenario) {
-        draft.scenario->name = name_for(file_for(out));
-    }
-    return draft.scenario ? write_scenario(*draft.scenario) : result.file;
+    Scenario named = result.scenario;
+    named.name = name_for(file_for(out));
+    return write_scenario(named);
 }
 
 /// Shrinks, and ends the process if a run outlasts the budget by far. The file then holds the last
@@ -208,6 +205,9 @@ ExitCode shrink_command(const ShrinkCommand& command, const std::vector<std::str
     how.path = (files::path{subject->scenario.path}.parent_path() / "shrunk.json").string();
     if (const Mechanisms& found = original.symptoms.front().mechanisms; !found.empty()) {
         how.mechanism = found.first();
+    }
+    if (!original.violations.empty()) {
+        how.violated_at = original.violations.front().time;
     }
     how.sum = &sum_on_all_cores;
     how.stop = [&] {

@@ -8,6 +8,7 @@
 #include "sim/run/diagnose.h"
 #include "sim/run/play.h"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -47,7 +48,7 @@ void add_signature(const Scenario& scenario, RunResult& failed,
     if (!timeline) {
         timeline = observe(scenario, failed.seed, {}, failed);
     }
-    diagnose(scenario, failed.seed, {}, *timeline, failed);
+    find_signature(scenario, failed.seed, {}, *timeline, failed);
 }
 
 /// The seeds number `first` to `last` that follow `from`.
@@ -87,27 +88,21 @@ bool Candidates::begin(const Scenario& original) {
     // depends on chance may need another seed.
     constexpr std::uint64_t seeds_max = 100;
     constexpr std::uint64_t at_once = 10;
-    bool fails = attempt_same_seed(original);
-    std::uint64_t const from = seed_;
-    for (std::uint64_t i = 0; !fails && i < seeds_max; i += at_once) {
-        fails = attempt_seeds(original, other_seeds(from, i + 1, i + at_once), Grow::yes);
+    std::vector<Seeds> batches{{seed_}};
+    for (std::uint64_t i = 0; i < seeds_max; i += at_once) {
+        batches.push_back(other_seeds(seed_, i + 1, i + at_once));
     }
-    if (!fails) {
-        return false;
-    }
-    result_.before = result_.after;
-    return true;
+    return attempt_batches(original, std::move(batches), Grow::yes);
 }
 
 bool Candidates::attempt_same_seed(const Scenario& candidate, Grow grow) {
-    return attempt_seeds(candidate, {seed_}, grow);
+    return attempt_batches(candidate, {Seeds{seed_}}, grow);
 }
 
 bool Candidates::attempt(const Scenario& candidate, Grow grow) {
     // The same seed runs alone: it matches most often, and the others would be waited for in vain.
     constexpr std::uint64_t others = 6;
-    return attempt_same_seed(candidate, grow) ||
-           attempt_seeds(candidate, other_seeds(seed_, 1, others), grow);
+    return attempt_batches(candidate, {Seeds{seed_}, other_seeds(seed_, 1, others)}, grow);
 }
 
 RunResult Candidates::run_within(const Scenario& scenario, std::uint64_t seed, Grow grow,
@@ -147,7 +142,7 @@ Candidates::Match Candidates::match(const Scenario& scenario, std::uint64_t seed
 }
 
 std::vector<Candidates::Match> Candidates::match_seeds(
-    const Scenario& scenario, const std::vector<std::uint64_t>& seeds, Grow grow,
+    const Scenario& scenario, const Seeds& seeds, Grow grow,
     std::map<std::uint64_t, RunResult>& runs) const {
     constexpr std::uint64_t bits = 2;
     std::uint64_t first_same = seeds.size();  // of this process: later seeds cannot win
@@ -175,54 +170,59 @@ std::vector<Candidates::Match> Candidates::match_seeds(
     return matches;
 }
 
-bool Candidates::attempt_seeds(const Scenario& candidate, std::vector<std::uint64_t> seeds,
-                               Grow grow) {
+bool Candidates::attempt_batches(const Scenario& candidate, std::vector<Seeds> batches, Grow grow) {
+    std::uint64_t const hash = hash_scenario(candidate);
+    for (Seeds& seeds : batches) {
+        std::erase_if(seeds,
+                      [&](std::uint64_t seed) { return rejected_.contains({hash, seed, grow}); });
+    }
+    std::erase(batches, Seeds{});
+    if (batches.empty() || stopped()) {
+        return false;
+    }
     // As it would be read from its file. None: it refers to a removed part, or the format forbids
     // it.
     std::optional<Scenario> scenario =
-        stopped() ? std::nullopt
-                  : parse_scenario_text(options_.path, write_scenario(candidate)).scenario;
-    if (!scenario) {
-        return false;
-    }
-    auto const key_of = [&](std::uint64_t seed) {
-        return broker::fold64(broker::fold64(scenario->hash, seed), grow == Grow::yes ? 1 : 0);
-    };
-    std::erase_if(seeds, [&](std::uint64_t seed) { return rejected_.contains(key_of(seed)); });
+        parse_scenario_text(options_.path, write_scenario(candidate)).scenario;
+    return scenario && std::ranges::any_of(batches, [&](const Seeds& seeds) {
+               return !stopped() && attempt_seeds(*scenario, seeds, grow);
+           });
+}
+
+bool Candidates::attempt_seeds(Scenario& scenario, const Seeds& seeds, Grow grow) {
     std::map<std::uint64_t, RunResult> runs;
-    std::vector<Match> const matches = match_seeds(*scenario, seeds, grow, runs);
+    std::vector<Match> const matches = match_seeds(scenario, seeds, grow, runs);
     result_.tries += matches.size();
     for (std::size_t place = 0; place < matches.size(); ++place) {
         std::uint64_t const seed = seeds[place];
         if (matches[place] == Match::none) {
-            rejected_.insert(key_of(seed));
+            rejected_.emplace(scenario.hash, seed, grow);
             continue;
         }
-        scenario->run.seed_list = {seed};
+        scenario.run.seed_list = {seed};
         bool const ran_here = runs.contains(seed);
-        RunResult run = ran_here ? std::move(runs.at(seed)) : play(*scenario, seed, {}, nullptr);
+        RunResult run = ran_here ? std::move(runs.at(seed)) : play(scenario, seed, {}, nullptr);
         if (matches[place] == Match::same) {
-            keep(std::move(*scenario), std::move(run));
+            keep(std::move(scenario), std::move(run));
             return true;
         }
         if (!ran_here) {
-            add_signature(*scenario, run);
+            add_signature(scenario, run);
         }
         if (!run_.violated.empty() && run.violated.front() != run_.violated.front()) {
             other_rules_.insert(run.violated.front());
         }
-        result_.others.emplace(run.signature, std::pair{*scenario, seed});
+        result_.others.emplace(run.signature, std::pair{scenario, seed});
     }
     return false;
 }
 
 void Candidates::keep(Scenario scenario, RunResult run) {
-    best_ = std::move(scenario);
+    result_.scenario = std::move(scenario);
     run_ = std::move(run);
     seed_ = run_.seed;
     result_.seed = seed_;
-    result_.file = write_scenario(best_);
-    result_.after = size_of(best_, run_);
+    result_.after = size_of(best(), run_);
     if (options_.progress) {
         options_.progress(result_);
     }

@@ -8,13 +8,14 @@
 #include <map>
 #include <set>
 #include <string>
+#include <tuple>
 #include <vector>
 
 namespace brokersim {
 
 using RuleSet = std::set<std::string, std::less<>>;
 
-/// ShrinkResult's file and sizes always belong to `best()`.
+/// ShrinkResult's scenario and size are always those of the best candidate.
 class Candidates {
 public:
     Candidates(std::uint64_t seed, std::string signature, const ShrinkOptions& options,
@@ -30,12 +31,13 @@ public:
     /// The same for the original scenario.
     bool begin(const Scenario& original);
 
-    [[nodiscard]] const Scenario& best() const { return best_; }
+    [[nodiscard]] const Scenario& best() const { return result_.scenario; }
     [[nodiscard]] const RunResult& run() const { return run_; }
     [[nodiscard]] std::uint64_t seed() const { return seed_; }
     [[nodiscard]] bool stopped();
 
 private:
+    using Seeds = std::vector<std::uint64_t>;
     /// How a run of a candidate ends, in two bits.
     enum class Match : std::uint8_t { none, same, other };  // other: with a new signature
 
@@ -46,12 +48,15 @@ private:
     /// Plays the seed into `run`, and diagnoses it if its signature matters.
     [[nodiscard]] Match match(const Scenario& scenario, std::uint64_t seed, Grow grow,
                               RunResult& run) const;
-    /// Tries the seeds in their order until one fails in the same way.
-    bool attempt_seeds(const Scenario& candidate, std::vector<std::uint64_t> seeds, Grow grow);
+    /// Tries the seeds in their order until one fails in the same way. Those of a batch may run at
+    /// the same time.
+    bool attempt_batches(const Scenario& candidate, std::vector<Seeds> batches, Grow grow);
+    /// The same for one batch. Moves from `scenario` if it returns true.
+    bool attempt_seeds(Scenario& scenario, const Seeds& seeds, Grow grow);
     /// The matches of the seeds up to the first `same`, from all cores. runs: those that failed in
     /// this process, by seed.
-    [[nodiscard]] std::vector<Match> match_seeds(const Scenario& scenario,
-                                                 const std::vector<std::uint64_t>& seeds, Grow grow,
+    [[nodiscard]] std::vector<Match> match_seeds(const Scenario& scenario, const Seeds& seeds,
+                                                 Grow grow,
                                                  std::map<std::uint64_t, RunResult>& runs) const;
     void keep(Scenario scenario, RunResult run);
     [[nodiscard]] static ShrinkSize size_of(const Scenario& scenario, const RunResult& run);
@@ -60,10 +65,9 @@ private:
     std::string signature_;
     const ShrinkOptions& options_;
     ShrinkResult& result_;
-    Scenario best_;
     RunResult run_;
-    std::set<std::uint64_t> rejected_;  // hashes of scenario, seed and Grow
-    RuleSet other_rules_;               // first violations of ShrinkResult::others
+    std::set<std::tuple<std::uint64_t, std::uint64_t, Grow>> rejected_;  // scenario hash, seed
+    RuleSet other_rules_;  // first violations of ShrinkResult::others
     bool stopped_ = false;
 };
 

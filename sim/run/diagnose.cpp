@@ -112,6 +112,16 @@ void mark_anomaly(const RunResult& result, reports::Timeline& timeline) {
     }
 }
 
+RunResult play_with_story(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
+                          StoryDetail detail, reports::Timeline& timeline) {
+    Story story{detail};
+    RunResult result = play(scenario, seed, options, &story);
+    timeline = story.take();
+    mark_effective(result, timeline);
+    mark_violations(result, timeline);
+    return result;
+}
+
 }  // namespace
 
 void mark_effective(const RunResult& result, reports::Timeline& timeline) {
@@ -140,23 +150,19 @@ void mark_violations(const RunResult& result, reports::Timeline& timeline) {
 
 RunResult play_observed(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
                         reports::Timeline& timeline) {
-    Story story{StoryDetail::messages};
-    RunResult result = play(scenario, seed, options, &story);
-    timeline = story.take();
-    mark_effective(result, timeline);
-    mark_violations(result, timeline);
-    return result;
+    return play_with_story(scenario, seed, options, StoryDetail::messages, timeline);
 }
 
 reports::Timeline observe(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
                           const RunResult& result) {
     reports::Timeline timeline;
-    (void)play_observed(scenario, seed, like(options, result.plan), timeline);
+    (void)play_with_story(scenario, seed, like(options, result.plan), StoryDetail::probes,
+                          timeline);
     return timeline;
 }
 
-void diagnose(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
-              reports::Timeline& timeline, RunResult& result) {
+void find_signature(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
+                    const reports::Timeline& timeline, RunResult& result) {
     reports::Failure const failure = failure_of(scenario, result);
     result.diagnosis = reports::diagnose(timeline, failure, result.judgement);
     std::vector<Element> rest = result.plan;
@@ -173,6 +179,11 @@ void diagnose(const Scenario& scenario, std::uint64_t seed, const RunOptions& op
         }
     }
     result.signature = result.diagnosis.signature;
+}
+
+void diagnose(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
+              reports::Timeline& timeline, RunResult& result) {
+    find_signature(scenario, seed, options, timeline, result);
     result.diagnosis.why = reports::cause_sentence(timeline, result.diagnosis);
     if (!result.diagnosis.why.empty()) {  // of several lost messages, the judge may name another
         result.diagnosis.why +=

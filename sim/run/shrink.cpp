@@ -154,10 +154,10 @@ void reduce_noise(Candidates& candidates) {
     }
 }
 
-/// Replaces values that are drawn per run by fixed numbers, if the failure stays the same.
-void fix_draws(Candidates& candidates) {
-    RunConfig const config = draw_run(candidates.best(), candidates.seed());
-    Scenario fixed = candidates.best();
+/// Replaces values that are drawn per run by fixed numbers; else another seed would change them.
+Scenario with_fixed_draws(const Scenario& scenario, std::uint64_t seed) {
+    RunConfig const config = draw_run(scenario, seed);
+    Scenario fixed = scenario;
     fixed.cluster.brokers = Distribution::fixed(config.brokers);
     fixed.workload.producers =
         Distribution::fixed(static_cast<std::int64_t>(config.producers.size()));
@@ -167,7 +167,7 @@ void fix_draws(Candidates& candidates) {
     if (fixed.workload.steps.empty()) {
         fixed.workload.messages = Distribution::fixed(config.steps.front().messages);
     }
-    candidates.attempt_same_seed(fixed);
+    return fixed;
 }
 
 Scenario as_starting_point(const Scenario& scenario, const std::vector<Element>& plan,
@@ -190,17 +190,34 @@ Scenario as_starting_point(const Scenario& scenario, const std::vector<Element>&
     return first;
 }
 
+/// Finds a first candidate that fails like the original. Runs of full length are the most expensive
+/// ones, so it begins with the reductions that nearly always succeed.
+bool start(Candidates& candidates, const Scenario& first, std::optional<Time> violated_at) {
+    Scenario const fixed = with_fixed_draws(first, candidates.seed());
+    std::optional<Scenario> const shorter =
+        violated_at ? ended_after(fixed, candidates.seed(), *violated_at) : std::nullopt;
+    if ((shorter && candidates.attempt_same_seed(*shorter)) ||
+        candidates.attempt_same_seed(fixed)) {
+        return true;
+    }
+    if (!candidates.begin(first)) {
+        return false;
+    }
+    candidates.attempt_same_seed(with_fixed_draws(candidates.best(), candidates.seed()));
+    return true;
+}
+
 }  // namespace
 
 ShrinkResult shrink(const Scenario& scenario, const std::vector<Element>& plan, std::uint64_t seed,
                     const std::string& signature, const ShrinkOptions& options) {
     ShrinkResult result;
     Candidates candidates{seed, signature, options, result};
-    result.started = candidates.begin(as_starting_point(scenario, plan, seed, signature));
+    result.started =
+        start(candidates, as_starting_point(scenario, plan, seed, signature), options.violated_at);
     if (!result.started) {
         return result;
     }
-    fix_draws(candidates);  // otherwise another seed would change other values, too
     // A later reduction may make an earlier one possible: until nothing changes, or three rounds.
     constexpr int rounds_max = 3;
     for (int round = 0; round < rounds_max && !candidates.stopped(); ++round) {

@@ -8,6 +8,7 @@
 // Source: Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (2002): ddmin.
 #pragma once
 
+#include "broker_core/base/time.h"
 #include "scenarios/scenario.h"
 #include "sim/oracle/post_mortem/mechanism.h"
 #include "sim/run/summing.h"
@@ -31,9 +32,8 @@ struct ShrinkSize {
 
 struct ShrinkResult {
     bool started = false;    // false: not even the plan as a script fails in this way
-    std::string file;        // the smallest scenario found, as it is to be written
+    Scenario scenario;       // the smallest one found
     std::uint64_t seed = 0;  // with which it fails
-    ShrinkSize before;
     ShrinkSize after;
     std::uint64_t tries = 0;
     bool finished = false;  // every reduction was tried; else it was stopped
@@ -50,6 +50,8 @@ struct ShrinkOptions {
     std::function<void(const ShrinkResult&)> progress;
     /// Must explain the first violation of every candidate, since two bugs can share a signature.
     std::optional<Mechanism> mechanism;
+    /// When the original first violated an invariant. The first attempt ends soon after.
+    std::optional<broker::Time> violated_at;
     Summing sum;       // empty: candidates run one after the other, with the same result
     std::string path;  // where the file would be stored; files that it refers to are beside it
 };

@@ -75,23 +75,30 @@ void round_time(Candidates& candidates, std::size_t element, Get get, Set set) {
 
 }  // namespace
 
+std::optional<Scenario> ended_after(const Scenario& scenario, std::uint64_t seed, Time violation) {
+    RunConfig const config = draw_run(scenario, seed);
+    Duration const violated = violation - (Time{} + config.warm_up);
+    Duration const end{std::max<std::int64_t>(violated.nanoseconds() / tenth + 1, 1) * tenth};
+    if (end >= config.virtual_time) {
+        return std::nullopt;
+    }
+    Scenario shorter = scenario;
+    std::erase_if(shorter.faults.script, [=](const ScriptElement& element) {
+        return element.trigger.earliest() > violated;
+    });
+    shorter.faults.limits.stop_before_end = Duration{};
+    set_run_phase(shorter, end);
+    return shorter;
+}
+
 void end_after_violation(Candidates& candidates) {
     if (candidates.run().violations.empty()) {
         return;  // only the complete history shows the failure
     }
-    RunConfig const config = draw_run(candidates.best(), candidates.seed());
-    Duration const violated = candidates.run().violations.front().time - (Time{} + config.warm_up);
-    Duration const end{std::max<std::int64_t>(violated.nanoseconds() / tenth + 1, 1) * tenth};
-    if (end >= config.virtual_time) {
-        return;
+    Time const violation = candidates.run().violations.front().time;
+    if (auto const shorter = ended_after(candidates.best(), candidates.seed(), violation)) {
+        candidates.attempt_same_seed(*shorter, Candidates::Grow::no);
     }
-    Scenario candidate = candidates.best();
-    std::erase_if(candidate.faults.script, [=](const ScriptElement& element) {
-        return element.trigger.earliest() > violated;
-    });
-    candidate.faults.limits.stop_before_end = Duration{};
-    set_run_phase(candidate, end);
-    candidates.attempt_same_seed(candidate, Candidates::Grow::no);
 }
 
 void shorten_gaps(Candidates& candidates) {

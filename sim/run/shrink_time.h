@@ -3,9 +3,14 @@
 
 #include "sim/run/candidate.h"
 
+#include <optional>
+
 namespace brokersim {
 
-/// Ends the run phase soon after the first violation, and drops the faults that fire later.
+/// Ends the run phase soon after a violation, and drops the faults that fire later. Returns nothing
+/// if it ends by then anyway.
+std::optional<Scenario> ended_after(const Scenario& scenario, std::uint64_t seed, Time violation);
+/// Tries that for the first violation of the best candidate.
 void end_after_violation(Candidates& candidates);
 /// Moves faults closer to the start and to each other.
 void shorten_gaps(Candidates& candidates);

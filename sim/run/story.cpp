@@ -187,7 +187,9 @@ void Story::on_step(std::uint32_t node, std::uint32_t incarnation, const broker:
         }
     }
     received_[node - 1].clear();
-    note_probes(node, state.probes());
+    if (detail_ != StoryDetail::messages) {
+        note_probes(node, state.probes());
+    }
 }
 
 void Story::note_probes(std::uint32_t node, const broker::Probes& probes) {

@@ -16,9 +16,12 @@
 
 namespace brokersim {
 
-/// messages: their stations; all: also the traffic between brokers and the steps of the disks,
-/// which only pictures need.
-enum class StoryDetail : std::uint8_t { messages, all };
+/// Each level adds to the one before.
+enum class StoryDetail : std::uint8_t {
+    messages,  // their stations, which decide the signature
+    probes,    // what each step reached, for the circumstances of a failure
+    all,       // the traffic between brokers and the steps of the disks, for pictures
+};
 
 class Story final : public RunObserver {
 public:

@@ -34,6 +34,19 @@ TEST_CASE("shrink: an attempt that lacks the time to settle is no other failure"
     CHECK(result.others.empty());
 }
 
+TEST_CASE("shrink: a first attempt that ends too early loses nothing", "[sim]") {
+    Scenario const scenario = without_time_to_settle();
+    RunResult const run = run_once(scenario, 5);
+    ShrinkOptions options;
+    options.path = "shrunk.json";
+    options.violated_at = Time{};  // before the fault that the failure needs
+
+    ShrinkResult const result = shrink(scenario, run.plan, 5, run.signature, options);
+
+    REQUIRE(result.started);
+    CHECK(run_once(result.scenario, result.seed).signature == run.signature);
+}
+
 TEST_CASE("shrink: a run with the signature and without the mechanism is not kept", "[sim]") {
     Scenario const scenario = without_time_to_settle();
     RunResult const run = run_once(scenario, 5);
