@@ -17,7 +17,12 @@ public:
             elements_.insert(at, element);
         }
     }
-    void remove(std::uint32_t element) { std::erase(elements_, element); }
+    void remove(std::uint32_t element) {
+        auto const at = std::ranges::lower_bound(elements_, element);
+        if (at != elements_.end() && *at == element) {
+            elements_.erase(at);
+        }
+    }
     /// Visits them in the order of the plan. `visit` may add and remove elements.
     template <class Visit>
     void for_each(Visit visit) {

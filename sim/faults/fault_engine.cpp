@@ -25,7 +25,7 @@ bool counts_operations(const Trigger& trigger) {
 StepWatcher armed_watcher(std::uint32_t number, const Element& element) {
     StepWatcher watcher{.element = number};
     if (!counts_operations(element.trigger)) {
-        watcher.waits_for = element.trigger.on;
+        watcher.waits_for = bit_of(element.trigger.on);
     }
     if (element.target.kind == TargetKind::leader) {
         watcher.leads = element.target.partition;
@@ -149,16 +149,13 @@ std::uint64_t FaultEngine::io_count(const ElementState& state, std::uint32_t hos
 }
 
 void FaultEngine::look(std::uint32_t host) {
-    HostAnswers answers{reach_.cluster, host};
-    watchers_.for_each([&](const StepWatcher& watcher) {
-        if (watcher.is_active) {
-            FaultScene scene = scene_of(watcher.element);
-            states_[watcher.element].fault->on_step(scene, host);
-            settle(scene);
-        } else if (!answers.fits(watcher) || !try_armed(watcher.element, host)) {
-            return false;
+    watchers_.for_each_concerned(reach_.cluster, host, [&](const StepWatcher& watcher) {
+        if (!watcher.is_active) {
+            return try_armed(watcher.element, host);
         }
-        answers.forget();
+        FaultScene scene = scene_of(watcher.element);
+        states_[watcher.element].fault->on_step(scene, host);
+        settle(scene);
         return true;
     });
 }

@@ -8,78 +8,51 @@
 #include "sim/faults/cluster_view.h"
 
 #include <algorithm>
+#include <bit>
 #include <cstdint>
 #include <optional>
 #include <vector>
 
 namespace brokersim {
 
+constexpr std::uint32_t bit_of(ArmOn work) {
+    return 1U << static_cast<unsigned>(work);
+}
+
 struct StepWatcher {
     std::uint32_t element = 0;
     bool is_active = false;              // a fault that watches steps; else an armed element
-    std::optional<ArmOn> waits_for;      // work in flight; none if it counts disk operations
+    std::uint32_t waits_for = 0;         // bit_of() some work in flight; 0: it needs none
     std::optional<std::uint32_t> leads;  // the partition, if its leader is the target
-};
-
-/// What armed elements ask about a host after its step. Dozens ask the same, so it keeps the
-/// answers.
-class HostAnswers {
-public:
-    HostAnswers(const ClusterView& cluster, std::uint32_t host) : cluster_{cluster}, host_{host} {}
-
-    /// Whether the host has the work and the role that the armed element waits for.
-    bool fits(const StepWatcher& armed) {
-        return (!armed.waits_for || has(*armed.waits_for)) && (!armed.leads || leads(*armed.leads));
-    }
-    /// A fault has acted.
-    void forget() {
-        known_ = 0;
-        asked_partition_.reset();
-    }
-
-private:
-    bool has(ArmOn work) {
-        std::uint32_t const bit = 1U << static_cast<unsigned>(work);
-        if ((known_ & bit) == 0) {
-            known_ |= bit;
-            present_ = cluster_.in_flight(host_, work) ? present_ | bit : present_ & ~bit;
-        }
-        return (present_ & bit) != 0;
-    }
-    bool leads(std::uint32_t partition) {
-        if (asked_partition_ != partition) {
-            asked_partition_ = partition;
-            leads_ = cluster_.leader_of(partition) == host_;
-        }
-        return leads_;
-    }
-
-    const ClusterView& cluster_;
-    std::uint32_t host_;
-    std::uint32_t known_ = 0;  // bits of ArmOn
-    std::uint32_t present_ = 0;
-    std::optional<std::uint32_t> asked_partition_;
-    bool leads_ = false;  // that partition
 };
 
 class StepWatchers {
 public:
     [[nodiscard]] bool empty() const { return watchers_.empty(); }
 
-    void add(const StepWatcher& watcher) { watchers_.insert(behind(watcher.element), watcher); }
+    void add(const StepWatcher& watcher) {
+        watchers_.insert(behind(watcher.element), watcher);
+        awaited_ |= watcher.waits_for;
+    }
     void remove(std::uint32_t element) {
-        std::erase_if(watchers_, [=](const StepWatcher& each) { return each.element == element; });
+        remove_if([=](const StepWatcher& each) { return each.element == element; });
     }
     void remove_armed() {
-        std::erase_if(watchers_, [](const StepWatcher& each) { return !each.is_active; });
+        remove_if([](const StepWatcher& each) { return !each.is_active; });
     }
-    /// Visits them in the order of the plan. `acts` may add and remove watchers, and must then
-    /// return true.
+    /// Visits those whose work and role the host has, in the order of the plan. `acts` may change
+    /// the cluster and add or remove watchers, and must then return true.
     template <class Acts>
-    void for_each(Acts acts) {
-        for (auto at = watchers_.cbegin(); at != watchers_.cend();) {
-            StepWatcher const watcher = *at;
-            at = acts(watcher) ? behind(watcher.element) : at + 1;
+    void for_each_concerned(const ClusterView& cluster, std::uint32_t host, Acts acts) {
+        std::uint32_t idle = idle_work(cluster, host);
+        auto const has_work = [&](const StepWatcher& each) { return (each.waits_for & idle) == 0; };
+        auto at = watchers_.cbegin();
+        while ((at = std::find_if(at, watchers_.cend(), has_work)) != watchers_.cend()) {
+            StepWatcher const watcher = *at++;
+            if ((!watcher.leads || cluster.leader_of(*watcher.leads) == host) && acts(watcher)) {
+                idle = idle_work(cluster, host);
+                at = behind(watcher.element);
+            }
         }
     }
 
@@ -87,8 +60,28 @@ private:
     [[nodiscard]] std::vector<StepWatcher>::const_iterator behind(std::uint32_t element) const {
         return std::ranges::upper_bound(watchers_, element, {}, &StepWatcher::element);
     }
+    /// The awaited kinds of work that the host does not have in flight.
+    [[nodiscard]] std::uint32_t idle_work(const ClusterView& cluster, std::uint32_t host) const {
+        std::uint32_t idle = 0;
+        for (std::uint32_t left = awaited_; left != 0; left &= left - 1) {
+            auto const work = static_cast<ArmOn>(std::countr_zero(left));
+            idle |= cluster.in_flight(host, work) ? 0 : bit_of(work);
+        }
+        return idle;
+    }
+    template <class Goes>
+    void remove_if(Goes goes) {
+        if (std::erase_if(watchers_, goes) == 0) {
+            return;
+        }
+        awaited_ = 0;
+        for (const StepWatcher& watcher : watchers_) {
+            awaited_ |= watcher.waits_for;
+        }
+    }
 
     std::vector<StepWatcher> watchers_;  // ascending by element
+    std::uint32_t awaited_ = 0;          // by any of them
 };
 
 }  // namespace brokersim

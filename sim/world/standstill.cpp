@@ -16,6 +16,14 @@ namespace brokersim {
 
 using broker::PartitionId;
 
+namespace {
+
+bool has_acted(const ElementState& state) {
+    return state.fate == ElementFate::effective || state.fate == ElementFate::fired;
+}
+
+}  // namespace
+
 Standstill::Standstill(const Setting& setting, const Cluster& cluster, const LossLedger& losses,
                        const TopicLives& lives, const HealedCore& core, const FaultEngine& faults)
     : setting_{setting},
@@ -39,8 +47,7 @@ std::string Standstill::damage_of(const Host& host) const {
     for (std::size_t const i : damaging_) {
         const ElementState& state = faults_.elements()[i];
         FaultKind const kind = state.element.kind;
-        bool const acted = state.fate == ElementFate::effective || state.fate == ElementFate::fired;
-        if (!acted) {
+        if (!has_acted(state)) {
             continue;
         }
         bool const struck = std::ranges::find(state.hosts, host.index()) != state.hosts.end();
@@ -137,6 +144,10 @@ bool Standstill::may_have_restored_files() const {
 }
 
 void Standstill::update() {
+    if (!faults_.active()) {  // most faults of a swarm never act, and now they cannot any more
+        std::erase_if(damaging_,
+                      [this](std::size_t i) { return !has_acted(faults_.elements()[i]); });
+    }
     excuses_.assign(setting_.topics.partitions().size(), "");
     const Hosts& hosts = cluster_.hosts();
     bool const damaged = std::any_of(hosts.begin(), hosts.end(), [this](const Host& host) {

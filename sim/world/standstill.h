@@ -24,7 +24,7 @@ public:
     Standstill(const Setting& setting, const Cluster& cluster, const LossLedger& losses,
                const TopicLives& lives, const HealedCore& core, const FaultEngine& faults);
 
-    /// Looks again which partitions are excused.
+    /// Looks again which partitions are excused. Requires that the run phase has begun.
     void update();
     [[nodiscard]] bool is_excused(broker::PartitionId partition) const {
         return !excuses_[partition.value()].empty();
