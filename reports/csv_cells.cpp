@@ -242,6 +242,15 @@ std::string csv_partition(std::string_view cell) {
     return text.substr(begin, last + 1 - begin);
 }
 
+std::string csv_topic(std::string_view cell) {
+    if (csv_number(cell) || csv_partition(cell).empty()) {
+        return "";
+    }
+    std::string const text = folded(cell);
+    std::size_t const before = text.find_last_not_of(digits, text.find_last_of(digits));
+    return before == text.npos ? "" : text.substr(0, text.find_last_not_of(" -/:[(@", before) + 1);
+}
+
 std::string_view rounded_number(std::string_view text) {
     for (std::size_t at = text.find("E+"); at != text.npos; at = text.find("E+", at + 1)) {
         std::size_t const before =

@@ -38,6 +38,8 @@ enum class CsvWord : std::uint8_t {
 
 /// The number of a partition: 0 of "orders-0", "orders/0" and "[0]". Empty if there is none.
 [[nodiscard]] std::string csv_partition(std::string_view cell);
+/// The topic in the name of a partition: "orders" of "orders-0". Empty if there is none.
+[[nodiscard]] std::string csv_topic(std::string_view cell);
 
 /// A number in this text that a spreadsheet has rounded, such as 1.23457E+11; empty if there is
 /// none.

@@ -162,6 +162,9 @@ private:
                                        ? "every acknowledged message was received once"
                                        : "see the findings above");
         }
+        if (judgement_.verdict != Verdict::pass) {
+            offer_offsets();
+        }
         if (made_.redelivered > 0) {
             line("            {} lines repeat a record at its offset: it was delivered again",
                  made_.redelivered);
@@ -172,6 +175,18 @@ private:
                 line("            numbers in {} look like offsets, but do not fit the messages",
                      *path);
             }
+        }
+    }
+
+    void offer_offsets() {
+        std::vector<std::string_view> names;
+        for (CsvField const role : lists_.roles_with_offsets) {
+            names.push_back(csv_field_name(role));
+        }
+        if (!names.empty()) {
+            line("            Whole lines were compared. If numbers in them are offsets, add:");
+            line("            --sent-columns={0} --received-columns={0}",
+                 fmt::format("{}", fmt::join(names, ",")));
         }
     }
 

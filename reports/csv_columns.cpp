@@ -235,22 +235,41 @@ CsvSheets sheets_of(const Matcher& match, const CsvColumns& columns) {
             sheet(match.received, columns.received, List::received), match.may_be_offsets()};
 }
 
-/// Two lists in one layout agree in whole lines, too. Returns their columns if these have places.
-std::optional<CsvSheets> sheets_with_places(std::span<const Reading> sent,
-                                            std::span<const Reading> received) {
+/// Two lists in one layout agree in whole lines, too. Only headings tell whether numbers in these
+/// are partitions and offsets, or a part of the messages.
+void prefer_places(std::span<const Reading> sent, std::span<const Reading> received,
+                   CsvSheets& sheets) {
     Matcher const match{sent.subspan(1), received.subspan(1)};
-    if (!match.has_found() || match.may_be_offsets()) {
-        return std::nullopt;
+    if (!match.has_found()) {
+        return;
     }
-    CsvSheets sheets = sheets_of(match, {});
-    bool const has_places = shows_places(sheets.sent) && sheets.received.roles == sheets.sent.roles;
-    return has_places ? std::optional{std::move(sheets)} : std::nullopt;
+    CsvSheets split = sheets_of(match, {});
+    if (!split.may_be_offsets && names_places(split.sent) && names_places(split.received)) {
+        sheets = std::move(split);
+    } else if (split.received.column_of(CsvField::offset)) {
+        sheets.roles_with_offsets = split.received.roles;
+    }
+}
+
+/// Consumers do not see the answers of a producer, so a column that both lists have beside their
+/// offsets is a part of the records.
+void ignore_shared_answers(CsvSheets& sheets) {
+    if (sheets.sent.roles == sheets.received.roles && sheets.sent.column_of(CsvField::offset)) {
+        std::ranges::replace(sheets.sent.roles, CsvField::answer, CsvField::other);
+        sheets.received.roles = sheets.sent.roles;
+    }
 }
 
 }  // namespace
 
 std::string_view csv_field_name(CsvField role) {
     return field_names[static_cast<std::size_t>(role)];
+}
+
+std::optional<std::size_t> CsvSheet::column_of(CsvField role) const {
+    auto const at = std::find(roles.begin(), roles.end(), role);
+    return at == roles.end() ? std::nullopt
+                             : std::optional{static_cast<std::size_t>(at - roles.begin())};
 }
 
 std::vector<CsvRole> csv_roles(const std::string& words) {
@@ -297,10 +316,13 @@ std::optional<CsvSheets> find_columns(const std::vector<std::string>& sent,
         match.sent = likely_place(sent_readings, sent_fields);
         match.received = likely_place(received_readings, received_fields);
     }
-    std::optional<CsvSheets> with_places =
-        match.has_found_whole_lines() ? sheets_with_places(sent_readings, received_readings)
-                                      : std::nullopt;
-    CsvSheets sheets = with_places ? std::move(*with_places) : sheets_of(match, columns);
+    CsvSheets sheets = sheets_of(match, columns);
+    if (match.has_found_whole_lines()) {
+        prefer_places(sent_readings, received_readings, sheets);
+    }
+    if (columns.sent.empty()) {
+        ignore_shared_answers(sheets);
+    }
     for (const CsvRole& role : columns.sent) {
         sheets.sent.success_words.insert(sheets.sent.success_words.end(),
                                          role.success_words.begin(), role.success_words.end());

@@ -40,6 +40,9 @@ struct CsvSheet {
     std::vector<CsvField> roles;
     bool has_heading = false;                     // the first row
     std::vector<std::string> success_words = {};  // as the user says
+
+    /// The first column with this role.
+    [[nodiscard]] std::optional<std::size_t> column_of(CsvField role) const;
 };
 
 struct CsvSheets {
@@ -47,6 +50,8 @@ struct CsvSheets {
     CsvSheet received;
     bool may_be_offsets = false;      // what was taken for the messages
     std::string second_heading = {};  // one that names other columns; empty: there is none
+    /// If whole lines are the messages, but may have offsets: the roles of that reading.
+    std::vector<CsvField> roles_with_offsets = {};
 };
 
 /// Returns nothing if the lists have no message in common, and the user did not name the columns.

@@ -142,6 +142,12 @@ std::optional<CsvField> role_of_heading(const std::string& cell) {
     return role;
 }
 
+bool names_topic(const std::string& cell) {
+    std::vector<std::string> const words = heading_words(cell);
+    return role_of_heading(cell) == CsvField::other &&
+           std::find(words.begin(), words.end(), "topic") != words.end();
+}
+
 std::vector<std::optional<CsvField>> headings_in(const std::vector<std::string>& row) {
     std::vector<std::optional<CsvField>> named(row.size());
     bool const has_number = std::any_of(

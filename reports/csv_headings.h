@@ -12,6 +12,7 @@ namespace brokersim::reports {
 
 /// What a heading names, if it has no other words.
 [[nodiscard]] std::optional<CsvField> role_of_heading(const std::string& cell);
+[[nodiscard]] bool names_topic(const std::string& cell);
 /// What the cells of a row name, if it has headings and no numbers.
 [[nodiscard]] std::vector<std::optional<CsvField>> headings_in(const std::vector<std::string>& row);
 /// How many of them name a column.

@@ -5,6 +5,7 @@
 #include "reports/csv_answers.h"
 #include "reports/csv_cells.h"
 #include "reports/csv_doubts.h"
+#include "reports/csv_places.h"
 
 #include <fmt/format.h>
 
@@ -69,6 +70,7 @@ CsvMessage message_of(const std::vector<std::string>& row, const std::vector<Csv
             message.value = row[c];
         } else if (roles[c] == CsvField::partition) {
             message.partition = csv_partition(row[c]);
+            message.topic = csv_topic(row[c]);
         } else if (roles[c] == CsvField::offset) {
             auto const number = grouped[c] ? csv_grouped_number(row[c]) : std::nullopt;
             message.offset = number ? *number : csv_number(row[c]).value_or(absent);
@@ -105,7 +107,8 @@ bool ends_in_sums(const CsvSheet& sheet) {
     return (sheet.has_heading && has_word && filled(last) < filled(before)) || is_count;
 }
 
-CsvList list_of(const CsvSheet& sheet) {
+/// keeps_empty: a row with an offset and no message is a record.
+CsvList list_of(const CsvSheet& sheet, bool keeps_empty) {
     CsvList list;
     list.has_heading = sheet.has_heading;
     list.separator = sheet.table.separator;
@@ -115,9 +118,16 @@ CsvList list_of(const CsvSheet& sheet) {
     for (std::size_t c = 0; c < sheet.roles.size(); ++c) {
         grouped.push_back(sheet.roles[c] == CsvField::offset && is_grouped(sheet, c));
     }
+    std::optional<std::size_t> const topic = topic_column(sheet);
     std::size_t const end = sheet.table.rows.size() - (ends_in_sums(sheet) ? 1U : 0U);
     for (std::size_t i = sheet.has_heading ? 1U : 0U; i < end; ++i) {
         CsvMessage message = message_of(sheet.table.rows[i], sheet.roles, grouped);
+        if (topic) {
+            message.topic = folded(sheet.table.rows[i][*topic]);
+        }
+        if (message.value.empty() && keeps_empty && message.offset != absent) {
+            message.value = "(empty)";
+        }
         if (message.value.empty()) {
             ++list.empty;
             continue;
@@ -305,7 +315,11 @@ tl::expected<CsvLists, std::string> read_lists(std::istream& sent, std::istream&
     if (auto const doubt = doubt_order(*sheets)) {
         return tl::unexpected{*doubt};
     }
-    CsvLists lists{list_of(sheets->sent), list_of(sheets->received)};
+    bool const keeps_empty =
+        has_empty_records(sheets->sent) && sheets->received.column_of(CsvField::offset);
+    CsvLists lists{.sent = list_of(sheets->sent, keeps_empty),
+                   .received = list_of(sheets->received, keeps_empty),
+                   .roles_with_offsets = sheets->roles_with_offsets};
     if (lists.sent.messages.empty()) {
         return tl::unexpected{std::string{"the first list has no messages"}};
     }
@@ -319,6 +333,7 @@ tl::expected<CsvLists, std::string> read_lists(std::istream& sent, std::istream&
             "the columns: --sent-columns value,partition, or value,answer=0 if 0 means that the "
             "message was stored"}};
     }
+    separate_topics(lists);
     drop_false_places(lists.sent, lists.received);
     for (const auto& [sheet, list, name] :
          {std::tuple{&sheets->sent, &lists.sent, "first"},

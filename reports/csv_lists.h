@@ -21,6 +21,7 @@ struct CsvMessage {
     std::int64_t offset = absent;             // of the acknowledgement, or of the record
     CsvOutcome outcome = CsvOutcome::stored;  // of sent ones
     bool acked = true;                        // of sent ones: not if the outcome is another one
+    std::string topic = {};                   // empty: not known
 };
 
 struct CsvList {
@@ -41,7 +42,8 @@ struct CsvList {
 struct CsvLists {
     CsvList sent;
     CsvList received;
-    std::string note = {};  // what may be wrong with them; empty: nothing
+    std::string note = {};                          // what may be wrong with them; empty: nothing
+    std::vector<CsvField> roles_with_offsets = {};  // as in CsvSheets
 };
 
 /// What messages of the two lists are that differ only in spelling, such as "Apple" and "apple".

@@ -1,56 +1,102 @@
-// Looks at the headings of a list, and at the steps between its offsets.
+// Looks at the headings of a list, and matches the topics of two lists.
 #include "reports/csv_places.h"
 
 #include "reports/csv_cells.h"
 #include "reports/csv_headings.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
+#include <string>
 #include <string_view>
-#include <utility>
+#include <tuple>
 
 namespace brokersim::reports {
 
 namespace {
 
-std::optional<std::size_t> column_with(const CsvSheet& sheet, CsvField role) {
-    auto const at = std::find(sheet.roles.begin(), sheet.roles.end(), role);
-    return at == sheet.roles.end()
-               ? std::nullopt
-               : std::optional{static_cast<std::size_t>(at - sheet.roles.begin())};
-}
+using TopicNames = std::set<std::string>;
 
-bool has_heading_for(const CsvSheet& sheet, CsvField role) {
-    std::optional<std::size_t> const column = column_with(sheet, role);
-    return column && sheet.has_heading && headings_in(sheet.table.rows.front())[*column] == role;
-}
-
-/// Whether at least half of the offsets follow another one of their partition.
-bool are_consecutive(const CsvSheet& sheet, std::size_t offsets,
-                     std::optional<std::size_t> partitions) {
-    std::set<std::pair<std::string_view, std::int64_t>> places;
-    const auto& rows = sheet.table.rows;
-    for (std::size_t i = sheet.has_heading ? 1U : 0U; i < rows.size(); ++i) {
-        if (auto const offset = csv_number(rows[i][offsets])) {
-            places.emplace(partitions ? std::string_view{rows[i][*partitions]} : "", *offset);
-        }
+TopicNames topics_of(const CsvList& list) {
+    TopicNames topics;
+    for (const CsvMessage& message : list.messages) {
+        topics.insert(message.topic);
     }
-    auto const successors = std::count_if(places.begin(), places.end(), [&](const auto& place) {
-        return places.contains({place.first, place.second - 1});
-    });
-    return successors > 0 && 2 * successors >= std::ssize(places);
+    return topics;
+}
+
+/// Gives each message its topic in the other list, or "?" if it is not there.
+void take_topics(CsvList& list, const CsvList& other) {
+    using Record = std::tuple<std::string_view, std::string_view, std::int64_t>;
+    std::map<Record, std::string_view> by_record;  // tells equal payloads apart
+    std::map<std::string_view, std::string_view> by_value;
+    for (const CsvMessage& message : other.messages) {
+        by_record.emplace(Record{message.value, message.partition, message.offset}, message.topic);
+        by_value.emplace(message.value, message.topic);
+    }
+    for (CsvMessage& message : list.messages) {
+        auto const record = by_record.find({message.value, message.partition, message.offset});
+        auto const value = by_value.find(message.value);
+        message.topic = record != by_record.end() ? record->second
+                        : value != by_value.end() ? value->second
+                                                  : "?";
+    }
 }
 
 }  // namespace
 
-bool shows_places(const CsvSheet& sheet) {
-    std::optional<std::size_t> const offsets = column_with(sheet, CsvField::offset);
-    std::optional<std::size_t> const partitions = column_with(sheet, CsvField::partition);
-    bool const names_offsets = has_heading_for(sheet, CsvField::offset);
-    if (names_offsets && has_heading_for(sheet, CsvField::partition)) {
-        return true;
+bool names_places(const CsvSheet& sheet) {
+    if (!sheet.has_heading) {
+        return false;
     }
-    return offsets && (names_offsets || partitions) && are_consecutive(sheet, *offsets, partitions);
+    auto const named = headings_in(sheet.table.rows.front());
+    return std::count(named.begin(), named.end(), CsvField::partition) > 0 &&
+           std::count(named.begin(), named.end(), CsvField::offset) > 0;
+}
+
+std::optional<std::size_t> topic_column(const CsvSheet& sheet) {
+    for (std::size_t c = 0; sheet.has_heading && c < sheet.roles.size(); ++c) {
+        if (sheet.roles[c] == CsvField::other && names_topic(sheet.table.rows.front()[c])) {
+            return c;
+        }
+    }
+    return std::nullopt;
+}
+
+bool has_empty_records(const CsvSheet& sheet) {
+    std::optional<std::size_t> const offset = sheet.column_of(CsvField::offset);
+    std::size_t const value = sheet.column_of(CsvField::value).value();
+    return offset && std::any_of(sheet.table.rows.begin(), sheet.table.rows.end(),
+                                 [&](const std::vector<std::string>& row) {
+                                     return row[value].empty() && csv_number(row[*offset]);
+                                 });
+}
+
+void separate_topics(CsvLists& lists) {
+    TopicNames const sent = topics_of(lists.sent);
+    TopicNames const received = topics_of(lists.received);
+    if (sent.size() < 2 && received.size() < 2) {
+        return;
+    }
+    bool const share_one = std::any_of(sent.begin(), sent.end(), [&](const std::string& topic) {
+        return !topic.empty() && received.contains(topic);
+    });
+    if (!share_one && received.size() > sent.size()) {
+        take_topics(lists.sent, lists.received);
+    } else if (!share_one) {
+        take_topics(lists.received, lists.sent);
+    }
+    bool const has_partitions =
+        lists.sent.has(CsvField::partition) || lists.received.has(CsvField::partition);
+    for (CsvList* const list : {&lists.sent, &lists.received}) {
+        for (CsvMessage& message : list->messages) {
+            if (!has_partitions) {
+                message.partition = message.topic;
+            } else if (!message.partition.empty()) {
+                message.partition = message.topic + "/" + message.partition;
+            }
+        }
+    }
 }
 
 }  // namespace brokersim::reports

@@ -1,13 +1,21 @@
-// Whether the numbers in a list show by themselves that they are places in a log.
+// Where the messages of two lists are: in which topic, and whether the lists say so at all.
 #pragma once
 
-#include "reports/csv_columns.h"
+#include "reports/csv_lists.h"
+
+#include <cstddef>
+#include <optional>
 
 namespace brokersim::reports {
 
-/// Lines that are equal in both lists may be whole messages, whose numbers mean something else.
-/// They are places if headings name partitions and offsets, or if the offsets are consecutive and
-/// have a heading or partitions beside them.
-[[nodiscard]] bool shows_places(const CsvSheet& sheet);
+/// Whether headings name both partitions and offsets.
+[[nodiscard]] bool names_places(const CsvSheet& sheet);
+[[nodiscard]] std::optional<std::size_t> topic_column(const CsvSheet& sheet);
+/// Whether a row has an offset and no message: a tombstone, or a record with an empty payload.
+[[nodiscard]] bool has_empty_records(const CsvSheet& sheet);
+
+/// If a list has several topics, puts the topic before each partition: "orders/0". A list that does
+/// not name them takes them from the other one.
+void separate_topics(CsvLists& lists);
 
 }  // namespace brokersim::reports

@@ -26,20 +26,20 @@ constexpr std::array list_forms{list_with_heading,
                                 ListForm{"", "ConsumerRecord(offset={1}, value=b'{0}')\n"},
                                 ListForm{"", "offset={1} value={0}\n"}};
 
-/// Ten messages up to the offset `last`; the second list has this form and lacks "m4".
+/// Ten messages up to the offset `last`; the second list has this form and lacks "m4". The first
+/// one always has headings, since `check` takes equal lines without them for whole messages.
 tl::expected<CsvLists, std::string> lists_up_to(std::uint64_t last, ListForm form,
-                                                std::uint64_t step = 1,
-                                                ListForm sent_form = list_with_heading) {
+                                                std::uint64_t step = 1) {
     std::stringstream sent;
     std::stringstream received;
-    sent << sent_form.heading;
+    sent << list_with_heading.heading;
     received << form.heading;
     for (std::uint64_t i = 0; i < 10; ++i) {
         auto const row_in = [&](ListForm list) {
             return fmt::format(fmt::runtime(list.row), fmt::format("m{}", i),
                                last - (9 - i) * step);
         };
-        sent << row_in(sent_form);
+        sent << row_in(list_with_heading);
         received << (i == 4 ? "" : row_in(form));
     }
     return read_lists(sent, received, {}, Alike::doubtful);
@@ -62,31 +62,6 @@ TEST_CASE("lists: the judge finds a loss at every offset that a history may have
         CHECK(judgement->count(Code::lost_acked) == 1);
         CHECK(judgement->count(Code::unseen) == 0);
     }
-}
-
-TEST_CASE("lists: two lists in one layout keep their offsets", "[check]") {
-    for (ListForm const form : list_forms) {
-        INFO(form.row);
-        auto const lists = lists_up_to(100, form, 1, form);
-        REQUIRE(lists);
-        auto const judgement = judge(csv_history(*lists, {}).history);
-        REQUIRE(judgement);
-        CHECK(judgement->count(Code::lost_acked) == 1);
-    }
-
-    ListForm const named{"partition,offset,value\n", "0,{1},{0}\n"};
-    CHECK(lists_up_to(100, named, 7, named).value().sent.has(CsvField::offset));
-}
-
-TEST_CASE("lists: numbers within equal lines are no offsets without evidence", "[check]") {
-    auto const [form, step] =
-        GENERATE(std::pair{ListForm{"", "{1},{0}\n"}, 1U},  // an id
-                 std::pair{list_of_kcat, 7U},
-                 std::pair{ListForm{"", "{{\"file\": \"{0}\", \"offset\": {1}}}\n"}, 4096U});
-    INFO(form.row);
-    auto const lists = lists_up_to(100'000, form, step, form);
-    REQUIRE(lists);
-    CHECK(lists->sent.roles == std::vector{CsvField::value});
 }
 
 TEST_CASE("lists: the message about too large an offset names the largest one", "[check]") {
