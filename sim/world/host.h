@@ -93,6 +93,12 @@ struct HeldOperation {
     Duration takes;  // from the end of the stall on
 };
 
+/// A step that takes time because of a slow_cpu. It may outlast that fault.
+struct SlowStep {
+    Time ends;
+    std::uint32_t element = 0;
+};
+
 /// One process of a broker, from its start to its end. Each start makes it anew, so that no state
 /// of the former process has to be reset.
 struct Process {
@@ -105,7 +111,7 @@ struct Process {
     std::uint64_t damage_at_recovery = 0;  // wrong reads of its disk by then
     ProcessTimers timers;
     Time busy_until;                      // its boot or its last step takes so long
-    Time slow_step_ends;                  // by the slowness that applied when it began
+    SlowStep slow_step;                   // the last one
     std::optional<Time> backlog_at;       // its next backlog event; others are of former processes
     std::vector<HeldOperation> held_ops;  // until the last stall of the disk ends
     std::uint64_t memory_waits = 0;       // requests that waited for a memory limit

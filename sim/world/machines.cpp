@@ -18,14 +18,14 @@ void Machines::hold_during_pause(Host& host, const Work& work) {
 bool Machines::waits_for_cpu(Host& host, const Work& work) {
     Process const& process = host.process;
     Inbox& inbox = host.inbox;
-    std::optional<Strengths::Strength> const slow = host.limits.slowness.cpu.strongest();
-    host.activity.close_events += slow && setting_.now() < process.slow_step_ends ? 1U : 0U;
+    bool const meets_slow_step = setting_.now() < process.slow_step.ends;
+    host.activity.close_events += meets_slow_step ? 1U : 0U;
     bool const waits = setting_.now() < process.busy_until || !inbox.backlog.empty();
     if (inbox.takes_backlog || !waits) {
         return false;
     }
-    if (slow) {
-        faults_.mark_effective(slow->element);
+    if (meets_slow_step) {
+        faults_.mark_effective(process.slow_step.element);
     }
     inbox.backlog.push_back(work);
     schedule_backlog(host, process.busy_until);

@@ -85,7 +85,7 @@ void Steps::step(Host& host, const broker::Event& event) {
     host.clock.credit([this](std::uint32_t element) { faults_.mark_effective(element); });
     if (std::optional<Strengths::Strength> const slow = host.limits.slowness.cpu.strongest()) {
         host.process.busy_until = setting_.now() + Duration{slow->value};
-        host.process.slow_step_ends = setting_.now() + Duration{slow->value};
+        host.process.slow_step = {setting_.now() + Duration{slow->value}, slow->element};
     }
     StepDone const done{event, host.clock.at(setting_.now()), submitted};
     host.process.event = &event;

@@ -176,24 +176,29 @@ TEST_CASE("control: every kind of fault has an effect, and without it its run is
     }
 }
 
-TEST_CASE("control: a step that began before a slow_cpu gives it no chance", "[control]") {
-    // The only event of the strong fault comes within 100 ms of a step that took 1 us.
-    Scenario const scenario = test::written_scenario("two-slow-cpus", R"({
+TEST_CASE("control: an event that waits is the effect of the slow_cpu that slowed the step",
+          "[control]") {
+    // The strong fault slows one step, and the next event waits for it after the fault has ended.
+    std::string const weak_for = GENERATE("545ms", "1s");
+    std::string const text = fmt::format(R"({{
         "format": 1, "name": "two-slow-cpus", "why": "A test.",
-        "cluster": {"brokers": 1, "topics": [{"name": "orders", "replication_factor": 1}]},
-        "workload": {"messages": 1, "consumers": 0},
-        "faults": {"script": [
-            {"id": "weak", "at": "1s", "do": "slow_cpu", "target": "n1", "for": "545ms",
-             "args": {"by": "1us"}, "may_miss": true},
-            {"id": "it", "at": "1500ms", "do": "slow_cpu", "target": "n1", "for": "45ms",
-             "args": {"by": "100ms"}, "may_miss": true}]},
-        "run": {"virtual_time": "3s"}, "expect": {"holds": ["safety", "liveness"]}})");
+        "cluster": {{"brokers": 1, "topics": [{{"name": "orders", "replication_factor": 1}}]}},
+        "workload": {{"messages": 1, "consumers": 0}},
+        "faults": {{"script": [
+            {{"id": "weak", "at": "1s", "do": "slow_cpu", "target": "n1", "for": "{}",
+             "args": {{"by": "1us"}}, "may_miss": true}},
+            {{"id": "it", "at": "1500ms", "do": "slow_cpu", "target": "n1", "for": "45ms",
+             "args": {{"by": "100ms"}}}}]}},
+        "run": {{"virtual_time": "3s"}}, "expect": {{"holds": ["safety", "liveness"]}}}})",
+                                         weak_for);
+    Scenario const scenario = test::written_scenario("two-slow-cpus", text);
 
     for (std::uint64_t const seed : seeds) {
         RunResult const run = run_once(scenario, seed);
 
-        CHECK(fate_of_it(run) == ElementFate::fired);
         CHECK(run.verdict == RunVerdict::pass);
+        CHECK(fate_of_it(run) == ElementFate::effective);
+        CHECK(run.faults.front().fate == ElementFate::fired);
     }
 }
 
