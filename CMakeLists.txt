@@ -92,9 +92,10 @@ elseif(NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
         $<BUILD_INTERFACE:-Wno-deprecated-declarations>)
 endif()
 # gold links more than a hundred executables, most of them with planted bugs, in half the time.
-# With link-time optimisation it misses symbols of libgcc.
+# With link-time optimisation it misses symbols of libgcc, and it warns about those of sanitizers.
 find_program(BROKERSIM_GOLD ld.gold)
-if(BROKERSIM_GOLD AND NOT CMAKE_INTERPROCEDURAL_OPTIMIZATION)
+if(BROKERSIM_GOLD AND NOT CMAKE_INTERPROCEDURAL_OPTIMIZATION
+        AND NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize=")
     target_link_options(brokersim_flags INTERFACE $<BUILD_INTERFACE:-fuse-ld=gold>)
 endif()
 set(CMAKE_CXX_STANDARD 20)
