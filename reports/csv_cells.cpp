@@ -234,7 +234,8 @@ std::string csv_partition(std::string_view cell) {
     }
     std::string const text = folded(cell);
     std::size_t const last = text.find_last_of(digits);
-    if (last == text.npos || is_missing(cell)) {
+    // Clients report -1, or orders--1, for a message that got no partition.
+    if (last == text.npos || is_missing(cell) || cell.starts_with('-') || cell.ends_with("--1")) {
         return "";
     }
     std::size_t const before = text.find_last_not_of(digits, last);

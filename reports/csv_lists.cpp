@@ -335,6 +335,7 @@ tl::expected<CsvLists, std::string> read_lists(std::istream& sent, std::istream&
     }
     separate_topics(lists);
     drop_false_places(lists.sent, lists.received);
+    share_partitions(lists);
     for (const auto& [sheet, list, name] :
          {std::tuple{&sheets->sent, &lists.sent, "first"},
           std::tuple{&sheets->received, &lists.received, "second"}}) {

@@ -10,36 +10,80 @@
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <vector>
 
 namespace brokersim::reports {
 
 namespace {
 
-using TopicNames = std::set<std::string>;
+/// The topic or the partition of a message.
+using PlaceName = std::string CsvMessage::*;
 
-TopicNames topics_of(const CsvList& list) {
-    TopicNames topics;
+std::set<std::string> names_in(const CsvList& list, PlaceName name) {
+    std::set<std::string> names;
     for (const CsvMessage& message : list.messages) {
-        topics.insert(message.topic);
+        names.insert(message.*name);
     }
-    return topics;
+    names.erase("");
+    return names;
 }
 
-/// Gives each message its topic in the other list, or "?" if it is not there.
-void take_topics(CsvList& list, const CsvList& other) {
-    using Record = std::tuple<std::string_view, std::string_view, std::int64_t>;
-    std::map<Record, std::string_view> by_record;  // tells equal payloads apart
-    std::map<std::string_view, std::string_view> by_value;
+void forget_topics(CsvList& list) {
+    for (CsvMessage& message : list.messages) {
+        message.topic.clear();
+    }
+}
+
+/// The places of equal payloads, which their lines in the other list take in turn.
+class Turns {
+public:
+    void add(std::string_view place) { places_.push_back(place); }
+    /// The last place also serves all further lines.
+    std::string_view take() { return places_[std::min(taken_++, places_.size() - 1)]; }
+
+private:
+    std::vector<std::string_view> places_;
+    std::size_t taken_ = 0;
+};
+
+/// Gives each message that lacks this name the one that it has in the other list.
+void take_over(CsvList& list, const CsvList& other, PlaceName name) {
+    auto const lacks = [&](const CsvMessage& message) { return (message.*name).empty(); };
+    if (std::none_of(list.messages.begin(), list.messages.end(), lacks)) {
+        return;
+    }
+    // What else both lists know of a record tells equal payloads apart.
+    using Key = std::tuple<std::string_view, std::string_view, std::int64_t>;
+    bool const by_offset = list.has(CsvField::offset) && other.has(CsvField::offset);
+    bool const by_partition = list.has(CsvField::partition) && other.has(CsvField::partition);
+    auto const key_of = [&](const CsvMessage& message) {
+        std::string_view const place = name == &CsvMessage::partition ? message.topic
+                                       : by_partition ? std::string_view{message.partition}
+                                                      : std::string_view{};
+        return Key{message.value, place, by_offset ? message.offset : absent};
+    };
+    std::map<Key, Turns> by_key;
+    std::map<std::string_view, Turns> by_value;
+    // A record that was delivered again has only one turn.
+    std::set<std::tuple<Key, std::string_view>> records;
     for (const CsvMessage& message : other.messages) {
-        by_record.emplace(Record{message.value, message.partition, message.offset}, message.topic);
-        by_value.emplace(message.value, message.topic);
+        if (!lacks(message) &&
+            (message.offset == absent ||
+             records.emplace(Key{message.value, message.partition, message.offset}, message.topic)
+                 .second)) {
+            by_key[key_of(message)].add(message.*name);
+            by_value[message.value].add(message.*name);
+        }
     }
     for (CsvMessage& message : list.messages) {
-        auto const record = by_record.find({message.value, message.partition, message.offset});
-        auto const value = by_value.find(message.value);
-        message.topic = record != by_record.end() ? record->second
-                        : value != by_value.end() ? value->second
-                                                  : "?";
+        if (!lacks(message)) {
+            continue;
+        }
+        if (auto const same = by_key.find(key_of(message)); same != by_key.end()) {
+            message.*name = same->second.take();
+        } else if (auto const equal = by_value.find(message.value); equal != by_value.end()) {
+            message.*name = equal->second.take();
+        }
     }
 }
 
@@ -73,19 +117,19 @@ bool has_empty_records(const CsvSheet& sheet) {
 }
 
 void separate_topics(CsvLists& lists) {
-    TopicNames const sent = topics_of(lists.sent);
-    TopicNames const received = topics_of(lists.received);
+    std::set<std::string> const sent = names_in(lists.sent, &CsvMessage::topic);
+    std::set<std::string> const received = names_in(lists.received, &CsvMessage::topic);
     if (sent.size() < 2 && received.size() < 2) {
+        forget_topics(lists.sent);
+        forget_topics(lists.received);
         return;
     }
-    bool const share_one = std::any_of(sent.begin(), sent.end(), [&](const std::string& topic) {
-        return !topic.empty() && received.contains(topic);
-    });
-    if (!share_one && received.size() > sent.size()) {
-        take_topics(lists.sent, lists.received);
-    } else if (!share_one) {
-        take_topics(lists.received, lists.sent);
+    if (std::find_first_of(sent.begin(), sent.end(), received.begin(), received.end()) ==
+        sent.end()) {
+        forget_topics(received.size() > sent.size() ? lists.sent : lists.received);  // "p" of "p0"
     }
+    take_over(lists.sent, lists.received, &CsvMessage::topic);
+    take_over(lists.received, lists.sent, &CsvMessage::topic);
     bool const has_partitions =
         lists.sent.has(CsvField::partition) || lists.received.has(CsvField::partition);
     for (CsvList* const list : {&lists.sent, &lists.received}) {
@@ -96,6 +140,15 @@ void separate_topics(CsvLists& lists) {
                 message.partition = message.topic + "/" + message.partition;
             }
         }
+    }
+}
+
+void share_partitions(CsvLists& lists) {
+    if (names_in(lists.received, &CsvMessage::partition).size() > 1) {
+        take_over(lists.sent, lists.received, &CsvMessage::partition);
+    }
+    if (names_in(lists.sent, &CsvMessage::partition).size() > 1) {
+        take_over(lists.received, lists.sent, &CsvMessage::partition);
     }
 }
 

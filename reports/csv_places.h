@@ -17,5 +17,7 @@ namespace brokersim::reports {
 /// If a list has several topics, puts the topic before each partition: "orders/0". A list that does
 /// not name them takes them from the other one.
 void separate_topics(CsvLists& lists);
+/// A message without a partition takes it from the other list; equal payloads take theirs in turn.
+void share_partitions(CsvLists& lists);
 
 }  // namespace brokersim::reports

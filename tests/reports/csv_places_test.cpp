@@ -80,6 +80,24 @@ TEST_CASE("lists: a line with an offset and no message is a record", "[check]") 
     CHECK(findings_of_text("apple|plum|fig", sent) == all_are_found);
 }
 
+TEST_CASE("lists: a failed send without a place may be stored anywhere", "[check]") {
+    std::string const received = "value,topic,partition,offset|a,t,0,0|b,t,0,1|c,t,0,2|e,t,0,3";
+    std::string const failed = GENERATE("t,-1,-1,e", "t,-1.0,-1,e", "t,t--1,-1,e", ",0,,e");
+
+    CHECK(findings_of_text("topic,partition,offset,value|t,0,0,a|t,0,1,b|t,0,2,c|" + failed,
+                           received) == all_are_found);
+}
+
+TEST_CASE("lists: equal payloads take their partitions from the other list in turn", "[check]") {
+    std::string const sent = GENERATE("a|b|a|b", "topic,value,status|t,a,ok|u,a,ok|t,b,ok|u,b,ok");
+    std::string const received =
+        GENERATE("topic,partition,offset,value|t,0,0,a|t,0,0,a|t,0,1,b|u,0,5,a|u,0,6,b",
+                 "0 0 a|0 1 b|1 5 a|1 6 b");
+    INFO(sent << " and " << received);
+
+    CHECK(findings_of_text(sent, received) == all_are_found);
+}
+
 TEST_CASE("lists: records of another topic prove no loss", "[check]") {
     auto const [heading, orders, pay] =
         GENERATE(std::tuple{"topic,partition,offset,value", "orders,0", "pay,0"},
