@@ -245,9 +245,7 @@ std::string CsvAnswers::question(const CsvSheet& sheet, std::size_t row) const {
         return fmt::format(
             "the answers to \"{}\" contradict each other: name the column that counts, for example "
             "with --sent-columns value,-,answer",
-            visible(cells[static_cast<std::size_t>(
-                std::find(sheet.roles.begin(), sheet.roles.end(), CsvField::value) -
-                sheet.roles.begin())]));
+            visible(cells[sheet.column_of(CsvField::value).value()]));
     }
     const std::string& cell = cells[unknown->column()];
     std::string const heading = heading_of(sheet, unknown->column());

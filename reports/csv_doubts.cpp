@@ -315,17 +315,12 @@ std::optional<std::string> doubt_lists(const CsvLists& lists) {
 }
 
 std::optional<std::string> doubt_order(const CsvSheets& sheets) {
-    auto const answers = [](const CsvSheet& sheet) {
-        return std::find(sheet.roles.begin(), sheet.roles.end(), CsvField::answer) -
-               sheet.roles.begin();
-    };
     const CsvSheet& received = sheets.received;
-    auto const column = static_cast<std::size_t>(answers(received));
-    bool const sent_has_answers =
-        static_cast<std::size_t>(answers(sheets.sent)) < sheets.sent.roles.size();
-    if (column == received.roles.size() || sent_has_answers) {
+    std::optional<std::size_t> const answers = received.column_of(CsvField::answer);
+    if (!answers || sheets.sent.column_of(CsvField::answer)) {
         return std::nullopt;
     }
+    std::size_t const column = *answers;
     const auto& rows = received.table.rows;
     auto const answer = std::find_if(
         rows.begin() + (received.has_heading ? 1 : 0), rows.end(), [&](const auto& row) {
