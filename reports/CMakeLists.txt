@@ -15,7 +15,8 @@ brokersim_library(brokersim_reports brokersim::reports NOT_IN_RUNS
         bugs.cpp campaign_page.cpp check.cpp check_text.cpp circumstances.cpp
         csv_answers.cpp csv_cells.cpp csv_check.cpp
         csv_columns.cpp csv_doubts.cpp csv_headings.cpp csv_history.cpp csv_lists.cpp
-        csv_matcher.cpp csv_places.cpp csv_readings.cpp csv_table.cpp diagnosis.cpp explain.cpp
+        csv_matcher.cpp csv_places.cpp csv_readings.cpp csv_rival_columns.cpp csv_table.cpp
+        diagnosis.cpp explain.cpp
         futures.cpp groups.cpp headline.cpp history_write.cpp jepsen.cpp junit.cpp ladder.cpp
         lanes.cpp merge.cpp page.cpp perfetto.cpp run_chart.cpp run_page.cpp run_picture.cpp
         shiviz.cpp store.cpp summary.cpp surfaces.cpp timeline.cpp

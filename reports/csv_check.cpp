@@ -164,6 +164,7 @@ private:
         }
         if (judgement_.verdict != Verdict::pass) {
             offer_offsets();
+            offer_topics();
         }
         if (made_.redelivered > 0) {
             line("            {} lines repeat a record at its offset: it was delivered again",
@@ -187,6 +188,20 @@ private:
             line("            Whole lines were compared. If numbers in them are offsets, add:");
             line("            --sent-columns={0} --received-columns={0}",
                  fmt::format("{}", fmt::join(names, ",")));
+        }
+    }
+
+    void offer_topics() {
+        auto const names_topics = [](const CsvList& list) {
+            return std::ranges::any_of(
+                list.messages, [](const CsvMessage& message) { return !message.topic.empty(); });
+        };
+        if (count(Code::inconsistent_offset) > 0 && !names_topics(lists_.sent) &&
+            !names_topics(lists_.received)) {
+            line(
+                "            The lists name no topics. If they have several, add a column "
+                "`topic`:");
+            line("            each topic has its own offsets");
         }
     }
 

@@ -6,6 +6,7 @@
 #include "reports/csv_cells.h"
 #include "reports/csv_doubts.h"
 #include "reports/csv_places.h"
+#include "reports/csv_rival_columns.h"
 
 #include <fmt/format.h>
 
@@ -313,6 +314,10 @@ tl::expected<CsvLists, std::string> read_lists(std::istream& sent, std::istream&
             sheets->second_heading)};
     }
     if (auto const doubt = doubt_order(*sheets)) {
+        return tl::unexpected{*doubt};
+    }
+    bool const is_guessed = columns.sent.empty() && columns.received.empty();
+    if (auto const doubt = is_guessed ? doubt_message_column(*sheets) : std::nullopt) {
         return tl::unexpected{*doubt};
     }
     bool const keeps_empty =

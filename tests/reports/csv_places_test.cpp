@@ -98,6 +98,28 @@ TEST_CASE("lists: equal payloads take their partitions from the other list in tu
     CHECK(findings_of_text(sent, received) == all_are_found);
 }
 
+TEST_CASE("lists: a key that agrees does not hide a changed payload", "[check]") {
+    std::string const heading = GENERATE("", "id,payload\n");
+    std::istringstream sent{heading + "k1,apple\nk2,pear\nk3,plum\nk4,fig\n"};
+    std::istringstream received{heading + "k1,apple\nk2,peal\nk3,plum\nk4,fig\n"};
+    auto const lists = read_lists(sent, received, {}, Alike::doubtful);
+
+    REQUIRE_FALSE(lists);
+    CHECK(lists.error() ==
+          R"("k2" was sent with "pear" in column 2 and received with "peal"; such rows: 1 of 4. )"
+          "If that column has the messages, add --sent-columns=-,value --received-columns=-,value; "
+          "if it does not matter, add --sent-columns=value,- --received-columns=value,-");
+}
+
+TEST_CASE("lists: times and hosts beside the messages may differ", "[check]") {
+    CHECK(findings_of_text(
+              "m1,Dec 1 10:00:01|m2,Dec 1 10:00:02|m3,Dec 1 10:00:03|m4,Dec 1 10:00:04",
+              "m1,Dec 1 10:00:01|m2,Dec 1 10:00:03|m3,Dec 1 10:00:03|m4,Dec 1 10:00:04") ==
+          all_are_found);
+    CHECK(findings_of_text("m1,north|m2,north|m3,north|m4,north",
+                           "m1,north|m2,south|m3,north|m4,north") == all_are_found);
+}
+
 TEST_CASE("lists: records of another topic prove no loss", "[check]") {
     auto const [heading, orders, pay] =
         GENERATE(std::tuple{"topic,partition,offset,value", "orders,0", "pay,0"},
