@@ -132,10 +132,13 @@ ShrinkResult shrink_or_exit(const Subject& subject, const RunResult& original, S
         fmt::format("brokersim: a run does not end within the budget, so shrinking stops{}\n",
                     is_stored ? "; if there is a result so far, it is in " + out : ""),
         ExitCode::inconclusive};
+    Clock::time_point next_write = Clock::now();
     how.progress = [&, tell = how.progress](const ShrinkResult& result) {
         tell(result);
-        if (is_stored) {
+        // A write waits for the disk, which takes longer than most attempts.
+        if (is_stored && Clock::now() >= next_write) {
             (void)write_file(out, text_for(result, out));  // the last write reports an error
+            next_write = Clock::now() + std::chrono::milliseconds{250};
         }
     };
     return shrink(subject.scenario, original.plan, subject.seed, original.signature, how);

@@ -158,8 +158,13 @@ std::vector<Candidates::Match> Candidates::match_seeds(
         }
         return static_cast<std::uint64_t>(found) << (bits * place);
     };
-    std::uint64_t all = options_.sum ? options_.sum(seeds.size(), match_at) : 0;
-    for (std::uint64_t place = 0; !options_.sum && place < seeds.size(); ++place) {
+    // After a fork, both processes copy the pages that they write: that costs as much as a short
+    // run.
+    constexpr std::uint64_t shared_events_min = 3000;
+    bool const is_short = run_.events > 0 && run_.events < shared_events_min;
+    bool const is_shared = options_.sum && !is_short;
+    std::uint64_t all = is_shared ? options_.sum(seeds.size(), match_at) : 0;
+    for (std::uint64_t place = 0; !is_shared && place < seeds.size(); ++place) {
         all += match_at(place);
     }
     std::vector<Match> matches;

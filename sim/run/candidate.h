@@ -53,8 +53,8 @@ private:
     bool attempt_batches(const Scenario& candidate, std::vector<Seeds> batches, Grow grow);
     /// The same for one batch. Moves from `scenario` if it returns true.
     bool attempt_seeds(Scenario& scenario, const Seeds& seeds, Grow grow);
-    /// The matches of the seeds up to the first `same`, from all cores. runs: those that failed in
-    /// this process, by seed.
+    /// The matches of the seeds up to the first `same`; long runs use all cores. runs: those that
+    /// failed in this process, by seed.
     [[nodiscard]] std::vector<Match> match_seeds(const Scenario& scenario, const Seeds& seeds,
                                                  Grow grow,
                                                  std::map<std::uint64_t, RunResult>& runs) const;
