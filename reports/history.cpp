@@ -3,6 +3,8 @@
 
 #include "reports/large_arrays.h"
 
+#include <optional>
+
 namespace brokersim::reports {
 
 namespace {
@@ -19,6 +21,14 @@ History::Range append_range(std::vector<T>& pool, std::span<const T> from) {
         pool.insert(pool.end(), from.begin(), from.end());
     }
     return range;
+}
+
+/// By how much the sequence of `fields` exceeds that of `base`; nullopt if they differ in more.
+std::optional<std::int32_t> sequence_ahead(SendFields base, const SendFields& fields) {
+    std::int32_t ahead = 0;
+    bool const is_far = __builtin_sub_overflow(fields.sequence, base.sequence, &ahead);
+    base.sequence = fields.sequence;
+    return is_far || base != fields ? std::nullopt : std::optional{ahead};
 }
 
 }  // namespace
@@ -46,16 +56,31 @@ History::Range History::store_list(std::span<const std::uint32_t> list) {
     Range const range = append_range(sends_, mops);
     op.first = range.first;
     op.count = range.count;
-    if (fields == SendFields{}) {
-        return;
+    if (fields != SendFields{}) {
+        op.details = store(op, fields);
     }
-    // Most completions say the same: one attempt.
-    std::uint32_t& latest = latest_fields_[type == OpType::invoke ? 0 : 1];
-    if (latest == none || fields_[latest] != fields) {
-        latest = static_cast<std::uint32_t>(fields_.size());
+}
+
+std::uint32_t History::store(const Op& send, const SendFields& fields) {
+    std::size_t const place = 2 * std::size_t{send.process} + (send.type == OpType::invoke ? 0 : 1);
+    if (place >= latest_fields_.size()) {
+        latest_fields_.resize(place + 1, none);
+    }
+    std::uint32_t& latest = latest_fields_[place];
+    StoredFields stored{static_cast<std::uint32_t>(fields_.size()), 0};
+    std::optional<std::int32_t> const ahead =
+        latest == none ? std::nullopt
+                       : sequence_ahead(fields_[stored_fields_[latest].base], fields);
+    if (!ahead) {
         push_large(fields_, fields);
+    } else if (*ahead == stored_fields_[latest].sequence_ahead) {
+        return latest;  // most completions say the same: one attempt
+    } else {
+        stored = {stored_fields_[latest].base, *ahead};
     }
-    op.details = latest;
+    latest = static_cast<std::uint32_t>(stored_fields_.size());
+    push_large(stored_fields_, stored);
+    return latest;
 }
 
 void History::send_invoke(std::int64_t time, ProcessId process, std::span<const SendMop> mops,
@@ -218,7 +243,7 @@ void History::count_only(ValueId value) {
 void History::reserve(std::size_t sends, std::size_t records) {
     reserve_large(ops_, 2 * sends + records / 8);
     reserve_large(sends_, 2 * sends);
-    reserve_large(fields_, sends);
+    reserve_large(stored_fields_, sends);
     reserve_large(parts_, records / 2);
     reserve_large(records_, records);
 }
@@ -226,9 +251,10 @@ void History::reserve(std::size_t sends, std::size_t records) {
 void History::clear_ops() {
     ops_.clear();
     sends_.clear();
+    stored_fields_.clear();
     fields_.clear();
     parts_.clear();
-    latest_fields_ = {none, none};
+    latest_fields_.clear();
     empty_part_ = none;
     records_.clear();
     offsets_.clear();

@@ -286,7 +286,13 @@ public:
         return std::span{sends_}.subspan(op.first, op.count);
     }
     [[nodiscard]] SendFields send_fields(const Op& op) const {
-        return op.details == none ? SendFields{} : fields_[op.details];
+        if (op.details == none) {
+            return {};
+        }
+        StoredFields const stored = stored_fields_[op.details];
+        SendFields fields = fields_[stored.base];
+        fields.sequence += stored.sequence_ahead;
+        return fields;
     }
     [[nodiscard]] std::span<const StoredPart> parts(const Op& op) const {
         return std::span{parts_}.subspan(op.first, op.count);
@@ -331,9 +337,17 @@ public:
     void clear_ops();
 
 private:
+    /// The sends of a producer mostly differ in their sequence only.
+    struct StoredFields {
+        std::uint32_t base;  // in fields_
+        std::int32_t sequence_ahead;
+    };
+
     Op& append(OpKind kind, OpType type, std::int64_t time, ProcessId process);
     void append_send(OpType type, std::int64_t time, ProcessId process,
                      std::span<const SendMop> mops, const SendFields& fields);
+    /// Returns Op::details.
+    std::uint32_t store(const Op& send, const SendFields& fields);
     Op& append_fact(OpKind kind, std::int64_t time, const Fact& fact);
     Range store(std::span<const Record> records);
     Range store(std::span<const std::int64_t> offsets);
@@ -341,6 +355,7 @@ private:
 
     std::vector<Op> ops_;
     std::vector<SendMop> sends_;
+    std::vector<StoredFields> stored_fields_;
     std::vector<SendFields> fields_;
     std::vector<StoredPart> parts_;
     std::vector<Record> records_;
@@ -352,8 +367,8 @@ private:
     std::vector<TextId> record_keys_;  // by place in sends_; as long as the last one needs
     std::vector<bool> counted_;        // by value
     // Ops share these instead of repeating them.
-    std::array<std::uint32_t, 2> latest_fields_{none, none};  // of an invocation, of a completion
-    std::uint32_t empty_part_ = none;                         // of polls without a result
+    std::vector<std::uint32_t> latest_fields_;  // by process: of an invocation, of a completion
+    std::uint32_t empty_part_ = none;           // of polls without a result
 };
 
 }  // namespace brokersim::reports

@@ -1,8 +1,9 @@
-// Asks Linux for transparent huge pages, which many systems give only on request.
+// Advice to Linux. Many systems give transparent huge pages only on request.
 #include "reports/large_arrays.h"
 
 #include <memory>
 #include <sys/mman.h>
+#include <unistd.h>
 
 namespace brokersim::reports {
 
@@ -11,6 +12,13 @@ void prefer_huge_pages(void* block, std::size_t size_bytes) {
     if (size_bytes >= 2 * huge_page_bytes) {
         std::align(huge_page_bytes, huge_page_bytes, block, size_bytes);
         ::madvise(block, size_bytes - size_bytes % huge_page_bytes, MADV_HUGEPAGE);
+    }
+}
+
+void release_pages(void* block, std::size_t size_bytes) {
+    auto const page_bytes = static_cast<std::size_t>(::sysconf(_SC_PAGESIZE));
+    if (std::align(page_bytes, page_bytes, block, size_bytes) != nullptr) {
+        ::madvise(block, size_bytes - size_bytes % page_bytes, MADV_DONTNEED);
     }
 }
 

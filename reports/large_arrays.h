@@ -7,12 +7,17 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <span>
+#include <type_traits>
 #include <vector>
 
 namespace brokersim::reports {
 
 /// Only a hint, and only for large blocks: a kernel without huge pages ignores it.
 void prefer_huge_pages(void* block, std::size_t size_bytes);
+
+/// Returns the whole pages inside a block to the kernel. The block's content is lost.
+void release_pages(void* block, std::size_t size_bytes);
 
 /// In a walk over an array: begins to load what comes later, since the processor's own prefetching
 /// stops at the end of each page. The address may be behind the array.
@@ -22,7 +27,7 @@ void prefer_huge_pages(void* block, std::size_t size_bytes);
         reinterpret_cast<const void*>(reinterpret_cast<std::uintptr_t>(element) + ahead_bytes));
 }
 
-/// As vector::reserve().
+/// As vector::reserve(), but the elements are never in memory twice.
 template <class T>
 [[gnu::noinline]] void reserve_large(std::vector<T>& array, std::size_t capacity) {
     if (capacity <= array.capacity()) {
@@ -31,7 +36,14 @@ template <class T>
     std::vector<T> larger;
     larger.reserve(capacity);
     prefer_huge_pages(larger.data(), capacity * sizeof(T));
-    larger.assign(array.begin(), array.end());
+    static_assert(std::is_trivially_copyable_v<T>);
+    constexpr std::size_t step = (std::size_t{4} << 20U) / sizeof(T);
+    std::span<T> rest{array};
+    for (; rest.size() > step; rest = rest.subspan(step)) {
+        larger.insert(larger.end(), rest.begin(), rest.begin() + step);
+        release_pages(rest.data(), step * sizeof(T));
+    }
+    larger.insert(larger.end(), rest.begin(), rest.end());
     array.swap(larger);
 }
 

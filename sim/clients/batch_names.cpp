@@ -17,7 +17,7 @@ using broker::ProducerId;
 using broker::Sequence;
 
 void Producer::name_batch(Partition& state, Batch& batch) const {
-    auto const count = static_cast<std::int32_t>(batch.sequences.size());
+    auto const count = static_cast<std::int32_t>(batch.messages.size());
     batch.ordinal = state.next_ordinal++;
     batch.epoch = state.epoch;
     batch.base_sequence = state.next_sequence;
@@ -36,8 +36,8 @@ void Producer::encode_batch(std::uint32_t partition, Batch& batch) {
     // One allocation for all: a record has at most so many bytes besides its value.
     constexpr std::size_t record_overhead_bytes = 28;
     std::size_t size = partition_ns::batch_header_size_bytes;
-    for (std::uint32_t const sequence : batch.sequences) {
-        size += payload_sizes_[sequence] + record_overhead_bytes;
+    for (const ProducerMessage& message : batch.messages) {
+        size += message.payload_bytes + record_overhead_bytes;
     }
     batch.records.clear();
     batch.records.reserve(size);
@@ -47,14 +47,14 @@ void Producer::encode_batch(std::uint32_t partition, Batch& batch) {
         batch.records, identity,
         has_append_time ? partition_ns::attribute_append_time : std::uint16_t{0}};
     broker::Bytes value;
-    for (std::uint32_t const sequence : batch.sequences) {
+    for (const ProducerMessage& message : batch.messages) {
         value.clear();
-        append_payload(value, MessageIdentity{run_id_, number_, sequence}, payload_sizes_[sequence],
-                       producer_.payload_content);
+        append_payload(value, MessageIdentity{run_id_, number_, message.sequence},
+                       message.payload_bytes, producer_.payload_content);
         partition_ns::Record record;
         record.value = broker::ByteSpan{value};
         record.timestamp_ms =
-            shown_ms(producer_.timestamps, std::max(Time{}, batch.formed - ages_[sequence]));
+            shown_ms(producer_.timestamps, std::max(Time{}, batch.formed - message.age));
         if (times_.is_kept()) {
             times.push_back(record.timestamp_ms);
         }

@@ -74,9 +74,10 @@ Producer::Producer(const ClientConfig& config, const ProducerConfig& producer, s
 }
 
 void Producer::produce(std::uint32_t partition) {
-    partitions_[partition].queued.push_back(Queued{next_sequence_, pauses_.earliest(now())});
-    payload_sizes_.push_back(static_cast<std::uint32_t>(payload_.draw(payload_random_)));
-    ages_.emplace_back(producer_.record_age.draw(age_random_));
+    ProducerMessage const message{next_sequence_,
+                                  static_cast<std::uint32_t>(payload_.draw(payload_random_)),
+                                  Duration{producer_.record_age.draw(age_random_)}};
+    partitions_[partition].queued.push_back(Queued{message, pauses_.earliest(now())});
     ++next_sequence_;
     ++open_messages_;
     if (pauses_.is_due(now())) {
@@ -181,7 +182,7 @@ bool Producer::form_batch(std::uint32_t partition, Linger linger) {
     std::size_t const count = std::min<std::size_t>(state.queued.size(), producer_.batch_records);
     batch.formed = now();
     for (std::size_t i = 0; i < count; ++i) {
-        batch.sequences.push_back(state.queued.front().sequence);
+        batch.messages.push_back(state.queued.front().message);
         state.queued.pop_front();
     }
     if (producer_.idempotent) {
@@ -418,7 +419,7 @@ void Producer::finish(std::uint32_t partition, std::uint64_t cookie, OpType outc
                                  [cookie](const Batch& batch) { return batch.cookie == cookie; });
     CHECK(at != state.batches.end());
     history_.on_outcome(now(), partition, *at, outcome, base_offset);
-    open_messages_ -= at->sequences.size();
+    open_messages_ -= at->messages.size();
     state.is_known = state.is_known || (outcome == OpType::ok && at->pid == state.pid);
     bool const is_given_up = outcome != OpType::ok && at->pid == pid_ && !at->is_outlived;
     if (at == state.batches.begin()) {

@@ -98,7 +98,7 @@ private:
     using Batch = ProducerBatch;
     using BatchState = ProducerBatch::State;
     struct Queued {
-        std::uint32_t sequence;
+        ProducerMessage message;
         Time accepted;
     };
     struct Partition {
@@ -164,9 +164,7 @@ private:
     ProducerPauses pauses_;
     RetryBudget retry_budget_;
     std::vector<Partition> partitions_;
-    std::vector<std::uint32_t> payload_sizes_;  // by message
-    std::vector<Duration> ages_;                // likewise: when its batch is formed
-    std::uint32_t next_sequence_ = 0;           // of messages
+    std::uint32_t next_sequence_ = 0;  // of messages
     std::uint64_t next_cookie_ = 0;
     std::uint64_t open_messages_ = 0;
     ProducerCounts counts_;

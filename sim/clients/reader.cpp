@@ -395,6 +395,7 @@ void Reader::write_drain(std::uint32_t index) {
                          reports::absent,
                          reports::DrainSource::client};
     recorder_.history().drain(now().nanoseconds(), drain);
+    partition.records = std::vector<reports::Record>{};
 }
 
 }  // namespace brokersim

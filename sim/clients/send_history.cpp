@@ -28,9 +28,9 @@ std::span<const reports::SendMop> SendHistory::messages_of(std::uint32_t partiti
                                                            std::int64_t base_offset) {
     messages_.clear();
     std::int64_t offset = base_offset;
-    for (std::uint32_t const sequence : batch.sequences) {
+    for (const ProducerMessage& message : batch.messages) {
         messages_.push_back(reports::SendMop{recorder_.key(partition),
-                                             recorder_.message(producer_, sequence),
+                                             recorder_.message(producer_, message.sequence),
                                              base_offset >= 0 ? offset : reports::absent});
         ++offset;
     }

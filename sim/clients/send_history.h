@@ -26,13 +26,20 @@ enum class Copies : std::uint8_t {
     of_any,
 };
 
+/// What a producer needs to encode a message.
+struct ProducerMessage {
+    std::uint32_t sequence = 0;  // among all of its producer
+    std::uint32_t payload_bytes = 0;
+    broker::Duration age;  // when its batch is formed
+};
+
 /// Messages that a producer sends together.
 struct ProducerBatch {
     enum class State : std::uint8_t { ready, in_flight, backing_off };
 
-    std::uint64_t cookie = 0;              // finds the batch of a request
-    std::vector<std::uint32_t> sequences;  // of its messages, at the producer
-    broker::Bytes records;                 // encoded once; every attempt sends these bytes
+    std::uint64_t cookie = 0;  // finds the batch of a request
+    std::vector<ProducerMessage> messages;
+    broker::Bytes records;  // encoded once; every attempt sends these bytes
     std::uint32_t crc = 0;
     Time formed;  // its records are as old, or older
     State state = State::ready;

@@ -5,7 +5,7 @@ brokersim_test(test_reports
             judge_clean_test.cpp ordinary_messages_test.cpp
             bugs_test.cpp csv_offsets_test.cpp csv_places_test.cpp
             check_test.cpp campaign_results_test.cpp jepsen_test.cpp ladder_test.cpp page_test.cpp
-            flat_json_test.cpp names_test.cpp pairing_test.cpp plain_op_test.cpp
+            flat_json_test.cpp history_test.cpp names_test.cpp pairing_test.cpp plain_op_test.cpp
     LINK brokersim::reports)
 target_compile_definitions(test_reports PRIVATE
     BROKERSIM_JUDGE_CASES="tests/datadriven/judge")

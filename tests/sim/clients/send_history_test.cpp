@@ -15,7 +15,7 @@ public:
 
     void form(std::int32_t sequence, std::int16_t epoch = 0) {
         ProducerBatch batch;
-        batch.sequences = {messages_};
+        batch.messages = {ProducerMessage{.sequence = messages_}};
         batch.ordinal = messages_++;
         batch.attempts = 3;
         batch.epoch = epoch;
