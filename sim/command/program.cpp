@@ -5,6 +5,8 @@
 #include "files/output.h"
 #include "scenarios/suggest.h"
 #include "sim/harness/exit_code.h"
+#include "sim/harness/temporary_file.h"
+#include "sim/run/run.h"
 
 #include <cstdio>
 #include <iostream>
@@ -21,6 +23,7 @@ int run_program(const std::function<int()>& work) {
     try {
         begin_output();
         read_gzip();
+        spill_runs_with(&TemporaryFile::make);
         code = static_cast<ExitCode>(work());
     } catch (const std::bad_alloc&) {
         std::fputs("brokersim: out of memory\n", stderr);

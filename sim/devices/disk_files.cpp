@@ -52,7 +52,12 @@ void DiskFiles::keep_named() {
     }
     for (const auto& [name, inode] : names()) {
         const FileBytes& durable = contents_.at(inode).durable;
-        watcher_.survived(node_, inode, name, durable.written.span(), durable.size);
+        if (durable.written.is_spilled()) {  // loading them all would keep the whole disk in memory
+            watcher_.survived(node_, inode, name, durable.part(0, durable.written.size()),
+                              durable.size);
+        } else {
+            watcher_.survived(node_, inode, name, durable.written.span(), durable.size);
+        }
     }
     watcher_.survivors_told(node_);
 }
@@ -138,6 +143,15 @@ std::uint64_t DiskFiles::image_bytes() const {
         bytes += contents_.at(inode).size;
     }
     return bytes;
+}
+
+void DiskFiles::spill(SpillFile& file) const {
+    for (const DiskFile& each : contents_.all()) {
+        if (each.handles == 0) {
+            each.durable.written.spill(file);
+        }
+    }
+    page_file_.spill(file);
 }
 
 }  // namespace brokersim

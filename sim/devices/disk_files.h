@@ -5,6 +5,7 @@
 #include "sim/devices/directory.h"
 #include "sim/devices/disk_operations.h"
 #include "sim/devices/file_contents.h"
+#include "sim/devices/memory_pages.h"
 
 #include <cstdint>
 #include <optional>
@@ -26,6 +27,8 @@ public:
 
     [[nodiscard]] FileContents& contents() { return contents_; }
     [[nodiscard]] const FileContents& contents() const { return contents_; }
+    /// The page file of the broker. It has no name, and no fault reaches it.
+    [[nodiscard]] MemoryPages& page_file() { return page_file_; }
     /// By name, the inode of each file that the machine sees.
     [[nodiscard]] const Directory::Names& names() const { return directory_.seen(); }
     [[nodiscard]] std::optional<std::uint32_t> inode_named(std::string_view name) const {
@@ -75,6 +78,8 @@ public:
     [[nodiscard]] std::uint32_t files_count() const {
         return static_cast<std::uint32_t>(names().size());
     }
+    /// Spills the files that are closed, and the page file.
+    void spill(SpillFile& file) const;
 
 private:
     void remove_all(const std::vector<std::uint32_t>& inodes);
@@ -86,6 +91,7 @@ private:
     DiskFaults& faults_;
     FileContents contents_;
     Directory directory_;
+    MemoryPages page_file_;
 };
 
 }  // namespace brokersim

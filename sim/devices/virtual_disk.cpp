@@ -60,7 +60,7 @@ VirtualDisk::VirtualDisk(std::uint64_t seed, std::uint32_t node, DiskTimer& time
       files_{node, watcher, faults_},
       runner_{seed, node, spec_, files_, faults_, random_},
       power_loss_{seed, node, spec_, random_} {
-    offer(pages_);
+    offer(files_.page_file());
     if (spec_.traits.syncs_lie) {
         faults_.lies.begin(no_element);
     }

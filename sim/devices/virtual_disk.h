@@ -20,7 +20,6 @@
 #include "sim/devices/disk_operations.h"
 #include "sim/devices/disk_spec.h"
 #include "sim/devices/disk_watcher.h"
-#include "sim/devices/memory_pages.h"
 #include "sim/devices/operation_runner.h"
 #include "sim/devices/power_loss.h"
 
@@ -93,7 +92,6 @@ private:
     OperationRunner runner_;
     PowerLoss power_loss_;
     std::uint64_t machine_start_ = 1;
-    MemoryPages pages_;
 };
 
 /// Whether the disk has space for so many bytes more.

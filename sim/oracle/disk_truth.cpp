@@ -269,6 +269,14 @@ void DiskTruth::reverted(std::uint32_t node, std::uint32_t inode, ByteSpan conte
     }
 }
 
+void DiskTruth::spill(SpillFile& file) const {
+    for (const Node& node : nodes_) {
+        for (const Replica& replica : node.replicas) {
+            replica.log.spill(file);
+        }
+    }
+}
+
 void DiskTruth::forget_unwritten(std::uint32_t node) {
     for (Replica& replica : nodes_[node - 1].replicas) {
         replica.unwritten.clear();

@@ -101,6 +101,7 @@ public:
     [[nodiscard]] std::uint64_t setbacks(std::uint32_t node) const {
         return nodes_[node - 1].setbacks;
     }
+    void spill(SpillFile& file) const;
 
 private:
     struct Replica {

@@ -1,12 +1,13 @@
 // SharedLog: a log with value semantics, whose copies share the blocks that are equal.
 //
 // The oracle follows each partition in every memory and twice on every disk, and these logs differ
-// only near their ends. So a log and all logs that were copied from it store a full block once,
-// even if each has appended its entries by itself.
+// only near their ends. So a log and all logs that were copied from it store a closed block once,
+// even if each has appended its entries by itself. Closed blocks never change, and can be spilled.
 #pragma once
 
+#include "sim/engine/spillable.h"
+
 #include <algorithm>
-#include <array>
 #include <cstddef>
 #include <cstring>
 #include <memory>
@@ -16,7 +17,7 @@
 
 namespace brokersim {
 
-/// T: default constructible, copyable, and comparable in all of its members.
+/// T: trivially copyable, and comparable in all of its members.
 template <class T>
 class SharedLog {
 public:
@@ -30,10 +31,7 @@ public:
         log.latest_ = std::make_shared<Blocks>();
         return log;
     }
-    SharedLog(const SharedLog& other)
-        : blocks_{other.blocks_}, size_{other.size_}, latest_{other.latest_} {
-        own_open_block();
-    }
+    SharedLog(const SharedLog&) = default;
     /// The other log is empty afterwards.
     SharedLog(SharedLog&& other) noexcept { swap(other); }
     SharedLog& operator=(SharedLog other) noexcept {
@@ -44,68 +42,82 @@ public:
 
     [[nodiscard]] std::size_t size() const { return size_; }
     [[nodiscard]] bool empty() const { return size_ == 0; }
-    /// Requires position < size(). Valid until this log changes.
+    /// Requires position < size(). Valid until this log changes, or it or a copy spills.
     [[nodiscard]] const T& operator[](std::size_t position) const {
-        return (*blocks_[position / block_entries])[position % block_entries];
+        return position >= open_from_ ? open_[position - open_from_] : in_closed_block(position);
     }
-    [[nodiscard]] const T& back() const { return (*this)[size_ - 1]; }
+    [[nodiscard]] const T& back() const { return open_[size_ - 1 - open_from_]; }
 
+    /// `entry` must not be one of this log.
     void push_back(const T& entry) {
-        std::size_t const place = size_ % block_entries;
-        if (place == 0) {
+        if (size_ % block_entries == 0) [[unlikely]] {
             open_block();
         }
-        (*blocks_.back())[place] = entry;
-        ++size_;
-        if (place + 1 == block_entries) {
-            share_full_block();
-        }
+        open_[size_++ % block_entries] = entry;
     }
     /// Drops the entries behind the first `size`, if there are any.
     void truncate(std::size_t size) {
         size_ = std::min(size_, size);
-        blocks_.resize((size_ + block_entries - 1) / block_entries);
-        own_open_block();
+        if (size_ <= open_from_ && open_from_ > 0) {
+            reopen(size_ == 0 ? 0 : (size_ - 1) / block_entries);
+        }
+    }
+    void spill(SpillFile& file) const {
+        for (const std::shared_ptr<const Block>& block : closed_) {
+            block->spill(file);
+        }
     }
 
 private:
-    using Block = std::array<T, block_entries>;
-    using Blocks = std::vector<std::shared_ptr<Block>>;
+    using Block = Spillable<T>;
+    using Blocks = std::vector<std::shared_ptr<const Block>>;
 
-    [[gnu::noinline]] void open_block() { blocks_.push_back(std::make_shared<Block>()); }
-    void own_open_block() {
-        if (size_ % block_entries != 0 && blocks_.back().use_count() > 1) {
-            blocks_.back() = std::make_shared<Block>(*blocks_.back());
-        }
+    [[gnu::noinline]] const T& in_closed_block(std::size_t position) const {
+        return closed_[position / block_entries]->items()[position % block_entries];
     }
-    [[gnu::noinline]] void share_full_block() {
+    [[gnu::noinline]] void open_block() {
+        if (size_ > 0) {
+            closed_.push_back(shared_copy_of_open());
+            open_from_ = size_;
+        }
+        open_.resize(block_entries);
+    }
+    [[gnu::noinline]] void reopen(std::size_t block) {
+        open_ = closed_[block]->items();
+        open_from_ = block * block_entries;
+        closed_.resize(block);
+    }
+    [[nodiscard]] std::shared_ptr<const Block> shared_copy_of_open() const {
         if (!latest_) {
-            return;
+            return std::make_shared<const Block>(open_);
         }
-        latest_->resize(std::max(latest_->size(), blocks_.size()));
-        std::shared_ptr<Block>& latest = (*latest_)[blocks_.size() - 1];
-        if (latest && are_equal(*latest, *blocks_.back())) {
-            blocks_.back() = latest;
-        } else {
-            latest = blocks_.back();
+        latest_->resize(std::max(latest_->size(), closed_.size() + 1));
+        std::shared_ptr<const Block>& latest = (*latest_)[closed_.size()];
+        if (!latest || !is_open_equal_to(latest->items())) {
+            latest = std::make_shared<const Block>(open_);
         }
+        return latest;
     }
-    static bool are_equal(const Block& a, const Block& b) {
+    [[nodiscard]] bool is_open_equal_to(const std::vector<T>& block) const {
         if constexpr (std::has_unique_object_representations_v<T>) {
-            return std::memcmp(a.data(), b.data(), sizeof(Block)) == 0;
+            return std::memcmp(open_.data(), block.data(), block_entries * sizeof(T)) == 0;
         } else {
-            return a == b;
+            return open_ == block;
         }
     }
     void swap(SharedLog& other) noexcept {
-        std::swap(blocks_, other.blocks_);
+        std::swap(closed_, other.closed_);
+        std::swap(open_, other.open_);
+        std::swap(open_from_, other.open_from_);
         std::swap(size_, other.size_);
         std::swap(latest_, other.latest_);
     }
 
-    Blocks blocks_;  // Invariant: a block that is not full belongs to this log alone.
+    Blocks closed_;
+    std::vector<T> open_;        // Invariant: holds the last entry; has block_entries, or none yet.
+    std::size_t open_from_ = 0;  // the position of open_[0]
     std::size_t size_ = 0;
-    std::shared_ptr<Blocks> latest_;  // by position: the block that any of the copies filled last
+    std::shared_ptr<Blocks> latest_;  // by position: the block that any of the copies closed last
 };
 
 }  // namespace brokersim

@@ -9,9 +9,12 @@
 
 #include <algorithm>
 #include <iterator>
+#include <memory>
 
 namespace brokersim {
 namespace {
+
+MakeSpillFile make_spill_file = nullptr;
 
 /// Copies the world's report into the result.
 void collect_outcome(const RunOptions& options, RunOutcome outcome, RunResult& result) {
@@ -63,6 +66,10 @@ void collect_symptoms(const Violations& violations, bool hung, RunResult& result
 
 }  // namespace
 
+void spill_runs_with(MakeSpillFile make) {
+    make_spill_file = make;
+}
+
 RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
                RunObserver* observer) {
     RunConfig config = draw_run(scenario, seed);
@@ -73,9 +80,13 @@ RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& o
     if (options.keep_states) {
         trace.keep_states();
     }
-    World world{
-        config, options.checks, trace,
-        Intervention{options.branch, options.power_cut, options.disk_events, options.watch}};
+    Spilling spilling = options.spilling;
+    if (!spilling.file && make_spill_file != nullptr) {
+        spilling.file = make_spill_file();
+    }
+    World world{config, options.checks, trace,
+                Intervention{options.branch, options.power_cut, options.disk_events, options.watch,
+                             spilling}};
     world.run();
 
     RunResult result;

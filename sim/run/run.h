@@ -16,6 +16,7 @@
 #include "sim/world/outcome.h"
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -121,7 +122,13 @@ struct RunOptions {
     /// Receives the history before it is thrown away; may be empty.
     std::string* history_json = nullptr;
     RunWatch* watch = nullptr;  // sees this run, not its repetitions, and may end it
+    Spilling spilling;          // without a file: as spill_runs_with() says
 };
+
+/// From now on each run gets a spill file of `make`, such as a TemporaryFile. Without this call,
+/// long runs take three times the memory. Call it before any other thread starts a run.
+using MakeSpillFile = std::shared_ptr<SpillFile> (*)();
+void spill_runs_with(MakeSpillFile make);
 
 /// Runs and judges. Depends on nothing but its arguments.
 RunResult run_once(const Scenario& scenario, std::uint64_t seed, const RunOptions& options = {});

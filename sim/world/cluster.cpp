@@ -220,20 +220,6 @@ std::vector<NodeLife> lives_of(const Hosts& hosts) {
     return lives;
 }
 
-void pack_closed_files(const Hosts& hosts) {
-    // The more files are packed at once, the more of them meet their copies on other disks.
-    constexpr std::size_t bytes_min = std::size_t{1} << 20U;
-    std::vector<const SharedBytes*> closed;
-    for (const Host& host : hosts) {
-        for (const DiskFile& file : host.disk->files().contents().all()) {
-            if (file.in_use && file.handles == 0) {
-                closed.push_back(&file.durable.written);
-            }
-        }
-    }
-    SharedBytes::pack(closed, bytes_min);
-}
-
 broker::NodeMetrics metrics_of(const Hosts& hosts) {
     broker::NodeMetrics sum;
     for (const Host& host : hosts) {

@@ -108,7 +108,5 @@ std::string views_of(const Hosts& hosts, broker::PartitionId partition);
 std::vector<NodeLife> lives_of(const Hosts& hosts);
 /// Gauges of the nodes that are up, and counters over all incarnations.
 broker::NodeMetrics metrics_of(const Hosts& hosts);
-/// Stores once what the closed files of all disks have in common. Only between two events.
-void pack_closed_files(const Hosts& hosts);
 
 }  // namespace brokersim

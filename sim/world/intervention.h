@@ -2,10 +2,12 @@
 #pragma once
 
 #include "sim/engine/run_watch.h"
+#include "sim/engine/spill_file.h"
 #include "sim/world/power_cut.h"
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <vector>
 
 namespace brokersim {
@@ -23,11 +25,18 @@ struct Branch {
     std::size_t withdrawn = 0;
 };
 
+/// Where and when a run spills its old data, to save memory. It changes no result.
+struct Spilling {
+    std::shared_ptr<SpillFile> file;       // nullptr: all stays in memory
+    std::uint64_t events_min = 1U << 17U;  // before each spill; at least 1
+};
+
 struct Intervention {
     Branch branch;
     const PowerCut* power_cut = nullptr;                // all brokers lose power at one instant
     std::vector<std::uint64_t>* disk_events = nullptr;  // receives the instants to choose from
     RunWatch* watch = nullptr;
+    Spilling spilling;
 };
 
 }  // namespace brokersim

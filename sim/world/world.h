@@ -41,6 +41,7 @@ public:
 private:
     void begin();
     void next_event();
+    void spill();
     void handle(const Work& work) override;
     void on_phase_event(const Work& work);
     void enter(Phase phase, std::string_view name);
@@ -64,6 +65,7 @@ private:
     Trace& trace_;
     Branch branch_;
     RunWatch* watch_;
+    Spilling spilling_;
     Scheduler scheduler_;
     VirtualNetwork network_;
     Recorder recorder_;

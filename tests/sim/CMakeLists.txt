@@ -3,14 +3,14 @@ brokersim_test(test_sim
             clients/payload_test.cpp devices/directory_test.cpp devices/disk_damage_test.cpp
             devices/disk_errors_test.cpp devices/disk_operations_test.cpp
             devices/disk_profiles_test.cpp devices/link_faults_test.cpp devices/links_test.cpp
-            devices/open_files_test.cpp devices/owed_errors_test.cpp devices/packed_files_test.cpp
+            devices/open_files_test.cpp devices/owed_errors_test.cpp engine/spillable_test.cpp
             devices/power_loss_test.cpp devices/shared_bytes_test.cpp devices/virtual_disk_test.cpp
             devices/virtual_network_test.cpp engine/holds_test.cpp engine/host_clock_test.cpp
             engine/content_hash_test.cpp engine/process_timers_test.cpp
             engine/metrics_test.cpp engine/scheduler_test.cpp engine/strengths_test.cpp
             enumerate/crash_images_test.cpp enumerate/enumeration_test.cpp harness/bundle_test.cpp
             harness/cpu_limit_test.cpp harness/scenario_runs_test.cpp locate/suspicion_test.cpp
-            harness/on_all_cores_test.cpp mutants/mutants_test.cpp
+            harness/on_all_cores_test.cpp harness/temporary_file_test.cpp mutants/mutants_test.cpp
             oracle/applied_state_test.cpp
             oracle/beliefs_test.cpp oracle/disk_truth_recovery_test.cpp
             oracle/disk_truth_test.cpp oracle/leader_returns_test.cpp
@@ -20,7 +20,7 @@ brokersim_test(test_sim
             oracle/message_rules_test.cpp oracle/recovered_log_test.cpp oracle/violations_test.cpp
             oracle/shared_log_test.cpp oracle/shown_records_test.cpp oracle/stall_watch_test.cpp
             run/futures_test.cpp run/released_headers_test.cpp run/run_test.cpp
-            run/scripted_plan_test.cpp run/shrink_test.cpp
+            run/scripted_plan_test.cpp run/shrink_test.cpp run/spilling_test.cpp
             world/accounting_test.cpp world/core_heal_test.cpp
             clients/batch_compression_test.cpp clients/send_history_test.cpp
             oracle/offset_lookups_test.cpp

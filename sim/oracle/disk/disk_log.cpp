@@ -31,9 +31,6 @@ Segment& DiskLog::insert(Segment fresh) {
             fold->segment += moved ? 1U : 0U;
         }
     }
-    if (place > 0) {
-        files_.segments[place - 1].frames.shrink_to_fit();  // a long log has thousands of segments
-    }
     return files_.segments[place];
 }
 
@@ -45,8 +42,9 @@ Folds DiskLog::link(Segment& segment, bool durably) {
     auto const place = static_cast<std::size_t>(&segment - files_.segments.data());
     bool cuts = place < written_.segment || place < durable_.segment;
     for (const Segment& other : files_.segments) {
-        cuts = cuts || (other.header.segment == segment.header.previous && !other.frames.empty() &&
-                        other.frames.back().end > segment.header.previous_length);
+        cuts =
+            cuts || (other.header.segment == segment.header.previous && !other.frames().empty() &&
+                     other.frames().back().end > segment.header.previous_length);
     }
     bool const replaces = files_.pass_over(durably);
     return {.written = cuts || (replaces && !durably), .durable = cuts || (replaces && durably)};
@@ -138,6 +136,15 @@ void DiskLog::refold(Folds folds) {
     }
 }
 
+void DiskLog::spill(SpillFile& file) const {
+    written_.log.spill(file);
+    durable_.log.spill(file);
+    for (std::size_t place = 0; place + 1 < files_.segments.size();
+         ++place) {  // the last one grows
+        files_.segments[place].spill(file);
+    }
+}
+
 void DiskLog::begin_with_base(Fold& fold, LogIndex base, std::size_t segment) const {
     fold.restart_at(segment);
     fold.log.begin_with(*committed_ ? (*committed_)(partition_, base) : std::vector<Link>{});
@@ -205,10 +212,10 @@ void DiskLog::advance(Fold& fold, bool durably) const {
         if (has_successor) {
             end = files_.segments[successor].header.previous_length;
         }
-        CHECK(fold.frames <= segment.frames.size());
+        CHECK(fold.frames <= segment.frames().size());
         std::uint64_t reached =
-            fold.frames == 0 ? wal::segment_header_bytes : segment.frames[fold.frames - 1].end;
-        for (const Frame& frame : std::span{segment.frames}.subspan(fold.frames)) {
+            fold.frames == 0 ? wal::segment_header_bytes : segment.frames()[fold.frames - 1].end;
+        for (const Frame& frame : std::span{segment.frames()}.subspan(fold.frames)) {
             if (frame.end > end || (durably && !frame.durable)) {
                 break;
             }

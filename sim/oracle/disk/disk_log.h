@@ -60,6 +60,8 @@ public:
     /// Folds these logs again, from the start.
     void refold(Folds folds = {});
 
+    void spill(SpillFile& file) const;
+
 private:
     /// How far a fold has come: all of the segments before `segment`, and `frames` of it.
     struct Fold {

@@ -71,6 +71,7 @@ public:
         }
         note_last_chain();
     }
+    void spill(SpillFile& file) const { links_.spill(file); }
 
 private:
     void note_last_chain() {

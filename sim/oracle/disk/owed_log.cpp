@@ -27,7 +27,7 @@ LogIndex owed_end(const ReplicaFiles& files, LogIndex end, const Unreadable& unr
         if (unreadable(segment.inode, 0, broker::wal::segment_header_bytes)) {
             return LogIndex{};
         }
-        for (const Frame& frame : segment.frames) {
+        for (const Frame& frame : segment.frames()) {
             struck = struck || unreadable(segment.inode, frame.offset, frame.end);
             if (struck) {
                 owed = std::min(owed, frame.index.previous());

@@ -37,9 +37,9 @@ std::vector<FrameSpan> proven_frames(const ReplicaFiles& files, const WantedBehi
         }
         // A frame proves only earlier ones.
         std::span<const Frame> const frames{
-            std::ranges::upper_bound(segment.frames, wanted ? wanted(segment.inode) : 0, {},
+            std::ranges::upper_bound(segment.frames(), wanted ? wanted(segment.inode) : 0, {},
                                      &Frame::end),
-            segment.frames.end()};
+            segment.frames().end()};
         broker::WalPosition const claimed = claimed_end(files, segment, frames);
         if (proven.empty()) {
             proven.reserve(frames.size());
@@ -61,8 +61,8 @@ std::vector<FrameSpan> unproven_frames(const ReplicaFiles& files, const Unreadab
         return unproven;
     }
     const Segment& last = *chain.back();
-    broker::WalPosition const claimed = claimed_end(files, last, last.frames, unreadable);
-    for (const Frame& frame : last.frames) {
+    broker::WalPosition const claimed = claimed_end(files, last, last.frames(), unreadable);
+    for (const Frame& frame : last.frames()) {
         if (frame.durable && last.header.base + frame.offset >= claimed) {
             unproven.push_back(FrameSpan{last.inode, frame.offset, frame.end});
         }

@@ -90,7 +90,7 @@ bool ReplicaFiles::truncates(std::size_t start, LogIndex index, bool durably) co
     return std::any_of(segments.begin() + static_cast<std::ptrdiff_t>(start), segments.end(),
                        [&](const Segment& segment) {
                            return segment.usable(durably) &&
-                                  std::ranges::any_of(segment.frames, removes);
+                                  std::ranges::any_of(segment.frames(), removes);
                        });
 }
 

@@ -47,6 +47,7 @@ std::uint64_t Segment::known_at(std::uint64_t offset, bool durable) const {
     if (offset < wal::segment_header_bytes) {
         return !durable || header_durable ? wal::segment_header_bytes - offset : 0;
     }
+    const std::vector<Frame>& frames = this->frames();
     if (frames.empty() || frames.back().end <= offset) {
         return 0;
     }
@@ -87,6 +88,7 @@ std::uint64_t Segment::parse(std::uint64_t offset, ByteSpan data, bool durable) 
     if (offset == 0 && durable) {
         header_durable = true;
     }
+    std::vector<Frame>& frames = frames_.edit();
     while (at < offset + data.size()) {
         // Frames are decoded at their place in the segment, but only this write's bytes are here.
         std::uint64_t const start = wal::frame_start(at);
@@ -131,7 +133,7 @@ void Segment::revert(ByteSpan content) {
         return intact_frame(content.subspan(frame.offset), header.segment, frame.offset)
             .has_value();
     };
-    std::erase_if(frames, [&](const Frame& frame) { return !stands(frame); });
+    std::erase_if(frames_.edit(), [&](const Frame& frame) { return !stands(frame); });
     written_in_part_.clear();
 }
 
@@ -141,7 +143,7 @@ void Segment::lose_power() {
     passed_over = false;
     passed_over_durably = false;
     header_durable = false;
-    frames.clear();
+    frames_ = {};
     written_in_part_.clear();
     durable_in_part_.clear();
 }

@@ -4,6 +4,7 @@
 #include "broker_core/base/bytes.h"
 #include "broker_core/base/ids.h"
 #include "broker_core/wal/frame.h"
+#include "sim/engine/spillable.h"
 #include "sim/oracle/disk/unparsed_bytes.h"
 
 #include <cstdint>
@@ -39,7 +40,11 @@ struct Segment {
     // The newest segment does not lead back to it: it is no part of the log.
     bool passed_over = false;
     bool passed_over_durably = false;
-    std::vector<Frame> frames;  // ascending by offset
+
+    /// Ascending by offset.
+    [[nodiscard]] const std::vector<Frame>& frames() const { return frames_.items(); }
+    /// Requires that it lies behind all others.
+    void add(const Frame& frame) { frames_.edit().push_back(frame); }
 
     /// These bytes were written, or became durable. They may begin and end inside a frame.
     void read(std::uint64_t offset, ByteSpan data, bool durable);
@@ -55,12 +60,14 @@ struct Segment {
     void revert(ByteSpan content);
     /// Power is lost: nothing is known of the file until its remains are read.
     void lose_power();
+    void spill(SpillFile& file) const { frames_.spill(file); }
 
 private:
     /// How many bytes from `offset` on, inside the header or a frame, bring nothing new: padding,
     /// or what was written or made durable before.
     [[nodiscard]] std::uint64_t known_at(std::uint64_t offset, bool durable) const;
 
+    Spillable<Frame> frames_;
     // Bytes behind the last whole frame of writes that were cut short: their rest comes later.
     UnparsedBytes written_in_part_;
     UnparsedBytes durable_in_part_;

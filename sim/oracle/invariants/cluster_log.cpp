@@ -151,6 +151,14 @@ bool ClusterLog::was_cut(std::uint32_t node, PartitionId partition, std::int64_t
     return cut_[(node - 1) * partitions_ + partition.value()].contains({offset, batch_crc});
 }
 
+void ClusterLog::spill(SpillFile& file) const {
+    for (const std::vector<InfoLog>* const logs : {&memory_, &committed_}) {
+        for (const InfoLog& log : *logs) {
+            log.spill(file);
+        }
+    }
+}
+
 void ClusterLog::forget_node(std::uint32_t node) {
     for (std::uint32_t partition = 0; partition < partitions_; ++partition) {
         memory(node, PartitionId{partition}).clear();

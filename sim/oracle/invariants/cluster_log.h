@@ -111,6 +111,7 @@ public:
     /// Appends what `entry` adds behind the last one. on_disk: the link of this entry on the
     /// node's disk, for one of which the node keeps only the head.
     void push_entry(const broker::raft::Entry& entry, const Link* on_disk);
+    void spill(SpillFile& file) const { entries_.spill(file); }
 
 private:
     using Change = std::pair<LogIndex, broker::raft::Configuration>;
@@ -184,6 +185,7 @@ public:
     /// none did. Nodes of an earlier term still report a history that is over.
     [[nodiscard]] Term& lineage(PartitionId partition) { return lineages_[partition.value()]; }
     [[nodiscard]] Term lineage(PartitionId partition) const { return lineages_[partition.value()]; }
+    void spill(SpillFile& file) const;
 
 private:
     struct Ending {

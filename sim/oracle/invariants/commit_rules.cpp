@@ -131,9 +131,15 @@ void CommitRules::on_down(std::uint32_t node, PartitionId partition) {
 
 void CommitRules::commit_first(std::uint32_t node, PartitionId partition, LogIndex index) {
     logs_.committed(partition).push_from(logs_.memory(node, partition), index);
-    std::vector<Source>& sources = partitions_[partition.value()].committed_by;
-    sources.resize(index.value());
-    sources.back() = Source{node, violations_.event()};
+    SharedLog<Source>& sources = partitions_[partition.value()].committed_by;
+    sources.truncate(index.value() - 1);  // after a legal loss
+    sources.push_back(Source{node, violations_.event()});
+}
+
+void CommitRules::spill(SpillFile& file) const {
+    for (const Partition& partition : partitions_) {
+        partition.committed_by.spill(file);
+    }
 }
 
 LogIndex CommitRules::on_committed(std::uint32_t node, const broker::Replica& current,

@@ -11,6 +11,7 @@
 #include "sim/oracle/invariants/election_rules.h"
 #include "sim/oracle/invariants/entry_rules.h"
 #include "sim/oracle/invariants/memberships.h"
+#include "sim/oracle/shared_log.h"
 
 #include <cstdint>
 #include <map>
@@ -42,15 +43,18 @@ public:
     void on_deleted(std::uint32_t node, PartitionId partition);
     /// The node's memory is gone, and of its disk there may be less.
     void on_down(std::uint32_t node, PartitionId partition);
+    void spill(SpillFile& file) const;
 
 private:
     /// The first report that an entry is committed.
     struct Source {
         std::uint32_t node = 0;
         std::uint64_t event = 0;
+
+        friend bool operator==(const Source&, const Source&) = default;
     };
     struct Partition {
-        std::vector<Source> committed_by;       // R6, by index - 1
+        SharedLog<Source> committed_by;         // R6, by index - 1
         std::map<Term, LogIndex> last_by_term;  // R4: that the term's leader committed
     };
 

@@ -27,13 +27,19 @@ const EntryRules::SeenEntry* EntryRules::Partition::find(LogIndex index, Term te
 }
 
 void EntryRules::Partition::add(LogIndex index, const SeenEntry& entry) {
-    while (first_seen.size() < index.value()) {
+    if (index.value() <= first_seen.size()) {
+        rivals.emplace(std::pair{index, entry.term}, entry);
+        return;
+    }
+    while (first_seen.size() + 1 < index.value()) {
         first_seen.push_back({});
     }
-    if (SeenEntry& first = first_seen[index.value() - 1]; first.term == Term{}) {
-        first = entry;
-    } else {
-        rivals.emplace(std::pair{index, entry.term}, entry);
+    first_seen.push_back(entry);
+}
+
+void EntryRules::spill(SpillFile& file) const {
+    for (const Partition& partition : partitions_) {
+        partition.first_seen.spill(file);
     }
 }
 

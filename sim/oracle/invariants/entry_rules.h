@@ -1,11 +1,11 @@
 // EntryRules: what is appended to the logs. Checks R3, R14, B14 and, of committed entries, B3.
 #pragma once
 
-#include "broker_core/base/block_queue.h"
 #include "sim/oracle/invariants/checker.h"
 #include "sim/oracle/invariants/election_rules.h"
 #include "sim/oracle/invariants/membership_rules.h"
 #include "sim/oracle/invariants/producer_order.h"
+#include "sim/oracle/shared_log.h"
 
 #include <cstdint>
 #include <map>
@@ -38,6 +38,7 @@ public:
     [[nodiscard]] const ProducerOrder& producers(PartitionId partition) const {
         return partitions_[partition.value()].producers;
     }
+    void spill(SpillFile& file) const;
 
 private:
     /// What is remembered of an entry, on whichever node it was seen first.
@@ -47,11 +48,13 @@ private:
         std::uint32_t node = 0;
         std::uint64_t event = 0;
         ProducerNumbers numbers;
+
+        friend bool operator==(const SeenEntry&, const SeenEntry&) = default;
     };
     struct Partition {
         ProducerOrder producers;
-        broker::BlockQueue<SeenEntry> first_seen = {};  // by index - 1; term 0: none
-        /// Those of other terms at the same indexes.
+        SharedLog<SeenEntry> first_seen = {};  // by index - 1; term 0: none
+        /// Those that were seen later at the same indexes.
         std::map<std::pair<LogIndex, Term>, SeenEntry> rivals = {};
 
         /// nullptr: no node had such an entry.

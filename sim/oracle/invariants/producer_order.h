@@ -30,6 +30,8 @@ struct ProducerNumbers {
     std::int32_t first_sequence = 0;
     std::int32_t records = 0;
     std::int64_t clock_ms = 0;  // the marks of the producer clock before the batch, added up
+
+    friend bool operator==(const ProducerNumbers&, const ProducerNumbers&) = default;
 };
 
 /// The marked time after which an idle producer expires: the expiry and an eighth of it, which is

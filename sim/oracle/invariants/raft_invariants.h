@@ -73,6 +73,10 @@ public:
     [[nodiscard]] std::vector<PartitionId> take_cuts() { return std::exchange(cuts_, {}); }
 
     [[nodiscard]] const MembershipRules& members() const { return members_; }
+    void spill(SpillFile& file) const {
+        entries_.spill(file);
+        commits_.spill(file);
+    }
 
 private:
     void on_fact(std::uint32_t node, const broker::Node& broker, const broker::Fact& fact,

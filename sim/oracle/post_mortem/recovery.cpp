@@ -34,7 +34,7 @@ Mechanisms misread_log(const Evidence& evidence, const Scene& scene, const Breac
         }
         for (const Segment& segment : evidence.truth.files(scene.number, info.id).segments) {
             has_truncation = has_truncation ||
-                             std::ranges::any_of(segment.frames,
+                             std::ranges::any_of(segment.frames(),
                                                  [](const Frame& frame) { return frame.truncate; });
         }
     }

@@ -130,7 +130,7 @@ Mechanisms wrong_read(const Evidence& evidence, const Scene& scene, const DiskAn
             continue;
         }
         const InfoLog& memory = evidence.logs.memory(scene.number, info.id);
-        for (const Frame& frame : segment->frames) {
+        for (const Frame& frame : segment->frames()) {
             if (!frame.truncate && read.offset <= frame.offset && frame.offset < read.end) {
                 const EntryInfo* const entry = memory.at(frame.index);
                 bool const is_in_log = entry != nullptr && entry->term == frame.term;

@@ -32,7 +32,7 @@ LogIndex first_missing(const InfoLog& memory, const FoldedLog& disk, LogIndex la
 
 /// The offset behind its last frame.
 std::uint64_t end_of(const Segment& segment) {
-    return segment.frames.empty() ? wal::segment_header_bytes : segment.frames.back().end;
+    return segment.frames().empty() ? wal::segment_header_bytes : segment.frames().back().end;
 }
 
 /// The disk has told this process that something did not happen.
@@ -53,7 +53,7 @@ std::optional<Mechanism> ignored_answer(const Missing& missing, bool is_written)
 
 /// Whether a file in the page cache has other bytes at the place of a frame than were written.
 bool is_overwritten(const Segment& segment, const DiskFile& file) {
-    return std::any_of(segment.frames.begin(), segment.frames.end(), [&](const Frame& frame) {
+    return std::any_of(segment.frames().begin(), segment.frames().end(), [&](const Frame& frame) {
         broker::Bytes const head = file.read(frame.offset, sizeof frame.header_crc);
         return head.size() == sizeof frame.header_crc &&
                broker::load_le<std::uint32_t>(head.data()) != frame.header_crc;
@@ -63,11 +63,11 @@ bool is_overwritten(const Segment& segment, const DiskFile& file) {
 /// Whether a segment that should hold the entry has other bytes behind its last frame before it.
 bool is_garbled(const Missing& missing, const Segment& segment, const DiskFile& file) {
     auto const behind =
-        std::find_if(segment.frames.begin(), segment.frames.end(), [&](const Frame& frame) {
+        std::find_if(segment.frames().begin(), segment.frames().end(), [&](const Frame& frame) {
             return !frame.truncate && frame.index > missing.index && frame.term >= missing.term;
         });
     return segment.header.first_index <= missing.index &&
-           (behind != segment.frames.end() ||
+           (behind != segment.frames().end() ||
             file.written_end > wal::frame_start(end_of(segment)) + wal::frame_header_bytes);
 }
 
@@ -83,7 +83,7 @@ bool has_misnamed_segment(const DiskFiles& files) {
 /// Whether an entry that the log has truncated since had the same index.
 bool has_other_frame(const Missing& missing) {
     return std::ranges::any_of(missing.files.segments, [&](const Segment& segment) {
-        return std::ranges::any_of(segment.frames, [&](const Frame& frame) {
+        return std::ranges::any_of(segment.frames(), [&](const Frame& frame) {
             return !frame.truncate && frame.index == missing.index && frame.term != missing.term;
         });
     });
@@ -147,7 +147,7 @@ Mechanism why_unwritten(const Missing& missing) {
 /// Whether a frame states that more of the log is durable than is.
 bool frontier_is_ahead(const Segment& segment) {
     std::uint64_t durable_end = wal::segment_header_bytes;
-    for (const Frame& frame : segment.frames) {
+    for (const Frame& frame : segment.frames()) {
         if (frame.frontier > segment.header.base + wal::frame_start(durable_end)) {
             return true;
         }
@@ -161,7 +161,7 @@ bool frontier_is_ahead(const Segment& segment) {
 /// Whether a later frame of the log truncates the entry.
 bool is_truncated(const Missing& missing, const Segment& segment, const Frame& frame) {
     return std::ranges::any_of(missing.files.segments, [&](const Segment& other) {
-        return std::ranges::any_of(other.frames, [&](const Frame& later) {
+        return std::ranges::any_of(other.frames(), [&](const Frame& later) {
             return later.truncate && later.index <= frame.index &&
                    std::pair{other.header.segment, later.offset} >
                        std::pair{segment.header.segment, frame.offset};
@@ -186,7 +186,7 @@ Mechanism why_unreachable(const Missing& missing, const Segment& segment, const 
     }
     bool const has_rolled = std::any_of(
         missing.files.segments.begin(), missing.files.segments.end(), [&](const Segment& next) {
-            return next.header.previous == segment.header.segment && !next.frames.empty();
+            return next.header.previous == segment.header.segment && !next.frames().empty();
         });
     return has_rolled ? Mechanism::sealed_segment_not_synced : Mechanism::write_not_synced;
 }
@@ -194,11 +194,11 @@ Mechanism why_unreachable(const Missing& missing, const Segment& segment, const 
 Mechanism why_missing(const Missing& missing) {
     const std::vector<Segment>& segments = missing.files.segments;
     for (auto segment = segments.rbegin(); segment != segments.rend(); ++segment) {
-        auto const frame =
-            std::find_if(segment->frames.rbegin(), segment->frames.rend(), [&](const Frame& one) {
+        auto const frame = std::find_if(
+            segment->frames().rbegin(), segment->frames().rend(), [&](const Frame& one) {
                 return !one.truncate && one.index == missing.index && one.term == missing.term;
             });
-        if (segment->linked && frame != segment->frames.rend()) {
+        if (segment->linked && frame != segment->frames().rend()) {
             return ignored_answer(missing, true)
                 .value_or(why_unreachable(missing, *segment, *frame));
         }

@@ -2,6 +2,7 @@
 #include "sim/devices/shared_bytes.h"
 
 #include "broker_core/base/random.h"
+#include "tests/support/memory_spill_file.h"
 
 #include <catch2/catch.hpp>
 
@@ -64,11 +65,12 @@ TEST_CASE("shared bytes: no change of one copy changes or moves another", "[sim]
     }
 }
 
-TEST_CASE("shared bytes: packing changes no copy, whatever follows", "[sim]") {
+TEST_CASE("shared bytes: spilling changes no copy, whatever follows", "[sim]") {
     std::vector<SharedBytes> copies(4);
     std::vector<Bytes> models(copies.size());
-    broker::Random random{1, "packing"};
-    std::uint64_t packed_writes = 0;
+    broker::Random random{1, "spilling"};
+    auto const file = std::make_shared<test::MemorySpillFile>();
+    std::uint64_t spilled_writes = 0;
     for (int step = 0; step < 20'000; ++step) {
         std::size_t const one = random.below(copies.size());
         std::size_t const other = random.below(copies.size());
@@ -83,12 +85,12 @@ TEST_CASE("shared bytes: packing changes no copy, whatever follows", "[sim]") {
         } else if (choice == 3) {
             REQUIRE(is_equal(copies[one].span(), models[one]));
         } else if (choice < 6) {
-            SharedBytes::pack(std::vector<const SharedBytes*>{&copies[one], &copies[other]}, 1);
+            copies[one].spill(*file);
         } else {
             std::size_t const offset = choice < 8 ? models[one].size() : place;
             std::size_t const length = 1 + random.below(60);
             Bytes const data(length, static_cast<std::byte>(random.below(2)));
-            packed_writes += copies[one].is_packed() ? 1U : 0U;
+            spilled_writes += copies[one].is_spilled() ? 1U : 0U;
             copies[one].write(offset, data);
             models[one].resize(std::max(models[one].size(), offset + length));
             std::ranges::copy(data, models[one].begin() + static_cast<std::ptrdiff_t>(offset));
@@ -99,26 +101,21 @@ TEST_CASE("shared bytes: packing changes no copy, whatever follows", "[sim]") {
             REQUIRE(read == models[each]);
         }
     }
-    CHECK(packed_writes > 1000);
+    CHECK(spilled_writes > 1000);
 }
 
-TEST_CASE("shared bytes: they stay packed until they are needed in one piece", "[sim]") {
+TEST_CASE("shared bytes: they stay spilled until they are needed in one piece", "[sim]") {
     SharedBytes log;
     log.write(0, as_bytes("abcd"));
-    std::vector<const SharedBytes*> const all{&log};
-    SharedBytes::pack(all, 5);
-    CHECK_FALSE(log.is_packed());
-
-    SharedBytes::pack(all, 4);
+    auto const file = std::make_shared<test::MemorySpillFile>();
+    log.spill(*file);
     Bytes part;
     log.copy(1, 2, part);
     CHECK(is_equal(part, as_bytes("bc")));
-    CHECK(log.is_packed());
+    CHECK(log.is_spilled());
 
     CHECK(is_equal(log.span(), as_bytes("abcd")));
-    CHECK_FALSE(log.is_packed());
-    SharedBytes::pack(all, 5);
-    CHECK(log.is_packed());
+    CHECK_FALSE(log.is_spilled());
 }
 
 }  // namespace

@@ -53,8 +53,8 @@ TEST_CASE("disk truth: a frame that comes in many pieces is found where other by
         file.read(second + at, broker::ByteSpan{two}.subspan(at, size), false);
     }
 
-    REQUIRE(file.frames.size() == 2);
-    CHECK(file.frames[1].index == LogIndex{2});
+    REQUIRE(file.frames().size() == 2);
+    CHECK(file.frames()[1].index == LogIndex{2});
 }
 
 TEST_CASE("disk truth: a rejected write may have happened in part, and comes again", "[sim]") {
@@ -74,10 +74,10 @@ TEST_CASE("disk truth: a rejected write may have happened in part, and comes aga
     write(first, first + 20);
     write(first + 20, first + 150);  // rejected
     write(first + 20, first + 90);
-    CHECK(file.frames.empty());
+    CHECK(file.frames().empty());
     write(first + 90, bytes.size());
 
-    CHECK(file.frames.size() == 1);
+    CHECK(file.frames().size() == 1);
 }
 
 TEST_CASE("disk truth: frames are found however their pieces overlap and interleave", "[sim]") {
@@ -119,7 +119,7 @@ TEST_CASE("disk truth: frames are found however their pieces overlap and interle
             std::erase_if(pending, [](const Write& one) { return one.next == one.end; });
         }
         INFO("seed " << seed);
-        REQUIRE(file.frames.size() == frames);
+        REQUIRE(file.frames().size() == frames);
     }
 }
 
@@ -190,7 +190,7 @@ TEST_CASE("disk truth: truncated entries are not owed, even if the truncation is
     }
     complete_all();
     std::uint64_t const end_of_entries =
-        truth.files(1, PartitionId{}).segments.back().frames.back().end;
+        truth.files(1, PartitionId{}).segments.back().frames().back().end;
     log.truncate(Time{}, LogIndex{2}, Term{0});
     complete_all();
     REQUIRE(truth.durable_log(1, PartitionId{}).last_index() == LogIndex{1});

@@ -22,7 +22,7 @@ ReplicaFiles files_with(std::initializer_list<int> frames) {
         frame.end = static_cast<std::uint32_t>(at + frame_length);
         frame.index = LogIndex{static_cast<std::uint64_t>(std::abs(index))};
         frame.truncate = index < 0;
-        segment.frames.push_back(frame);
+        segment.add(frame);
         at = frame.end;
     }
     ReplicaFiles files;

@@ -2,6 +2,7 @@
 #include "sim/oracle/shared_log.h"
 
 #include "broker_core/base/random.h"
+#include "tests/support/memory_spill_file.h"
 
 #include <catch2/catch.hpp>
 
@@ -24,7 +25,7 @@ std::vector<std::uint64_t> entries_of(const NumberLog& log) {
 
 }  // namespace
 
-TEST_CASE("shared log: copies store equal full blocks once", "[sim]") {
+TEST_CASE("shared log: copies store equal closed blocks once", "[sim]") {
     constexpr std::size_t block = NumberLog::block_entries;
     NumberLog first = NumberLog::original();
     NumberLog second = first;
@@ -43,9 +44,11 @@ TEST_CASE("shared log: no change of a log shows in another one", "[sim]") {
     NumberLog const empty = NumberLog::original();
     std::array<NumberLog, 3> logs{empty, empty, empty};
     std::array<std::vector<std::uint64_t>, 3> models;
+    auto const file = std::make_shared<test::MemorySpillFile>();
     for (int round = 0; round < 2000; ++round) {
         std::size_t const one = random.below(logs.size());
         std::size_t const other = random.below(logs.size());
+        logs.at(random.below(logs.size())).spill(*file);
         std::uint64_t const action = random.below(4);
         if (action == 0) {
             logs.at(one) = logs.at(other);
@@ -65,6 +68,7 @@ TEST_CASE("shared log: no change of a log shows in another one", "[sim]") {
             REQUIRE(entries_of(logs.at(i)) == models.at(i));
         }
     }
+    CHECK(file->reads > 1000);
 }
 
 }  // namespace brokersim
