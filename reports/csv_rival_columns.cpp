@@ -2,6 +2,7 @@
 #include "reports/csv_rival_columns.h"
 
 #include "files/alike.h"
+#include "reports/csv_cells.h"
 #include "reports/csv_headings.h"
 
 #include <fmt/format.h>
@@ -49,22 +50,28 @@ std::vector<JoinedRows> join_by_message(const CsvSheets& sheets) {
     return joined;
 }
 
-/// Producers and consumers often note the same number or time of day, but not always.
+/// Producers and consumers often note the same number or time of day, but not always. Units, and
+/// names of days, months and zones, are short.
 bool is_number_or_time(std::string_view cell) {
-    constexpr std::string_view characters = "0123456789+-.,:/ TZ";
+    static constexpr std::string_view no_letters = "0123456789+-.,:/ ";
+    auto const is_letter = [](char c) { return no_letters.find(c) == no_letters.npos; };
+    auto const letters = std::ranges::count_if(cell, is_letter);
     std::size_t const colon = cell.find(':');
     bool const has_minutes = colon != cell.npos && cell.find(':', colon + 1) == colon + 3;
-    return has_minutes || cell.find_first_not_of(characters) == cell.npos;
+    return has_minutes ? letters <= 9 : letters <= 2 && has_digit(cell.substr(0, 1));
 }
 
 /// The columns without a role that no heading excludes, and whose cells are mostly unique texts.
 std::vector<std::size_t> rival_columns(const CsvSheet& sheet) {
+    auto const heading_of = [&](std::size_t column) {
+        return sheet.has_heading ? role_of_heading(sheet.table.rows.front()[column]) : std::nullopt;
+    };
+    // Where a heading names the messages, only another such heading raises a doubt.
+    std::optional<CsvField> const wanted = heading_of(sheet.column_of(CsvField::value).value());
     std::vector<std::size_t> rivals;
     auto const rows = rows_below_heading(sheet);
     for (std::size_t c = 0; c < sheet.roles.size(); ++c) {
-        std::optional<CsvField> const named =
-            sheet.has_heading ? role_of_heading(sheet.table.rows.front()[c]) : std::nullopt;
-        if (sheet.roles[c] != CsvField::other || (named && named != CsvField::value)) {
+        if (sheet.roles[c] != CsvField::other || heading_of(c) != wanted) {
             continue;
         }
         std::unordered_set<std::string_view> texts;
@@ -108,10 +115,17 @@ std::optional<std::string> doubt_message_column(const CsvSheets& sheets) {
     for (std::size_t const sent : sent_rivals) {
         for (std::size_t const received : received_rivals) {
             auto const differs = [&](const JoinedRows& rows) {
-                return (*rows.sent)[sent] != (*rows.received)[received];
+                // A send that failed may lack what the broker would have answered.
+                return (*rows.sent)[sent] != (*rows.received)[received] &&
+                       !is_missing((*rows.sent)[sent]);
             };
             auto const changed = static_cast<std::size_t>(std::ranges::count_if(joined, differs));
-            if (changed == 0 || changed * 2 >= joined.size()) {
+            auto const equal =
+                static_cast<std::size_t>(std::ranges::count_if(joined, [&](const JoinedRows& rows) {
+                    const std::string& cell = (*rows.sent)[sent];
+                    return cell == (*rows.received)[received] && !is_missing(cell);
+                }));
+            if (changed == 0 || equal * 4 < joined.size()) {
                 continue;
             }
             JoinedRows const first = *std::ranges::find_if(joined, differs);

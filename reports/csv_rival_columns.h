@@ -8,8 +8,9 @@
 
 namespace brokersim::reports {
 
-/// Finds another column of unique texts that agrees between the lists for most messages, but not
-/// for all. The column that fits best would hide these changed payloads. Returns what to do.
+/// Finds another column of unique texts that agrees between the lists for a quarter of the messages
+/// or more, but not for all. The column that fits best would hide these changed payloads. Returns
+/// what to do.
 [[nodiscard]] std::optional<std::string> doubt_message_column(const CsvSheets& sheets);
 
 }  // namespace brokersim::reports
