@@ -3,17 +3,24 @@
 
 #include "faults/disk_profile.h"
 
+#include <algorithm>
+#include <cstddef>
 #include <cstdint>
 
 namespace brokersim {
+
+/// How many files a broker may have open: three for each partition, as brokerd reserves them, and
+/// some to spare. Real limits (RLIMIT_NOFILE) are higher, but a short run would not reach them with
+/// a leak.
+constexpr std::uint32_t open_files_for(std::size_t partitions) {
+    return static_cast<std::uint32_t>(std::max<std::size_t>(128, 32 + 3 * partitions));
+}
 
 struct DiskSpec {
     DiskTraits traits;
     std::uint64_t capacity = 0;  // bytes, 0: no limit
     std::uint64_t sector = 512;  // bytes that a power loss takes or leaves together
-    /// How many files a process may have open. Real limits (RLIMIT_NOFILE) are near a thousand, but
-    /// runs are short, and no correct broker comes near this one.
-    std::uint32_t open_files = 128;
+    std::uint32_t open_files = open_files_for(0);  // that a process may have
 };
 
 /// Bytes of a page of the page cache.
