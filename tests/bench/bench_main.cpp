@@ -209,14 +209,16 @@ void bench_outside() {
         print("judge_outside_ids", "on", "operations/s", median(rates), 5e6);
         print("judge_growth", "on", "times, of twice the operations", median(growths), 2.3);
     }
-    std::istringstream in{reports::history_text(outside_history(sends / 10))};
-    double const began = cpu_seconds();
-    auto const history = reports::read_history(in, "bench");
-    double const took = cpu_seconds() - began;
-    if (history) {
-        print("read_history", "on", "operations/s",
-              static_cast<double>(history->ops().size()) / took, 5e6);
+    std::string const text = reports::history_text(outside_history(sends / 10));
+    std::vector<double> rates;
+    for (int i = 0; i < 5; ++i) {
+        std::istringstream in{text};
+        double const began = cpu_seconds();
+        auto const history = reports::read_history(in, "bench");
+        double const took = cpu_seconds() - began;
+        rates.push_back(history ? static_cast<double>(history->ops().size()) / took : 0);
     }
+    print("read_history", "on", "operations/s", median(rates), 5e6);
 }
 
 /// States visited, and disks that were recovered because no equal one had been recovered before.
