@@ -34,6 +34,7 @@ void FileContents::write(std::uint32_t inode, std::uint64_t offset, Bytes data) 
     if (faults_.damage.any()) {
         faults_.damage.cached_anew(inode, offset, data.size());
     }
+    written_bytes_ += data.size();
     watcher_.written(node_, inode, offset, data);
     add_change(inode, false, offset, std::move(data));
     file.note(file.unsynced.back());

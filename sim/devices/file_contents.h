@@ -70,6 +70,8 @@ public:
     [[nodiscard]] std::uint64_t last_sequence() const { return sequence_; }
     /// The space that all files use, in bytes.
     [[nodiscard]] std::uint64_t allocated_bytes() const;
+    /// Of all writes so far.
+    [[nodiscard]] std::uint64_t written_bytes() const { return written_bytes_; }
     /// A copy in a recycled buffer, so that a write allocates nothing once the disk is warm.
     Bytes buffer_with(ByteSpan content);
 
@@ -82,6 +84,7 @@ private:
     DiskFaults& faults_;
     std::vector<DiskFile> files_;  // by inode
     std::uint64_t sequence_ = 0;   // of the last change
+    std::uint64_t written_bytes_ = 0;
     std::uint32_t open_files_ = 0;
     std::vector<Bytes> spare_;  // buffers of changes that became durable
 };

@@ -8,7 +8,6 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <cstdint>
 #include <memory>
 #include <span>
 #include <type_traits>
@@ -25,8 +24,10 @@ public:
     Spillable() = default;
     explicit Spillable(std::vector<T> items) : items_{std::move(items)} {}
 
-    [[nodiscard]] bool is_spilled() const { return items_.empty() && file_; }
-    [[nodiscard]] std::size_t size() const { return is_spilled() ? size_in_file_ : items_.size(); }
+    [[nodiscard]] bool is_spilled() const { return items_.empty() && extent_; }
+    [[nodiscard]] std::size_t size() const {
+        return is_spilled() ? extent_->size_bytes() / sizeof(T) : items_.size();
+    }
 
     /// Valid until the next edit() or spill().
     [[nodiscard]] const std::vector<T>& items() const {
@@ -37,7 +38,7 @@ public:
     }
     /// The same for changes, which make the copy in the file obsolete.
     [[nodiscard]] std::vector<T>& edit() {
-        if (file_) [[unlikely]] {
+        if (extent_) [[unlikely]] {
             leave_file();
         }
         return items_;
@@ -45,7 +46,7 @@ public:
     /// Copies a part, and loads nothing else. Requires first + into.size() <= size().
     void copy(std::size_t first, std::span<T> into) const {
         if (is_spilled()) {
-            file_->read(offset_ + first * sizeof(T), std::as_writable_bytes(into));
+            extent_->read(first * sizeof(T), std::as_writable_bytes(into));
         } else {
             std::copy_n(items_.data() + first, into.size(), into.data());
         }
@@ -53,24 +54,17 @@ public:
 
     /// Frees the memory of the items, unless the file cannot take them.
     void spill(SpillFile& file) const {
-        if (items_.empty()) {
-            return;
+        if (!extent_ && !items_.empty()) {
+            extent_ = file.store(std::as_bytes(std::span{items_}));
         }
-        if (!file_) {
-            auto const offset = file.append(std::as_bytes(std::span{items_}));
-            if (!offset) {
-                return;
-            }
-            file_ = file.shared_from_this();
-            offset_ = *offset;
-            size_in_file_ = items_.size();
+        if (extent_) {
+            items_ = std::vector<T>{};
         }
-        items_ = std::vector<T>{};
     }
 
 private:
     [[gnu::cold, gnu::noinline]] void load() const {
-        std::vector<T> loaded(size_in_file_);
+        std::vector<T> loaded(size());
         copy(0, loaded);
         items_.swap(loaded);
     }
@@ -78,13 +72,11 @@ private:
         if (is_spilled()) {
             load();
         }
-        file_.reset();
+        extent_.reset();
     }
 
     mutable std::vector<T> items_;
-    mutable std::shared_ptr<const SpillFile> file_;  // has the same items, at least one; or none
-    mutable std::uint64_t offset_ = 0;
-    mutable std::size_t size_in_file_ = 0;
+    mutable std::shared_ptr<const SpillFile::Extent> extent_;  // the same items; or none
 };
 
 }  // namespace brokersim

@@ -56,22 +56,19 @@ bool TemporaryFile::has_room_for(std::uint64_t size_bytes) {
     if (size_bytes <= checked_bytes_) {
         return true;
     }
-    checked_bytes_ = size_bytes + step_bytes;
+    std::uint64_t const more_bytes = size_bytes + step_bytes - checked_bytes_;
+    checked_bytes_ += more_bytes;
     rlimit limit{};
     struct statvfs disk{};
     return ::getrlimit(RLIMIT_FSIZE, &limit) == 0 && checked_bytes_ <= limit.rlim_cur &&
            ::fstatvfs(descriptor_, &disk) == 0 &&
-           disk.f_bavail * disk.f_frsize >= free_bytes_min + (checked_bytes_ - size_bytes_);
+           disk.f_bavail * disk.f_frsize >= free_bytes_min + more_bytes;
 }
 
-std::optional<std::uint64_t> TemporaryFile::append(broker::ByteSpan bytes) {
-    refuses_ = refuses_ || (descriptor_ < 0 && !create()) ||
-               !has_room_for(size_bytes_ + bytes.size()) ||
-               !transfer_all(::pwrite, descriptor_, bytes, size_bytes_);
-    if (refuses_) {
-        return std::nullopt;
-    }
-    return std::exchange(size_bytes_, size_bytes_ + bytes.size());
+bool TemporaryFile::write(std::uint64_t offset, broker::ByteSpan bytes) {
+    refuses_ = refuses_ || (descriptor_ < 0 && !create()) || !has_room_for(offset + bytes.size()) ||
+               !transfer_all(::pwrite, descriptor_, bytes, offset);
+    return !refuses_;
 }
 
 void TemporaryFile::read(std::uint64_t offset, std::span<std::byte> into) const {

@@ -8,9 +8,12 @@
 #include "sim/engine/spillable.h"
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <cstring>
+#include <functional>
 #include <memory>
+#include <span>
 #include <type_traits>
 #include <utility>
 #include <vector>
@@ -47,6 +50,17 @@ public:
         return position >= open_from_ ? open_[position - open_from_] : in_closed_block(position);
     }
     [[nodiscard]] const T& back() const { return open_[size_ - 1 - open_from_]; }
+
+    /// Calls `visit` with each entry in order, and loads no block that is spilled.
+    template <class Visit>
+    void for_each(Visit visit) const {
+        std::array<T, block_entries> entries;
+        for (const std::shared_ptr<const Block>& block : closed_) {
+            block->copy(0, entries);
+            std::ranges::for_each(entries, std::ref(visit));
+        }
+        std::ranges::for_each(std::span{open_}.first(size_ - open_from_), std::ref(visit));
+    }
 
     /// `entry` must not be one of this log.
     void push_back(const T& entry) {

@@ -6,22 +6,6 @@
 #include <algorithm>
 
 namespace brokersim {
-namespace {
-
-/// Records of a committed log at offsets from `start` to `end`, which is not included.
-std::uint64_t records_between(const InfoLog& committed, std::int64_t start, std::int64_t end) {
-    std::int64_t sum = 0;
-    std::int64_t base = committed.end_offset(LogIndex{});
-    for (LogIndex index{1}; index <= committed.last_index() && base < end; ++index) {
-        const EntryInfo& entry = *committed.at(index);
-        std::int64_t const shared = std::min(entry.end_offset, end) - std::max(base, start);
-        sum += entry.control ? 0 : std::max<std::int64_t>(shared, 0);
-        base = entry.end_offset;
-    }
-    return static_cast<std::uint64_t>(sum);
-}
-
-}  // namespace
 
 std::string imbalance(const Setting& setting, const RunChecks& checks, const ClientSet& clients) {
     if (!checks.enabled()) {
@@ -54,7 +38,7 @@ std::string imbalance(const Setting& setting, const RunChecks& checks, const Cli
             std::uint64_t const held =
                 setting.recorder.key(info.id.value()) != op.key
                     ? read
-                    : records_between(checks.logs().committed(info.id), drain.start, drain.hw);
+                    : checks.logs().committed(info.id).records_between(drain.start, drain.hw);
             if (held != read) {
                 return fmt::format("W4: {} has {} committed records in [{}, {}); {} were read",
                                    setting.topics.label(info.id), held, drain.start, drain.hw,

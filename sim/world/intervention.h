@@ -27,8 +27,8 @@ struct Branch {
 
 /// Where and when a run spills its old data, to save memory. It changes no result.
 struct Spilling {
-    std::shared_ptr<SpillFile> file;       // nullptr: all stays in memory
-    std::uint64_t events_min = 1U << 17U;  // before each spill; at least 1
+    std::shared_ptr<SpillFile> file;      // nullptr: all stays in memory
+    std::uint64_t bytes_min = 8U << 20U;  // written to the disks between two spills
 };
 
 struct Intervention {

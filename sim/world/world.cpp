@@ -11,13 +11,12 @@
 #include "sim/world/space_rule.h"
 #include "sim/world/usual_events.h"
 
-#include <algorithm>
-
 namespace brokersim {
 namespace {
 
 constexpr Duration look_every{25'000'000};                 // while settling and draining
 constexpr std::uint64_t livelock_check_every = 1U << 17U;  // events
+constexpr std::uint64_t spill_check_every = 32;            // events
 
 /// The disks that the cluster is formed with.
 std::vector<broker::DiskUuid> disks_of(const RunConfig& config) {
@@ -37,7 +36,6 @@ World::World(const RunConfig& config, const Checks& checks, Trace& trace,
       trace_{trace},
       branch_{intervention.branch},
       watch_{intervention.watch},
-      spilling_{intervention.spilling},
       scheduler_{config.seed},
       network_{config.seed,    config.brokers,        clients_of(config),
                config.latency, config.client_latency, scheduler_},
@@ -46,6 +44,7 @@ World::World(const RunConfig& config, const Checks& checks, Trace& trace,
       parts_{setting_, checks, *this},
       power_cuts_{setting_,         parts_.checks,          parts_.cluster,
                   parts_.processes, intervention.power_cut, intervention.disk_events},
+      spiller_{intervention.spilling, parts_.cluster.hosts(), parts_.checks},
       metrics_{(config.warm_up + config.virtual_time) /
                static_cast<std::int64_t>(MetricsSampler::samples_max)} {
     recorder_.history().config.retention = deletes_records(config_);
@@ -60,7 +59,6 @@ World::World(const RunConfig& config, const Checks& checks, Trace& trace,
 void World::run() {
     TripOnCheck const installed;
     begin();
-    std::uint64_t next_spill = spilling_.file ? spilling_.events_min : UINT64_MAX;
     while (phase_ != Phase::done) {
         if (watch_ != nullptr) {
             const Violations& violations = parts_.checks.violations();
@@ -77,10 +75,8 @@ void World::run() {
             finish();
             break;
         }
-        if (events >= next_spill) {
-            spill();
-            // A spill visits the data of the whole run, so the distances must grow.
-            next_spill = events + std::max(spilling_.events_min, events / 128);
+        if (events % spill_check_every == 0) {
+            spiller_.spill_if_due();
         }
         next_event();
         if (!parts_.processes.start_failure().empty() && phase_ != Phase::done) {
@@ -91,16 +87,6 @@ void World::run() {
         watch_->on_end();
     }
     trace_.finish();
-}
-
-void World::spill() {
-    SpillFile& file = *spilling_.file;
-    for (const Host& host : parts_.cluster.hosts()) {
-        host.disk->files().spill(file);
-    }
-    parts_.checks.truth().spill(file);
-    parts_.checks.logs().spill(file);
-    parts_.checks.raft().spill(file);
 }
 
 void World::begin() {

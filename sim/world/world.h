@@ -13,6 +13,7 @@
 #include "sim/world/parts.h"
 #include "sim/world/power_cuts.h"
 #include "sim/world/setting.h"
+#include "sim/world/spiller.h"
 
 #include <cstdint>
 #include <string>
@@ -41,7 +42,6 @@ public:
 private:
     void begin();
     void next_event();
-    void spill();
     void handle(const Work& work) override;
     void on_phase_event(const Work& work);
     void enter(Phase phase, std::string_view name);
@@ -65,13 +65,13 @@ private:
     Trace& trace_;
     Branch branch_;
     RunWatch* watch_;
-    Spilling spilling_;
     Scheduler scheduler_;
     VirtualNetwork network_;
     Recorder recorder_;
     Setting setting_;
     Parts parts_;
     PowerCuts power_cuts_;
+    Spiller spiller_;
     MetricsSampler metrics_;
     Time drain_deadline_;
     std::uint64_t fault_events_ = 0;

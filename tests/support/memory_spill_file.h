@@ -1,4 +1,4 @@
-// A spill file in memory, which counts its use and can be full.
+// A spill file in memory, which can be full.
 #pragma once
 
 #include "sim/engine/spill_file.h"
@@ -10,21 +10,23 @@ namespace brokersim::test {
 
 class MemorySpillFile final : public SpillFile {
 public:
-    std::optional<std::uint64_t> append(broker::ByteSpan more) override {
-        if (bytes.size() + more.size() > capacity_bytes) {
-            return std::nullopt;
+    broker::Bytes content;
+    std::size_t capacity_bytes = SIZE_MAX;
+    std::uint64_t writes = 0;
+
+private:
+    bool write(std::uint64_t offset, broker::ByteSpan bytes) override {
+        if (offset + bytes.size() > capacity_bytes) {
+            return false;
         }
-        broker::append(bytes, more);
-        return bytes.size() - more.size();
+        content.resize(std::max<std::size_t>(content.size(), offset + bytes.size()));
+        std::copy(bytes.begin(), bytes.end(), content.data() + offset);
+        ++writes;
+        return true;
     }
     void read(std::uint64_t offset, std::span<std::byte> into) const override {
-        std::ranges::copy(std::span{bytes}.subspan(offset, into.size()), into.begin());
-        ++reads;
+        std::copy_n(content.data() + offset, into.size(), into.data());
     }
-
-    broker::Bytes bytes;
-    std::size_t capacity_bytes = SIZE_MAX;
-    mutable std::uint64_t reads = 0;
 };
 
 }  // namespace brokersim::test

@@ -52,6 +52,17 @@ bool InfoLog::ends() const {
     return false;
 }
 
+std::uint64_t InfoLog::records_between(std::int64_t start, std::int64_t end) const {
+    std::int64_t sum = 0;
+    std::int64_t base = first_offset_;
+    entries_.for_each([&](const EntryInfo& entry) {
+        std::int64_t const shared = std::min(entry.end_offset, end) - std::max(base, start);
+        sum += entry.control ? 0 : std::max<std::int64_t>(shared, 0);
+        base = entry.end_offset;
+    });
+    return static_cast<std::uint64_t>(sum);
+}
+
 std::vector<Link> InfoLog::links_to(LogIndex last) const {
     std::vector<Link> links;
     links.reserve(std::min(last, last_index()).value());

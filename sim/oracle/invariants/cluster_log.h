@@ -64,6 +64,8 @@ public:
     [[nodiscard]] LogIndex index_of_batch(std::uint32_t batch_crc) const;
     /// Whether an entry deletes the partition; at the cost of the log.
     [[nodiscard]] bool ends() const;
+    /// The records at offsets from `start` to `end`, which is not included; at the cost of the log.
+    [[nodiscard]] std::uint64_t records_between(std::int64_t start, std::int64_t end) const;
     void push(const EntryInfo& info) { entries_.push_back(info); }
     /// Appends entry `index` of `other`, which follows the last one here.
     void push_from(const InfoLog& other, LogIndex index);

@@ -23,12 +23,12 @@ TEST_CASE("spillable: items return when they are read, and are written again onl
     CHECK(numbers.items() == std::vector{1, 2, 3});
     CHECK_FALSE(numbers.is_spilled());
     numbers.spill(*file);
-    CHECK(file->bytes.size() == 3 * sizeof(int));
+    CHECK(file->writes == 1);
 
     Spillable<int> const before = numbers;
     numbers.edit().pop_back();
     numbers.spill(*file);
-    CHECK(file->bytes.size() == 5 * sizeof(int));
+    CHECK(file->writes == 2);
     CHECK(numbers.items() == std::vector{1, 2});
     CHECK(before.items() == std::vector{1, 2, 3});
 }
@@ -40,6 +40,21 @@ TEST_CASE("spillable: items that were removed after a spill do not return", "[si
     numbers.edit().clear();
     numbers.spill(*file);
     CHECK(numbers.items().empty());
+}
+
+TEST_CASE("spillable: new versions take the room of obsolete ones", "[sim]") {
+    auto const file = std::make_shared<test::MemorySpillFile>();
+    std::vector<int> const others(1000, -1);
+    Spillable<int> const unchanged{others};
+    Spillable<int> growing{std::vector<int>(970)};
+    for (int version = 1; version <= 50; ++version) {
+        growing.edit().push_back(version);
+        growing.spill(*file);
+        unchanged.spill(*file);
+        REQUIRE(growing.items().back() == version);
+        REQUIRE(unchanged.items() == others);
+    }
+    CHECK(file->content.size() <= 2 * 1024 * sizeof(int));
 }
 
 TEST_CASE("spillable: items stay in memory if the file is full", "[sim]") {

@@ -1,4 +1,4 @@
-// TemporaryFile: it returns what was appended, leaves nothing behind, and refuses instead of
+// TemporaryFile: it returns what was stored, leaves nothing behind, and refuses instead of
 // failing.
 #include "sim/harness/temporary_file.h"
 
@@ -9,11 +9,11 @@
 
 namespace brokersim {
 
-TEST_CASE("temporary file: it returns what was appended, and has no name", "[sim]") {
+TEST_CASE("temporary file: it returns what was stored, and has no name", "[sim]") {
     std::string folder = std::filesystem::temp_directory_path() / "spill-XXXXXX";
     REQUIRE(::mkdtemp(folder.data()) != nullptr);
-    TemporaryFile file{folder};
-    std::optional<std::uint64_t> const first = file.append(broker::as_bytes("abcd"));
+    auto const file = std::make_shared<TemporaryFile>(folder);
+    auto const first = file->store(broker::as_bytes("abcd"));
     std::error_code is_not_empty;
     CHECK(std::filesystem::remove(folder, is_not_empty));
     if (!first && std::filesystem::space(std::filesystem::temp_directory_path()).available <
@@ -21,16 +21,19 @@ TEST_CASE("temporary file: it returns what was appended, and has no name", "[sim
         WARN("the disk is too full for a temporary file");
         return;
     }
-    REQUIRE(first == 0U);
-    REQUIRE(file.append(broker::as_bytes("efg")) == 4U);
+    REQUIRE(first);
+    auto const second = file->store(broker::as_bytes("efg"));
+    REQUIRE(second);
 
     std::string read(3, ' ');
-    file.read(3, std::as_writable_bytes(std::span{read}));
-    CHECK(read == "def");
+    first->read(1, std::as_writable_bytes(std::span{read}));
+    CHECK(read == "bcd");
+    second->read(0, std::as_writable_bytes(std::span{read}));
+    CHECK(read == "efg");
 }
 
 TEST_CASE("temporary file: it refuses bytes if its folder is missing", "[sim]") {
-    CHECK_FALSE(TemporaryFile{"/dev/null/missing"}.append(broker::as_bytes("a")));
+    CHECK_FALSE(std::make_shared<TemporaryFile>("/dev/null/missing")->store(broker::as_bytes("a")));
 }
 
 TEST_CASE("temporary file: it stays below the limit on file sizes, whose signal kills", "[sim]") {
@@ -38,7 +41,7 @@ TEST_CASE("temporary file: it stays below the limit on file sizes, whose signal 
     REQUIRE(::getrlimit(RLIMIT_FSIZE, &before) == 0);
     rlimit const low{0, before.rlim_max};
     REQUIRE(::setrlimit(RLIMIT_FSIZE, &low) == 0);
-    bool const took = TemporaryFile{}.append(broker::as_bytes("a")).has_value();
+    bool const took = TemporaryFile::make()->store(broker::as_bytes("a")) != nullptr;
     REQUIRE(::setrlimit(RLIMIT_FSIZE, &before) == 0);
     CHECK_FALSE(took);
 }

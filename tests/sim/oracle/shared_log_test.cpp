@@ -65,10 +65,13 @@ TEST_CASE("shared log: no change of a log shows in another one", "[sim]") {
             }
         }
         for (std::size_t i = 0; i < logs.size(); ++i) {
+            std::vector<std::uint64_t> visited;
+            logs.at(i).for_each([&](std::uint64_t entry) { visited.push_back(entry); });
+            REQUIRE(visited == models.at(i));
             REQUIRE(entries_of(logs.at(i)) == models.at(i));
         }
     }
-    CHECK(file->reads > 1000);
+    CHECK(file->read_bytes() > 100'000);
 }
 
 }  // namespace brokersim

@@ -9,7 +9,7 @@ namespace brokersim {
 
 TEST_CASE("spilling: it changes no run of a swarm", "[sim]") {
     Scenario const swarm = test::library_scenario("swarm/quick-swarm.json");
-    std::uint64_t reads = 0;
+    std::uint64_t read_bytes = 0;
     for (std::uint64_t seed = 1; seed <= 40; ++seed) {
         INFO("seed " << seed);
         std::string history;
@@ -25,9 +25,9 @@ TEST_CASE("spilling: it changes no run of a swarm", "[sim]") {
         CHECK(spilled.verdict == plain.verdict);
         CHECK(spilled.checks.sum() == plain.checks.sum());
         CHECK((spilled_history == history));
-        reads += file->reads;
+        read_bytes += file->read_bytes();
     }
-    CHECK(reads > 1000);
+    CHECK(read_bytes > 1'000'000);
 }
 
 }  // namespace brokersim

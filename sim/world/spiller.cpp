@@ -1,0 +1,32 @@
+// Memory grows with what brokers write to their disks, and with what returns from the file.
+#include "sim/world/spiller.h"
+
+#include <algorithm>
+
+namespace brokersim {
+
+void Spiller::spill_if_due() {
+    if (!spilling_.file) {
+        return;
+    }
+    SpillFile& file = *spilling_.file;
+    std::uint64_t written_bytes = 0;
+    for (const Host& host : hosts_) {
+        written_bytes += host.disk->files().contents().written_bytes();
+    }
+    // A spill visits the data of the whole run, so the distances must grow with it.
+    constexpr std::uint64_t parts = 128;
+    std::uint64_t const distance = std::max(spilling_.bytes_min, written_bytes / parts);
+    if (written_bytes + file.read_bytes() < moved_bytes_ + distance) {
+        return;
+    }
+    moved_bytes_ = written_bytes + file.read_bytes();
+    for (const Host& host : hosts_) {
+        host.disk->files().spill(file);
+    }
+    checks_.truth().spill(file);
+    checks_.logs().spill(file);
+    checks_.raft().spill(file);
+}
+
+}  // namespace brokersim

@@ -1,0 +1,29 @@
+// Spiller: decides when a run moves its old data to the spill file, and moves it.
+#pragma once
+
+#include "sim/world/host.h"
+#include "sim/world/intervention.h"
+#include "sim/world/run_checks.h"
+
+#include <cstdint>
+#include <utility>
+
+namespace brokersim {
+
+class Spiller {
+public:
+    Spiller(Spilling spilling, const Hosts& hosts, const RunChecks& checks)
+        : spilling_{std::move(spilling)}, hosts_{hosts}, checks_{checks} {}
+
+    /// Only between two events: a spill ends all references to the data.
+    void spill_if_due();
+
+private:
+    Spilling spilling_;
+    const Hosts& hosts_;
+    const RunChecks& checks_;
+    std::uint64_t moved_bytes_ =
+        0;  // written to the disks or read from the file, at the last spill
+};
+
+}  // namespace brokersim
