@@ -1,4 +1,4 @@
-// Events by time and by request.
+// Events by time, by request and by message.
 #include "sim/world/usual_events.h"
 
 #include <fmt/core.h>
@@ -7,7 +7,7 @@
 
 namespace brokersim {
 
-std::uint64_t usual_events(const Setting& setting) {
+std::uint64_t usual_events(const Setting& setting, std::uint64_t messages) {
     constexpr std::int64_t room = 8;
     const RunConfig& config = setting.config;
     std::int64_t const heartbeat =
@@ -19,17 +19,19 @@ std::uint64_t usual_events(const Setting& setting) {
     // A request is sent, answered and timed; its batch is sent, written, synced and confirmed on
     // each replica.
     std::int64_t const per_request = 3 + brokers * 6;
-    return static_cast<std::uint64_t>((beats * partitions * brokers * 3 + requests * per_request) *
+    // A message is handed over, and may expire. One request may carry thousands, or none be sent.
+    constexpr std::uint64_t per_message = 2;
+    return messages * per_message +
+           static_cast<std::uint64_t>((beats * partitions * brokers * 3 + requests * per_request) *
                                       room);
 }
 
-bool is_livelocked(const Setting& setting, std::uint64_t events) {
+bool is_livelocked(std::uint64_t events, std::uint64_t usual) {
     constexpr std::uint64_t margin = 4;  // a burst early in a run is no livelock
-    return events > margin * usual_events(setting);
+    return events > margin * usual;
 }
 
-void check_events(const Setting& setting, std::uint64_t events, Violations& violations) {
-    std::uint64_t const usual = usual_events(setting);
+void check_events(std::uint64_t events, std::uint64_t usual, Violations& violations) {
     violations.checked(Rule::l5);
     if (events > usual) {
         violations.add("L5.work", 0, [&] {

@@ -1,5 +1,5 @@
-// How many events time and requests explain: a run that meets its limit of events with more is
-// called a livelock (L5), any other one was only cut off.
+// How many events time, requests and messages explain: a run that meets its limit of events with
+// more is called a livelock (L5), any other one was only cut off.
 #pragma once
 
 #include "sim/oracle/invariants/violation.h"
@@ -10,13 +10,14 @@
 namespace brokersim {
 
 /// A bound with much room: what time alone explains (heartbeats, timers, clients that look for
-/// leaders), and what each request can cause on every replica.
-[[nodiscard]] std::uint64_t usual_events(const Setting& setting);
+/// leaders), what each request can cause on every replica, and what each message causes at its
+/// producer. messages: that were due so far.
+[[nodiscard]] std::uint64_t usual_events(const Setting& setting, std::uint64_t messages);
 
 /// Whether the run has had so many more events than that, that it need not go on to its limit.
-[[nodiscard]] bool is_livelocked(const Setting& setting, std::uint64_t events);
+[[nodiscard]] bool is_livelocked(std::uint64_t events, std::uint64_t usual);
 
 /// L5: work without progress. The run is over, and its brokers and clients had this many events.
-void check_events(const Setting& setting, std::uint64_t events, Violations& violations);
+void check_events(std::uint64_t events, std::uint64_t usual, Violations& violations);
 
 }  // namespace brokersim

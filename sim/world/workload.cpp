@@ -96,6 +96,7 @@ std::uint64_t Workload::left_over() const {
 }
 
 void Workload::produce_next(std::uint32_t step) {
+    ++turns_;
     Step& state = steps_[step];
     const StepConfig& config = setting_.config.steps[step];
     std::uint32_t const producers = senders_.senders();

@@ -36,6 +36,8 @@ public:
     /// hand to a producer. A step that waits for an event asks for none until that event happens.
     [[nodiscard]] std::uint64_t asked() const { return next_message_ + left_over(); }
     [[nodiscard]] std::uint64_t left_over() const;
+    /// How often a message was due, also while there was no topic for it.
+    [[nodiscard]] std::uint64_t turns() const { return turns_; }
 
     // What a phase event of the scheduler asks for (Work::target).
     static constexpr std::uint32_t step_begins = 1;
@@ -59,7 +61,8 @@ private:
     FaultEngine& faults_;
     Announcements& announcements_;
     std::vector<Step> steps_;
-    Time began_;                      // the run phase
+    Time began_;  // the run phase
+    std::uint64_t turns_ = 0;
     std::uint32_t next_message_ = 0;  // round robin over producers and partitions
 };
 

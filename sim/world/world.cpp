@@ -69,8 +69,10 @@ void World::run() {
         }
         std::uint64_t const events = scheduler_.events();
         if (scheduler_.empty() || events >= config_.max_events || ended_by_watch_ ||
-            (events % livelock_check_every == 0 && is_livelocked(setting_, cluster_events()))) {
-            cut_off_ = !scheduler_.empty() && cluster_events() <= usual_events(setting_);
+            (events % livelock_check_every == 0 &&
+             is_livelocked(cluster_events(), usual_events(setting_, parts_.workload.turns())))) {
+            cut_off_ = !scheduler_.empty() &&
+                       cluster_events() <= usual_events(setting_, parts_.workload.turns());
             hung_ = !cut_off_;
             finish();
             break;
@@ -335,7 +337,8 @@ void World::finish() {
         parts_.checks.on_end(scheduler_.now(), node, replica);
     });
     parts_.checks.check_work(scheduler_.now(), config_, lives_of(parts_.cluster.hosts()));
-    check_events(setting_, cluster_events(), parts_.checks.violations());
+    check_events(cluster_events(), usual_events(setting_, parts_.workload.turns()),
+                 parts_.checks.violations());
     // The committed logs themselves, so that a difference that no event showed cannot hide.
     for (const broker::PartitionInfo& info : topics_.partitions()) {
         const InfoLog& committed = parts_.checks.logs().committed(info.id);
