@@ -318,7 +318,11 @@ std::string run_picture(const Timeline& timeline, const PictureFocus& focus,
     for (Omitted const next :
          {Omitted::nothing, Omitted::heartbeats, Omitted::other_messages, Omitted::far_away}) {
         omitted = next;
-        data = inside_script(PictureData{timeline, focus, omitted}.json());
+        data = PictureData{timeline, focus, omitted}.json();
+        if (data.size() > picture_bytes_max && omitted != Omitted::far_away) {
+            continue;  // escaping takes long, and would only add to it
+        }
+        data = inside_script(data);
         if (data.size() <= picture_bytes_max) {
             break;
         }
