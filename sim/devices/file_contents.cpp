@@ -19,6 +19,7 @@ std::vector<FileChange>::iterator end_of_covered(DiskFile& file, std::uint64_t u
 std::uint32_t FileContents::add(std::string_view name, DiskFile file) {
     auto const inode = static_cast<std::uint32_t>(files_.size());
     file.in_use = true;
+    allocated_bytes_ += file.allocated;
     files_.push_back(std::move(file));
     watcher_.file_created(node_, inode, name);
     return inode;
@@ -30,7 +31,7 @@ void FileContents::add_change(std::uint32_t inode, bool resizes, std::uint64_t o
 
 void FileContents::write(std::uint32_t inode, std::uint64_t offset, Bytes data) {
     DiskFile& file = files_[inode];
-    file.allocated = std::max(file.allocated, offset + data.size());
+    set_allocated(file, std::max(file.allocated, offset + data.size()));
     if (faults_.damage.any()) {
         faults_.damage.cached_anew(inode, offset, data.size());
     }
@@ -46,7 +47,7 @@ void FileContents::resize(std::uint32_t inode, std::uint64_t size) {
         return;  // it was removed meanwhile
     }
     if (size < file.size) {
-        file.allocated = std::min(file.allocated, size);
+        set_allocated(file, std::min(file.allocated, size));
         file.reserved = std::min(file.reserved, size);
     }
     add_change(inode, true, size, Bytes{});
@@ -55,7 +56,7 @@ void FileContents::resize(std::uint32_t inode, std::uint64_t size) {
 
 void FileContents::allocate(std::uint32_t inode, std::uint64_t size) {
     DiskFile& file = files_[inode];
-    file.allocated = std::max(file.allocated, size);
+    set_allocated(file, std::max(file.allocated, size));
     file.reserved = std::max(file.reserved, size);
     if (file.size < size) {
         resize(inode, size);
@@ -145,7 +146,8 @@ void FileContents::report_held(std::uint32_t inode, std::uint64_t offset, std::u
 void FileContents::remove(std::uint32_t inode) {
     DiskFile gone;
     gone.handles = files_[inode].handles;
-    gone.allocated = gone.handles > 0 ? files_[inode].allocated : 0;
+    set_allocated(files_[inode], gone.handles > 0 ? files_[inode].allocated : 0);
+    gone.allocated = files_[inode].allocated;
     files_[inode] = std::move(gone);
     faults_.damage.forget(inode);
 }
@@ -167,7 +169,7 @@ void FileContents::close(std::uint32_t inode) {
     --file.handles;
     --open_files_;
     if (file.handles == 0 && !file.in_use) {
-        file.allocated = 0;
+        set_allocated(file, 0);
     }
 }
 
@@ -185,15 +187,7 @@ void FileContents::read_from_media(std::uint32_t inode) {
     file.drop_cached();
     // Space that was reserved stays so, as far as the file reaches.
     file.reserved = std::min(file.reserved, file.durable.size);
-    file.allocated = std::max<std::uint64_t>(file.durable.written.size(), file.reserved);
-}
-
-std::uint64_t FileContents::allocated_bytes() const {
-    std::uint64_t bytes = 0;
-    for (const DiskFile& file : files_) {
-        bytes += file.allocated;
-    }
-    return bytes;
+    set_allocated(file, std::max<std::uint64_t>(file.durable.written.size(), file.reserved));
 }
 
 Bytes FileContents::buffer_with(ByteSpan content) {

@@ -69,7 +69,7 @@ public:
     std::uint64_t next_sequence() { return ++sequence_; }
     [[nodiscard]] std::uint64_t last_sequence() const { return sequence_; }
     /// The space that all files use, in bytes.
-    [[nodiscard]] std::uint64_t allocated_bytes() const;
+    [[nodiscard]] std::uint64_t allocated_bytes() const { return allocated_bytes_; }
     /// Of all writes so far.
     [[nodiscard]] std::uint64_t written_bytes() const { return written_bytes_; }
     /// A copy in a recycled buffer, so that a write allocates nothing once the disk is warm.
@@ -78,12 +78,17 @@ public:
 private:
     /// A sync reports that the change is durable. It lies if the faults say so.
     void on_synced_write(std::uint32_t inode, const FileChange& change);
+    void set_allocated(DiskFile& file, std::uint64_t bytes) {
+        allocated_bytes_ = allocated_bytes_ - file.allocated + bytes;
+        file.allocated = bytes;
+    }
 
     std::uint32_t node_;
     DiskWatcher& watcher_;
     DiskFaults& faults_;
-    std::vector<DiskFile> files_;  // by inode
-    std::uint64_t sequence_ = 0;   // of the last change
+    std::vector<DiskFile> files_;        // by inode
+    std::uint64_t sequence_ = 0;         // of the last change
+    std::uint64_t allocated_bytes_ = 0;  // Invariant: the sum over all files.
     std::uint64_t written_bytes_ = 0;
     std::uint32_t open_files_ = 0;
     std::vector<Bytes> spare_;  // buffers of changes that became durable

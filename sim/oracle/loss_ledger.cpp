@@ -25,7 +25,8 @@ std::optional<LossReason> LossLedger::reason(const broker::Member& voter, Partit
     if (auto const excuse = of.excuses.find({index, chain}); excuse != of.excuses.end()) {
         return excuse->second.reason;
     }
-    if (of.within_budget.contains({voter.disk, index, chain})) {
+    auto const lost = of.within_budget.find(voter.disk);
+    if (lost != of.within_budget.end() && lost->second.contains(index, chain)) {
         return LossReason::within_budget;
     }
     return std::nullopt;
@@ -98,15 +99,16 @@ void LossLedger::reverted(std::uint32_t node, PartitionId partition, const Folde
     const FoldedLog& left = truth_.written_log(node, partition);
     Replica& of = replica(node, partition);
     std::optional<LossReason> const reason = nodes_[node - 1].losing;
-    // Chains are cumulative: behind the last entry that is left all are lost.
-    for (LogIndex i = before.last_index(); i > LogIndex{} && !left.holds(i, before.at(i)->chain);
-         i = i.previous()) {
-        if (reason) {
-            of.excuses.insert_or_assign({i, before.at(i)->chain}, Excuse{*reason, any_term});
-            ++of.lost_last;
-        } else {
-            of.within_budget.emplace(truth_.disk_of(node), i, before.at(i)->chain);
+    LogIndex const first = before.last_shared_with(left).next();
+    if (!reason) {
+        if (first <= before.last_index()) {
+            of.within_budget[truth_.disk_of(node)].add_suffix(before, first);
         }
+        return;
+    }
+    for (LogIndex i = first; i <= before.last_index(); ++i) {
+        of.excuses.insert_or_assign({i, before.at(i)->chain}, Excuse{*reason, any_term});
+        ++of.lost_last;
     }
 }
 
@@ -114,8 +116,7 @@ void LossLedger::gave_up(std::uint32_t node, PartitionId partition, const Folded
                          bool under_repair) {
     const FoldedLog& left = truth_.written_log(node, partition);
     Replica& of = replica(node, partition);
-    for (LogIndex i = before.last_index(); i > LogIndex{} && !left.holds(i, before.at(i)->chain);
-         i = i.previous()) {
+    for (LogIndex i = before.last_shared_with(left).next(); i <= before.last_index(); ++i) {
         EntryKey const entry{i, before.at(i)->chain};
         if (under_repair) {
             of.under_repair.insert(entry);
@@ -144,7 +145,7 @@ void LossLedger::state_stored(std::uint32_t node, PartitionId partition) {
 void LossLedger::replacing(std::uint32_t node) {
     for (Replica& of : nodes_[node - 1].replicas) {
         for (const auto& [index, chain] : of.under_repair) {
-            of.within_budget.emplace(truth_.disk_of(node), index, chain);
+            of.within_budget[truth_.disk_of(node)].add(index, chain);
         }
         of.under_repair.clear();
     }

@@ -37,13 +37,13 @@
 #include "broker_core/base/time.h"
 #include "broker_core/base/tuning.h"
 #include "sim/oracle/disk_truth.h"
+#include "sim/oracle/lost_entries.h"
 
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
-#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -168,7 +168,7 @@ public:
 private:
     struct Replica {
         Excuses excuses;  // of the reasons that excuse leaders
-        std::set<std::tuple<broker::DiskUuid, LogIndex, std::uint64_t>> within_budget;
+        std::map<broker::DiskUuid, LostEntries> within_budget;
         std::set<EntryKey> under_repair;
         std::uint64_t lost_last = 0;
 

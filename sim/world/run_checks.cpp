@@ -49,7 +49,7 @@ RunChecks::RunChecks(const RunConfig& config, const broker::Topics& topics,
       enabled_{checks.invariants},
       truth_{config.brokers, static_cast<std::uint32_t>(topics.partitions().size()),
              [this](PartitionId partition, broker::LogIndex last) {
-                 return logs_.committed(partition).links_to(last);
+                 return logs_.committed_links(partition, last);
              },
              config.tuning.wal.durability},
       losses_{config.brokers, static_cast<std::uint32_t>(topics.partitions().size()),

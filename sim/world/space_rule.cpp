@@ -10,8 +10,6 @@
 
 namespace brokersim {
 
-using broker::LogIndex;
-
 namespace {
 
 /// Of each partition: the segment in use, the next one, and one that is about to be removed.
@@ -28,34 +26,37 @@ std::vector<const DiskFile*> segments_of(const DiskFiles& files) {
     return segments;
 }
 
-/// The segments of the partition that the snapshot at the start of the log replaces as a whole: a
+/// By partition: the segments that the snapshot at the start of the log replaces as a whole. A
 /// later one begins within the snapshot, or directly behind it.
-std::uint64_t replaced_segments(const DiskFiles& files, const broker::Replica& replica) {
-    LogIndex const needed = replica.raft().log().first_index();
-    std::uint64_t replaced = 0;
-    std::uint64_t before = 0;
+std::vector<std::uint64_t> replaced_segments(const Host& host, std::size_t partitions) {
+    const DiskFiles& files = host.disk->files();
+    std::vector<std::uint64_t> replaced(partitions);
+    std::vector<std::uint64_t> before(partitions);
     for (const auto& [name, inode] : files.names()) {  // ascending by segment
         std::optional<broker::wal::ParsedName> const parsed = broker::wal::parse_name(name);
         if (!parsed || parsed->kind != broker::wal::ParsedName::Kind::segment ||
-            parsed->partition != replica.partition()) {
+            parsed->partition.value() >= partitions) {
             continue;
         }
+        const broker::Replica* const replica = host.serving(parsed->partition);
         const DiskFile& file = files.contents().at(inode);
         std::optional<broker::wal::SegmentHeader> const header = broker::wal::decode_segment_header(
             file.read(0, std::min<std::uint64_t>(file.size, broker::wal::segment_header_bytes)));
-        if (header && header->first_index <= needed) {
-            replaced = before;
+        std::uint32_t const number = parsed->partition.value();
+        if (replica != nullptr && header &&
+            header->first_index <= replica->raft().log().first_index()) {
+            replaced[number] = before[number];
         }
-        ++before;
+        ++before[number];
     }
     return replaced;
 }
 
 void check_replaced(const Host& host, const broker::Topics& topics, Violations& violations) {
+    std::vector<std::uint64_t> const by_partition =
+        replaced_segments(host, topics.partitions().size());
     for (const broker::PartitionInfo& info : topics.partitions()) {
-        const broker::Replica* const replica = host.serving(info.id);
-        std::uint64_t const replaced =
-            replica == nullptr ? 0 : replaced_segments(host.disk->files(), *replica);
+        std::uint64_t const replaced = by_partition[info.id.value()];
         violations.checked(Rule::l8);
         if (replaced > segments_in_reserve) {
             violations.add("L8.replaced", host.number, [&] {

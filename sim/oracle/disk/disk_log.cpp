@@ -10,13 +10,10 @@ namespace brokersim {
 namespace wal = broker::wal;
 
 Segment& DiskLog::insert(Segment fresh) {
-    auto const at = std::lower_bound(
-        files_.segments.begin(), files_.segments.end(), fresh.header.segment,
-        [](const Segment& candidate, SegmentId id) { return candidate.header.segment < id; });
-    auto const place = static_cast<std::size_t>(at - files_.segments.begin());
-    if (at != files_.segments.end() && at->header.segment == fresh.header.segment) {
-        // The id of a file that is gone, by a power loss or because a base replaced its log.
-        *at = std::move(fresh);
+    // The id of a file that is gone, by a power loss or because a base replaced its log.
+    bool const replaces = files_.segment_with(fresh.header.segment) != nullptr;
+    std::size_t const place = files_.insert(std::move(fresh));
+    if (replaces) {
         for (bool const durably : {false, true}) {
             Fold& fold = durably ? durable_ : written_;
             if (fold.segment == place && fold.frames > 0) {
@@ -24,7 +21,6 @@ Segment& DiskLog::insert(Segment fresh) {
             }
         }
     } else {
-        files_.segments.insert(at, std::move(fresh));
         for (Fold* const fold : {&written_, &durable_}) {
             bool const moved =
                 fold->segment > place || (fold->segment == place && fold->frames > 0);
@@ -40,13 +36,11 @@ Folds DiskLog::link(Segment& segment, bool durably) {
     // gone. After a rotation there are none, and the folds only continue. A chain that begins anew
     // may have ids below those of files that are gone.
     auto const place = static_cast<std::size_t>(&segment - files_.segments.data());
-    bool cuts = place < written_.segment || place < durable_.segment;
-    for (const Segment& other : files_.segments) {
-        cuts =
-            cuts || (other.header.segment == segment.header.previous && !other.frames().empty() &&
-                     other.frames().back().end > segment.header.previous_length);
-    }
-    bool const replaces = files_.pass_over(durably);
+    const Segment* const previous = files_.segment_with(segment.header.previous);
+    bool const cuts = place < written_.segment || place < durable_.segment ||
+                      (previous != nullptr && !previous->frames().empty() &&
+                       previous->frames().back().end > segment.header.previous_length);
+    bool const replaces = files_.pass_over_after_link(segment, durably);
     return {.written = cuts || (replaces && !durably), .durable = cuts || (replaces && durably)};
 }
 
@@ -72,6 +66,7 @@ void DiskLog::unlink_segment(SegmentId id, bool durably) {
         files_.note_removal(*at);
     }
     (durably ? at->linked_durably : at->linked) = false;
+    files_.forget_chain_ends();
     auto const place = static_cast<std::size_t>(at - segments.begin());
     // What a base makes superfluous may go: the fold has it already.
     bool const has_base = files_.newest_base(durably) != nullptr;
@@ -92,13 +87,12 @@ void DiskLog::unlink_segment(SegmentId id, bool durably) {
 
 bool DiskLog::unlink_base(LogIndex index, bool durably) {
     const BaseFile* const newest = files_.newest_base(durably);
-    for (BaseFile& base : files_.bases) {
-        if (base.index == index) {
-            (durably ? base.linked_durably : base.linked) = false;
-            return &base == newest;  // the log goes on without it
-        }
+    auto const base = std::ranges::lower_bound(files_.bases, index, {}, &BaseFile::index);
+    if (base == files_.bases.end() || base->index != index) {
+        return false;
     }
-    return false;
+    (durably ? base->linked_durably : base->linked) = false;
+    return &*base == newest;  // the log goes on without it
 }
 
 void DiskLog::revert(Segment& segment, ByteSpan content) {
@@ -110,6 +104,7 @@ void DiskLog::lose_power() {
     for (Segment& segment : files_.segments) {
         segment.lose_power();
     }
+    files_.forget_chain_ends();
     files_.bases.clear();
     files_.newest_base_begun = LogIndex{};
     files_.early_removals.clear();
@@ -147,7 +142,9 @@ void DiskLog::spill(SpillFile& file) const {
 
 void DiskLog::begin_with_base(Fold& fold, LogIndex base, std::size_t segment) const {
     fold.restart_at(segment);
-    fold.log.begin_with(*committed_ ? (*committed_)(partition_, base) : std::vector<Link>{});
+    if (*committed_ && base != LogIndex{}) {
+        fold.log = (*committed_)(partition_, base);
+    }
 }
 
 bool DiskLog::meets(const BaseFile& base, const Fold& fold, bool durably) const {

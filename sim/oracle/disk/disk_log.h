@@ -10,7 +10,6 @@
 
 #include <cstdint>
 #include <functional>
-#include <vector>
 
 namespace brokersim {
 
@@ -18,7 +17,7 @@ using broker::PartitionId;
 
 /// The committed log of a partition up to an index, fewer entries if fewer are committed: what a
 /// base stands for.
-using CommittedLinks = std::function<std::vector<Link>(PartitionId, LogIndex)>;
+using CommittedLinks = std::function<FoldedLog(PartitionId, LogIndex)>;
 
 struct Folds {
     bool written = true;

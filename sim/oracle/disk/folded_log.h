@@ -9,8 +9,8 @@
 #include "broker_core/base/ids.h"
 #include "sim/oracle/shared_log.h"
 
+#include <algorithm>
 #include <cstdint>
-#include <vector>
 
 namespace brokersim {
 
@@ -53,35 +53,30 @@ public:
         const Link* const link = at(index);
         return link != nullptr && link->chain == chain;
     }
-    void append(Term term, bool control, std::uint64_t payload_hash) {
-        std::uint64_t const previous = links_.empty() ? 0 : last_chain_;
-        last_chain_ = chain_next(previous, last_index().next(), term, control, payload_hash);
-        links_.push_back(Link{term, last_chain_});
+    /// The last entry that both logs hold; 0: none.
+    [[nodiscard]] LogIndex last_shared_with(const FoldedLog& other) const {
+        LogIndex shared;
+        LogIndex different = std::min(last_index(), other.last_index()).next();
+        while (shared.next() < different) {
+            LogIndex const middle{(shared.value() + different.value()) / 2};
+            (other.holds(middle, at(middle)->chain) ? shared : different) = middle;
+        }
+        return shared;
     }
+    void append(Term term, bool control, std::uint64_t payload_hash) {
+        std::uint64_t const previous = links_.empty() ? 0 : links_.back().chain;
+        append(Link{term, chain_next(previous, last_index().next(), term, control, payload_hash)});
+    }
+    /// An entry whose chain is known.
+    void append(Link link) { links_.push_back(link); }
     void truncate(LogIndex first) {
         links_.truncate(first.value() - 1);  // index 0 wraps around
-        note_last_chain();
     }
     void clear() { links_.truncate(0); }
-    /// A log that is known to begin with these entries.
-    void begin_with(const std::vector<Link>& links) {
-        clear();
-        for (const Link& link : links) {
-            links_.push_back(link);
-        }
-        note_last_chain();
-    }
     void spill(SpillFile& file) const { links_.spill(file); }
 
 private:
-    void note_last_chain() {
-        if (!links_.empty()) {
-            last_chain_ = links_.back().chain;
-        }
-    }
-
     SharedLog<Link> links_;
-    std::uint64_t last_chain_ = 0;  // of links_.back(), if there is one
 };
 
 }  // namespace brokersim

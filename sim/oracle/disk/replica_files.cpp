@@ -4,10 +4,20 @@
 #include "broker_core/wal/base_layout.h"
 
 #include <algorithm>
+#include <iterator>
 
 namespace brokersim {
 
 namespace wal = broker::wal;
+
+namespace {
+
+auto first_not_before(std::vector<Segment>& segments, SegmentId id) {
+    return std::ranges::lower_bound(segments, id, {},
+                                    [](const Segment& segment) { return segment.header.segment; });
+}
+
+}  // namespace
 
 std::optional<BaseFile> BaseFile::parse(ByteSpan data) {
     if (data.size() < wal::base_term_at + sizeof(std::uint64_t)) {
@@ -20,23 +30,43 @@ std::optional<BaseFile> BaseFile::parse(ByteSpan data) {
     return base;
 }
 
+std::size_t ReplicaFiles::insert(Segment fresh) {
+    ids_by_inode_.emplace(fresh.inode, fresh.header.segment);
+    auto at = first_not_before(segments, fresh.header.segment);
+    if (at != segments.end() && at->header.segment == fresh.header.segment) {
+        *at = std::move(fresh);
+        forget_chain_ends();
+    } else {
+        at = segments.insert(at, std::move(fresh));
+    }
+    return static_cast<std::size_t>(at - segments.begin());
+}
+
+Segment* ReplicaFiles::segment_with(SegmentId id) {
+    auto const at = first_not_before(segments, id);
+    return at != segments.end() && at->header.segment == id ? &*at : nullptr;
+}
+
 Segment* ReplicaFiles::segment_of(std::uint32_t inode) {
     // The file being written is nearly always the last one.
-    for (auto it = segments.rbegin(); it != segments.rend(); ++it) {
-        if (it->inode == inode) {
-            return &*it;
+    if (!segments.empty() && segments.back().inode == inode) {
+        return &segments.back();
+    }
+    for (auto known =
+             std::make_reverse_iterator(ids_by_inode_.lower_bound({inode + 1, SegmentId{}}));
+         known != ids_by_inode_.rend() && known->first == inode; ++known) {
+        Segment* const segment = segment_with(known->second);
+        if (segment != nullptr && segment->inode == inode) {
+            return segment;
         }
     }
     return nullptr;
 }
 
 BaseFile* ReplicaFiles::base_of(std::uint32_t inode) {
-    for (BaseFile& base : bases) {
-        if (base.inode == inode) {
-            return &base;
-        }
-    }
-    return nullptr;
+    auto const base = std::find_if(bases.rbegin(), bases.rend(),
+                                   [=](const BaseFile& each) { return each.inode == inode; });
+    return base == bases.rend() ? nullptr : &*base;
 }
 
 void ReplicaFiles::write_base(std::uint32_t inode, ByteSpan data) {
@@ -137,17 +167,35 @@ void ReplicaFiles::note_removal(const Segment& segment) {
 bool ReplicaFiles::pass_over(bool durably) {
     bool changed = false;
     std::optional<SegmentId> wanted;  // by the chain so far; the newest segment begins it
+    std::optional<SegmentId> newest;
+    bool awaits_header = false;  // a sync, not a link, will add that segment
     for (auto segment = segments.rbegin(); segment != segments.rend(); ++segment) {
         bool& passed = durably ? segment->passed_over_durably : segment->passed_over;
-        if (durably ? !segment->linked_durably || !segment->header_durable : !segment->linked) {
+        if (!(durably ? segment->linked_durably : segment->linked)) {
             continue;
         }
+        if (durably && !segment->header_durable) {
+            awaits_header = true;
+            continue;
+        }
+        newest = newest.value_or(segment->header.segment);
         bool const in_chain = !wanted || *wanted == segment->header.segment;
         wanted = in_chain ? segment->header.previous : wanted;
         changed = changed || passed == in_chain;
         passed = !in_chain;
     }
+    chain_ends_[durably ? 1 : 0] = awaits_header ? std::nullopt : newest;
     return changed;
+}
+
+bool ReplicaFiles::pass_over_after_link(const Segment& segment, bool durably) {
+    std::optional<SegmentId>& end = chain_ends_[durably ? 1 : 0];
+    if (end == segment.header.previous && *end < segment.header.segment &&
+        segment.usable(durably)) {
+        end = segment.header.segment;
+        return false;
+    }
+    return pass_over(durably);
 }
 
 }  // namespace brokersim

@@ -7,9 +7,12 @@
 #include "broker_core/wal/hard_state.h"
 #include "sim/oracle/disk/segment.h"
 
+#include <array>
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <set>
+#include <utility>
 #include <vector>
 
 namespace brokersim {
@@ -51,6 +54,10 @@ struct ReplicaFiles {
     LogIndex newest_base_begun;     // its file was created
     std::vector<EarlyRemoval> early_removals;  // for post-mortems; recoveries make legal ones
 
+    /// Adds a segment in its place by id, instead of a former one with that id. Returns the place.
+    std::size_t insert(Segment fresh);
+    /// nullptr: there is none with this id.
+    [[nodiscard]] Segment* segment_with(SegmentId id);
     /// nullptr: the inode is no segment, or no base, of this log.
     [[nodiscard]] Segment* segment_of(std::uint32_t inode);
     [[nodiscard]] BaseFile* base_of(std::uint32_t inode);
@@ -68,6 +75,16 @@ struct ReplicaFiles {
     void note_removal(const Segment& segment);
     /// Marks the segments that are no part of the log. Returns whether a mark changed.
     bool pass_over(bool durably);
+    /// The same after this segment got its name, in constant time if it only extends the chain.
+    bool pass_over_after_link(const Segment& segment, bool durably);
+    /// Call when a segment loses its name.
+    void forget_chain_ends() { chain_ends_ = {}; }
+
+private:
+    /// Each file with every segment that it has been.
+    std::set<std::pair<std::uint32_t, SegmentId>> ids_by_inode_;
+    /// By `durably`: the newest segment of the chain, while only links can change the marks.
+    std::array<std::optional<SegmentId>, 2> chain_ends_;
 };
 
 }  // namespace brokersim

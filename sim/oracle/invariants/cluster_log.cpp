@@ -63,15 +63,6 @@ std::uint64_t InfoLog::records_between(std::int64_t start, std::int64_t end) con
     return static_cast<std::uint64_t>(sum);
 }
 
-std::vector<Link> InfoLog::links_to(LogIndex last) const {
-    std::vector<Link> links;
-    links.reserve(std::min(last, last_index()).value());
-    for (LogIndex index{1}; index <= std::min(last, last_index()); ++index) {
-        links.push_back(Link{at(index)->term, at(index)->chain});
-    }
-    return links;
-}
-
 void InfoLog::push_entry(const broker::raft::Entry& entry, const Link* on_disk) {
     std::uint64_t const payload_hash = entry.shed_bytes == 0 ? content_hash(entry.payload) : 0;
     // Offsets, clock and the start of the records continue from the entry before.
@@ -139,6 +130,7 @@ ClusterLog::ClusterLog(const broker::Topics& topics)
     : partitions_{static_cast<std::uint32_t>(topics.partitions().size())} {
     for (const broker::PartitionInfo& partition : topics.partitions()) {
         committed_.emplace_back(topics.topic_of(partition.id).first_offset.value());
+        links_.push_back(FoldedLog::original());
     }
     for (std::uint32_t node = 0; node < topics.brokers(); ++node) {
         memory_.insert(memory_.end(), committed_.begin(), committed_.end());
@@ -162,7 +154,22 @@ bool ClusterLog::was_cut(std::uint32_t node, PartitionId partition, std::int64_t
     return cut_[(node - 1) * partitions_ + partition.value()].contains({offset, batch_crc});
 }
 
+FoldedLog ClusterLog::committed_links(PartitionId partition, LogIndex last) {
+    const InfoLog& log = committed(partition);
+    FoldedLog& links = links_[partition.value()];
+    while (links.last_index() < std::min(last, log.last_index())) {
+        const EntryInfo& entry = *log.at(links.last_index().next());
+        links.append(Link{entry.term, entry.chain});
+    }
+    FoldedLog prefix = links;
+    prefix.truncate(last.next());
+    return prefix;
+}
+
 void ClusterLog::spill(SpillFile& file) const {
+    for (const FoldedLog& links : links_) {
+        links.spill(file);
+    }
     for (const std::vector<InfoLog>* const logs : {&memory_, &committed_}) {
         for (const InfoLog& log : *logs) {
             log.spill(file);

@@ -109,7 +109,6 @@ public:
         *this = other;
         truncate(last.next());
     }
-    [[nodiscard]] std::vector<Link> links_to(LogIndex last) const;
     /// Appends what `entry` adds behind the last one. on_disk: the link of this entry on the
     /// node's disk, for one of which the node keeps only the head.
     void push_entry(const broker::raft::Entry& entry, const Link* on_disk);
@@ -149,6 +148,8 @@ public:
     [[nodiscard]] const InfoLog& committed(PartitionId partition) const {
         return committed_[partition.value()];
     }
+    /// The committed log up to `last`, or all of it if it is shorter.
+    [[nodiscard]] FoldedLog committed_links(PartitionId partition, LogIndex last);
     /// Remembers the batches of a node's log from `first` on, which it is about to truncate.
     void remember_cut(std::uint32_t node, PartitionId partition, LogIndex first);
     /// Whether the batch with this checksum was at `offset` of the node's log and was truncated.
@@ -167,6 +168,7 @@ public:
     /// The committed log is replaced from `first` on, after a legal loss.
     void cut_committed(PartitionId partition, LogIndex first) {
         committed(partition).truncate(first);
+        links_[partition.value()].truncate(first);
         LogIndex& last = acknowledged_[partition.value()];
         last = std::min(last, first.previous());
     }
@@ -199,6 +201,7 @@ private:
     std::vector<InfoLog> memory_;
     std::vector<std::set<std::pair<std::int64_t, std::uint32_t>>> cut_;  // as memory_
     std::vector<InfoLog> committed_;
+    std::vector<FoldedLog> links_;  // of committed_, as far as they were asked for
     std::vector<Term> lineages_;
     std::vector<LogIndex> acknowledged_;  // by partition
     std::vector<Ending> endings_;         // by partition

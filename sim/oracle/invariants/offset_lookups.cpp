@@ -163,8 +163,14 @@ std::optional<OffsetLookups::Answer> OffsetLookups::find_by_time(PartitionId par
     read_times(partition, commit);
     const InfoLog& committed = logs_.committed(partition);
     const std::vector<Stamped>& stamped = stamped_[partition.value()];
-    LogIndex index = committed.index_of(start);
-    for (index = index == LogIndex{} ? commit.next() : index; index <= commit; ++index) {
+    LogIndex const first = committed.index_of(start);
+    if (first == LogIndex{}) {
+        return Answer{};
+    }
+    auto const reached =
+        std::ranges::lower_bound(stamped, timestamp_ms, {}, &Stamped::latest_so_far_ms);
+    LogIndex const too_early{static_cast<std::uint64_t>(reached - stamped.begin())};
+    for (LogIndex index = std::max(first, too_early.next()); index <= commit; ++index) {
         const Stamped& entry = stamped[index.value() - 1];
         if (committed.at(index)->control) {
             continue;
@@ -204,6 +210,11 @@ void OffsetLookups::read_times(PartitionId partition, LogIndex last) {
         }
         if (next.times != nullptr) {
             next.latest_ms = *std::max_element(next.times->begin(), next.times->end());
+        }
+        next.latest_so_far_ms = stamped.empty() ? INT64_MIN : stamped.back().latest_so_far_ms;
+        if (!entry.control) {
+            next.latest_so_far_ms =
+                next.times == nullptr ? INT64_MAX : std::max(next.latest_so_far_ms, next.latest_ms);
         }
         stamped.push_back(next);
     }

@@ -43,6 +43,8 @@ private:
         std::uint64_t chain = 0;                    // of the entry: else it is another one by now
         const RecordTimes::Batch* times = nullptr;  // control entries have none
         std::int64_t latest_ms = 0;
+        /// The largest timestamp of all entries up to this one; INT64_MAX if one is unknown.
+        std::int64_t latest_so_far_ms = INT64_MIN;
     };
 
     /// The offset of the answer is right; so must its leader epoch be. first_commit, first_term:

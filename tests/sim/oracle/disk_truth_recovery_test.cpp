@@ -40,7 +40,7 @@ public:
         : random_{seed, "test.truth"},
           truth_{1, 1,
                  [this](PartitionId, LogIndex last) {
-                     return std::vector<Link>(committed_.begin(), committed_.begin() + at(last));
+                     return committed_to(last);
                  }},
           disk_{seed, 1, truth_, spec_drawn(seed)} {
         broker::Random more{seed, "test.truth.disk", 1};
@@ -83,7 +83,6 @@ private:
         broker::Random random{seed, "test.truth.disk"};
         return DiskSpec{traits_of(profiles[random.below(profiles.size())]), 0};
     }
-    static std::ptrdiff_t at(LogIndex index) { return static_cast<std::ptrdiff_t>(index.value()); }
 
     void act() {
         std::uint64_t const choice = random_.below(12);
@@ -156,12 +155,17 @@ private:
             disk_.crash_power();
         }
     }
+    [[nodiscard]] FoldedLog committed_to(LogIndex last) const {
+        FoldedLog log;
+        while (log.last_index() < last) {
+            log.append(committed_.at(log.last_index().value()));
+        }
+        return log;
+    }
     /// Compares the log found at boot with DiskTruth.
     void compare(const wal::Booted& booted) {
         REQUIRE(booted.base.index.value() <= committed_.size());
-        FoldedLog found;
-        found.begin_with(
-            std::vector<Link>(committed_.begin(), committed_.begin() + at(booted.base.index)));
+        FoldedLog found = committed_to(booted.base.index);
         terms_.assign(booted.base.index.value(), booted.base.term);
         for (wal::RecoveredEntry const& entry : booted.entries) {
             found.append(entry.term, entry.control, content_hash(entry.payload));
