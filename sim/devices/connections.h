@@ -48,6 +48,8 @@ public:
 
     /// Requests of all clients so far.
     [[nodiscard]] std::uint64_t requests() const { return requests_; }
+    /// Attempts of all clients to connect so far.
+    [[nodiscard]] std::uint64_t attempts() const { return connections_.size(); }
     [[nodiscard]] Connection& at(std::uint32_t id) { return connections_[id]; }
     [[nodiscard]] const Connection& at(std::uint32_t id) const { return connections_[id]; }
     /// Ids of connections that their client has not closed, ascending.

@@ -1,4 +1,4 @@
-// Events by time, by request and by message.
+// Events by time, by request, by message and by attempt to connect.
 #include "sim/world/usual_events.h"
 
 #include <fmt/core.h>
@@ -21,9 +21,13 @@ std::uint64_t usual_events(const Setting& setting, std::uint64_t messages) {
     std::int64_t const per_request = 3 + brokers * 6;
     // A message is handed over, and may expire. One request may carry thousands, or none be sent.
     constexpr std::uint64_t per_message = 2;
-    return messages * per_message +
-           static_cast<std::uint64_t>((beats * partitions * brokers * 3 + requests * per_request) *
-                                      room);
+    // A client tries to connect after its back-off, is refused, and hears of the close. While all
+    // brokers are down, it sends no request.
+    constexpr std::uint64_t per_attempt = 3;
+    auto const of_brokers = static_cast<std::uint64_t>(
+        (beats * partitions * brokers * 3 + requests * per_request) * room);
+    return of_brokers + messages * per_message +
+           setting.network.connections().attempts() * per_attempt;
 }
 
 bool is_livelocked(std::uint64_t events, std::uint64_t usual) {

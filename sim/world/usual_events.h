@@ -1,4 +1,4 @@
-// How many events time, requests and messages explain: a run that meets its limit of events with
+// How many events time and the work of clients explain: a run that meets its limit of events with
 // more is called a livelock (L5), any other one was only cut off.
 #pragma once
 
@@ -10,8 +10,8 @@
 namespace brokersim {
 
 /// A bound with much room: what time alone explains (heartbeats, timers, clients that look for
-/// leaders), what each request can cause on every replica, and what each message causes at its
-/// producer. messages: that were due so far.
+/// leaders), and what each request can cause on every replica. It adds the events that messages and
+/// attempts to connect cause at clients. messages: that were due so far.
 [[nodiscard]] std::uint64_t usual_events(const Setting& setting, std::uint64_t messages);
 
 /// Whether the run has had so many more events than that, that it need not go on to its limit.
