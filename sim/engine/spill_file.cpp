@@ -1,8 +1,6 @@
 // Extents of similar sizes take the same room, so that one can take the place of another.
 #include "sim/engine/spill_file.h"
 
-#include "broker_core/base/check.h"
-
 #include <algorithm>
 #include <bit>
 #include <new>
@@ -24,12 +22,6 @@ SpillFile::Extent::~Extent() {
     } catch (const std::bad_alloc&) {
         // The room stays unused. A run that is out of memory must still end with its own error.
     }
-}
-
-void SpillFile::Extent::read(std::size_t from, std::span<std::byte> into) const {
-    CHECK(from + into.size() <= size_bytes_);
-    file_->read(offset_ + from, into);
-    file_->read_bytes_ += into.size();
 }
 
 std::shared_ptr<const SpillFile::Extent> SpillFile::store(broker::ByteSpan bytes) {

@@ -28,7 +28,10 @@ public:
 
         [[nodiscard]] std::size_t size_bytes() const { return size_bytes_; }
         /// Requires from + into.size() <= size_bytes().
-        void read(std::size_t from, std::span<std::byte> into) const;
+        void read(std::size_t from, std::span<std::byte> into) const {
+            file_->read(offset_ + from, into);
+            file_->read_bytes_ += into.size();
+        }
 
     private:
         std::shared_ptr<SpillFile> file_;

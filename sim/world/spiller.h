@@ -22,8 +22,8 @@ private:
     Spilling spilling_;
     const Hosts& hosts_;
     const RunChecks& checks_;
-    std::uint64_t moved_bytes_ =
-        0;  // written to the disks or read from the file, at the last spill
+    /// Written to the disks or read from the file, up to the last spill.
+    std::uint64_t moved_bytes_ = 0;
 };
 
 }  // namespace brokersim
