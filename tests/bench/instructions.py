@@ -28,6 +28,18 @@ SEED_MIB_MAX = 256
 HEAVY_SEEDS = {"images of disks": "0x792ccc0b253e6ba2", "retries": "0x7cb90d7e3a2c44bf",
                "segments without a header": "0xc9604b8490a9f2a1"}
 
+# Runs in which something recurs that could visit the whole past each time.
+LONG_RUNS = {
+    "with a segment for each message, a capacity and look-ups": {
+        "cluster": {"disk": {"capacity": "1GiB"}},
+        "workload": {"payload": "2KiB", "lookup_every": "50ms"},
+        # Else only the longer run would read its records back from the disk.
+        "tuning": {"wal.segment_bytes": "4KiB", "broker.hot_buffer_bytes": "64KiB"}},
+    "with retention, crashes and wipes": {
+        "tuning": {"partition.retention_bytes": "4KiB", "wal.segment_bytes": "4KiB",
+                   "raft.snapshot_threshold": 10, "raft.trailing": 5},
+        "faults": {"random": {"crash": {"every": "2s", "for": "300ms"}, "wipe": {"every": "3s"}}}}}
+
 # The first that a function's source file contains. Code of the C++ library that was not inlined
 # belongs to no part.
 PARTS = (("broker_core/", "broker"), ("sim/devices/", "devices"), ("sim/engine/", "devices"),
@@ -107,8 +119,8 @@ def checked_history(brokersim):
 
 
 @contextlib.contextmanager
-def sized_scenario(seconds=5, messages=500, topics=1, partitions=16, brokers=3):
-    """The path of a scenario without faults."""
+def sized_scenario(seconds=5, messages=500, topics=1, partitions=16, brokers=3, more=None):
+    """The path of a scenario, which has no faults unless `more` adds them to its sections."""
     scenario = {
         "format": 1, "name": "growth", "why": "Measures how the cost of a run grows.",
         "cluster": {"brokers": brokers, "topics": [
@@ -117,6 +129,8 @@ def sized_scenario(seconds=5, messages=500, topics=1, partitions=16, brokers=3):
         "workload": {"messages": messages, "rate": f"{messages // seconds}/s"},
         "run": {"virtual_time": f"{seconds}s", "wall_limit": "10m"},
         "expect": {"holds": ["safety", "liveness"]}}
+    for section, members in (more or {}).items():
+        scenario.setdefault(section, {}).update(members)
     with tempfile.TemporaryDirectory() as folder:
         path = pathlib.Path(folder, "growth.json")
         path.write_text(json.dumps(scenario))
@@ -158,15 +172,19 @@ def heavy_seeds_fit(brokersim):
 
 
 def growth_is_bounded(brokersim):
-    base, bounded = sized_run(brokersim), True
-    for name, size, limit in (("10 times the virtual time", {"seconds": 50}, 11),
-                              ("10 times the messages", {"messages": 5000}, 11),
-                              ("10 times the partitions", {"topics": 10}, 11),
-                              ("9 brokers instead of 3", {"brokers": 9}, 4)):
-        times = round(sized_run(brokersim, **size) / base, 1)
-        print(json.dumps({"name": name, "times_the_instructions": times, "limit": limit}))
-        bounded = bounded and times <= limit
-    return bounded
+    base = sized_run(brokersim)
+    rows = [(name, sized_run(brokersim, **size) / base, limit)
+            for name, size, limit in (("10 times the virtual time", {"seconds": 50}, 11),
+                                      ("10 times the messages", {"messages": 5000}, 11),
+                                      ("10 times the partitions", {"topics": 10}, 11),
+                                      ("9 brokers instead of 3", {"brokers": 9}, 4))]
+    for name, more in LONG_RUNS.items():
+        short, long = (sized_run(brokersim, seconds=seconds, messages=20 * seconds, partitions=1,
+                                 more=more) for seconds in (20, 200))
+        rows.append((f"10 times as long, {name}", long / short, 11))
+    for name, times, limit in rows:
+        print(json.dumps({"name": name, "times_the_instructions": round(times, 1), "limit": limit}))
+    return all(times <= limit for _, times, limit in rows)
 
 
 def main():
