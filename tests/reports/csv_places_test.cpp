@@ -121,7 +121,7 @@ TEST_CASE("lists: times and hosts beside the messages may differ", "[check]") {
 }
 
 TEST_CASE("lists: references beside the messages may differ or be missing", "[check]") {
-    CHECK(findings_of_text("value,ref|m1,req-1|m2,req-2|m3,req-3",
+    CHECK(findings_of_text("value,ack,ref|m1,ok,req-1|m2,ok,req-2|m3,ok,req-3",
                            "value,ref|m1,req-1|m2,req-2-retry|m3,req-3") == all_are_found);
     CHECK(findings_of_text("m1,ok,t@0|m2,timeout,|m3,ok,t@2|m4,ok,t@3",
                            "m1,t@0|m2,t@1|m3,t@2|m4,t@3") == all_are_found);

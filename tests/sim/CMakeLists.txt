@@ -14,7 +14,8 @@ brokersim_test(test_sim
             oracle/applied_state_test.cpp
             oracle/beliefs_test.cpp oracle/disk_truth_recovery_test.cpp
             oracle/disk_truth_test.cpp oracle/leader_returns_test.cpp
-            oracle/loss_ledger_test.cpp oracle/owed_log_test.cpp
+            oracle/loss_ledger_test.cpp oracle/lost_entries_test.cpp oracle/owed_log_test.cpp
+            oracle/replica_files_test.cpp
             oracle/producer_order_test.cpp oracle/search_from_end_test.cpp
             oracle/progress_watch_test.cpp oracle/raft_invariants_test.cpp
             oracle/message_rules_test.cpp oracle/recovered_log_test.cpp oracle/violations_test.cpp

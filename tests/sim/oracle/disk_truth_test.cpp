@@ -207,9 +207,11 @@ TEST_CASE("disk truth: an installed base replaces a log that has truncated its l
           "[sim]") {
     std::vector<Link> const committed{{Term{1}, 11}, {Term{1}, 12}, {Term{1}, 13}};
     DiskTruth truth{1, 1, [&](PartitionId, LogIndex last) {
-                        return std::vector<Link>(
-                            committed.begin(),
-                            committed.begin() + static_cast<std::ptrdiff_t>(last.value()));
+                        FoldedLog log;
+                        while (log.last_index() < last) {
+                            log.append(committed.at(log.last_index().value()));
+                        }
+                        return log;
                     }};
     ManualDisk disk{1, truth};
     broker::OpIds ops;
