@@ -134,8 +134,8 @@ void DiskLog::refold(Folds folds) {
 void DiskLog::spill(SpillFile& file) const {
     written_.log.spill(file);
     durable_.log.spill(file);
-    for (std::size_t place = 0; place + 1 < files_.segments.size();
-         ++place) {  // the last one grows
+    // The last one still grows.
+    for (std::size_t place = 0; place + 1 < files_.segments.size(); ++place) {
         files_.segments[place].spill(file);
     }
 }
