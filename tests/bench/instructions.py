@@ -14,6 +14,7 @@ import json
 import os
 import pathlib
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -147,9 +148,15 @@ def sized_run(brokersim, **size):
 def resident(brokersim, scenario, seed):
     """The largest resident memory of a run in bytes, and the line of its seed."""
     child = subprocess.Popen([brokersim, "run", scenario, "--seed", seed, "--json"], cwd=TOP,
+                             env={**os.environ, "TMPDIR": tempfile.gettempdir()},
                              stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
     line = json.loads(child.stdout.read().splitlines()[0])
     return os.wait4(child.pid, 0)[2].ru_maxrss * 1024, line
+
+
+def has_room_to_spill():
+    """A run leaves 1 GiB of the disk free, and keeps in memory what does not fit."""
+    return shutil.disk_usage(tempfile.gettempdir()).free > 2 << 30
 
 
 def memory(brokersim):
@@ -203,6 +210,8 @@ def main():
         if "--accept" in flags:
             accepted[key] = figures[key]
             ACCEPTED.write_text(json.dumps(accepted) + "\n")
+        elif key == "bytes_per_message" and not has_room_to_spill():
+            print("memory: not compared, since the disk is too full to spill", file=sys.stderr)
         elif figures[key] > accepted[key] * limit:
             print(f"{figures['name']}: {figures[key]} {key.replace('_', ' ')}, and {accepted[key]} "
                   "are accepted; find out why, or accept it: ./dev bench --accept", file=sys.stderr)
