@@ -1,6 +1,8 @@
 // Positioned reads and writes of an unlinked file.
 #include "sim/harness/temporary_file.h"
 
+#include "sim/harness/environment.h"
+
 #include <fmt/core.h>
 
 #include <cerrno>
@@ -43,8 +45,8 @@ TemporaryFile::~TemporaryFile() {
 
 bool TemporaryFile::create() {
     if (folder_.empty()) {
-        const char* const chosen = std::getenv("TMPDIR");
-        folder_ = chosen != nullptr && *chosen != '\0' ? chosen : _PATH_VARTMP;
+        std::string const chosen = environment("TMPDIR");
+        folder_ = chosen.empty() ? _PATH_VARTMP : chosen;
     }
     std::string name = folder_ / "brokersim-XXXXXX";
     descriptor_ = ::mkostemp(name.data(), O_CLOEXEC);
