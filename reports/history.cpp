@@ -191,6 +191,24 @@ void History::leo(std::int64_t time, KeyId key, std::uint32_t node, std::int64_t
     append_fact(OpKind::leo, time, {.first = leo, .second = flushed, .node = node}).key = key;
 }
 
+void History::append_to(Series& series, OpKind kind, std::int64_t time, KeyId key,
+                        const Fact& fact) {
+    // A larger distance could overflow an offset.
+    constexpr std::uint32_t distance_max = 1U << 27U;
+    std::uint32_t distance = 0;
+    if (series.fact >= facts_.size() ||
+        __builtin_sub_overflow(fact.first, facts_[series.fact].first, &distance) ||
+        distance > distance_max || ahead_of(facts_[series.fact], distance) != fact) {
+        series.fact = static_cast<std::uint32_t>(facts_.size());
+        push_large(facts_, fact);
+        distance = 0;
+    }
+    Op& op = append(kind, OpType::info, time, Names::sim);
+    op.key = key;
+    op.first = distance;
+    op.details = series.fact;
+}
+
 void History::replica(std::int64_t time, const Replica& replica) {
     Range const range = append_range(entries_, replica.entries);
     Op& op = append_fact(OpKind::replica, time,

@@ -221,9 +221,16 @@ public:
         std::int64_t epoch = absent;
         std::uint32_t node = none;
         TextId text = none;
+
+        friend bool operator==(const Fact&, const Fact&) = default;
     };
 
     static constexpr std::uint32_t none = std::numeric_limits<std::uint32_t>::max();
+
+    /// The `hw` or `leo` ops of one source in one history, for append_to().
+    struct Series {
+        std::uint32_t fact = none;
+    };
 
     Config config;
     Header header;
@@ -256,6 +263,9 @@ public:
     /// decreases.
     void leo(std::int64_t time, KeyId key, std::uint32_t node, std::int64_t leo,
              std::int64_t flushed);
+    /// As hw() or leo(), in half the memory: while only their offsets grow, the ops of a series
+    /// share one fact and keep their distance from it in Op::first. Read them with offsets_of().
+    void append_to(Series& series, OpKind kind, std::int64_t time, KeyId key, const Fact& fact);
     void replica(std::int64_t time, const Replica& replica);
     /// From here on, acknowledged data may legally be lost. key: no_key means every key.
     void budget_exceeded(std::int64_t time, KeyId key, std::string_view reason);
@@ -300,6 +310,8 @@ public:
     [[nodiscard]] std::span<const std::uint32_t> listed(const Op& op) const;  // keys or nodes
     [[nodiscard]] const StoredDrain& drain_of(const Op& op) const { return drains_[op.details]; }
     [[nodiscard]] const Fact& fact_of(const Op& op) const { return facts_[op.details]; }
+    /// The fact of a `hw` or `leo` op, also of one in a series.
+    [[nodiscard]] Fact offsets_of(const Op& op) const { return ahead_of(fact_of(op), op.first); }
     [[nodiscard]] std::span<const ReplicaEntry> entries(const Op& op) const;
     [[nodiscard]] std::span<const Record> records(Range range) const {
         return std::span{records_}.subspan(range.first, range.count);
@@ -333,7 +345,7 @@ public:
     /// Reserves room for that many sends and records read, so that recording them does not
     /// allocate.
     void reserve(std::size_t sends, std::size_t records);
-    /// Removes all ops; keeps names, config and the memory.
+    /// Removes all ops, which ends every series; keeps names, config and the memory.
     void clear_ops();
 
 private:
@@ -342,6 +354,12 @@ private:
         std::uint32_t base;  // in fields_
         std::int32_t sequence_ahead;
     };
+
+    static Fact ahead_of(Fact fact, std::uint32_t distance) {
+        fact.first += distance;
+        fact.second += fact.second == absent ? 0 : distance;
+        return fact;
+    }
 
     Op& append(OpKind kind, OpType type, std::int64_t time, ProcessId process);
     void append_send(OpType type, std::int64_t time, ProcessId process,

@@ -380,7 +380,9 @@ private:
     }
 
     void fact(const History::Op& op) {
-        const History::Fact& fact = history_.fact_of(op);
+        bool const is_hw = op.kind == OpKind::hw;
+        bool const is_leo = op.kind == OpKind::leo;
+        History::Fact const fact = is_hw || is_leo ? history_.offsets_of(op) : history_.fact_of(op);
         key(op.key);
         if (op.kind == OpKind::budget_exceeded) {
             append(R"(,"reason":{})", json_quoted(history_.names.free_text(fact.text)));
@@ -389,8 +391,6 @@ private:
         if (fact.node != History::none) {
             append(R"(,"node":{})", fact.node);
         }
-        bool const is_hw = op.kind == OpKind::hw;
-        bool const is_leo = op.kind == OpKind::leo;
         bool const is_end = op.kind == OpKind::end;
         number(is_hw ? "hw" : is_leo ? "leo" : "start", fact.first);
         number(is_end ? "end" : is_leo ? "flushed" : "hw", fact.second);

@@ -62,14 +62,14 @@ public:
 private:
     void on_timed_op(const History::Op& op, std::uint32_t position) {
         if (op.kind == OpKind::leo) {
-            const History::Fact& fact = history_.fact_of(op);
+            History::Fact const fact = history_.offsets_of(op);
             bool const flushed = history_.config.durable == DurableEnd::flushed;
             keys_[op.key].ends.on_leo(fact.node, flushed ? fact.second : fact.first, position);
             committed_truncated(op.key, fact);
         } else if (op.kind == OpKind::poll) {
             on_poll(op, position);
         } else if (op.kind == OpKind::hw) {
-            const History::Fact& fact = history_.fact_of(op);
+            History::Fact const fact = history_.offsets_of(op);
             hw_ahead(op.key, fact);
             hw_regression(op.key, {position, position, fact.epoch, fact.first});
             Held& held = held_by(op.key, fact.node);

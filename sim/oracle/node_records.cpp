@@ -87,12 +87,15 @@ void NodeRecords::on_promise(broker::Time now, std::uint32_t node, const Promise
         bool const has = holds(log, promise.partition, voter, index);
         if (has != (voter.end >= promise.end)) {
             voter.end = shared_end(log, promise.partition, voter);
-            history.leo(now.nanoseconds(), key, voter.member.id.value(), voter.end, voter.end);
+            history.append_to(
+                voter.ends, reports::OpKind::leo, now.nanoseconds(), key,
+                {.first = voter.end, .second = voter.end, .node = voter.member.id.value()});
         }
     }
     if (rises) {
         partition.watermark = promise.end;
-        history.hw(now.nanoseconds(), key, node, promise.end, promise.epoch);
+        history.append_to(partition.watermarks, reports::OpKind::hw, now.nanoseconds(), key,
+                          {.first = promise.end, .epoch = promise.epoch, .node = node});
     }
 }
 

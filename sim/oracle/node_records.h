@@ -32,10 +32,12 @@ private:
     struct Voter {
         broker::Member member;
         std::int64_t end = 0;  // of its log, as last written
+        reports::History::Series ends;
     };
     struct Partition {
         std::vector<Voter> voters;
         std::int64_t watermark = 0;  // the largest one written
+        reports::History::Series watermarks;
     };
 
     [[nodiscard]] bool holds(const InfoLog& log, PartitionId partition, const Voter& voter,

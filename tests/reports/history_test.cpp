@@ -3,6 +3,7 @@
 #include "reports/history.h"
 
 #include "broker_core/base/random.h"
+#include "reports/history_json.h"
 #include "reports/large_arrays.h"
 
 #include <catch2/catch.hpp>
@@ -33,6 +34,39 @@ TEST_CASE("history: each send keeps its own fields", "[reports]") {
     for (std::size_t i = 0; i < given.size(); ++i) {
         REQUIRE(history.send_fields(history.ops()[i]) == given[i]);
     }
+}
+
+TEST_CASE("history: ops in a series are written as those with facts of their own", "[reports]") {
+    constexpr std::array<std::int64_t, 8> starts{
+        0, 0, 1 << 27, std::int64_t{1} << 32, INT32_MAX, number_max, -number_max, offset_max - 3};
+    broker::Random random{1, "series"};
+    History plain;
+    KeyId const key = plain.names.key("t/0");
+    History shared = plain;
+    History::Series ends;
+    History::Series watermarks;
+    auto const rarely = [&] { return random.below(20) == 0; };
+    std::int64_t start = 0;
+    std::size_t sharing = 0;
+    for (int i = 0; i < 5000; ++i) {
+        start = rarely() ? starts.at(random.below(starts.size())) : start;
+        std::int64_t const offset = start + random.between(0, 3);
+        std::uint32_t const node = rarely() ? 2 : 1;
+        if (random.below(2) == 0) {
+            std::int64_t const flushed = rarely() ? offset_max : offset;
+            plain.leo(i, key, node, offset, flushed);
+            shared.append_to(ends, OpKind::leo, i, key,
+                             {.first = offset, .second = flushed, .node = node});
+        } else {
+            std::int64_t const epoch = rarely() ? absent : 4;
+            plain.hw(i, key, node, offset, epoch);
+            shared.append_to(watermarks, OpKind::hw, i, key,
+                             {.first = offset, .epoch = epoch, .node = node});
+        }
+        sharing += shared.ops().back().first > 0 ? 1U : 0U;
+    }
+    CHECK((history_text(shared) == history_text(plain)));
+    CHECK(sharing > 1000);
 }
 
 TEST_CASE("large arrays: growth keeps every element", "[reports]") {

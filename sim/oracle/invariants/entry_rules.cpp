@@ -40,6 +40,7 @@ void EntryRules::Partition::add(LogIndex index, const SeenEntry& entry) {
 void EntryRules::spill(SpillFile& file) const {
     for (const Partition& partition : partitions_) {
         partition.first_seen.spill(file);
+        partition.producers.spill(file);
     }
 }
 

@@ -2,6 +2,7 @@
 #include "sim/oracle/invariants/producer_order.h"
 
 #include "scenarios/run_config.h"
+#include "sim/oracle/search_from_end.h"
 
 #include <fmt/core.h>
 
@@ -56,7 +57,7 @@ std::optional<ProducerOrder::Disorder> ProducerOrder::commit(broker::LogIndex in
     if (batch.producer < 0) {
         return std::nullopt;
     }
-    std::vector<Producer>& steps = producers_[batch.producer];
+    SharedLog<Producer>& steps = producers_[batch.producer];
     bool const fresh = steps.empty();
     Producer const before = fresh ? Producer{} : steps.back();
     steps.push_back(Producer{
@@ -93,18 +94,17 @@ std::optional<std::int64_t> ProducerOrder::differing(
     std::int64_t least_told_ms = INT64_MAX;
     std::pair<std::int64_t, std::int64_t> last_forgotten{INT64_MIN, -1};  // use and id
     for (const auto& [id, steps] : producers_) {
-        auto const behind = std::upper_bound(
-            steps.begin(), steps.end(), index,
-            [](broker::LogIndex wanted, const Producer& step) { return wanted < step.index; });
+        std::size_t const behind = partition_position_from_end(
+            steps, [index](const Producer& step) { return step.index <= index; });
         auto const found = table.producers().find(broker::ProducerId{id});
         bool const told = found != table.producers().end();
-        if (behind == steps.begin()) {
+        if (behind == 0) {
             if (told) {
                 return id;
             }
             continue;
         }
-        const Producer& last = *std::prev(behind);
+        const Producer& last = steps[behind - 1];
         // It may have expired before the clock reached its present value.
         bool const may_lack = clock_ms_ - last.last_use_ms >= idle_limit_ms_;
         bool const same =
@@ -122,6 +122,12 @@ std::optional<std::int64_t> ProducerOrder::differing(
     // Of the expired ones, those idle for the longest time are forgotten first.
     return last_forgotten.first > least_told_ms ? std::optional{last_forgotten.second}
                                                 : std::nullopt;
+}
+
+void ProducerOrder::spill(SpillFile& file) const {
+    for (const auto& [id, steps] : producers_) {
+        steps.spill(file);
+    }
 }
 
 }  // namespace brokersim

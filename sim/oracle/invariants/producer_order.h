@@ -14,12 +14,12 @@
 #include "broker_core/partition/producer_state.h"
 #include "broker_core/partition/record_batch.h"
 #include "sim/oracle/post_mortem/mechanism.h"
+#include "sim/oracle/shared_log.h"
 
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
-#include <vector>
 
 namespace brokersim {
 
@@ -56,6 +56,7 @@ public:
     /// committed log up to there; nothing: none does.
     [[nodiscard]] std::optional<std::int64_t> differing(
         broker::LogIndex index, const broker::partition::ProducerState& table) const;
+    void spill(SpillFile& file) const;
 
 private:
     /// A producer after one of its batches.
@@ -64,13 +65,15 @@ private:
         std::int16_t epoch = 0;
         std::int32_t next = 0;         // sequence of the record that must come next
         std::int64_t last_use_ms = 0;  // the producer clock at its last batch
+
+        friend bool operator==(const Producer&, const Producer&) = default;
     };
 
     bool strict_;        // an unknown producer begins at sequence 0
     bool keeps_epochs_;  // also of producers that have expired
     std::int64_t idle_limit_ms_;
-    std::int64_t clock_ms_ = 0;  // the producer clock at the last batch
-    std::map<std::int64_t, std::vector<Producer>> producers_;  // by id, then ascending
+    std::int64_t clock_ms_ = 0;                              // the producer clock at the last batch
+    std::map<std::int64_t, SharedLog<Producer>> producers_;  // by id, then ascending
 };
 
 }  // namespace brokersim
