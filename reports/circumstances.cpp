@@ -26,6 +26,9 @@ std::string_view occasion_words(std::string_view during) {
 std::vector<std::string_view> probes_at(const Timeline& timeline, std::uint32_t node,
                                         std::uint64_t event) {
     std::array<std::uint64_t, broker::probe_count> steps{};
+    if (timeline.excerpt) {
+        std::ranges::copy(timeline.excerpt->omitted_hits, steps.begin());
+    }
     std::vector<std::uint32_t> reached;
     for (const ProbeHit& hit : timeline.probe_hits) {
         ++steps[hit.probe];

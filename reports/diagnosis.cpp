@@ -14,20 +14,23 @@
 namespace brokersim::reports {
 namespace {
 
-/// Messages that the judge's anomalies name; those of the first code come first.
-std::vector<std::uint32_t> judged_messages(const Timeline& timeline, const Judgement& judgement) {
-    std::vector<std::uint32_t> messages;
-    for (const Finding& finding : judgement.anomalies) {
-        const Field* const value = finding.field("value");
-        if (value == nullptr || value->values.empty()) {
-            continue;
-        }
-        std::optional<std::uint32_t> const message = timeline.find(value->values.front().text);
-        if (message && std::find(messages.begin(), messages.end(), *message) == messages.end()) {
-            messages.push_back(*message);
-        }
+/// By message: whether it is in the list.
+std::vector<bool> members_of(const Timeline& timeline, const std::vector<std::uint32_t>& messages) {
+    std::vector<bool> members(timeline.messages.size(), false);
+    for (std::uint32_t const message : messages) {
+        members[message] = true;
     }
-    return messages;
+    return members;
+}
+
+/// Removes repetitions, and keeps the order.
+void keep_first_of_each(const Timeline& timeline, std::vector<std::uint32_t>& messages) {
+    std::vector<bool> seen(timeline.messages.size(), false);
+    std::erase_if(messages, [&](std::uint32_t message) {
+        bool const is_repeated = seen[message];
+        seen[message] = true;
+        return is_repeated;
+    });
 }
 
 /// Messages of the entry that the violation names, as last appended by that broker, else by any.
@@ -37,8 +40,7 @@ std::vector<std::uint32_t> messages_of_entry(const Timeline& timeline, const Fai
     std::uint64_t own_event = 0;
     std::uint64_t any_event = 0;
     for (const Rung& rung : timeline.rungs) {
-        if (rung.step != Step::appended || rung.partition != failure.partition ||
-            rung.index != failure.index || rung.event > failure.event) {
+        if (!concerns(failure, rung)) {
             continue;
         }
         bool const is_own = rung.node == failure.node;
@@ -61,15 +63,13 @@ std::vector<std::uint32_t> messages_at(const Timeline& timeline, const Failure& 
     std::vector<std::uint32_t> acked;
     std::vector<std::uint32_t> touched;
     for (const Rung& rung : timeline.rungs) {
-        if (rung.event != failure.event || rung.node != failure.node) {
-            continue;
-        }
-        std::vector<std::uint32_t>& list = rung.step == Step::ack_sent ? acked : touched;
-        if (std::find(list.begin(), list.end(), rung.message) == list.end()) {
-            list.push_back(rung.message);
+        if (concerns(failure, rung)) {
+            (rung.step == Step::ack_sent ? acked : touched).push_back(rung.message);
         }
     }
-    return acked.empty() ? touched : acked;
+    std::vector<std::uint32_t>& messages = acked.empty() ? touched : acked;
+    keep_first_of_each(timeline, messages);
+    return std::move(messages);
 }
 
 bool is_one_of(std::string_view id, std::initializer_list<std::string_view> ids) {
@@ -298,8 +298,9 @@ void put_affected_first(const Timeline& timeline, const Failure& failure,
         return;
     }
     std::vector<std::uint32_t> const present = messages_at(timeline, failure);
+    std::vector<bool> const is_judged = members_of(timeline, judged);
     auto affected =
-        std::find_first_of(present.begin(), present.end(), judged.begin(), judged.end());
+        std::ranges::find_if(present, [&](std::uint32_t message) { return is_judged[message]; });
     if (affected == present.end()) {
         constexpr std::size_t ladders_max = 50;  // a ladder takes a pass over the whole timeline
         auto const last =
@@ -326,6 +327,23 @@ std::string signature_of(const Diagnosis& diagnosis, const Failure& failure) {
 
 }  // namespace
 
+bool concerns(const Failure& failure, const Rung& rung) {
+    return failure.index > 0 ? rung.step == Step::appended && rung.partition == failure.partition &&
+                                   rung.index == failure.index && rung.event <= failure.event
+                             : rung.event == failure.event && rung.node == failure.node;
+}
+
+std::vector<std::uint32_t> judged_messages(const Timeline& timeline, const Judgement& judgement) {
+    std::vector<std::string_view> names;
+    for (const Finding& finding : judgement.anomalies) {
+        const Field* const value = finding.field("value");
+        if (value != nullptr && !value->values.empty()) {
+            names.emplace_back(value->values.front().text);
+        }
+    }
+    return timeline.find_all(names);
+}
+
 Diagnosis diagnose(const Timeline& timeline, const Failure& failure, const Judgement& judgement) {
     Diagnosis diagnosis;
     diagnosis.event = failure.event;
@@ -334,12 +352,8 @@ Diagnosis diagnose(const Timeline& timeline, const Failure& failure, const Judge
         diagnosis.messages = messages_at(timeline, failure);
     }
     std::vector<std::uint32_t> const judged = judged_messages(timeline, judgement);
-    for (std::uint32_t const message : judged) {
-        if (std::find(diagnosis.messages.begin(), diagnosis.messages.end(), message) ==
-            diagnosis.messages.end()) {
-            diagnosis.messages.push_back(message);
-        }
-    }
+    diagnosis.messages.insert(diagnosis.messages.end(), judged.begin(), judged.end());
+    keep_first_of_each(timeline, diagnosis.messages);
     if (failure.event == 0 && !diagnosis.messages.empty()) {
         place_at_the_loss(timeline, diagnosis);
     }

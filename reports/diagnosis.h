@@ -68,6 +68,19 @@ struct Diagnosis {
 /// kind.
 void leave_out_fault(Diagnosis& diagnosis, const Failure& failure);
 
+/// An explanation reads the ladders of so many affected messages, since each takes a pass over the
+/// whole timeline.
+inline constexpr std::size_t explained_messages_max = 500;
+
+/// Whether the violation may be about the message of this rung: the rung appends the entry that the
+/// violation names, or else it is of the violation's event and broker.
+bool concerns(const Failure& failure, const Rung& rung);
+/// Messages that the judge's anomalies name; those of the first code come first.
+std::vector<std::uint32_t> judged_messages(const Timeline& timeline, const Judgement& judgement);
+
+/// An excerpt gives the same result as the whole timeline if it has the event of the violation, and
+/// the rungs of: each message that concerns() the failure or has a rung in that event, the first of
+/// the judged_messages(), and the unanswered message that was sent last.
 Diagnosis diagnose(const Timeline& timeline, const Failure& failure, const Judgement& judgement);
 
 /// The signature of a run that could not be observed to its end, because its process died or was

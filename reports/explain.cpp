@@ -340,10 +340,10 @@ std::vector<std::array<std::uint64_t, 4>> stations_of(const Ladder& ladder) {
 /// At most messages_max stories that differ. rest: counts the messages of no story.
 std::vector<Story> stories_of(const Timeline& timeline, const std::vector<std::uint32_t>& messages,
                               std::size_t& rest) {
-    constexpr std::size_t looked_at_max = 500;  // a ladder takes a pass over the whole timeline
+    std::size_t const looked_at = std::min(messages.size(), explained_messages_max);
     std::vector<Story> stories;
-    rest = messages.size() - std::min(messages.size(), looked_at_max);
-    for (std::size_t i = 0; i < std::min(messages.size(), looked_at_max); ++i) {
+    rest = messages.size() - looked_at;
+    for (std::size_t i = 0; i < looked_at; ++i) {
         Ladder ladder = build_ladder(timeline, messages[i]);
         auto stations = stations_of(ladder);
         auto const same = std::find_if(stories.begin(), stories.end(), [&](const Story& story) {

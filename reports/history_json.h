@@ -57,5 +57,7 @@ struct ReadError {
 /// equal bytes, whatever ids their names have.
 void write_history(const History& history, std::ostream& out);
 [[nodiscard]] std::string history_text(const History& history);
+/// The same, but empty if it takes more than so many bytes.
+[[nodiscard]] std::string history_text_within(const History& history, std::size_t bytes_max);
 
 }  // namespace brokersim::reports

@@ -420,10 +420,17 @@ void write_history(const History& history, std::ostream& out) {
 }
 
 std::string history_text(const History& history) {
+    return history_text_within(history, SIZE_MAX);
+}
+
+std::string history_text_within(const History& history, std::size_t bytes_max) {
     Writer writer{history};
     std::string text = writer.header();
     for (const History::Op& op : history.ops()) {
         text += writer.op(op);
+        if (text.size() > bytes_max) {
+            return "";
+        }
     }
     return text;
 }

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -17,8 +18,6 @@ namespace {
 
 /// What a picture leaves out to stay below its limit, from nothing to nearly everything.
 enum class Omitted : std::uint8_t { nothing, heartbeats, other_messages, far_away };
-
-constexpr std::uint64_t near_events = 10'000;  // on each side of the failure
 
 std::string_view note_of(Omitted omitted) {
     switch (omitted) {
@@ -111,7 +110,7 @@ public:
             R"("focus":{{"event":{},"message":{},"partition":{}}},"events":{},"flights":{},)"
             R"("stations":{},"disk":{},"moments":{},"texts":{},"messages":{},"faults":[{}]}})",
             timeline_.brokers, partitions, json_quoted(focus_.program), json_quoted(focus_.subject),
-            focus_.event, focus_.message ? static_cast<std::int64_t>(*focus_.message) : -1,
+            focus_.event, focus_.message ? place_of_message(*focus_.message) : -1,
             partition_in_focus(), events_json(), flights_json(), stations_json(), disk_json(),
             moments_json(), texts_json(), messages_json(), faults_json());
     }
@@ -176,6 +175,10 @@ private:
         }
         stations_.push_back(Stations{rung});
     }
+    /// The place of a message in `messages`.
+    [[nodiscard]] std::int64_t place_of_message(std::uint32_t message) const {
+        return omitted_ < Omitted::other_messages ? message : 0;
+    }
     /// The place of an event in `events`.
     [[nodiscard]] std::int64_t place(std::uint64_t event) const {
         auto const found = std::lower_bound(
@@ -214,7 +217,8 @@ private:
             .add_steps("at", stations_, [&](Of one) { return place(one.first.event); })
             .add("step", stations_, [](Of one) { return static_cast<int>(one.first.step); })
             .add("node", stations_, [](Of one) { return one.first.node; })
-            .add_steps("message", stations_, [](Of one) { return one.first.message; })
+            .add_steps("message", stations_,
+                       [&](Of one) { return place_of_message(one.first.message); })
             .add("count", stations_, [](Of one) { return one.count; })
             .add_steps("index", stations_, [](Of one) { return one.first.index; })
             .json();
@@ -261,7 +265,10 @@ private:
         return "{" + texts + "}";
     }
     [[nodiscard]] std::string messages_json() const {
-        const std::vector<TracedMessage>& messages = timeline_.messages;
+        std::span messages{timeline_.messages};
+        if (omitted_ >= Omitted::other_messages) {
+            messages = messages.subspan(focus_.message.value_or(0), focus_.message ? 1 : 0);
+        }
         using Of = const TracedMessage&;
         return Columns{}
             .add("producer", messages, [](Of one) { return one.producer; })
@@ -317,20 +324,22 @@ std::string run_picture(const Timeline& timeline, const PictureFocus& focus,
     Omitted omitted = Omitted::nothing;
     for (Omitted const next :
          {Omitted::nothing, Omitted::heartbeats, Omitted::other_messages, Omitted::far_away}) {
-        omitted = next;
+        omitted = timeline.excerpt ? Omitted::far_away : next;
         data = PictureData{timeline, focus, omitted}.json();
         if (data.size() > picture_bytes_max && omitted != Omitted::far_away) {
             continue;  // escaping takes long, and would only add to it
         }
         data = inside_script(data);
-        if (data.size() <= picture_bytes_max) {
+        if (data.size() <= picture_bytes_max || omitted == Omitted::far_away) {
             break;
         }
     }
     return fmt::format(
-        "<div id=\"picture\">{}</div>\n<p class=\"soft\">{}</p>\n"
+        "<div id=\"picture\">{}</div>\n<p class=\"soft\">{}{}</p>\n"
         "<script type=\"application/json\" id=\"run\">{}</script>\n<script>\n{}</script>\n",
-        still, note_of(omitted), data, picture_script);
+        still, note_of(omitted),
+        timeline.excerpt ? " Farther away, it has a sample of the disk writes and commits." : "",
+        data, picture_script);
 }
 
 std::string_view picture_style() {

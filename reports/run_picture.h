@@ -20,7 +20,7 @@ struct PictureFocus {
 };
 
 /// With more data than this a picture leaves out messages, so that the page of a long run stays
-/// below 5 MB. Disk writes and what happened to brokers always stay.
+/// below 5 MB. All disk writes and moments of the timeline stay.
 inline constexpr std::size_t picture_bytes_max = 3'500'000;
 
 /// The picture. still: HTML that stands in its place where scripts do not run.

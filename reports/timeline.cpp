@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <utility>
 
 namespace brokersim::reports {
 namespace {
@@ -13,6 +14,29 @@ namespace {
 bool read_number(std::string_view text, std::uint32_t& number) {
     auto const [at, error] = std::from_chars(text.data(), text.data() + text.size(), number);
     return error == std::errc{} && at == text.data() + text.size() && !text.empty();
+}
+
+using Identity = std::pair<std::uint32_t, std::uint32_t>;  // producer, sequence
+
+/// Of the name "PRODUCER/SEQUENCE" or "RUN/PRODUCER/SEQUENCE"; nothing for another run.
+std::optional<Identity> identity_of(std::string_view name, std::string_view run) {
+    std::size_t const last = name.rfind('/');
+    if (last == std::string_view::npos) {
+        return std::nullopt;
+    }
+    std::string_view before = name.substr(0, last);
+    if (std::size_t const slash = before.rfind('/'); slash != std::string_view::npos) {
+        if (before.substr(0, slash) != run) {
+            return std::nullopt;
+        }
+        before = before.substr(slash + 1);
+    }
+    Identity identity;
+    if (!read_number(before, identity.first) ||
+        !read_number(name.substr(last + 1), identity.second)) {
+        return std::nullopt;
+    }
+    return identity;
 }
 
 }  // namespace
@@ -45,23 +69,28 @@ std::optional<std::uint32_t> Timeline::find(std::uint32_t producer, std::uint32_
 }
 
 std::optional<std::uint32_t> Timeline::find(std::string_view name) const {
-    std::size_t const last = name.rfind('/');
-    if (last == std::string_view::npos) {
-        return std::nullopt;
+    std::optional<Identity> const identity = identity_of(name, run);
+    return identity ? find(identity->first, identity->second) : std::nullopt;
+}
+
+std::vector<std::uint32_t> Timeline::find_all(std::span<const std::string_view> names) const {
+    std::vector<std::pair<Identity, std::uint32_t>> index;
+    for (std::uint32_t i = 0; i < messages.size() && !names.empty(); ++i) {
+        index.push_back({{messages[i].producer, messages[i].sequence}, i});
     }
-    std::string_view before = name.substr(0, last);
-    if (std::size_t const slash = before.rfind('/'); slash != std::string_view::npos) {
-        if (before.substr(0, slash) != run) {
-            return std::nullopt;
+    std::ranges::sort(index);
+    std::vector<std::uint32_t> found;
+    std::vector<bool> is_found(messages.size(), false);
+    for (std::string_view const name : names) {
+        std::optional<Identity> const identity = identity_of(name, run);
+        auto const at =
+            identity ? std::ranges::lower_bound(index, std::pair{*identity, 0U}) : index.end();
+        if (at != index.end() && at->first == identity && !is_found[at->second]) {
+            is_found[at->second] = true;
+            found.push_back(at->second);
         }
-        before = before.substr(slash + 1);
     }
-    std::uint32_t producer = 0;
-    std::uint32_t sequence = 0;
-    if (!read_number(before, producer) || !read_number(name.substr(last + 1), sequence)) {
-        return std::nullopt;
-    }
-    return find(producer, sequence);
+    return found;
 }
 
 std::string Timeline::message_text(std::uint32_t message) const {

@@ -6,7 +6,9 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace brokersim::reports {
@@ -160,7 +162,21 @@ struct ProbeHit {
     std::uint32_t probe = 0;  // index into broker::probe_names
 };
 
+/// So many events on each side of a failure are near it.
+inline constexpr std::uint64_t near_events = 10'000;
+
 struct Timeline {
+    /// An excerpt of a long run has all messages and faults, and all moments but `committed`. It
+    /// has the rungs of some messages, each with all of its rungs. It has the other rows of the
+    /// events `from` to `to`, and a sample of the commits and disk steps of the rest.
+    struct Excerpt {
+        std::uint64_t from = 0;
+        std::uint64_t to = 0;
+        std::vector<std::uint64_t> omitted_hits;  // by probe
+
+        [[nodiscard]] bool has(std::uint64_t event) const { return event >= from && event <= to; }
+    };
+
     std::uint32_t brokers = 0;
     std::string run;  // the run part of message names
     std::vector<Partition> partitions;
@@ -172,12 +188,17 @@ struct Timeline {
     std::vector<DiskStep> disk_steps;  // ascending by event; the same
     std::uint64_t events = 0;
     std::vector<ProbeHit> probe_hits;  // ascending by event
+    std::optional<Excerpt> excerpt;    // none: the whole run
 
     [[nodiscard]] std::optional<std::uint32_t> find(std::uint32_t producer,
                                                     std::uint32_t sequence) const;
     /// Finds the message with the name "PRODUCER/SEQUENCE" or "RUN/PRODUCER/SEQUENCE" (RUN must be
     /// this run).
     [[nodiscard]] std::optional<std::uint32_t> find(std::string_view name) const;
+    /// The same for many names in one pass: the messages that exist, each once, in the order of
+    /// their first names.
+    [[nodiscard]] std::vector<std::uint32_t> find_all(
+        std::span<const std::string_view> names) const;
     /// "orders/0 #42 of producer-1".
     [[nodiscard]] std::string message_text(std::uint32_t message) const;
     /// "1/42", as --message takes it.

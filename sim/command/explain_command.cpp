@@ -33,6 +33,7 @@ ExitCode explain_command(const ExplainCommand& command, const std::vector<std::s
     reports::Timeline timeline;
     RunOptions options;
     options.timeline = &timeline;
+    options.excerpt = ExcerptOptions{command.message};
     options.full_report = true;
     options.plan = subject->recorded_plan();
     RunResult const result = run_subject(*subject, options);

@@ -41,6 +41,7 @@ std::string faults_between(const Subject& subject, const reports::FuturesAfter& 
     RunOptions options;
     options.plan = subject.recorded_plan();
     options.timeline = &timeline;
+    options.excerpt.emplace();
     run_subject(subject, options);
     std::erase_if(timeline.faults, [&](const reports::Fault& fault) {
         return !fault.effective || fault.event <= before.event || fault.event > after.event;

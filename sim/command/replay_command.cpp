@@ -119,6 +119,7 @@ tl::expected<std::optional<std::vector<std::uint64_t>>, ExitCode> events_left(
     if (!filter.message.empty()) {
         reports::Timeline timeline;
         options.timeline = &timeline;
+        options.excerpt = ExcerptOptions{filter.message};
         run_subject(subject, options);
         auto const message = find_message(timeline, filter.message);
         if (!message) {
@@ -141,6 +142,7 @@ ExitCode print_lanes(const Subject& subject, const EventWindow& window, const Fi
     reports::Timeline timeline;
     RunOptions options;
     options.timeline = &timeline;
+    options.excerpt = ExcerptOptions{filter.message};
     options.plan = subject.recorded_plan();
     RunResult const result = run_subject(subject, options);
     reports::LaneFilter lanes;

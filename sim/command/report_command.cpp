@@ -83,6 +83,7 @@ ExitCode report_command(const ReportCommand& command, const std::vector<std::str
     reports::Timeline timeline;
     RunOptions options;
     options.timeline = &timeline;
+    options.excerpt.emplace();
     options.full_report = true;
     options.plan = subject->recorded_plan();
     RunResult const result = run_subject(*subject, options);

@@ -22,6 +22,8 @@ public:
     TraceSink& operator=(const TraceSink&) = delete;
     virtual ~TraceSink() = default;
     virtual void line(std::uint64_t event, broker::Time time, std::string_view text) = 0;
+    /// Whether the lines of this event are to be formatted.
+    [[nodiscard]] virtual bool wants(std::uint64_t /*event*/) const { return true; }
 };
 
 class RunObserver;
@@ -71,7 +73,9 @@ public:
 private:
     template <class Text>
     [[gnu::cold, gnu::noinline]] void write(Text text) {
-        sink_->line(event_, time_, text());
+        if (sink_->wants(event_)) {
+            sink_->line(event_, time_, text());
+        }
     }
 
     TraceSink* sink_;

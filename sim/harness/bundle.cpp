@@ -19,6 +19,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <span>
 #include <unistd.h>
 
 namespace brokersim {
@@ -29,33 +30,41 @@ namespace files = std::filesystem;
 constexpr std::uint64_t events_before = 200;
 constexpr std::uint64_t events_after = 20;
 constexpr std::size_t bundle_bytes_max = std::size_t{8} << 20U;
+constexpr std::size_t named_messages_max = 10'000;
 
-/// The events around the failure, with the lines that the brokers traced in them.
-std::string last_events(const std::vector<reports::EventMark>& marks, std::uint64_t failed_at,
-                        const std::vector<std::pair<std::uint64_t, std::string>>& said) {
-    std::uint64_t const at = failed_at == 0 ? marks.size() : failed_at;
-    std::uint64_t const from = at > events_before ? at - events_before : 1;
-    std::uint64_t const to = std::min<std::uint64_t>(marks.size(), at + events_after);
-    std::string text;
-    auto next = said.begin();
-    for (std::uint64_t event = from; event <= to; ++event) {
-        const reports::EventMark& mark = marks[event - 1];
-        text += event_line(event, mark.time_ns, work_text(mark.kind, mark.target));
-        for (; next != said.end() && next->first <= event; ++next) {
-            if (next->first == event) {
-                text += event_line(event, mark.time_ns, "    " + next->second);
-            }
+/// Writes down the events around the failure, with the lines that the brokers trace in them. Ends
+/// the run when it has these and all events that trace.hash takes.
+class EventsAround final : public TraceSink, public RunWatch {
+public:
+    explicit EventsAround(std::uint64_t event)
+        : from_{event > events_before ? event - events_before : 1}, to_{event + events_after} {}
+
+    [[nodiscard]] const std::string& text() const { return text_; }
+
+    [[nodiscard]] bool wants(std::uint64_t event) const override {
+        return event >= from_ && event <= to_;
+    }
+    void line(std::uint64_t event, Time time, std::string_view text) override {
+        text_ += event_line(event, time.nanoseconds(), "    " + std::string{text});
+    }
+
+    [[nodiscard]] bool ends_run() const override {
+        return event_ > std::max<std::uint64_t>(to_, reports::event_marks_max);
+    }
+    void on_event(std::uint64_t event, Time now, const Work& work) override {
+        event_ = event;
+        if (wants(event)) {
+            text_ += event_line(event, now.nanoseconds(),
+                                work_text(static_cast<std::uint8_t>(work.kind), work.target));
         }
     }
-    return text;
-}
+    void on_end() override {}
 
-class KeepingSink final : public TraceSink {
-public:
-    void line(std::uint64_t event, broker::Time /*time*/, std::string_view text) override {
-        lines.emplace_back(event, std::string{text});
-    }
-    std::vector<std::pair<std::uint64_t, std::string>> lines;
+private:
+    std::uint64_t from_;
+    std::uint64_t to_;
+    std::uint64_t event_ = 0;
+    std::string text_;
 };
 
 /// The run as typed on a command line: by its scenario and seed, which hold on every machine and in
@@ -108,7 +117,9 @@ reports::Repro make_repro(const BundleOf& of, const RunResult& result,
     repro.signature = result.signature;
     repro.signature_version = reports::signature_version;
     repro.failed_at = result.diagnosis.event;
-    for (std::uint32_t const message : result.diagnosis.messages) {
+    std::span const affected{result.diagnosis.messages};
+    for (std::uint32_t const message :
+         affected.first(std::min(affected.size(), named_messages_max))) {
         repro.messages.push_back(timeline.message_id(message));
     }
     repro.summary = failure_sentence(result);
@@ -141,10 +152,12 @@ using BundleFiles = std::vector<std::pair<const char*, std::string>>;  // name a
 BundleFiles files_of(const BundleOf& of, const RunResult& result, const reports::Timeline& timeline,
                      const std::string& history, const std::string& subject) {
     EventLog events;
-    KeepingSink said;
+    EventsAround around{result.diagnosis.event > 0 ? result.diagnosis.event : result.events};
     RunOptions options;
     options.observer = &events;
-    options.sink = &said;
+    options.sink = &around;
+    options.watch = &around;
+    options.judge = false;
     options.keep_states = true;
     options.diagnose = false;
     options.plan = of.plan;
@@ -161,7 +174,7 @@ BundleFiles files_of(const BundleOf& of, const RunResult& result, const reports:
             {"failure.txt", failure_text(result)},
             {"explain.txt", failure_story(result, timeline)},
             {"report.txt", report_text(result)},
-            {"events.txt", last_events(marks, result.diagnosis.event, said.lines)},
+            {"events.txt", around.text()},
             {"timeline.txt", reports::lanes_text(timeline, lanes)},
             {"report.html", page_of(of, result, timeline, subject)},
             {"trace.hash", reports::encode_marks(marks)},
@@ -176,6 +189,8 @@ tl::expected<std::string, std::string> write_bundle(const std::string& root, con
     RunOptions options;
     options.timeline = &timeline;
     options.history_json = of.repro_only ? nullptr : &history;
+    options.history_bytes_max = bundle_bytes_max;
+    options.excerpt.emplace();
     options.full_report = true;
     options.plan = of.plan;
     RunResult const result = run_once(of.scenario, of.seed, options);
@@ -196,6 +211,7 @@ tl::expected<std::string, std::string> write_bundle(const std::string& root, con
     std::size_t used = repro.size();
     for (const auto& [name, text] : written) {
         if (text.empty() || used + text.size() > bundle_bytes_max) {
+            files::remove(folder / name, error);  // that of an earlier run with this seed
             continue;
         }
         used += text.size();

@@ -110,8 +110,10 @@ RunResult Candidates::run_within(const Scenario& scenario, std::uint64_t seed, G
     AttemptWatch watch{grow == Grow::no ? run_.events : UINT64_MAX, other_rules_};
     RunOptions options;
     options.watch = &watch;
-    return timeline == nullptr ? play(scenario, seed, options, nullptr)
-                               : play_observed(scenario, seed, options, *timeline);
+    options.excerpt.emplace();
+    return timeline == nullptr
+               ? play(scenario, seed, options, nullptr)
+               : play_observed(scenario, seed, options, StoryDetail::messages, *timeline);
 }
 
 Candidates::Match Candidates::match(const Scenario& scenario, std::uint64_t seed, Grow grow,

@@ -6,11 +6,12 @@
 #include "reports/explain.h"
 #include "reports/lanes.h"
 #include "sim/run/play.h"
-#include "sim/run/story.h"
 
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <optional>
+#include <utility>
 
 namespace brokersim {
 namespace {
@@ -112,18 +113,6 @@ void mark_anomaly(const RunResult& result, reports::Timeline& timeline) {
     }
 }
 
-RunResult play_with_story(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
-                          StoryDetail detail, reports::Timeline& timeline) {
-    Story story{detail};
-    RunResult result = play(scenario, seed, options, &story);
-    timeline = story.take();
-    mark_effective(result, timeline);
-    mark_violations(result, timeline);
-    return result;
-}
-
-}  // namespace
-
 void mark_effective(const RunResult& result, reports::Timeline& timeline) {
     for (reports::Fault& fault : timeline.faults) {
         for (const FaultLine& line : result.faults) {
@@ -148,17 +137,91 @@ void mark_violations(const RunResult& result, reports::Timeline& timeline) {
     }
 }
 
+/// The unanswered message that was sent last.
+std::optional<std::uint32_t> newest_waiting(const StoryRecord& story) {
+    std::vector<bool> answered(story.outline.messages.size(), false);
+    story.rungs.for_each([&](const reports::Rung& rung) {
+        answered[rung.message] = answered[rung.message] || rung.step == reports::Step::acked;
+    });
+    std::optional<std::uint32_t> newest;
+    story.rungs.for_each([&](const reports::Rung& rung) {
+        if (rung.step == reports::Step::sent && !answered[rung.message]) {
+            newest = rung.message;
+        }
+    });
+    return newest;
+}
+
+/// The messages whose ladders reports::diagnose() and the explanation may read; some repeat.
+std::vector<std::uint32_t> suspects_of(const StoryRecord& story, const reports::Failure& failure,
+                                       const reports::Judgement& judgement) {
+    std::vector<std::uint32_t> suspects = reports::judged_messages(story.outline, judgement);
+    suspects.resize(std::min(suspects.size(), reports::explained_messages_max));
+    story.rungs.for_each([&](const reports::Rung& rung) {
+        if (rung.event == failure.event || reports::concerns(failure, rung)) {
+            suspects.push_back(rung.message);
+        }
+    });
+    if (std::optional<std::uint32_t> const waiting = newest_waiting(story)) {
+        suspects.push_back(*waiting);
+    }
+    return suspects;
+}
+
+/// The excerpt around the failure; of another run, that of its beginning.
+reports::Timeline excerpt_for(const Scenario& scenario, const RunResult& result,
+                              const StoryRecord& story, std::string_view named_message) {
+    std::vector<std::uint32_t> messages;
+    std::uint64_t event = 0;
+    if (result.verdict == RunVerdict::fail && !result.ended_by_watch) {
+        reports::Failure const failure = failure_of(scenario, result);
+        messages = suspects_of(story, failure, result.judgement);
+        // Of a failure that was found at the end, only the ladders tell the event.
+        event = failure.event > 0
+                    ? failure.event
+                    : reports::diagnose(excerpt_of(story, 0, messages), failure, result.judgement)
+                          .event;
+    }
+    if (std::optional<std::uint32_t> const named = story.outline.find(named_message)) {
+        messages.push_back(*named);
+    }
+    return excerpt_of(story, event, messages);
+}
+
+reports::Timeline timeline_of(const Scenario& scenario, const RunResult& result,
+                              const StoryRecord& story,
+                              const std::optional<ExcerptOptions>& excerpt) {
+    reports::Timeline timeline = excerpt && rows_of(story) >= excerpt->rows_min
+                                     ? excerpt_for(scenario, result, story, excerpt->message)
+                                     : whole_timeline(story);
+    mark_effective(result, timeline);
+    mark_violations(result, timeline);
+    return timeline;
+}
+
+std::pair<RunResult, StoryRecord> play_with_story(const Scenario& scenario, std::uint64_t seed,
+                                                  const RunOptions& options, StoryDetail detail) {
+    Story story{detail, spill_file_for(options)};
+    RunResult result = play(scenario, seed, options, &story);
+    return {std::move(result), story.take()};
+}
+
+}  // namespace
+
 RunResult play_observed(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
-                        reports::Timeline& timeline) {
-    return play_with_story(scenario, seed, options, StoryDetail::messages, timeline);
+                        StoryDetail detail, reports::Timeline& timeline) {
+    auto [result, story] = play_with_story(scenario, seed, options, detail);
+    timeline = timeline_of(scenario, result, story, options.excerpt);
+    return std::move(result);
 }
 
 reports::Timeline observe(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
                           const RunResult& result) {
-    reports::Timeline timeline;
-    (void)play_with_story(scenario, seed, like(options, result.plan), StoryDetail::probes,
-                          timeline);
-    return timeline;
+    RunOptions again = like(options, result.plan);
+    again.judge = false;  // the result has the judgement
+    return timeline_of(scenario, result,
+                       play_with_story(scenario, seed, again, StoryDetail::probes).second,
+                       options.excerpt.value_or(ExcerptOptions{}));
 }
 
 void find_signature(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,

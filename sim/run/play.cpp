@@ -70,6 +70,11 @@ void spill_runs_with(MakeSpillFile make) {
     make_spill_file = make;
 }
 
+std::shared_ptr<SpillFile> spill_file_for(const RunOptions& options) {
+    return options.spilling.file || make_spill_file == nullptr ? options.spilling.file
+                                                               : make_spill_file();
+}
+
 RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
                RunObserver* observer) {
     RunConfig config = draw_run(scenario, seed);
@@ -80,10 +85,7 @@ RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& o
     if (options.keep_states) {
         trace.keep_states();
     }
-    Spilling spilling = options.spilling;
-    if (!spilling.file && make_spill_file != nullptr) {
-        spilling.file = make_spill_file();
-    }
+    Spilling const spilling{spill_file_for(options), options.spilling.bytes_min};
     World world{config, options.checks, trace,
                 Intervention{options.branch, options.power_cut, options.disk_events, options.watch,
                              spilling}};
@@ -110,7 +112,7 @@ RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& o
     complete_header(scenario, seed, config, history);
     bool const balanced = judge_history(history, options, result);
     if (options.history_json != nullptr) {
-        *options.history_json = reports::history_text(history);
+        *options.history_json = reports::history_text_within(history, options.history_bytes_max);
     }
 
     collect_faults(world.faults().elements(), result);

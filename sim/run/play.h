@@ -5,8 +5,11 @@
 
 namespace brokersim {
 
+/// That of the options, else a new one as spill_runs_with() says; nullptr: none.
+std::shared_ptr<SpillFile> spill_file_for(const RunOptions& options);
+
 /// Runs and judges, without a diagnosis of failures. observer: sees the run; nullptr: none. Uses
-/// all options except `observer`, `diagnose` and `timeline`.
+/// all options except `observer`, `diagnose`, `timeline` and `excerpt`.
 RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
                RunObserver* observer);
 

@@ -6,7 +6,6 @@
 #include "sim/run/diagnose.h"
 #include "sim/run/play.h"
 #include "sim/run/stages.h"
-#include "sim/run/story.h"
 
 #include <algorithm>
 
@@ -89,11 +88,8 @@ reports::CheckCounts RunResult::check_counts() const {
 
 RunResult run_once(const Scenario& scenario, std::uint64_t seed, const RunOptions& options) {
     if (options.timeline != nullptr) {
-        Story story{StoryDetail::all};
-        RunResult result = play(scenario, seed, options, &story);
-        *options.timeline = story.take();
-        mark_effective(result, *options.timeline);
-        mark_violations(result, *options.timeline);
+        RunResult result =
+            play_observed(scenario, seed, options, StoryDetail::all, *options.timeline);
         if (result.verdict == RunVerdict::fail && !result.ended_by_watch) {
             diagnose(scenario, seed, options, *options.timeline, result);
         }

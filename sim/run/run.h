@@ -105,6 +105,13 @@ struct RunResult {
     [[nodiscard]] reports::CheckCounts check_counts() const;
 };
 
+/// Asks for an excerpt (reports::Timeline::Excerpt) instead of the whole story of a long run. It
+/// has all that the diagnosis, the explanation, the lanes and the page of the run show.
+struct ExcerptOptions {
+    std::string message;             // also the stations of this one: "PRODUCER/SEQUENCE"
+    std::size_t rows_min = 400'000;  // a story with fewer stations, flights and steps stays whole
+};
+
 struct RunOptions {
     Checks checks;
     bool judge = true;
@@ -121,8 +128,10 @@ struct RunOptions {
     reports::Timeline* timeline = nullptr;  // receives the story of the run, whatever its verdict
     /// Receives the history before it is thrown away; may be empty.
     std::string* history_json = nullptr;
-    RunWatch* watch = nullptr;  // sees this run, not its repetitions, and may end it
-    Spilling spilling;          // without a file: as spill_runs_with() says
+    RunWatch* watch = nullptr;                 // sees this run, not its repetitions, and may end it
+    Spilling spilling;                         // without a file: as spill_runs_with() says
+    std::optional<ExcerptOptions> excerpt;     // of `timeline`
+    std::size_t history_bytes_max = SIZE_MAX;  // `history_json` stays empty if it would be longer
 };
 
 /// From now on each run gets a spill file of `make`, such as a TemporaryFile. Without this call,

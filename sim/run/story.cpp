@@ -21,29 +21,24 @@ namespace protocol = broker::protocol;
 using reports::Change;
 using reports::Step;
 
-reports::Timeline Story::take() {
-    timeline_.flights = traffic_.take();
-    return std::move(timeline_);
-}
-
 void Story::begin(const broker::Topics& topics, const DiskTruth& truth) {
     topics_ = &topics;
     truth_ = &truth;
     for (const broker::PartitionInfo& info : topics.partitions()) {
-        timeline_.partitions.push_back(reports::Partition{
+        record_.outline.partitions.push_back(reports::Partition{
             topics.label(info.id), static_cast<std::uint32_t>(info.replicas.size())});
     }
-    timeline_.brokers = topics.brokers();
-    replicas_.resize(std::size_t{timeline_.brokers} * timeline_.partitions.size());
-    received_.resize(timeline_.brokers);
-    probes_.resize(timeline_.brokers);
-    traffic_.begin(timeline_.brokers);
+    record_.outline.brokers = topics.brokers();
+    replicas_.resize(std::size_t{record_.outline.brokers} * record_.outline.partitions.size());
+    received_.resize(record_.outline.brokers);
+    probes_.resize(record_.outline.brokers);
+    traffic_.begin(record_.outline.brokers, file_);
 }
 
 void Story::on_event(std::uint64_t number, Time time, const Work& /*work*/) {
     event_ = number;
     time_ns_ = time.nanoseconds();
-    timeline_.events = number;
+    record_.outline.events = number;
     traffic_.at(event_, time_ns_);
 }
 
@@ -54,24 +49,24 @@ void Story::on_phase(std::string_view name) {
 void Story::moment(Change change, std::uint32_t node, std::uint32_t incarnation,
                    std::uint32_t partition, std::uint64_t term, std::string text) {
     reports::Moment one{change, event_, time_ns_, node, incarnation, partition, term};
-    if (node > 0 && partition < timeline_.partitions.size()) {
+    if (node > 0 && partition < record_.outline.partitions.size()) {
         const Replica& state = replica(node, partition);
         one.committed = state.committed;
         one.synced = state.synced;
         one.appended = state.last();
     }
     one.text = std::move(text);
-    timeline_.moments.push_back(std::move(one));
+    record_.outline.moments.push_back(std::move(one));
 }
 
-void Story::rung(Step step, const MessageIds& messages, const reports::Rung& facts) {
+void Story::rung(Step step, std::span<const std::uint32_t> messages, const reports::Rung& facts) {
     for (std::uint32_t const message : messages) {
         reports::Rung one = facts;
         one.step = step;
         one.event = event_;
         one.time_ns = time_ns_;
         one.message = message;
-        timeline_.rungs.push_back(one);
+        record_.rungs.push_back(one);
     }
 }
 
@@ -81,7 +76,7 @@ void Story::rungs(Step step, std::uint32_t node, std::uint32_t incarnation, std:
     for (std::uint64_t index = first; index <= last; ++index) {
         const Entry* const entry = state.at(index);
         if (entry != nullptr) {
-            rung(step, entry->messages,
+            rung(step, ids(entry->messages),
                  reports::Rung{.node = node,
                                .incarnation = incarnation,
                                .partition = partition,
@@ -91,8 +86,23 @@ void Story::rungs(Step step, std::uint32_t node, std::uint32_t incarnation, std:
     }
 }
 
+std::uint32_t Story::id_of(const reports::TracedMessage& message) {
+    constexpr std::uint32_t unseen = UINT32_MAX;
+    std::vector<std::uint32_t>& of_producer = ids_[message.producer];
+    if (message.sequence >= of_producer.size()) {
+        of_producer.resize(message.sequence + std::size_t{1}, unseen);
+    }
+    std::uint32_t& id = of_producer[message.sequence];
+    if (id == unseen) {
+        id = static_cast<std::uint32_t>(record_.outline.messages.size());
+        record_.outline.messages.push_back(message);
+        attempts_.push_back(0);
+    }
+    return id;
+}
+
 Story::MessageIds Story::messages_of(ByteSpan batch, std::uint32_t partition) {
-    MessageIds messages;
+    MessageIds messages{static_cast<std::uint32_t>(batches_.size()), 0};
     if (batch.size() < partition_ns::batch_header_size_bytes) {
         return messages;
     }
@@ -103,17 +113,11 @@ Story::MessageIds Story::messages_of(ByteSpan batch, std::uint32_t partition) {
         if (!identity) {
             continue;
         }
-        if (timeline_.run.empty()) {
-            timeline_.run = fmt::format("{:016x}", identity->run);
+        if (record_.outline.run.empty()) {
+            record_.outline.run = fmt::format("{:016x}", identity->run);
         }
-        std::uint64_t const key = (std::uint64_t{identity->client} << 32U) | identity->sequence;
-        auto const [at, is_new] =
-            ids_.emplace(key, static_cast<std::uint32_t>(timeline_.messages.size()));
-        if (is_new) {
-            timeline_.messages.push_back(
-                reports::TracedMessage{identity->client, identity->sequence, partition});
-        }
-        messages.push_back(at->second);
+        batches_.push_back(id_of({identity->client, identity->sequence, partition}));
+        ++messages.count;
     }
     return messages;
 }
@@ -145,8 +149,8 @@ void Story::on_request_sent(std::uint32_t connection, const Connection& to, cons
         MessageIds const messages =
             part == nullptr ? MessageIds{} : messages_of(part->records, of.partition);
         by_crc_[{of.partition, of.batch_crc}] = messages;
-        for (std::uint32_t const message : messages) {
-            rung(Step::sent, {message},
+        for (std::uint32_t const message : ids(messages)) {
+            rung(Step::sent, {&message, 1},
                  reports::Rung{.partition = of.partition,
                                .attempt = ++attempts_[message],
                                .to_broker = to.broker + 1});
@@ -172,9 +176,9 @@ void Story::on_request_received(std::uint32_t node, std::uint32_t incarnation,
     }
     traffic_.on_request_received(connection, request->header.correlation_id);
     for_each_part(asked->second.tag, [&](const RequestTag& of, std::size_t place) {
-        const MessageIds& messages = asked->second.messages[place];
+        MessageIds const messages = asked->second.messages[place];
         received_[node - 1].emplace_back(of.partition, messages);
-        rung(Step::received, messages,
+        rung(Step::received, ids(messages),
              reports::Rung{.node = node, .incarnation = incarnation, .partition = of.partition});
     });
 }
@@ -199,7 +203,7 @@ void Story::note_probes(std::uint32_t node, const broker::Probes& probes) {
     for (std::uint32_t i = 0; i < broker::probe_count; ++i) {
         auto const probe = static_cast<broker::Probe>(i);
         if (probes.count(probe) > probes_[node - 1].count(probe)) {
-            timeline_.probe_hits.push_back(reports::ProbeHit{event_, node, i});
+            record_.probe_hits.push_back(reports::ProbeHit{event_, node, i});
         }
     }
     probes_[node - 1] = probes;
@@ -219,7 +223,7 @@ void Story::take_log(std::uint32_t node, std::uint32_t incarnation, const broker
         if (!entry.control) {
             one.messages = messages_of_log(entry.payload, partition);
         }
-        mine.log.push_back(std::move(one));
+        mine.log.push_back(one);
     }
     if (!recovered) {
         rungs(Step::appended, node, incarnation, partition, first, last);
@@ -240,7 +244,7 @@ void Story::on_fact(std::uint32_t node, std::uint32_t incarnation, const broker:
         case broker::FactKind::accepted:
             for (const auto& [of, messages] : received_[node - 1]) {
                 if (of == partition) {
-                    rung(Step::admitted, messages,
+                    rung(Step::admitted, ids(messages),
                          reports::Rung{
                              .node = node, .incarnation = incarnation, .partition = partition});
                 }
@@ -263,7 +267,10 @@ void Story::on_fact(std::uint32_t node, std::uint32_t incarnation, const broker:
             rungs(Step::committed, node, incarnation, partition, mine.committed + 1,
                   fact.index.value());
             mine.committed = std::max(mine.committed, fact.index.value());
-            moment(Change::committed, node, incarnation, partition, fact.term.value());
+            record_.commits.push_back({event_, time_ns_, node, incarnation, partition,
+                                       static_cast<std::uint32_t>(record_.outline.moments.size()),
+                                       fact.term.value(), mine.committed, mine.synced,
+                                       mine.last()});
             break;
         case broker::FactKind::serving:
             mine.log.clear();
@@ -302,7 +309,7 @@ void Story::look_at_disk(std::uint32_t node, std::uint32_t incarnation, std::uin
     }
     bool const grew = written > mine.written || synced > mine.synced;
     if (detail_ == StoryDetail::all && grew) {
-        timeline_.disk_steps.push_back(
+        record_.disk_steps.push_back(
             reports::DiskStep{event_, time_ns_, node, partition, written, synced});
     }
     mine.written = written;
@@ -310,7 +317,7 @@ void Story::look_at_disk(std::uint32_t node, std::uint32_t incarnation, std::uin
 }
 
 void Story::on_disk(std::uint32_t node, std::uint32_t incarnation) {
-    for (std::uint32_t partition = 0; partition < timeline_.partitions.size(); ++partition) {
+    for (std::uint32_t partition = 0; partition < record_.outline.partitions.size(); ++partition) {
         look_at_disk(node, incarnation, partition);
     }
 }
@@ -327,7 +334,7 @@ void Story::on_answer(const Asked& asked, ByteSpan payload, reports::Rung facts,
         if (part != nullptr && part->error == protocol::KafkaError::none) {
             facts.partition = of.partition;
             facts.offset = part->base_offset.value();
-            rung(step, asked.messages[place], facts);
+            rung(step, ids(asked.messages[place]), facts);
         }
     });
 }
@@ -371,7 +378,7 @@ void Story::on_node(std::uint32_t node, std::uint32_t incarnation, NodeChange ch
     constexpr Change changes[] = {Change::started,    Change::start_failed, Change::crashed,
                                   Change::lost_power, Change::stopped,      Change::broke};
     bool const gone = change != NodeChange::started && change != NodeChange::start_failed;
-    for (std::uint32_t partition = 0; gone && partition < timeline_.partitions.size();
+    for (std::uint32_t partition = 0; gone && partition < record_.outline.partitions.size();
          ++partition) {
         Replica& mine = replica(node, partition);
         std::uint64_t const left =
@@ -408,20 +415,20 @@ void Story::on_fault(std::uint32_t number, const ElementState& element, bool beg
         }
         fault.event = event_;
         fault.time_ns = time_ns_;
-        faults_[number] = timeline_.faults.size();
-        timeline_.faults.push_back(std::move(fault));
+        faults_[number] = record_.outline.faults.size();
+        record_.outline.faults.push_back(std::move(fault));
     } else if (faults_[number] != SIZE_MAX) {
-        timeline_.faults[faults_[number]].end_ns = time_ns_;
+        record_.outline.faults[faults_[number]].end_ns = time_ns_;
     }
     if (faults_[number] != SIZE_MAX) {
         moment(begins ? Change::fault_began : Change::fault_ended,
                element.hosts.empty() ? 0 : element.hosts.front() + 1, 0, 0, 0, element.element.id);
-        timeline_.moments.back().fault = static_cast<std::uint32_t>(faults_[number]);
+        record_.outline.moments.back().fault = static_cast<std::uint32_t>(faults_[number]);
     }
 }
 
 void Story::on_instant_fault(std::uint32_t number) {
-    reports::Fault& fault = timeline_.faults[faults_[number]];
+    reports::Fault& fault = record_.outline.faults[faults_[number]];
     fault.instant = true;
     fault.end_ns = time_ns_;
 }

@@ -1,16 +1,18 @@
-// Story: follows every message of a run through brokers, logs and disks into a Timeline.
+// Story: follows every message of a run through brokers, logs and disks into a StoryRecord.
 //
 // It knows messages by the batches that carry them. What a broker holds is read from its log in
 // memory; what its disk holds from DiskTruth, which reads the bytes and relies on no broker's
 // report.
 #pragma once
 
-#include "reports/timeline.h"
 #include "sim/oracle/observer.h"
+#include "sim/run/story_record.h"
 #include "sim/run/traffic.h"
 
 #include <cstdint>
 #include <map>
+#include <memory>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -25,9 +27,11 @@ enum class StoryDetail : std::uint8_t {
 
 class Story final : public RunObserver {
 public:
-    explicit Story(StoryDetail detail) : detail_{detail} {}
+    /// file: takes most of a long story; may be nullptr.
+    Story(StoryDetail detail, std::shared_ptr<SpillFile> file)
+        : detail_{detail}, file_{std::move(file)}, record_{file_}, traffic_{record_.flights} {}
 
-    [[nodiscard]] reports::Timeline take();
+    [[nodiscard]] StoryRecord take() { return std::move(record_); }
 
     void begin(const broker::Topics& topics, const DiskTruth& truth) override;
     void on_event(std::uint64_t number, Time time, const Work& work) override;
@@ -48,7 +52,11 @@ public:
     void on_instant_fault(std::uint32_t number) override;
 
 private:
-    using MessageIds = std::vector<std::uint32_t>;
+    /// The messages of a batch: a range of `batches_`.
+    struct MessageIds {
+        std::uint32_t first = 0;
+        std::uint32_t count = 0;
+    };
     /// One entry of a log in memory, and the messages in it.
     struct Entry {
         std::uint64_t term = 0;
@@ -73,13 +81,19 @@ private:
     };
 
     [[nodiscard]] Replica& replica(std::uint32_t node, std::uint32_t partition) {
-        return replicas_[(node - 1) * timeline_.partitions.size() + partition];
+        return replicas_[(node - 1) * record_.outline.partitions.size() + partition];
     }
     /// The messages that an answer reports as stored.
     void on_answer(const Asked& asked, ByteSpan payload, reports::Rung facts, reports::Step step);
     MessageIds messages_of(ByteSpan batch, std::uint32_t partition);
     MessageIds messages_of_log(ByteSpan batch, std::uint32_t partition);
-    void rung(reports::Step step, const MessageIds& messages, const reports::Rung& facts);
+    /// Finds or adds a message.
+    std::uint32_t id_of(const reports::TracedMessage& message);
+    [[nodiscard]] std::span<const std::uint32_t> ids(MessageIds messages) const {
+        return std::span{batches_}.subspan(messages.first, messages.count);
+    }
+    void rung(reports::Step step, std::span<const std::uint32_t> messages,
+              const reports::Rung& facts);
     /// A rung for each message of the entries first..last.
     void rungs(reports::Step step, std::uint32_t node, std::uint32_t incarnation,
                std::uint32_t partition, std::uint64_t first, std::uint64_t last);
@@ -93,14 +107,16 @@ private:
     void look_at_disk(std::uint32_t node, std::uint32_t incarnation, std::uint32_t partition);
 
     StoryDetail detail_;
+    std::shared_ptr<SpillFile> file_;
+    StoryRecord record_;
     Traffic traffic_;
     const broker::Topics* topics_ = nullptr;
     const DiskTruth* truth_ = nullptr;
-    reports::Timeline timeline_;
-    std::vector<Replica> replicas_;               // by node - 1, then partition
-    std::map<std::uint64_t, std::uint32_t> ids_;  // producer, sequence -> message
+    std::vector<Replica> replicas_;                                  // by node - 1, then partition
+    std::map<std::uint32_t, std::vector<std::uint32_t>> ids_;        // by producer, then sequence
+    std::vector<std::uint32_t> batches_;                             // messages
     std::map<std::pair<std::uint32_t, std::int32_t>, Asked> asked_;  // connection, correlation
-    std::map<std::uint32_t, std::uint32_t> attempts_;                // by message
+    std::vector<std::uint32_t> attempts_;                            // by message
     std::map<std::pair<std::uint32_t, std::uint32_t>, MessageIds> by_crc_;  // partition, crc
     /// By node - 1: the messages that it admits next, with their partition.
     std::vector<std::vector<std::pair<std::uint32_t, MessageIds>>> received_;

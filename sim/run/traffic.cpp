@@ -62,9 +62,9 @@ bool read(ByteSpan datagram, reports::Flight& flight) {
 
 }  // namespace
 
-void Traffic::begin(std::uint32_t brokers) {
+void Traffic::begin(std::uint32_t brokers, const std::shared_ptr<SpillFile>& file) {
     brokers_ = brokers;
-    links_.resize(std::size_t{brokers} * brokers);
+    links_.assign(std::size_t{brokers} * brokers, SpillingList<std::size_t>{file});
 }
 
 std::size_t Traffic::link(std::uint32_t from, std::uint32_t to) const {
@@ -87,7 +87,7 @@ void Traffic::on_datagram_sent(std::uint32_t from, std::uint32_t to, ByteSpan by
 }
 
 void Traffic::on_datagram_received(std::uint32_t from, std::uint32_t to, std::uint32_t number) {
-    const std::vector<std::size_t>& sent = links_[link(from, to)];
+    SpillingList<std::size_t>& sent = links_[link(from, to)];
     if (number == 0 || number > sent.size()) {
         return;
     }

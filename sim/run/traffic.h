@@ -2,10 +2,12 @@
 #pragma once
 
 #include "reports/timeline.h"
+#include "sim/engine/spilling_list.h"
 #include "sim/oracle/observer.h"
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <utility>
 #include <vector>
 
@@ -14,9 +16,11 @@ namespace brokersim {
 /// Notes when each message was sent, and when it arrived. Nodes are numbered from 1.
 class Traffic {
 public:
-    [[nodiscard]] std::vector<reports::Flight> take() { return std::move(flights_); }
+    /// flights: must outlive this object.
+    explicit Traffic(SpillingList<reports::Flight>& flights) : flights_{flights} {}
 
-    void begin(std::uint32_t brokers);
+    /// file: for the numbers of old datagrams; may be nullptr.
+    void begin(std::uint32_t brokers, const std::shared_ptr<SpillFile>& file);
     /// The event in which everything below happens, until the next call.
     void at(std::uint64_t event, std::int64_t time_ns) {
         event_ = event;
@@ -36,8 +40,8 @@ private:
     void depart(reports::Flight flight);
     void arrive(std::map<Call, std::vector<std::size_t>>& waiting, const Call& call);
 
-    std::vector<reports::Flight> flights_;
-    std::vector<std::vector<std::size_t>> links_;  // by two brokers: flights, by number - 1
+    SpillingList<reports::Flight>& flights_;
+    std::vector<SpillingList<std::size_t>> links_;  // by two brokers: flights, by number - 1
     std::map<Call, std::vector<std::size_t>> requests_;
     std::map<Call, std::vector<std::size_t>> answers_;
     std::uint32_t brokers_ = 0;

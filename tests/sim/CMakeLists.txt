@@ -7,6 +7,7 @@ brokersim_test(test_sim
             devices/power_loss_test.cpp devices/shared_bytes_test.cpp devices/virtual_disk_test.cpp
             devices/virtual_network_test.cpp engine/holds_test.cpp engine/host_clock_test.cpp
             engine/content_hash_test.cpp engine/process_timers_test.cpp
+            engine/spilling_list_test.cpp
             engine/metrics_test.cpp engine/scheduler_test.cpp engine/strengths_test.cpp
             enumerate/crash_images_test.cpp enumerate/enumeration_test.cpp harness/bundle_test.cpp
             harness/cpu_limit_test.cpp harness/scenario_runs_test.cpp locate/suspicion_test.cpp
@@ -64,6 +65,14 @@ target_link_options(test_controls PRIVATE
     -Wl,--wrap=_ZN9brokersim10make_faultENS_9FaultKindE)
 target_compile_definitions(test_controls PRIVATE
     BROKERSIM_LIBRARY_DIR="scenarios/library")
+
+# Failures to diagnose need a planted bug.
+if(BROKERSIM_PLANTS)
+    brokersim_test(test_excerpt
+        SOURCES run/excerpt_test.cpp $<TARGET_OBJECTS:brokersim-write-skipped-promise-kept>
+        LINK brokersim::command)
+    target_compile_definitions(test_excerpt PRIVATE BROKERSIM_LIBRARY_DIR="scenarios/library")
+endif()
 
 if(TARGET brokersim_live)
     brokersim_test(test_live

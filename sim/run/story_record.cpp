@@ -1,0 +1,141 @@
+// Copies the lists of a record into a timeline: all their rows, or those of an excerpt.
+#include "sim/run/story_record.h"
+
+#include "broker_core/base/probes.h"
+
+#include <algorithm>
+#include <vector>
+
+namespace brokersim {
+namespace {
+
+using reports::Timeline;
+
+template <class Row, class Keeps>
+std::vector<Row> rows_if(const SpillingList<Row>& list, Keeps keeps) {
+    std::vector<Row> rows;
+    list.for_each([&](const Row& row) {
+        if (keeps(row)) {
+            rows.push_back(row);
+        }
+    });
+    return rows;
+}
+
+template <class Row>
+std::vector<Row> all_rows(const SpillingList<Row>& list) {
+    std::vector<Row> rows;
+    rows.reserve(list.size());
+    list.for_each([&](const Row& row) { rows.push_back(row); });
+    return rows;
+}
+
+/// The moments of the outline, with the commits in their places.
+std::vector<reports::Moment> with_commits(const std::vector<reports::Moment>& others,
+                                          const std::vector<CommitMoment>& commits) {
+    std::vector<reports::Moment> all;
+    all.reserve(others.size() + commits.size());
+    auto next = others.begin();
+    for (const CommitMoment& one : commits) {
+        for (; next != others.begin() + one.moments_before; ++next) {
+            all.push_back(*next);
+        }
+        all.push_back({reports::Change::committed, one.event, one.time_ns, one.node,
+                       one.incarnation, one.partition, one.term, one.committed, one.synced,
+                       one.appended});
+    }
+    all.insert(all.end(), next, others.end());
+    return all;
+}
+
+/// The rows about the replicas' logs that an excerpt keeps: all of its events, and a sample of the
+/// others. The sample has the last row of each replica before those events, and at the run's end.
+template <class Row>
+std::vector<Row> sampled_rows(const SpillingList<Row>& list, const Timeline& outline,
+                              const Timeline::Excerpt& excerpt) {
+    constexpr std::uint64_t sample_rows = 20'000;
+    constexpr std::uint64_t of_a_replica_max = 400;
+    std::size_t const replicas = outline.brokers * outline.partitions.size();
+    std::uint64_t const periods = std::clamp<std::uint64_t>(
+        sample_rows / std::max<std::size_t>(replicas, 1), 1, of_a_replica_max);
+    std::uint64_t const period = outline.events / periods + 1;
+
+    std::vector<std::pair<std::size_t, Row>> kept;        // with their positions in the list
+    std::vector<std::size_t> latest(replicas, SIZE_MAX);  // by replica: its place in `kept`
+    std::size_t position = 0;
+    auto const replaces = [&](const Row& row, const Row& earlier) {
+        return row.event / period == earlier.event / period &&
+               (row.event < excerpt.from || earlier.event > excerpt.to);
+    };
+    list.for_each([&](const Row& row) {
+        std::size_t& place = latest[(row.node - 1) * outline.partitions.size() + row.partition];
+        if (place == SIZE_MAX || !replaces(row, kept[place].second)) {
+            place = kept.size();
+            kept.emplace_back();
+        }
+        kept[place] = {position++, row};
+    });
+    std::ranges::sort(kept, {}, &std::pair<std::size_t, Row>::first);
+    std::vector<Row> rows;
+    rows.reserve(kept.size());
+    for (const auto& [place, row] : kept) {
+        rows.push_back(row);
+    }
+    return rows;
+}
+
+/// Those of the excerpt's events, and those of each broker's last step before them. Counts the
+/// others in the excerpt.
+std::vector<reports::ProbeHit> near_hits(const StoryRecord& story, Timeline::Excerpt& excerpt) {
+    std::vector<std::uint64_t> last_before(story.outline.brokers + 1, 0);  // by node: its event
+    story.probe_hits.for_each([&](const reports::ProbeHit& hit) {
+        last_before[hit.node] = hit.event < excerpt.from ? hit.event : last_before[hit.node];
+    });
+    excerpt.omitted_hits.assign(broker::probe_count, 0);
+    return rows_if(story.probe_hits, [&](const reports::ProbeHit& hit) {
+        bool const is_kept = excerpt.has(hit.event) || hit.event == last_before[hit.node];
+        excerpt.omitted_hits[hit.probe] += is_kept ? 0 : 1;
+        return is_kept;
+    });
+}
+
+}  // namespace
+
+std::size_t rows_of(const StoryRecord& story) {
+    return story.rungs.size() + story.commits.size() + story.flights.size() +
+           story.disk_steps.size() + story.probe_hits.size();
+}
+
+Timeline whole_timeline(const StoryRecord& story) {
+    Timeline timeline = story.outline;
+    timeline.rungs = all_rows(story.rungs);
+    timeline.moments = with_commits(story.outline.moments, all_rows(story.commits));
+    timeline.flights = all_rows(story.flights);
+    timeline.disk_steps = all_rows(story.disk_steps);
+    timeline.probe_hits = all_rows(story.probe_hits);
+    return timeline;
+}
+
+Timeline excerpt_of(const StoryRecord& story, std::uint64_t event,
+                    std::span<const std::uint32_t> messages) {
+    Timeline timeline = story.outline;
+    Timeline::Excerpt& excerpt = timeline.excerpt.emplace();
+    excerpt.from = event - std::min(event, reports::near_events);
+    excerpt.to = event + reports::near_events;
+    std::vector<bool> is_traced(timeline.messages.size(), false);
+    for (std::uint32_t const message : messages) {
+        is_traced[message] = true;
+    }
+    timeline.rungs =
+        rows_if(story.rungs, [&](const reports::Rung& rung) { return is_traced[rung.message]; });
+    timeline.moments =
+        with_commits(story.outline.moments, sampled_rows(story.commits, story.outline, excerpt));
+    timeline.flights = rows_if(story.flights, [&](const reports::Flight& flight) {
+        return excerpt.has(flight.sent_event);
+    });
+    timeline.disk_steps = sampled_rows(story.disk_steps, story.outline, excerpt);
+    timeline.probe_hits = near_hits(story, excerpt);
+    return timeline;
+}
+
+}  // namespace brokersim
