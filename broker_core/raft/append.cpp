@@ -14,7 +14,7 @@ void Raft::on_append(Time now, const Received& received) {
     become_follower(now, message.term, message.from);
     if (!apply_append(message, received.entries)) {
         // The first append behind a gap tells the leader of it. The heartbeats find out whether the
-        // missing one was lost.
+        // missing one was lost. A leader repeats an append if it has missed the rejection.
         bool const gap_is_known = !held_.empty();
         if (message.index > log_.last_index() && hold(received) && gap_is_known) {
             return;
@@ -100,7 +100,9 @@ bool Raft::apply_append(const Message& message, std::span<const EntryView> entri
 }
 
 bool Raft::hold(const Received& received) {
-    if (received.entries.empty() || held_.size() >= held_max) {
+    bool const is_repeated = std::ranges::any_of(
+        held_, [&](const Held& held) { return held.message.index == received.message.index; });
+    if (received.entries.empty() || is_repeated || held_.size() >= held_max) {
         return false;
     }
     Held held{received.message, {}};

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <optional>
+#include <utility>
 
 namespace broker::raft {
 
@@ -114,6 +115,7 @@ public:
     /// chunk may now be sent again.
     void alive() {
         waiting_ = false;
+        offset_ = std::exchange(earlier_offset_, std::nullopt).value_or(offset_);
         ++idle_heartbeats_;
     }
 
@@ -125,6 +127,7 @@ public:
         mode_ = Mode::installing;
         installs_ = index;
         offset_ = 0;
+        earlier_offset_.reset();
         waiting_ = false;
     }
     /// The snapshot being sent, and the offset of its next chunk.
@@ -132,15 +135,20 @@ public:
     [[nodiscard]] std::uint64_t chunk_offset() const { return offset_; }
     [[nodiscard]] bool may_send_chunk() const { return mode_ == Mode::installing && !waiting_; }
     void chunk_sent() { waiting_ = true; }
-    /// Whether the chunk at `offset` is in flight.
-    [[nodiscard]] bool awaits_reply_to(std::uint64_t offset) const {
-        return waiting_ && offset == offset_;
-    }
-    /// The member requested the chunk at `offset`.
-    void chunk_wanted(std::uint64_t offset) {
-        idle_heartbeats_ = offset > offset_ ? 0 : idle_heartbeats_;
+    /// The member requested the chunk at `offset`. Returns whether the leader should send it now.
+    /// Only progress earns a chunk at once: answering duplicated or late requests would multiply
+    /// the chunks in flight (RFC 1123, 4.2.3.1). A member that has lost its chunks gets the earlier
+    /// one after the next heartbeat.
+    bool chunk_wanted(std::uint64_t offset) {
+        if (offset <= offset_) {
+            earlier_offset_ = offset;
+            return false;
+        }
+        idle_heartbeats_ = 0;
         offset_ = offset;
+        earlier_offset_.reset();
         waiting_ = false;
+        return true;
     }
 
     /// The member holds all that is committed.
@@ -201,8 +209,9 @@ private:
     std::optional<Time> forgets_since_;  // since when it rejects entries that it had confirmed
     LogIndex installs_;
     std::uint64_t offset_ = 0;
-    bool catches_up_ = false;            // since it needed a snapshot
-    std::uint32_t idle_heartbeats_ = 0;  // answered since it last received something
+    std::optional<std::uint64_t> earlier_offset_;  // the last request that made no progress
+    bool catches_up_ = false;                      // since it needed a snapshot
+    std::uint32_t idle_heartbeats_ = 0;            // answered since it last received something
 };
 
 }  // namespace broker::raft

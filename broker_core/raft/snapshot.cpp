@@ -82,13 +82,9 @@ void Raft::on_snapshot_reply(const Message& message) {
     if (!peer->progress.installing() || message.index != peer->progress.installs()) {
         return;  // for a snapshot that is no longer being sent
     }
-    if (peer->progress.awaits_reply_to(message.offset)) {
-        // The reply to a duplicate. Answering it would double every further chunk (RFC 1123,
-        // 4.2.3.1); if the chunk in flight is lost, the next heartbeat sends it again.
-        return;
+    if (peer->progress.chunk_wanted(message.offset)) {
+        send_chunk(*peer);
     }
-    peer->progress.chunk_wanted(message.offset);
-    send_chunk(*peer);
 }
 
 // ---------------------------------------------------------------------------------------------

@@ -172,6 +172,14 @@ TEST_CASE("raft: chunks are lost, duplicated and replaced by another snapshot", 
     run_story("snapshot_chunks.txt");
 }
 
+TEST_CASE("raft: a request for an earlier chunk waits for the next heartbeat", "[raft]") {
+    run_story("snapshot_late_requests.txt");
+}
+
+TEST_CASE("raft: a follower rejects a repeated probe again", "[raft]") {
+    run_story("lost_rejection.txt");
+}
+
 TEST_CASE("raft: a snapshot transfer ends with the term of its leader", "[raft]") {
     run_story("snapshot_leader_change.txt");
 }
