@@ -174,6 +174,28 @@ void check_length(Meaning& m, std::int64_t heartbeat) {
     }
 }
 
+/// Whether a leader can be elected and stay: each round needs a write and a sync within the
+/// election timeout (Raft paper, 5.6). timeout: the shortest one.
+void check_elections(Meaning& m, std::int64_t timeout) {
+    const ClusterSpec& cluster = m.scenario.cluster;
+    std::int64_t slowness = 1;
+    for (std::int64_t const profile : cluster.disk_profile.kind() == Distribution::Kind::choice
+                                          ? cluster.disk_profile.values()
+                                          : std::vector{cluster.disk_profile.smallest()}) {
+        slowness = std::max(slowness, traits_of(static_cast<DiskProfile>(profile)).slowness);
+    }
+    std::int64_t const round =
+        (cluster.disk_write.smallest() + cluster.disk_sync.smallest()) * slowness;
+    if (m.good({"/cluster", "/tuning"}) && cluster.brokers.largest() > 1 && round >= timeout) {
+        m.findings.warn(
+            m.span("/cluster/disk"), "/cluster/disk", "SCN111",
+            fmt::format("the cluster may never have a leader: a write and a sync take at least {} "
+                        "on its slowest disk, and raft.election_timeout is {}",
+                        write_duration(round), write_duration(timeout)),
+            "raise raft.election_timeout, or make the disk faster");
+    }
+}
+
 void check_tuning(Meaning& m) {
     std::int64_t heartbeat = broker::RaftTuning{}.heartbeat.nanoseconds();
     std::int64_t timeout = broker::RaftTuning{}.election_timeout.nanoseconds();
@@ -197,6 +219,7 @@ void check_tuning(Meaning& m) {
                             write_duration(heartbeat), write_duration(timeout)));
     }
     check_length(m, heartbeat);
+    check_elections(m, timeout);
 }
 
 }  // namespace brokersim

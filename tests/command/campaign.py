@@ -483,6 +483,19 @@ def test_reasons_of_idle_faults():
                re.search("fault it " + reason, done.stderr), done.stderr)
 
 
+def test_slow_votes():
+    """`scenario check` warns of a disk with which no leader is elected, and of no other."""
+    for sync, is_too_slow in (("30ms", True), ("10ms", False)):
+        path = quiet_scenario("slow-votes", cluster={
+            "brokers": 3, "topics": [{"name": "orders"}],
+            "disk": {"profile": "slow", "sync": sync}})
+        checked = run("scenario", "check", path)
+        played = run("run", path, "--seed", 1, "--out", WORK / "last")
+        expect(f"SCN111 and L1 for {sync}: {is_too_slow}", checked.returncode == 0 and
+               ("warning[SCN111]" in checked.stderr) == ("L1 at" in played.stderr) == is_too_slow,
+               checked.stderr + played.stderr)
+
+
 def test_event_limit():
     """A quiet run that meets max_events is inconclusive, and `scenario check` warns of it."""
     for length, is_cut_off in (("24h", True), ("2s", False)):
@@ -685,7 +698,7 @@ main([test_report_of_campaign,
       test_inputs_are_read_first, test_dry_run_is_like_the_run, test_broken_workers,
       test_suspended_campaign, test_two_processes_disagree, test_slow_run,
       test_seeds_are_the_products, test_few_seeds, test_disk_full, test_idle_faults, test_interrupt,
-      test_reasons_of_idle_faults, test_event_limit, test_state_on_demand, test_plan,
-      test_budget_and_bad_input, test_hostile_names, test_scenarios_without_seeds],
+      test_reasons_of_idle_faults, test_event_limit, test_slow_votes, test_state_on_demand,
+      test_plan, test_budget_and_bad_input, test_hostile_names, test_scenarios_without_seeds],
      [test_campaign_over_plants, test_planted_bugs_apart, test_livelock, test_hang,
       test_hang_while_shrinking])
