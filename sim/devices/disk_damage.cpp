@@ -183,6 +183,14 @@ bool DiskDamage::is_damaged(std::uint32_t inode, std::uint64_t begin, std::uint6
     });
 }
 
+std::uint64_t DiskDamage::end_in(std::uint32_t inode) const {
+    std::uint64_t end = 0;
+    for (const Overlay& one : overlays_) {
+        end = one.inode == inode ? std::max(end, one.offset + one.length) : end;
+    }
+    return end;
+}
+
 std::uint64_t DiskDamage::chances(std::uint32_t element) const {
     for (const Reading& reading : readings_) {
         if (reading.element == element) {

@@ -58,6 +58,8 @@ public:
     [[nodiscard]] bool is_damaged(std::uint32_t inode, std::uint64_t begin,
                                   std::uint64_t end) const;
     [[nodiscard]] bool any() const { return !overlays_.empty(); }
+    /// Behind the last byte of the file that any reading may get wrong; 0: there is none.
+    [[nodiscard]] std::uint64_t end_in(std::uint32_t inode) const;
     /// Reads that were wrong or failed.
     [[nodiscard]] std::uint64_t met() const { return met_; }
     /// Of these, those that will be the same the next time.

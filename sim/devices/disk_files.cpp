@@ -7,6 +7,12 @@
 #include <algorithm>
 
 namespace brokersim {
+namespace {
+
+/// Of the zeros at the end of a segment, which may take a GiB.
+constexpr std::uint64_t read_zeros_max = 1U << 20U;
+
+}  // namespace
 
 void DiskFiles::change_name(const DiskOperation& op) {
     std::uint64_t const sequence = contents_.next_sequence();
@@ -71,7 +77,9 @@ void DiskFiles::replace(const DiskImage& image) {
         file.durable = FileBytes{other.written, other.size};
         file.reserved = other.size;
         std::uint32_t const inode = contents_.add(other.name, std::move(file));
-        watcher_.written(node_, inode, 0, other.content());
+        // keep_named() reports the file again, with all zeros that it needs.
+        std::uint64_t const length = std::min(other.size, other.written.size() + read_zeros_max);
+        watcher_.written(node_, inode, 0, contents_.at(inode).durable.part(0, length));
         names[other.name] = inode;
     }
     directory_.replace(std::move(names));
@@ -103,7 +111,8 @@ bool DiskFiles::is_like(const DiskImage& image) const {
 std::vector<std::pair<std::string, Bytes>> DiskFiles::readable() const {
     std::vector<std::pair<std::string, Bytes>> files;
     for (const auto& [name, inode] : names()) {
-        Bytes content = contents_.at(inode).read(0, contents_.at(inode).size);
+        const DiskFile& file = contents_.at(inode);
+        Bytes content = file.read(0, file.size - zeros_at_end(name).size_bytes);
         faults_.damage.show_all(inode, content);
         files.emplace_back(name, std::move(content));
     }
@@ -119,11 +128,14 @@ bool DiskFiles::is_damaged() const {
 
 broker::UnwrittenEnd DiskFiles::zeros_at_end(std::string_view name) const {
     std::optional<std::uint32_t> const inode = inode_named(name);
-    if (!inode || faults_.errors.any() || faults_.damage.any()) {
+    if (!inode) {
         return {};
     }
     const DiskFile& file = contents_.at(*inode);
-    std::uint64_t const begin = broker::wal::sector_end(file.content_end());
+    bool const has_faults = faults_.errors.any() || faults_.damage.any();
+    std::uint64_t const begin = broker::wal::sector_end(
+        has_faults ? std::max(file.content_end() + read_zeros_max, faults_.damage.end_in(*inode))
+                   : file.content_end());
     return begin > 0 && begin < file.size ? broker::UnwrittenEnd{begin, file.size - begin}
                                           : broker::UnwrittenEnd{};
 }

@@ -59,7 +59,8 @@ public:
     [[nodiscard]] DiskImage image() const;
     /// Whether image() would return this one.
     [[nodiscard]] bool is_like(const DiskImage& image) const;
-    /// By name, what the machine reads of each file now, cached or not, damage included.
+    /// By name, what the machine reads of each file now, cached or not, damage included; without
+    /// its zeros_at_end().
     [[nodiscard]] std::vector<std::pair<std::string, Bytes>> readable() const;
     /// Errors that the next syncs of these files report.
     [[nodiscard]] const OwedErrors& owed_errors() const { return faults_.owed; }
@@ -69,7 +70,7 @@ public:
         return contents_.at(inode).durable.written.span();
     }
     /// All sectors of zeros at the end of a file, as a file system that compresses reports them.
-    /// Unknown while a fault could strike a read of them.
+    /// While a fault could strike a read of them: without their first MiB, and behind all damage.
     [[nodiscard]] broker::UnwrittenEnd zeros_at_end(std::string_view name) const;
     /// By inode; empty for files that were removed.
     [[nodiscard]] std::vector<SharedBytes> all_durable_bytes() const;

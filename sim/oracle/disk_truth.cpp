@@ -353,8 +353,13 @@ void DiskTruth::survived(std::uint32_t node, std::uint32_t inode, std::string_vi
     segment->linked_durably = true;
     std::uint64_t const end =
         segment->parse(0, written.size() < content.size() ? content : written, true);
-    if (end < written.size()) {  // the zeros may complete a frame
-        (void)segment->parse(end, with_zeros(written.subspan(end), size - end), true);
+    // The zeros may complete the next frame.
+    if (std::uint64_t const start = wal::frame_start(end); start < written.size()) {
+        std::uint64_t const frame_end =
+            start + frame_size_by(with_zeros(written.subspan(start), wal::frame_header_bytes),
+                                  header->segment, start);
+        (void)segment->parse(end, with_zeros(written.subspan(end), std::min(size, frame_end) - end),
+                             true);
     }
 }
 

@@ -12,6 +12,7 @@
 #include "sim/oracle/disk/intact_bytes.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace brokersim {
 
@@ -39,16 +40,19 @@ const InfoLog& best_log(const InfoLog& committed, const std::vector<const InfoLo
 }
 
 /// Adds the batches of one file. A damaged frame does not hide the frames after it.
-void collect(const InfoLog& log, SegmentId segment, ByteSpan content, Batches& batches) {
+void collect(const InfoLog& log, SegmentId segment, Bytes content, Batches& batches) {
     std::uint64_t at = wal::frame_start(wal::segment_header_bytes);
     while (at + wal::frame_header_bytes <= content.size()) {
-        std::optional<wal::FrameHeader> const header =
-            intact_frame(content.subspan(at), segment, at);
+        // The last frame may end in the zeros that were left out.
+        std::uint64_t const end = at + frame_size_by(ByteSpan{content}.subspan(at), segment, at);
+        content.resize(std::max<std::size_t>(content.size(), end));
+        ByteSpan const frame = ByteSpan{content}.subspan(at);
+        std::optional<wal::FrameHeader> const header = intact_frame(frame, segment, at);
         if (!header) {
             at = wal::frame_start(at + 1);
             continue;
         }
-        ByteSpan const payload = content.subspan(at + wal::frame_header_bytes, header->length);
+        ByteSpan const payload = frame.subspan(wal::frame_header_bytes, header->length);
         const EntryInfo* const entry = log.at(header->index);
         // A misdirected write can leave the intact header of an empty entry of another partition
         // in front of the batch.
@@ -73,11 +77,11 @@ void drain_from_disks(const Setting& setting, RunChecks& checks, const Hosts& ho
     const InfoLog& log = best_log(checks.logs().committed(partition), logs);
     Batches batches(log.last_index().value());
     for (const Host& host : hosts) {
-        for (const auto& [name, content] : host.disk->files().readable()) {
+        for (auto& [name, content] : host.disk->files().readable()) {
             std::optional<wal::ParsedName> const parsed = wal::parse_name(name);
             if (parsed && parsed->kind == wal::ParsedName::Kind::segment &&
                 parsed->partition == partition) {
-                collect(log, parsed->segment, content, batches);
+                collect(log, parsed->segment, std::move(content), batches);
             }
         }
     }

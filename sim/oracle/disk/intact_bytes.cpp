@@ -42,6 +42,15 @@ std::optional<wal::FrameHeader> intact_frame(broker::ByteSpan bytes, broker::Seg
     return header;
 }
 
+std::uint64_t frame_size_by(broker::ByteSpan header, broker::SegmentId segment,
+                            std::uint64_t offset) {
+    constexpr std::size_t length_at = 2 * crc_bytes;
+    bool const is_intact =
+        broker::load_le<std::uint32_t>(header.data()) == header_checksum(header, segment, offset);
+    return is_intact ? wal::frame_bytes(broker::load_le<std::uint32_t>(header.data() + length_at))
+                     : 0;
+}
+
 std::optional<wal::HardStateSlot> intact_slot(broker::ByteSpan bytes) {
     constexpr std::size_t covered = wal::hard_state_slot_bytes - crc_bytes;
     bool const is_intact = bytes.size() >= wal::hard_state_slot_bytes &&

@@ -17,6 +17,11 @@ namespace brokersim {
                                                                    broker::SegmentId segment,
                                                                    std::uint64_t offset);
 
+/// The size of the frame that `header` begins, if that header belongs at this offset of this
+/// segment; else 0. Requires frame_header_bytes.
+[[nodiscard]] std::uint64_t frame_size_by(broker::ByteSpan header, broker::SegmentId segment,
+                                          std::uint64_t offset);
+
 [[nodiscard]] std::optional<broker::wal::HardStateSlot> intact_slot(broker::ByteSpan bytes);
 
 }  // namespace brokersim
