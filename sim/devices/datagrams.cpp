@@ -181,6 +181,17 @@ void Datagrams::enqueue(std::uint32_t slot) {
     std::vector<std::uint32_t>& queue = queues_[datagram.from * brokers_ + datagram.to];
     queue.push_back(slot);
     if (queue.size() > queue_max_) {
+        // In a short queue no late datagram is overtaken, and no copy arrives twice. Their effect
+        // is that the queue overflows.
+        for (std::uint32_t const waiting : queue) {
+            const DatagramInFlight& other = in_flight_.at(waiting);
+            if (other.late_by != UINT32_MAX && other.in_time < scheduler_.now()) {
+                links_.mark_effective(other.late_by);
+            }
+            if (waiting != slot && other.number == datagram.number) {
+                links_.mark_effective(datagram.copied_by);
+            }
+        }
         std::uint64_t const link = links_.number(datagram.from, datagram.to);
         broker::Random random{seed_, "network.queues", broker::fold64(link, datagram.number)};
         std::uint64_t const victim = random.below(queue.size());

@@ -140,6 +140,11 @@ void DiskErrors::report(const std::vector<std::uint32_t>& elements, broker::Disk
     mark_effective(elements);
 }
 
+void DiskErrors::report_full(DiskWork work) {
+    ++failed_[static_cast<std::size_t>(work)];
+    ++refused_;
+}
+
 void DiskErrors::mark_effective(const std::vector<std::uint32_t>& elements) {
     effective_.insert(effective_.end(), elements.begin(), elements.end());
 }

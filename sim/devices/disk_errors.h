@@ -65,6 +65,8 @@ public:
     /// An error is reported to the node: these elements took effect.
     void report(const std::vector<std::uint32_t>& elements,
                 broker::DiskOutcome outcome = broker::DiskOutcome::io_error);
+    /// An operation that nothing has struck fails because the disk's capacity is used up.
+    void report_full(DiskWork work);
     /// The failed sync undid what the machine had written.
     void mark_rolled_back() { rolled_back_ = true; }
     /// Whether a sync did so since the last call.

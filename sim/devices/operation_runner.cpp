@@ -71,7 +71,8 @@ DiskDone OperationRunner::complete(DiskOperation& op) {
     }
     DiskErrors& errors = faults_.errors;
     bool const covers = op.kind == Kind::sync && covers_anything(op);
-    DiskStrike const strike = errors.strike(work_of(op), op.inode, covers);
+    DiskWork const work = work_of(op);
+    DiskStrike const strike = errors.strike(work, op.inode, covers);
     bool const late = op.kind == Kind::sync && strike.outcome == DiskOutcome::io_error &&
                       spec_.traits.sync_failure == SyncFailure::late;
     if (late) {
@@ -87,13 +88,13 @@ DiskDone OperationRunner::complete(DiskOperation& op) {
     }
     if (spec_.capacity > 0 && !has_room_for(op)) {
         fail(op);
-        errors.report({}, DiskOutcome::no_space);
+        errors.report_full(work);
         return {op.id, DiskOutcome::no_space};
     }
     if (spec_.capacity > 0 && op.is_write() && room_for_write(op) < op.data.size()) {
         std::uint64_t const choice = random_.below(3);
         write_part(op, std::min(draw_part(op, choice), room_for_write(op)));
-        errors.report({}, DiskOutcome::no_space);
+        errors.report_full(work);
         return {op.id, DiskOutcome::no_space};
     }
     if (op.kind == Kind::sync) {
