@@ -33,6 +33,7 @@ void Producer::end_pauses() {
         for (Batch& batch : state.batches) {
             if (batch.is_outlived) {
                 batch.retry_at = std::min(batch.retry_at, now());
+                batch.expires = std::min(batch.expires, now() + producer_.delivery_timeout);
             }
         }
     }

@@ -32,6 +32,8 @@ public:
         std::optional<Strengths::Strength> const slowed = host_.limits.slowness.disk.strongest();
         if (slowed && slowed->value > 1) {
             takes = takes * slowed->value;
+            host_.process.slowed_until =
+                std::max(host_.process.slowed_until, setting_.now() + takes);
             faults_.mark_effective(slowed->element);
         }
         if (meets_stall(host_, setting_.now(), faults_)) {

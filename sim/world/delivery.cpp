@@ -54,7 +54,9 @@ void Delivery::on_timer(const Work& work) {
         machines_.defers(host, work)) {
         return;
     }
-    bool const late = timers.next().is_late;
+    if (timers.next().is_late) {
+        credit_late_timer(host, setting_.now(), faults_);
+    }
     if (host.limits.slowness.timers.any()) {
         timers.clear();  // the fault also delays the deadlines that had punctual timers
     } else {
@@ -66,13 +68,6 @@ void Delivery::on_timer(const Work& work) {
         return;
     }
     ++host.activity.timers;
-    if (late) {
-        std::optional<Strengths::Strength> const strongest =
-            host.limits.slowness.timers.strongest();
-        if (strongest) {
-            faults_.mark_effective(strongest->element);
-        }
-    }
     steps_.step(host, broker::DeadlineReached{});
 }
 

@@ -43,8 +43,15 @@ Scene Host::scene(Time now) const {
             {inherited.mistakes, reads}};
 }
 
-bool Host::runs_freely() const {
-    bool const slowed = limits.slowness.cpu.any() || limits.slowness.timers.any();
+Time Host::delayed_until() const {
+    const ProcessTimers::Timer& timer = process.timers.next();
+    return std::max(
+        {process.slowed_until, process.slow_step.ends, timer.is_late ? timer.at : Time{}});
+}
+
+bool Host::runs_freely(Time now) const {
+    bool const slowed =
+        limits.slowness.cpu.any() || limits.slowness.timers.any() || now < delayed_until();
     return up() && node()->serving() && !process.stopping && !limits.memory.any() &&
            !inbox.pauses.any() && !slowed && !clock.changed();
 }
@@ -65,9 +72,16 @@ bool meets_stall(Host& host, Time now, FaultEngine& faults) {
         std::int64_t const by = host.draws.late_timers.exponential(late->value, late->value * 10);
         timer.at = timer.at + Duration{by};
         timer.is_late = by > 0;
+        timer.late_by = late->element;
     }
     host.process.timers.add(timer);
     scheduler.push(timer.at, Work{WorkKind::node_timer, host.index(), host.incarnation, 0});
+}
+
+void credit_late_timer(const Host& host, Time now, FaultEngine& faults) {
+    if (host.clock.has_reached(host.node()->next_deadline(), now)) {
+        faults.mark_effective(host.process.timers.next().late_by);
+    }
 }
 
 void credit_disk(Host& host, FaultEngine& faults) {

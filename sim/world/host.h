@@ -110,9 +110,10 @@ struct Process {
     std::uint32_t files_at_recovery = 0;   // that its disk had created by then
     std::uint64_t damage_at_recovery = 0;  // wrong reads of its disk by then
     ProcessTimers timers;
-    Time busy_until;                      // its boot or its last step takes so long
-    SlowStep slow_step;                   // the last one
-    std::optional<Time> backlog_at;       // its next backlog event; others are of former processes
+    Time busy_until;                 // its boot or its last step takes so long
+    SlowStep slow_step;              // the last one
+    Time slowed_until;               // a fault has delayed its boot or a disk operation so long
+    std::optional<Time> backlog_at;  // its next backlog event; others are of former processes
     std::vector<HeldOperation> held_ops;  // until the last stall of the disk ends
     std::uint64_t memory_waits = 0;       // requests that waited for a memory limit
     std::optional<PlannedCrash> planned_crash;
@@ -191,9 +192,12 @@ struct Host {
     broker::NodeMetrics ended_counters;  // of the same
 
     [[nodiscard]] bool up() const { return state == HostState::up; }
-    /// Up and serving, and no fault slows or stops its machine or clocks. Says nothing about its
-    /// disk.
-    [[nodiscard]] bool runs_freely() const;
+    /// When the last step, timer, boot or disk operation that a fault has delayed is over. That may
+    /// be long after the end of the fault.
+    [[nodiscard]] Time delayed_until() const;
+    /// Up and serving, no fault slows or stops its machine or clocks, and no delay is left. Says
+    /// nothing else about its disk.
+    [[nodiscard]] bool runs_freely(Time now) const;
     /// Down, and it will not start by itself.
     [[nodiscard]] bool broken() const {
         return state == HostState::failed || state == HostState::refuses;
@@ -232,6 +236,9 @@ inline void arm_timer(Host& host, Scheduler& scheduler) {
         schedule_timer(host, deadline, scheduler);
     }
 }
+/// The next timer is late: marks its fault if the node has missed a deadline. The timer itself may
+/// come only after the fault or the run.
+void credit_late_timer(const Host& host, Time now, FaultEngine& faults);
 /// Marks the disk faults that took effect since the last call.
 void credit_disk(Host& host, FaultEngine& faults);
 

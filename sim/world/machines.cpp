@@ -90,6 +90,8 @@ void Machines::resume(Host& host) {
 void Machines::release_stall(Host& host) {
     host.limits.stalls.clear();
     for (const HeldOperation& held : host.process.held_ops) {
+        host.process.slowed_until =
+            std::max(host.process.slowed_until, setting_.now() + held.takes);
         setting_.scheduler.push(setting_.now() + held.takes, Work{WorkKind::disk_done, host.index(),
                                                                   host.incarnation, held.slot});
     }

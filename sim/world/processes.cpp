@@ -189,6 +189,9 @@ void Processes::charge_boot(Host& host, std::uint64_t reads) const {
     std::int64_t const factor = slowed ? slowed->value : 1;
     host.process.busy_until =
         setting_.now() + takes * setting_.config.disks[host.index()].slowness * factor;
+    if (slowed) {
+        host.process.slowed_until = std::max(host.process.slowed_until, host.process.busy_until);
+    }
 }
 
 // ---------------------------------------------------------------------------------------------

@@ -9,6 +9,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <utility>
 
 namespace brokersim {
 
@@ -46,8 +47,7 @@ Duration window_of(const Setting& setting) {
         1 + asking * 2 / config.tuning.raft.election_jitter.nanoseconds(), 1'000);
     Duration const election =
         config.tuning.raft.election_timeout + config.tuning.raft.election_jitter;
-    return election * 10 * collisions + (link * 2 + write) * 32 +
-           config.tuning.wal.group_window * 4;
+    return election * 10 * collisions + round_of(setting) * 32;
 }
 
 Duration stall_window_of(const Setting& setting) {
@@ -70,15 +70,17 @@ ProgressRule::ProgressRule(const Setting& setting, RunChecks& checks, const Clus
       lives_{lives},
       watch_{setting.config.brokers, setting.topics.partitions().size(), window_of(setting)},
       stalls_{setting, checks, cluster, watch_, stall_window_of(setting)},
-      catch_ups_{setting, checks, cluster, watch_, window_of(setting), round_of(setting)} {}
+      catch_ups_{setting, checks, cluster, watch_, window_of(setting), round_of(setting)},
+      refusals_(setting.config.brokers) {}
 
 bool ProgressRule::is_healthy(const Host& host) const {
     // Each of its logs may need another segment.
     std::uint64_t const wanted =
         setting_.topics.partitions().size() * setting_.config.tuning.wal.segment_bytes * 2;
-    return host.runs_freely() && has_room(*host.disk, wanted) && !host.limits.slowness.disk.any() &&
-           !host.limits.stalls.at(setting_.now()) && !host.disk->errors().any() &&
-           !host.disk->damage().any() && !cluster_.withholds_vote(host);
+    return host.runs_freely(setting_.now()) && has_room(*host.disk, wanted) &&
+           !host.limits.slowness.disk.any() && !host.limits.stalls.at(setting_.now()) &&
+           !host.disk->errors().any() && !host.disk->damage().any() &&
+           !cluster_.withholds_vote(host);
 }
 
 std::uint32_t ProgressRule::able_quorum(PartitionId partition) const {
@@ -136,7 +138,10 @@ void ProgressRule::look() {
     const broker::RaftTuning& raft = setting_.config.tuning.raft;
     Duration const delay_max = (raft.election_timeout - raft.heartbeat) / 4;
     for (const Host& host : cluster_.hosts()) {
-        watch_.look_at_host(host.index(), is_healthy(host), host.incarnation, now);
+        // A disk with room for segments may still have none for a large entry.
+        std::uint64_t const refusals = trouble_of(*host.disk).refusals;
+        bool const has_refused = std::exchange(refusals_[host.index()], refusals) != refusals;
+        watch_.look_at_host(host.index(), is_healthy(host) && !has_refused, host.incarnation, now);
         for (std::uint32_t other = 0; other < cluster_.hosts().size(); ++other) {
             watch_.look_at_link(host.index(), other,
                                 setting_.network.state_of(host.index(), other, delay_max), now);

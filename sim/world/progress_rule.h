@@ -46,6 +46,7 @@ private:
     ProgressWatch watch_;
     StallRule stalls_;
     CatchUpRule catch_ups_;
+    std::vector<std::uint64_t> refusals_;  // by host: for lack of space, up to the last look
 };
 
 }  // namespace brokersim

@@ -33,6 +33,15 @@ Volume volume_of(const Setting& setting, const DiskTruth& truth, const Hosts& ho
     return volume;
 }
 
+/// How long work that a fault has delayed still takes on the healed hosts.
+Duration remaining_delay(const Hosts& hosts, Time now) {
+    Time last = now;
+    for (const Host& host : hosts) {
+        last = host.left_behind ? last : std::max(last, host.delayed_until());
+    }
+    return last - now;
+}
+
 }  // namespace
 
 Duration slowest(const RunConfig& config, const Distribution& operation) {
@@ -54,7 +63,8 @@ Duration settle_budget(const Setting& setting, const DiskTruth& truth, const Hos
     Duration const write = slowest(config, config.disk_write);
     Duration const sync = slowest(config, config.disk_sync);
     Duration const read = slowest(config, config.disk_read.value_or(Distribution::fixed(0)));
-    Duration const round = setting.network.largest_latency() * 2 + write + sync + read;
+    Duration const round = setting.network.largest_latency() * 2 + write + sync + read +
+                           config.tuning.wal.group_window;
     auto const files = static_cast<std::int64_t>(volume.files);
     // Boot: moving tails and hard state to fresh files, six operations deep.
     Duration budget = (write + sync) * 6 + round * files;
@@ -75,7 +85,9 @@ Duration settle_budget(const Setting& setting, const DiskTruth& truth, const Hos
                               longest_backoff(producer.retry_backoff) * 2 + producer.linger;
         budget = std::max(budget, wait + election * 20 + round * rounds);
     }
-    budget += (round + config.tuning.wal.group_window + Duration{100'000'000}) * 4;
+    budget += (round + Duration{100'000'000}) * 4;
+    // A leader accepts no message while it transfers its leadership.
+    budget += config.tuning.raft.transfer_timeout + remaining_delay(hosts, setting.now());
     // Requests time out, those of the harness's own clients too: once, and once more for each
     // broker that stays behind.
     std::int64_t const behind = std::count_if(hosts.begin(), hosts.end(),

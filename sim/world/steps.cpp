@@ -87,6 +87,9 @@ void Steps::step(Host& host, const broker::Event& event) {
         host.process.busy_until = setting_.now() + Duration{slow->value};
         host.process.slow_step = {setting_.now() + Duration{slow->value}, slow->element};
     }
+    if (host.process.timers.next().is_late) [[unlikely]] {
+        credit_late_timer(host, setting_.now(), faults_);
+    }
     StepDone const done{event, host.clock.at(setting_.now()), submitted};
     host.process.event = &event;
     try {

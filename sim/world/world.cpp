@@ -8,6 +8,7 @@
 #include "sim/oracle/observer.h"
 #include "sim/world/accounting.h"
 #include "sim/world/disk_drain.h"
+#include "sim/world/settle_budget.h"
 #include "sim/world/space_rule.h"
 #include "sim/world/usual_events.h"
 
@@ -286,7 +287,7 @@ void World::begin_drain() {
     }
     for_each_replica([this](std::uint32_t node, const broker::Replica& replica) {
         const Host& host = parts_.cluster[node - 1];
-        bool const is_excused = parts_.settlement.stuck() || !host.runs_freely() ||
+        bool const is_excused = parts_.settlement.stuck() || !host.runs_freely(scheduler_.now()) ||
                                 host.left_behind ||
                                 parts_.standstill.is_excused(replica.partition());
         parts_.checks.on_settled(
@@ -307,7 +308,9 @@ void World::begin_drain() {
             drain.leave_out(info.id.value());
         }
     }
-    Duration const round = network_.largest_latency() * 2 + Duration{20'000'000};
+    // The leader may have to read the batch back from its disk.
+    Duration const read = slowest(config_, config_.disk_read.value_or(config_.disk_write));
+    Duration const round = network_.largest_latency() * 2 + read + Duration{20'000'000};
     drain_deadline_ =
         scheduler_.now() + Duration{30'000'000'000} + round * static_cast<std::int64_t>(batches);
     drain.begin();
@@ -316,7 +319,7 @@ void World::begin_drain() {
 
 void World::check_unused_space() {
     for (const Host& host : parts_.cluster.hosts()) {
-        bool const settled = !parts_.settlement.stuck() && host.runs_freely();
+        bool const settled = !parts_.settlement.stuck() && host.runs_freely(scheduler_.now());
         if (parts_.checks.enabled() && settled && !host.disk->faults().damage.any()) {
             check_space(host, config_, topics_, parts_.checks.violations());
         }
