@@ -193,7 +193,7 @@ void History::leo(std::int64_t time, KeyId key, std::uint32_t node, std::int64_t
 
 void History::append_to(Series& series, OpKind kind, std::int64_t time, KeyId key,
                         const Fact& fact) {
-    // A larger distance could overflow an offset.
+    // `second` may be offset_max, which leaves room for twice this distance.
     constexpr std::uint32_t distance_max = 1U << 27U;
     std::uint32_t distance = 0;
     if (series.fact >= facts_.size() ||

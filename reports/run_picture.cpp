@@ -27,10 +27,11 @@ std::string_view note_of(Omitted omitted) {
             return "This run is long: the picture has no heartbeats.";
         case Omitted::other_messages:
             return "This run is long: the picture has no heartbeats, and the stations of one "
-                   "message only.";
+                   "message at most.";
         case Omitted::far_away:
             return "This run is very long: the picture has the messages on the network around the "
-                   "failure only, and the stations of one message.";
+                   "failure only, or else those of its beginning, and the stations of one message "
+                   "at most.";
     }
     return "";
 }
@@ -108,11 +109,13 @@ public:
         return fmt::format(
             R"({{"brokers":{},"partitions":[{}],"program":{},"subject":{},)"
             R"("focus":{{"event":{},"message":{},"partition":{}}},"events":{},"flights":{},)"
-            R"("stations":{},"disk":{},"moments":{},"texts":{},"messages":{},"faults":[{}]}})",
+            R"("stations":{},"disk":{},"moments":{},"texts":{},"messages":{},)"
+            R"("hasAllMessages":{},"faults":[{}]}})",
             timeline_.brokers, partitions, json_quoted(focus_.program), json_quoted(focus_.subject),
             focus_.event, focus_.message ? place_of_message(*focus_.message) : -1,
             partition_in_focus(), events_json(), flights_json(), stations_json(), disk_json(),
-            moments_json(), texts_json(), messages_json(), faults_json());
+            moments_json(), texts_json(), messages_json(), omitted_ < Omitted::other_messages,
+            faults_json());
     }
 
 private:
@@ -124,12 +127,11 @@ private:
         }
     }
     [[nodiscard]] bool keeps(const Flight& flight) const {
-        bool const beats =
-            flight.cargo == Cargo::heartbeat || flight.cargo == Cargo::heartbeat_reply;
         std::uint64_t const event = flight.sent_event;
         bool const near =
             event + near_events >= focus_.event && event <= focus_.event + near_events;
-        return flight.cargo != Cargo::other && (omitted_ < Omitted::heartbeats || !beats) &&
+        return flight.cargo != Cargo::other &&
+               (omitted_ < Omitted::heartbeats || !flight.is_heartbeat()) &&
                (omitted_ < Omitted::far_away || near);
     }
     /// The partition of the message, else that of the first broken rule.
@@ -320,11 +322,18 @@ std::string inside_script(std::string_view json) {
 
 std::string run_picture(const Timeline& timeline, const PictureFocus& focus,
                         std::string_view still) {
+    bool const is_sampled = timeline.excerpt && !timeline.excerpt->is_quiet;
+    Omitted const least = is_sampled         ? Omitted::far_away
+                          : timeline.excerpt ? Omitted::heartbeats
+                                             : Omitted::nothing;
     std::string data;
-    Omitted omitted = Omitted::nothing;
+    Omitted omitted = least;
     for (Omitted const next :
          {Omitted::nothing, Omitted::heartbeats, Omitted::other_messages, Omitted::far_away}) {
-        omitted = timeline.excerpt ? Omitted::far_away : next;
+        if (next < least) {
+            continue;
+        }
+        omitted = next;
         data = PictureData{timeline, focus, omitted}.json();
         if (data.size() > picture_bytes_max && omitted != Omitted::far_away) {
             continue;  // escaping takes long, and would only add to it
@@ -338,8 +347,8 @@ std::string run_picture(const Timeline& timeline, const PictureFocus& focus,
         "<div id=\"picture\">{}</div>\n<p class=\"soft\">{}{}</p>\n"
         "<script type=\"application/json\" id=\"run\">{}</script>\n<script>\n{}</script>\n",
         still, note_of(omitted),
-        timeline.excerpt ? " Farther away, it has a sample of the disk writes and commits." : "",
-        data, picture_script);
+        is_sampled ? " Farther away, it has a sample of the disk writes and commits." : "", data,
+        picture_script);
 }
 
 std::string_view picture_style() {

@@ -143,6 +143,10 @@ struct Flight {
     std::uint64_t first = 0;  // append: its entries; append_reply: the last matching one
     std::uint64_t last = 0;
     bool refused = false;  // of replies
+
+    [[nodiscard]] bool is_heartbeat() const {
+        return cargo == Cargo::heartbeat || cargo == Cargo::heartbeat_reply;
+    }
 };
 
 /// The disk of a broker has more of a partition's log than before.
@@ -173,6 +177,7 @@ struct Timeline {
         std::uint64_t from = 0;
         std::uint64_t to = 0;
         std::vector<std::uint64_t> omitted_hits;  // by probe
+        bool is_quiet = false;  // little happened: only heartbeats and probe hits are missing
 
         [[nodiscard]] bool has(std::uint64_t event) const { return event >= from && event <= to; }
     };

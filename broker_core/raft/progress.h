@@ -136,7 +136,7 @@ public:
     [[nodiscard]] bool may_send_chunk() const { return mode_ == Mode::installing && !waiting_; }
     void chunk_sent() { waiting_ = true; }
     /// The member requested the chunk at `offset`. Returns whether the leader should send it now.
-    /// Only progress earns a chunk at once: answering duplicated or late requests would multiply
+    /// It does so only if the offset advances: answering duplicated or late requests would multiply
     /// the chunks in flight (RFC 1123, 4.2.3.1). A member that has lost its chunks gets the earlier
     /// one after the next heartbeat.
     bool chunk_wanted(std::uint64_t offset) {

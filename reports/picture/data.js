@@ -27,6 +27,7 @@ function readRun(raw) {
         partitions: raw.partitions,
         program: raw.program,
         subject: raw.subject,
+        hasAllMessages: raw.hasAllMessages,
         numbers: summed(raw.events.number),
         times: summed(raw.events.time),
         faults: raw.faults,

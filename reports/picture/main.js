@@ -96,8 +96,11 @@ class Picture {
     takeMessage(name) {
         const found = name.trim() === "" ? -1 : messageNamed(this.run, name);
         if (found < 0 && name.trim() !== "") {
-            this.now.textContent = `This run has no message ${name.trim()}: write ` +
-                "PRODUCER/NUMBER, or nothing for all messages.";
+            this.now.textContent = this.run.hasAllMessages
+                ? `This run has no message ${name.trim()}: write ` +
+                    "PRODUCER/NUMBER, or nothing for all messages."
+                : "The picture of a long run has one message at most. For another one: " +
+                    `${this.run.program} explain ${this.run.subject} --message ${name.trim()}`;
             return;
         }
         this.choice.message = found;

@@ -9,7 +9,7 @@
 namespace brokersim {
 namespace {
 
-/// Of the zeros at the end of a segment, which may take a GiB.
+/// A segment may end with a GiB of zeros, of which faults and images make a reader get this many.
 constexpr std::uint64_t read_zeros_max = 1U << 20U;
 
 }  // namespace

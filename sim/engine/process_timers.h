@@ -20,7 +20,7 @@ public:
         Time deadline = Time::never();  // that it serves, on the clock of the host
         Time at = Time::never();        // of its event, in virtual time
         bool is_late = false;           // a fault has delayed it
-        std::uint32_t late_by = 0;      // its element
+        std::uint32_t late_by = 0;      // the element of that fault
     };
 
     /// The timer that the process waits for. It ignores earlier events.

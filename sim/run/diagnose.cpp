@@ -168,9 +168,9 @@ std::vector<std::uint32_t> suspects_of(const StoryRecord& story, const reports::
     return suspects;
 }
 
-/// The excerpt around the failure; of another run, that of its beginning.
+/// Returns the excerpt around the failure, or that of the beginning if the run did not fail.
 reports::Timeline excerpt_for(const Scenario& scenario, const RunResult& result,
-                              const StoryRecord& story, std::string_view named_message) {
+                              const StoryRecord& story, const ExcerptOptions& options) {
     std::vector<std::uint32_t> messages;
     std::uint64_t event = 0;
     if (result.verdict == RunVerdict::fail && !result.ended_by_watch) {
@@ -182,7 +182,10 @@ reports::Timeline excerpt_for(const Scenario& scenario, const RunResult& result,
                     : reports::diagnose(excerpt_of(story, 0, messages), failure, result.judgement)
                           .event;
     }
-    if (std::optional<std::uint32_t> const named = story.outline.find(named_message)) {
+    if (busy_rows_of(story) < options.rows_min) {
+        return quiet_excerpt_of(story, event);
+    }
+    if (std::optional<std::uint32_t> const named = story.outline.find(options.message)) {
         messages.push_back(*named);
     }
     return excerpt_of(story, event, messages);
@@ -192,7 +195,7 @@ reports::Timeline timeline_of(const Scenario& scenario, const RunResult& result,
                               const StoryRecord& story,
                               const std::optional<ExcerptOptions>& excerpt) {
     reports::Timeline timeline = excerpt && rows_of(story) >= excerpt->rows_min
-                                     ? excerpt_for(scenario, result, story, excerpt->message)
+                                     ? excerpt_for(scenario, result, story, *excerpt)
                                      : whole_timeline(story);
     mark_effective(result, timeline);
     mark_violations(result, timeline);

@@ -105,8 +105,8 @@ struct RunResult {
     [[nodiscard]] reports::CheckCounts check_counts() const;
 };
 
-/// Asks for an excerpt (reports::Timeline::Excerpt) instead of the whole story of a long run. It
-/// has all that the diagnosis, the explanation, the lanes and the page of the run show.
+/// Asks for an excerpt (reports::Timeline::Excerpt) instead of the whole story of a long run. The
+/// diagnosis, the explanation and the lanes stay the same; pictures show less.
 struct ExcerptOptions {
     std::string message;             // also the stations of this one: "PRODUCER/SEQUENCE"
     std::size_t rows_min = 400'000;  // a story with fewer stations, flights and steps stays whole

@@ -84,8 +84,8 @@ std::vector<Row> sampled_rows(const SpillingList<Row>& list, const Timeline& out
     return rows;
 }
 
-/// Those of the excerpt's events, and those of each broker's last step before them. Counts the
-/// others in the excerpt.
+/// Returns the probe hits of the excerpt's events and each broker's last hits before them. Counts
+/// the rest in `omitted_hits`.
 std::vector<reports::ProbeHit> near_hits(const StoryRecord& story, Timeline::Excerpt& excerpt) {
     std::vector<std::uint64_t> last_before(story.outline.brokers + 1, 0);  // by node: its event
     story.probe_hits.for_each([&](const reports::ProbeHit& hit) {
@@ -99,11 +99,28 @@ std::vector<reports::ProbeHit> near_hits(const StoryRecord& story, Timeline::Exc
     });
 }
 
+/// The outline and the probe hits of an excerpt.
+Timeline outline_around(const StoryRecord& story, std::uint64_t event) {
+    Timeline timeline = story.outline;
+    Timeline::Excerpt& excerpt = timeline.excerpt.emplace();
+    excerpt.from = event - std::min(event, reports::near_events);
+    excerpt.to = event + reports::near_events;
+    timeline.probe_hits = near_hits(story, excerpt);
+    return timeline;
+}
+
 }  // namespace
 
 std::size_t rows_of(const StoryRecord& story) {
     return story.rungs.size() + story.commits.size() + story.flights.size() +
            story.disk_steps.size() + story.probe_hits.size();
+}
+
+std::size_t busy_rows_of(const StoryRecord& story) {
+    std::size_t rows = rows_of(story) - story.probe_hits.size();
+    story.flights.for_each(
+        [&](const reports::Flight& flight) { rows -= flight.is_heartbeat() ? 1U : 0U; });
+    return rows;
 }
 
 Timeline whole_timeline(const StoryRecord& story) {
@@ -118,10 +135,8 @@ Timeline whole_timeline(const StoryRecord& story) {
 
 Timeline excerpt_of(const StoryRecord& story, std::uint64_t event,
                     std::span<const std::uint32_t> messages) {
-    Timeline timeline = story.outline;
-    Timeline::Excerpt& excerpt = timeline.excerpt.emplace();
-    excerpt.from = event - std::min(event, reports::near_events);
-    excerpt.to = event + reports::near_events;
+    Timeline timeline = outline_around(story, event);
+    const Timeline::Excerpt& excerpt = *timeline.excerpt;
     std::vector<bool> is_traced(timeline.messages.size(), false);
     for (std::uint32_t const message : messages) {
         is_traced[message] = true;
@@ -134,7 +149,18 @@ Timeline excerpt_of(const StoryRecord& story, std::uint64_t event,
         return excerpt.has(flight.sent_event);
     });
     timeline.disk_steps = sampled_rows(story.disk_steps, story.outline, excerpt);
-    timeline.probe_hits = near_hits(story, excerpt);
+    return timeline;
+}
+
+Timeline quiet_excerpt_of(const StoryRecord& story, std::uint64_t event) {
+    Timeline timeline = outline_around(story, event);
+    timeline.excerpt->is_quiet = true;
+    timeline.rungs = all_rows(story.rungs);
+    timeline.moments = with_commits(story.outline.moments, all_rows(story.commits));
+    timeline.flights = rows_if(story.flights, [&](const reports::Flight& flight) {
+        return !flight.is_heartbeat() || timeline.excerpt->has(flight.sent_event);
+    });
+    timeline.disk_steps = all_rows(story.disk_steps);
     return timeline;
 }
 

@@ -43,10 +43,16 @@ struct StoryRecord {
 /// The number of items in all lists.
 [[nodiscard]] std::size_t rows_of(const StoryRecord& story);
 
+/// The same without heartbeats and probe hits, which also a quiet cluster produces.
+[[nodiscard]] std::size_t busy_rows_of(const StoryRecord& story);
+
 [[nodiscard]] reports::Timeline whole_timeline(const StoryRecord& story);
 
 /// The excerpt (reports::Timeline::Excerpt) around `event`, with the stations of `messages`.
 [[nodiscard]] reports::Timeline excerpt_of(const StoryRecord& story, std::uint64_t event,
                                            std::span<const std::uint32_t> messages);
+
+/// The excerpt that lacks only the heartbeats and probe hits that are far from `event`.
+[[nodiscard]] reports::Timeline quiet_excerpt_of(const StoryRecord& story, std::uint64_t event);
 
 }  // namespace brokersim

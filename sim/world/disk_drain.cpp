@@ -40,12 +40,14 @@ const InfoLog& best_log(const InfoLog& committed, const std::vector<const InfoLo
 }
 
 /// Adds the batches of one file. A damaged frame does not hide the frames after it.
-void collect(const InfoLog& log, SegmentId segment, Bytes content, Batches& batches) {
+/// content: of `size` bytes, without the zeros at its end.
+void collect(const InfoLog& log, SegmentId segment, Bytes content, std::uint64_t size,
+             Batches& batches) {
     std::uint64_t at = wal::frame_start(wal::segment_header_bytes);
     while (at + wal::frame_header_bytes <= content.size()) {
         // The last frame may end in the zeros that were left out.
         std::uint64_t const end = at + frame_size_by(ByteSpan{content}.subspan(at), segment, at);
-        content.resize(std::max<std::size_t>(content.size(), end));
+        content.resize(std::max<std::size_t>(content.size(), std::min(end, size)));
         ByteSpan const frame = ByteSpan{content}.subspan(at);
         std::optional<wal::FrameHeader> const header = intact_frame(frame, segment, at);
         if (!header) {
@@ -81,7 +83,9 @@ void drain_from_disks(const Setting& setting, RunChecks& checks, const Hosts& ho
             std::optional<wal::ParsedName> const parsed = wal::parse_name(name);
             if (parsed && parsed->kind == wal::ParsedName::Kind::segment &&
                 parsed->partition == partition) {
-                collect(log, parsed->segment, std::move(content), batches);
+                std::uint64_t const size =
+                    content.size() + host.disk->files().zeros_at_end(name).size_bytes;
+                collect(log, parsed->segment, std::move(content), size, batches);
             }
         }
     }

@@ -236,8 +236,8 @@ inline void arm_timer(Host& host, Scheduler& scheduler) {
         schedule_timer(host, deadline, scheduler);
     }
 }
-/// The next timer is late: marks its fault if the node has missed a deadline. The timer itself may
-/// come only after the fault or the run.
+/// Marks the fault that delayed the next timer as effective if the node's deadline has passed; the
+/// timer itself may come only after the run. Requires that the timer is late.
 void credit_late_timer(const Host& host, Time now, FaultEngine& faults);
 /// Marks the disk faults that took effect since the last call.
 void credit_disk(Host& host, FaultEngine& faults);

@@ -29,8 +29,7 @@ Distribution usual(const Distribution& operation) {
 Duration round_of(const Setting& setting) {
     const RunConfig& config = setting.config;
     return setting.network.largest_latency() * 2 + slowest(config, usual(config.disk_write)) +
-           slowest(config, usual(config.disk_sync)) +
-           slowest(config, usual(config.disk_read.value_or(Distribution::fixed(0)))) +
+           slowest(config, usual(config.disk_sync)) + slowest(config, usual(read_times(config))) +
            config.tuning.wal.group_window;
 }
 
@@ -39,9 +38,9 @@ Duration window_of(const Setting& setting) {
     // collecting votes takes; then entries through the slowest link and disk.
     const RunConfig& config = setting.config;
     Duration const link = setting.network.largest_latency();
-    Duration const write =
-        slowest(config, usual(config.disk_write)) + slowest(config, usual(config.disk_sync)) +
-        slowest(config, usual(config.disk_read.value_or(Distribution::fixed(0))));
+    Duration const write = slowest(config, usual(config.disk_write)) +
+                           slowest(config, usual(config.disk_sync)) +
+                           slowest(config, usual(read_times(config)));
     std::int64_t const asking = (link * 4 + write).nanoseconds();
     std::int64_t const collisions = std::min<std::int64_t>(
         1 + asking * 2 / config.tuning.raft.election_jitter.nanoseconds(), 1'000);

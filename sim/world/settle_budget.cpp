@@ -44,6 +44,10 @@ Duration remaining_delay(const Hosts& hosts, Time now) {
 
 }  // namespace
 
+const Distribution& read_times(const RunConfig& config) {
+    return config.disk_read ? *config.disk_read : config.disk_write;
+}
+
 Duration slowest(const RunConfig& config, const Distribution& operation) {
     std::int64_t slowness = 1;
     for (const DiskOfBroker& disk : config.disks) {
@@ -62,12 +66,12 @@ Duration settle_budget(const Setting& setting, const DiskTruth& truth, const Hos
         config.tuning.raft.election_timeout + config.tuning.raft.election_jitter;
     Duration const write = slowest(config, config.disk_write);
     Duration const sync = slowest(config, config.disk_sync);
-    Duration const read = slowest(config, config.disk_read.value_or(Distribution::fixed(0)));
-    Duration const round = setting.network.largest_latency() * 2 + write + sync + read +
-                           config.tuning.wal.group_window;
+    Duration const read = slowest(config, read_times(config));
+    Duration const exchange = setting.network.largest_latency() * 2 + write + sync + read;
+    Duration const round = exchange + config.tuning.wal.group_window;
     auto const files = static_cast<std::int64_t>(volume.files);
     // Boot: moving tails and hard state to fresh files, six operations deep.
-    Duration budget = (write + sync) * 6 + round * files;
+    Duration budget = (write + sync) * 6 + exchange * files;
     // A replica that lacks a log creates each of its segments: four operations on the file and its
     // name, and a sync of each. With the smallest segments that is most of what catching up takes.
     budget += (write * 4 + sync * 2) * files;

@@ -5,6 +5,8 @@
 
 namespace brokersim {
 
+/// Of reads while a broker serves.
+const Distribution& read_times(const RunConfig& config);
 /// The longest that a disk operation takes on any of the disks.
 Duration slowest(const RunConfig& config, const Distribution& operation);
 

@@ -309,7 +309,7 @@ void World::begin_drain() {
         }
     }
     // The leader may have to read the batch back from its disk.
-    Duration const read = slowest(config_, config_.disk_read.value_or(config_.disk_write));
+    Duration const read = slowest(config_, read_times(config_));
     Duration const round = network_.largest_latency() * 2 + read + Duration{20'000'000};
     drain_deadline_ =
         scheduler_.now() + Duration{30'000'000'000} + round * static_cast<std::int64_t>(batches);

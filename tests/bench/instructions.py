@@ -5,7 +5,7 @@
 Prints a JSON line each for the memory of a message, for `check` and for a standard run. Fails if
 one takes more than accepted, or if a heavy seed of a swarm takes too much memory. --accept stores
 the figures. --growth also counts runs that are larger in one dimension, and fails if one of them
-grows faster than its limit.
+grows faster than its limit, or if a long run takes too much memory for each message.
 """
 
 import collections
@@ -145,10 +145,10 @@ def sized_run(brokersim, **size):
                 - measure(brokersim, "scenario", "check", path)[0].total())
 
 
-def resident(brokersim, scenario, seed):
+def resident(brokersim, scenario, seed, *options):
     """The largest resident memory of a run in bytes, and the line of its seed."""
-    child = subprocess.Popen([brokersim, "run", scenario, "--seed", seed, "--json"], cwd=TOP,
-                             env={**os.environ, "TMPDIR": tempfile.gettempdir()},
+    child = subprocess.Popen([brokersim, "run", scenario, "--seed", seed, "--json", *options],
+                             cwd=TOP, env={**os.environ, "TMPDIR": tempfile.gettempdir()},
                              stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
     line = json.loads(child.stdout.read().splitlines()[0])
     return os.wait4(child.pid, 0)[2].ru_maxrss * 1024, line
@@ -169,6 +169,20 @@ def memory(brokersim):
 
     few, many = 10_000, 100_000
     return {"name": "memory", "bytes_per_message": (peak(many) - peak(few)) // (many - few)}
+
+
+def long_runs_fit(brokersim):
+    """The whole memory of a run, by its messages. One that fails also writes its bundle."""
+    fits = True
+    for verdict, messages, settle, limit in (("pass", 1_000_000, "auto", 500),
+                                             ("fail", 300_000, "1ms", 1000)):
+        with sized_scenario(seconds=messages // 200, messages=messages, partitions=2,
+                            more={"run": {"settle": settle, "max_events": 50_000_000}}) as path:
+            size, line = resident(brokersim, path, "7", "--out", path.with_name("bundles"))
+        print(json.dumps({"name": f"memory of {messages} messages", "verdict": line["verdict"],
+                          "bytes_per_message": size // messages, "limit": limit}))
+        fits = fits and line["verdict"] == verdict and size <= limit * messages
+    return fits
 
 
 def heavy_seeds_fit(brokersim):
@@ -199,6 +213,9 @@ def main():
     accepted, passed = json.loads(ACCEPTED.read_text()), True
     if "--growth" in flags and not growth_is_bounded(brokersim):
         print("the cost of a run grows faster than its limit", file=sys.stderr)
+        passed = False
+    if "--growth" in flags and has_room_to_spill() and not long_runs_fit(brokersim):
+        print("a long run takes too much memory, or has another verdict", file=sys.stderr)
         passed = False
     if not heavy_seeds_fit(brokersim):
         print(f"a seed of nightly-swarm takes more than {SEED_MIB_MAX} MiB", file=sys.stderr)

@@ -86,6 +86,21 @@ TEST_CASE("excerpt: it explains the failures of a swarm as the whole story does"
     CHECK(failures >= 8);
 }
 
+TEST_CASE("excerpt: that of a quiet run has every message", "[sim]") {
+    Scenario const quiet = test::written_scenario("quiet", R"({
+        "format": 1, "name": "quiet", "why": "A test.", "extends": "base-three-brokers.json",
+        "workload": {"messages": 40}, "run": {"virtual_time": "200s"}})");
+    Observed const whole = observed(quiet, 1, {});
+    Observed const part = observed(quiet, 1, {.excerpt = ExcerptOptions{.rows_min = 10'000}});
+
+    check_same_account(part, whole);
+    CHECK(part.timeline.rungs.size() == whole.timeline.rungs.size());
+    CHECK(part.timeline.flights.size() < whole.timeline.flights.size() / 2);
+    CHECK_THAT(reports::run_picture(part.timeline, {}, ""),
+               Catch::Contains("the picture has no heartbeats.") &&
+                   Catch::Contains(R"("hasAllMessages":true)"));
+}
+
 TEST_CASE("excerpt: it has little of a long story, and the message that was asked for", "[sim]") {
     Scenario const scenario = late_crash();
     RunOptions options;
