@@ -7,6 +7,7 @@
 #include "broker_core/base/tuning.h"
 
 #include <algorithm>
+#include <bit>
 #include <cstdint>
 #include <optional>
 #include <utility>
@@ -60,7 +61,7 @@ public:
         bool const news = index > match_;
         if (news) {
             match_ = index;
-            idle_heartbeats_ = 0;
+            idle_periods_ = 0;
         }
         if (next_ <= match_) {
             next_ = match_.next();
@@ -112,18 +113,29 @@ public:
         return true;
     }
     /// The member answered a heartbeat, which says nothing about its log. A lost probe or a lost
-    /// chunk may now be sent again.
+    /// chunk may now be sent again. Chunks back off: on a narrow link, their copies
+    /// delay the next chunk, which would then get even more copies.
     void alive() {
-        waiting_ = false;
-        offset_ = std::exchange(earlier_offset_, std::nullopt).value_or(offset_);
-        ++idle_heartbeats_;
+        constexpr std::uint32_t backoff_max = 4;  // heartbeats
+        std::uint64_t const wanted = std::exchange(earlier_offset_, std::nullopt).value_or(offset_);
+        ++chunk_heartbeats_;
+        bool const is_due =
+            std::has_single_bit(chunk_heartbeats_) || chunk_heartbeats_ % backoff_max == 0;
+        waiting_ = waiting_ && mode_ == Mode::installing && wanted == offset_ && !is_due;
+        offset_ = wanted;
+    }
+    /// The leader has checked its quorum, and the next period begins.
+    void begin_period() {
+        heard_before = std::exchange(heard_since_check, false);
+        ++idle_periods_;
     }
 
     /// The member needs entries that only the snapshot up to `index` covers.
     void install(LogIndex index) {
         clear_in_flight();
         catches_up_ = true;
-        idle_heartbeats_ = 0;
+        idle_periods_ = 0;
+        chunk_heartbeats_ = 0;
         mode_ = Mode::installing;
         installs_ = index;
         offset_ = 0;
@@ -144,7 +156,8 @@ public:
             earlier_offset_ = offset;
             return false;
         }
-        idle_heartbeats_ = 0;
+        idle_periods_ = 0;
+        chunk_heartbeats_ = 0;
         offset_ = offset;
         earlier_offset_.reset();
         waiting_ = false;
@@ -157,8 +170,8 @@ public:
     /// after the one that it received or is receiving; nothing: it needs none, or it has stopped
     /// making progress.
     [[nodiscard]] std::optional<LogIndex> continues_behind() const {
-        constexpr std::uint32_t patience = 16;  // heartbeats
-        if (!catches_up_ || idle_heartbeats_ > patience || !heard_lately()) {
+        constexpr std::uint32_t patience = 5;  // election timeouts
+        if (!catches_up_ || idle_periods_ > patience || !heard_lately()) {
             return std::nullopt;
         }
         return mode_ == Mode::installing ? installs_ : match_;
@@ -211,7 +224,8 @@ private:
     std::uint64_t offset_ = 0;
     std::optional<std::uint64_t> earlier_offset_;  // the last request that made no progress
     bool catches_up_ = false;                      // since it needed a snapshot
-    std::uint32_t idle_heartbeats_ = 0;            // answered since it last received something
+    std::uint32_t idle_periods_ = 0;      // of check-quorum, since it last received something
+    std::uint32_t chunk_heartbeats_ = 0;  // answered since it last received a chunk
 };
 
 }  // namespace broker::raft

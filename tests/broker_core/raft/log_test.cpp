@@ -256,6 +256,24 @@ TEST_CASE("progress: a sign of life frees a lost probe, but not a full window", 
     CHECK_FALSE(full.may_send(window(2)));
 }
 
+TEST_CASE("progress: copies of a chunk back off, and begin anew with the next chunk", "[raft]") {
+    Progress progress{LogIndex{1}};
+    progress.install(LogIndex{9});
+    for (std::uint64_t const next_offset : {100U, 200U}) {
+        progress.chunk_sent();
+        std::vector<int> copied_after;
+        for (int heartbeat = 1; heartbeat <= 17; ++heartbeat) {
+            progress.alive();
+            if (progress.may_send_chunk()) {
+                copied_after.push_back(heartbeat);
+                progress.chunk_sent();
+            }
+        }
+        CHECK(copied_after == std::vector{1, 2, 4, 8, 12, 16});
+        CHECK(progress.chunk_wanted(next_offset));
+    }
+}
+
 TEST_CASE("progress: the window counts bytes as well as messages", "[raft]") {
     Progress progress = replicating(4);
     progress.sent(LogIndex{5}, 600);
