@@ -69,6 +69,7 @@ std::optional<Time> Datagrams::pass_queues(Time at, std::uint32_t slot) {
             continue;
         }
         if (fault.kind == FaultKind::clog) {
+            ++fault.chances;
             links_.mark_effective(fault.element);
             fault.held.emplace_back(datagram.to, slot);
             return std::nullopt;
@@ -111,9 +112,9 @@ void Datagrams::send(std::uint32_t from, std::uint32_t to, Bytes bytes, std::uin
         bool const drawn = fault.kind == FaultKind::drop || fault.kind == FaultKind::duplicate ||
                            fault.kind == FaultKind::reorder;
         if (!drawn) {
-            fault.chances += fault.kind == FaultKind::clog ? 1U : 0U;  // others: where they act
-            continue;
+            continue;  // their chances count where they act
         }
+        datagram.may_be_copied = datagram.may_be_copied || fault.kind == FaultKind::duplicate;
         // What was late can be overtaken only by what follows soon; a copy needs a receiver.
         bool const soon = scheduler_.now() - sent_before < fault.by;
         bool const counts = fault.kind == FaultKind::reorder ? soon : fault.kind == FaultKind::drop;
@@ -150,8 +151,8 @@ void Datagrams::delivered(const DatagramInFlight& datagram) {
     std::size_t const link = links_.number(datagram.from, datagram.to);
     std::uint32_t const ends = broker_bit(datagram.from) | broker_bit(datagram.to);
     for (MessageFault& fault : links_.faults()) {
-        bool const copies =
-            fault.kind == FaultKind::duplicate && fault.strikes(ends, datagram.word);
+        bool const copies = datagram.may_be_copied && fault.kind == FaultKind::duplicate &&
+                            fault.strikes(ends, datagram.word);
         fault.chances += copies ? 1U : 0U;
     }
     if (datagram.copied_by != UINT32_MAX) {

@@ -30,6 +30,7 @@ struct DatagramInFlight {
     std::uint32_t late_by = UINT32_MAX;    // the fault that may let others overtake it; none
     Time in_time;                          // when it would have arrived without that
     bool evicted = false;                  // from a full queue: it never arrives
+    bool may_be_copied = false;            // a duplicate fault was active when it left
 };
 
 class Datagrams {

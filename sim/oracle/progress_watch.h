@@ -44,6 +44,9 @@ public:
             false;  // a leader has committed in its own term, and has nothing left to commit
         broker::LogIndex committed;
         std::uint64_t caught_up = 0;  // committed entries that are stored, over all hosts
+        /// A follower has stored more of a long tail that the leader must replicate before it can
+        /// commit.
+        bool fetches_tail = false;
     };
 
     /// window: how long a healthy majority may take for one entry.
@@ -77,8 +80,8 @@ public:
         for (std::uint32_t host = 0; host < hosts_; ++host) {
             state.followed[host].look(((view.leading >> host) & 1U) == 0, now);
         }
-        bool const moved =
-            view.committed != state.committed || view.caught_up != state.caught_up || view.idle;
+        bool const moved = view.committed != state.committed || view.caught_up != state.caught_up ||
+                           view.idle || view.fetches_tail;
         state.waiting.look(!moved, now);
         state.committed = view.committed;
         state.caught_up = view.caught_up;

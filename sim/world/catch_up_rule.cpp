@@ -65,6 +65,19 @@ Duration CatchUpRule::time_for(const Task& task, const broker::Replica& leading)
     return window_ + (round_ + raft.heartbeat) * static_cast<std::int64_t>(rounds);
 }
 
+Duration CatchUpRule::time_for_bytes(const Task& task, PartitionId partition) const {
+    const broker::RaftTuning& raft = setting_.config.tuning.raft;
+    const InfoLog& committed = checks_.logs().committed(partition);
+    std::uint64_t bytes = 0;
+    for (LogIndex index = task.stored.next(); index <= task.target; ++index) {
+        const EntryInfo* const entry = committed.at(index);
+        bytes += entry == nullptr
+                     ? 0
+                     : std::min<std::uint64_t>(entry->batch_bytes, raft.max_inflight_bytes);
+    }
+    return (round_ + raft.heartbeat) * static_cast<std::int64_t>(bytes / raft.max_inflight_bytes);
+}
+
 void CatchUpRule::look(PartitionId partition) {
     Time const now = setting_.now();
     const Host* const leader = leader_of(partition);
@@ -85,7 +98,8 @@ void CatchUpRule::look(PartitionId partition) {
             continue;
         }
         checks_.violations().checked(Rule::l9);
-        if (now - task.since > time_for(task, *leading)) {
+        Duration const overdue = now - task.since - time_for(task, *leading);
+        if (overdue > Duration{} && overdue > time_for_bytes(task, partition)) {
             checks_.violations().add("L9", host.number, [&] {
                 return fmt::format(
                     "n{} follows n{} in {} and has not stored entry {} for {} ms, though it was "

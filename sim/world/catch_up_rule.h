@@ -42,6 +42,8 @@ private:
     [[nodiscard]] bool can_follow(const Host& leader, const Host& host,
                                   const broker::Replica& leading) const;
     [[nodiscard]] Duration time_for(const Task& task, const broker::Replica& leading) const;
+    /// The further rounds that raft.max_inflight_bytes forces. It visits each entry of the task.
+    [[nodiscard]] Duration time_for_bytes(const Task& task, broker::PartitionId partition) const;
 
     Setting setting_;
     RunChecks& checks_;

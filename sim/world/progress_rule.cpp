@@ -9,6 +9,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 namespace brokersim {
@@ -70,7 +71,8 @@ ProgressRule::ProgressRule(const Setting& setting, RunChecks& checks, const Clus
       watch_{setting.config.brokers, setting.topics.partitions().size(), window_of(setting)},
       stalls_{setting, checks, cluster, watch_, stall_window_of(setting)},
       catch_ups_{setting, checks, cluster, watch_, window_of(setting), round_of(setting)},
-      refusals_(setting.config.brokers) {}
+      refusals_(setting.config.brokers),
+      stored_(setting.topics.partitions().size() * setting.config.brokers) {}
 
 bool ProgressRule::is_healthy(const Host& host) const {
     // Each of its logs may need another segment.
@@ -111,12 +113,18 @@ std::uint32_t ProgressRule::able_quorum(PartitionId partition) const {
     return 0;
 }
 
-ProgressWatch::View ProgressRule::view_of(PartitionId partition) const {
+ProgressWatch::View ProgressRule::view_of(PartitionId partition) {
     ProgressWatch::View view;
+    std::optional<LogIndex> least_grown;  // the shortest log that has grown since the last look
+    LogIndex first_own;                   // of a leader
     view.committed = checks_.logs().committed(partition).last_index();
     for (const Host& host : cluster_.hosts()) {
         LogIndex const stored = checks_.truth().stored_log(host.number, partition).last_index();
         view.caught_up += std::min(stored, view.committed).value();
+        LogIndex& before = stored_[partition.value() * cluster_.hosts().size() + host.index()];
+        if (std::exchange(before, stored) < stored) {
+            least_grown = std::min(least_grown.value_or(stored), stored);
+        }
         const broker::Replica* const replica = host.replica(partition);
         // A paused leader stays leader, and keeps no other broker from an election.
         if (replica == nullptr || !replica->leads() || host.inbox.pauses.any()) {
@@ -126,7 +134,11 @@ ProgressWatch::View ProgressRule::view_of(PartitionId partition) const {
         const broker::raft::Raft& raft = replica->raft();
         view.idle =
             view.idle || (replica->watermark_known() && raft.commit() == raft.log().last_index());
+        first_own = std::max(first_own, std::get<broker::raft::Leader>(raft.role()).first_own);
     }
+    // The window has time for the last entries. Elections without end add one each: no progress.
+    constexpr std::uint64_t last_entries = 8;
+    view.fetches_tail = least_grown && *least_grown + last_entries < first_own;
     return view;
 }
 

@@ -37,7 +37,7 @@ private:
     /// A set of hosts that had to make progress with the partition by themselves for a whole
     /// window, one bit each; 0: none.
     [[nodiscard]] std::uint32_t able_quorum(broker::PartitionId partition) const;
-    [[nodiscard]] ProgressWatch::View view_of(broker::PartitionId partition) const;
+    [[nodiscard]] ProgressWatch::View view_of(broker::PartitionId partition);
 
     Setting setting_;
     RunChecks& checks_;
@@ -46,7 +46,8 @@ private:
     ProgressWatch watch_;
     StallRule stalls_;
     CatchUpRule catch_ups_;
-    std::vector<std::uint64_t> refusals_;  // by host: for lack of space, up to the last look
+    std::vector<std::uint64_t> refusals_;   // by host: for lack of space, up to the last look
+    std::vector<broker::LogIndex> stored_;  // by partition, then host: at the last look
 };
 
 }  // namespace brokersim
