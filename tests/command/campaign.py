@@ -486,14 +486,13 @@ def test_reasons_of_idle_faults():
 def test_slow_votes():
     """`scenario check` warns of a disk with which no leader is elected, and of no other."""
     for sync, is_too_slow in (("30ms", True), ("10ms", False)):
-        path = quiet_scenario("slow-votes", cluster={
-            "brokers": 3, "topics": [{"name": "orders"}],
-            "disk": {"profile": "slow", "sync": sync}})
+        path = quiet_scenario("slow-votes", cluster={"disk": {"profile": "slow", "sync": sync}})
         checked = run("scenario", "check", path)
         played = run("run", path, "--seed", 1, "--out", WORK / "last")
-        expect(f"SCN111 and L1 for {sync}: {is_too_slow}", checked.returncode == 0 and
-               ("warning[SCN111]" in checked.stderr) == ("L1 at" in played.stderr) == is_too_slow,
-               checked.stderr + played.stderr)
+        expect(f"SCN111 for {sync}: {is_too_slow}", checked.returncode == 0 and
+               ("warning[SCN111]" in checked.stderr) == is_too_slow, checked.stderr)
+        expect(f"L1 for {sync}: {is_too_slow}", ("VIOLATED L1" in played.stderr) == is_too_slow,
+               played.stderr)
 
 
 def test_event_limit():

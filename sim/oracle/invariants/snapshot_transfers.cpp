@@ -3,6 +3,8 @@
 
 #include <fmt/core.h>
 
+#include <utility>
+
 namespace brokersim {
 namespace {
 
@@ -25,6 +27,9 @@ void SnapshotTransfers::on_reply(const broker::Replica& leader, const broker::ra
         if (peer.member != std::get<broker::Member>(key)) {
             continue;
         }
+        if (peer.progress.installing() || !rewinds_.empty()) {
+            check_rewind(leader, peer, reply);
+        }
         if (CatchUp* const record = follow(leader, peer, now)) {
             record->heartbeats += reply.kind == MessageKind::heartbeat_reply ? 1U : 0U;
         }
@@ -39,6 +44,37 @@ void SnapshotTransfers::on_reply(const broker::Replica& leader, const broker::ra
         if (reply.offset > (advance.snapshot == reply.index ? advance.bytes : 0)) {
             advance = Advance{reply.index, reply.offset, now};
         }
+    }
+}
+
+void SnapshotTransfers::check_rewind(const broker::Replica& leader, const Peer& peer,
+                                     const broker::raft::Message& reply) {
+    using broker::raft::MessageKind;
+    constexpr std::uint32_t ignored_max = 2;  // a leader may take one for a late reply
+    Key const key{leader.partition(), reply.term, peer.member};
+    const broker::raft::Progress& progress = peer.progress;
+    if (reply.kind == MessageKind::snapshot_reply && reply.index == progress.installs()) {
+        rewinds_[key].offset = reply.offset;
+        rewinds_[key].is_new = true;
+    }
+    auto const found = rewinds_.find(key);
+    if (found == rewinds_.end()) {
+        return;
+    }
+    Rewind& rewind = found->second;
+    violations_.checked(Rule::l9);
+    if (!progress.installing() || progress.chunk_offset() <= rewind.offset) {
+        rewinds_.erase(found);
+    } else if (reply.kind == MessageKind::heartbeat_reply && std::exchange(rewind.is_new, false) &&
+               ++rewind.ignored > ignored_max) {
+        violations_.by({Mechanism::snapshot_never_arrives})
+            .add("L9.ignored", reply.to.value(), [&] {
+                return fmt::format(
+                    "n{} sends n{} the snapshot of {} from byte {} on, though it has requested "
+                    "byte {} {} times",
+                    reply.to.value(), reply.from.value(), topics_.label(leader.partition()),
+                    progress.chunk_offset(), rewind.offset, rewind.ignored);
+            });
     }
 }
 

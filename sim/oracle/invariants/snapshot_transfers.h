@@ -1,11 +1,14 @@
 // SnapshotTransfers: a leader finishes a transfer that makes progress, and keeps the entries that
-// follow it. Checks L9.restart and L9.dropped.
+// follow it. Checks L9.restart, L9.dropped and L9.ignored.
 //
 // A compaction replaces the snapshot that a follower is receiving, so the transfer starts over.
 // Under steady writes it may never end, but the time bound of L9 shows that only in long calm
 // phases. These rules see the first restart, and the first compaction that overtakes a follower
 // between its snapshot and the commit index. A leader may abandon a follower that has stalled, and
 // may compact at any time if its disk is full.
+//
+// A follower that has lost its chunks requests an earlier one. A leader that ignores this stalls
+// the transfer until a compaction replaces the snapshot, which an idle partition soon does.
 #pragma once
 
 #include "broker_core/broker/replica.h"
@@ -43,11 +46,19 @@ private:
         Time at = Time::never();       // when match last grew
         std::uint32_t heartbeats = 0;  // that the follower has answered since
     };
+    /// A follower has requested a chunk before the one that its leader sends.
+    struct Rewind {
+        std::uint64_t offset = 0;
+        bool is_new = false;        // no heartbeat was answered since the last such request
+        std::uint32_t ignored = 0;  // requests in a row, each with a heartbeat behind it
+    };
     using Key = std::tuple<PartitionId, Term, broker::Member>;
     using Peer = broker::raft::Leader::Peer;
 
     /// Updates the record of the peer; nullptr if it is not catching up.
     CatchUp* follow(const broker::Replica& leader, const Peer& peer, Time now);
+    void check_rewind(const broker::Replica& leader, const Peer& peer,
+                      const broker::raft::Message& reply);
     void check_restart(std::uint32_t node, const broker::Replica& leader, const Peer& peer,
                        Time now);
     void check_dropped(std::uint32_t node, const broker::Replica& leader, const Peer& peer,
@@ -56,6 +67,7 @@ private:
     Duration heartbeat_;
     std::map<Key, Advance> advances_;
     std::map<Key, CatchUp> catch_ups_;
+    std::map<Key, Rewind> rewinds_;
 };
 
 }  // namespace brokersim
