@@ -69,7 +69,6 @@ std::optional<Time> Datagrams::pass_queues(Time at, std::uint32_t slot) {
             continue;
         }
         if (fault.kind == FaultKind::clog) {
-            ++fault.chances;
             links_.mark_effective(fault.element);
             fault.held.emplace_back(datagram.to, slot);
             return std::nullopt;
@@ -105,6 +104,7 @@ void Datagrams::send(std::uint32_t from, std::uint32_t to, Bytes bytes, std::uin
     Time at = times_.arrival(latency, ends, word);
     DatagramInFlight datagram{.from = from, .to = to, .word = word, .number = number};
     Time copy_at = at;
+    bool meets_clog = false;
     for (MessageFault& fault : links_.faults()) {
         if (!fault.strikes(ends, word)) {
             continue;
@@ -112,7 +112,8 @@ void Datagrams::send(std::uint32_t from, std::uint32_t to, Bytes bytes, std::uin
         bool const drawn = fault.kind == FaultKind::drop || fault.kind == FaultKind::duplicate ||
                            fault.kind == FaultKind::reorder;
         if (!drawn) {
-            continue;  // their chances count where they act
+            meets_clog = meets_clog || fault.kind == FaultKind::clog;
+            continue;  // the chances of the others count where they act
         }
         datagram.may_be_copied = datagram.may_be_copied || fault.kind == FaultKind::duplicate;
         // What was late can be overtaken only by what follows soon; a copy needs a receiver.
@@ -136,6 +137,11 @@ void Datagrams::send(std::uint32_t from, std::uint32_t to, Bytes bytes, std::uin
         datagram.late_by = fault.element;
         datagram.in_time = at;
         at = at + Duration{random.exponential(fault.by.nanoseconds(), fault.by.nanoseconds() * 10)};
+    }
+    if (meets_clog) {  // only now, since a dropped datagram is no chance
+        for (MessageFault& fault : links_.faults()) {
+            fault.chances += fault.kind == FaultKind::clog && fault.strikes(ends, word) ? 1U : 0U;
+        }
     }
     if (datagram.copied_by != UINT32_MAX) {
         DatagramInFlight copy = datagram;
