@@ -102,7 +102,7 @@ std::vector<reports::ProbeHit> near_hits(const StoryRecord& story, Timeline::Exc
 /// The outline and the probe hits of an excerpt.
 Timeline outline_around(const StoryRecord& story, std::uint64_t event) {
     Timeline timeline = story.outline;
-    Timeline::Excerpt& excerpt = timeline.excerpt.emplace();
+    Timeline::Excerpt& excerpt = timeline.excerpt.emplace(Timeline::Excerpt{});
     excerpt.from = event - std::min(event, reports::near_events);
     excerpt.to = event + reports::near_events;
     timeline.probe_hits = near_hits(story, excerpt);
