@@ -1,12 +1,20 @@
 // Reads a file and continues after each unreadable sector.
 #include "broker_core/wal/file_image.h"
 
+#include "broker_core/base/check.h"
 #include "broker_core/wal/frame.h"
 
 #include <algorithm>
 #include <utility>
 
 namespace broker::wal {
+
+void FileImage::add_unwritten(std::uint64_t count) {
+    CHECK(count <= unwritten_bytes);
+    unwritten_bytes -= count;
+    bytes.reserve(bytes.size() + count);  // resize() alone may double a large buffer
+    bytes.resize(bytes.size() + count);
+}
 
 bool FileImage::was_read(std::uint64_t begin, std::uint64_t end) const {
     return std::none_of(holes.begin(), holes.end(),
@@ -16,7 +24,7 @@ bool FileImage::was_read(std::uint64_t begin, std::uint64_t end) const {
 Result<FileImage> read_image(Disk& disk, const std::string& name) {
     Result<FileImage> image = read_written(disk, name);
     if (image) {
-        image->add_unwritten();
+        image->add_unwritten(image->unwritten_bytes);
     }
     return image;
 }

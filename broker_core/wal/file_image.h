@@ -12,7 +12,6 @@
 
 #include <cstdint>
 #include <string>
-#include <utility>
 #include <vector>
 
 namespace broker::wal {
@@ -33,8 +32,8 @@ struct FileImage {
     /// compressing file systems and sparse copies store no blocks of zeros.
     std::uint64_t unwritten_bytes = 0;
 
-    /// Appends the unwritten bytes to `bytes`.
-    void add_unwritten() { bytes.resize(bytes.size() + std::exchange(unwritten_bytes, 0)); }
+    /// Appends the first `count` of the unwritten bytes to `bytes`.
+    void add_unwritten(std::uint64_t count);
 
     /// Whether all of [begin, end) was read.
     [[nodiscard]] bool was_read(std::uint64_t begin, std::uint64_t end) const;

@@ -61,8 +61,8 @@ std::uint32_t mark_group_end(Bytes& buffer, std::size_t at, SegmentId segment, s
     return crc;
 }
 
-std::optional<FrameHeader> decode_frame_at(ByteSpan bytes, SegmentId segment,
-                                           std::uint64_t offset) {
+std::optional<FrameHeader> decode_frame_at(ByteSpan bytes, SegmentId segment, std::uint64_t offset,
+                                           std::uint64_t unread_bytes) {
     if (offset != frame_start(offset) || frame_header_bytes > bytes.size()) {
         return std::nullopt;
     }
@@ -82,18 +82,18 @@ std::optional<FrameHeader> decode_frame_at(ByteSpan bytes, SegmentId segment,
     header.term = Term{load_le<std::uint64_t>(frame + 24)};
     header.frontier = WalPosition{load_le<std::uint64_t>(frame + 32)};
     header.previous = load_le<std::uint32_t>(frame + 40);
-    if (frame_bytes(header.length) > bytes.size()) {
+    if (frame_bytes(header.length) > bytes.size() + unread_bytes) {
         return std::nullopt;
     }
     return header;
 }
 
 std::optional<FrameHeader> decode_frame_header(ByteSpan segment_bytes, SegmentId segment,
-                                               std::uint64_t offset) {
+                                               std::uint64_t offset, std::uint64_t unread_bytes) {
     if (offset > segment_bytes.size()) {
         return std::nullopt;
     }
-    return decode_frame_at(segment_bytes.subspan(offset), segment, offset);
+    return decode_frame_at(segment_bytes.subspan(offset), segment, offset, unread_bytes);
 }
 
 bool payload_intact(ByteSpan segment_bytes, const FrameHeader& header, std::uint64_t offset) {

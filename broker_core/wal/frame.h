@@ -99,12 +99,14 @@ std::uint32_t mark_group_end(Bytes& buffer, std::size_t at, SegmentId segment, s
                              std::uint16_t flags = frame_group_end);
 
 /// Decodes the header at the start of `bytes`, which begin `offset` bytes into `segment`. Returns
-/// nullopt unless checksum, version and position are valid and the length fits into the bytes. Does
-/// not check the payload.
-std::optional<FrameHeader> decode_frame_at(ByteSpan bytes, SegmentId segment, std::uint64_t offset);
+/// nullopt unless checksum, version and position are valid and the length fits into the bytes and
+/// the `unread_bytes` behind them. Does not check the payload.
+std::optional<FrameHeader> decode_frame_at(ByteSpan bytes, SegmentId segment, std::uint64_t offset,
+                                           std::uint64_t unread_bytes = 0);
 /// The same for the frame at `offset` of a whole segment.
 std::optional<FrameHeader> decode_frame_header(ByteSpan segment_bytes, SegmentId segment,
-                                               std::uint64_t offset);
+                                               std::uint64_t offset,
+                                               std::uint64_t unread_bytes = 0);
 /// Whether the payload of a frame with a valid header is intact.
 bool payload_intact(ByteSpan segment_bytes, const FrameHeader& header, std::uint64_t offset);
 

@@ -95,17 +95,33 @@ SegmentScan scan_bytes(FileImage& image) {
     return segment;
 }
 
+/// How many of the unwritten bytes belong to the frame at which the scan ended, if it has a valid
+/// header.
+std::uint64_t unread_of_next_frame(const SegmentScan& segment, std::uint64_t unwritten_bytes) {
+    std::uint64_t const offset = frame_start(segment.end);
+    std::optional<FrameHeader> const header =
+        segment.header
+            ? decode_frame_header(segment.content, segment.header->segment, offset, unwritten_bytes)
+            : std::nullopt;
+    std::uint64_t const end = header ? offset + frame_bytes(header->length) : 0;
+    return end - std::min<std::uint64_t>(end, segment.content.size());
+}
+
 }  // namespace
 
 SegmentScan scan_segment(FileImage image) {
+    // No header straddles a sector, so whole sectors hold only whole headers.
+    std::uint64_t const read = image.bytes.size();
+    image.add_unwritten(std::min(image.unwritten_bytes, sector_end(read) - read));
     SegmentScan segment = scan_bytes(image);
-    if (image.unwritten_bytes == 0 || segment.content_end <= segment.end) {
+    // What looks like a torn tail may be a frame that ends with zeros that were not read.
+    std::uint64_t const missing = unread_of_next_frame(segment, image.unwritten_bytes);
+    if (missing == 0) {
         return segment;
     }
-    // What looks like a torn tail may be a frame that ends with the zeros that were not read.
     image.name = std::move(segment.name);
     image.bytes = std::move(segment.content);
-    image.add_unwritten();
+    image.add_unwritten(missing);
     return scan_bytes(image);
 }
 
@@ -114,13 +130,14 @@ bool later_frame_claims(const SegmentScan& segment) {
         return false;
     }
     ByteSpan const bytes = segment.content;
+    std::uint64_t const unread_bytes = segment.size_bytes - bytes.size();
     WalPosition const position = segment.header->base + segment.end;
     // After the content there are only zeros, which are never a frame.
     for (std::uint64_t at = frame_start(segment.end + 1);
          at < segment.content_end && at + frame_header_bytes <= bytes.size();
          at = frame_start(at + 1)) {
         std::optional<FrameHeader> const header =
-            decode_frame_header(bytes, segment.header->segment, at);
+            decode_frame_header(bytes, segment.header->segment, at, unread_bytes);
         if (header && header->frontier > position) {
             return true;
         }

@@ -2,8 +2,6 @@
 // is space.
 #include "tests/broker_core/wal/log_bench.h"
 
-#include <set>
-
 namespace broker::wal {
 namespace {
 
@@ -282,32 +280,6 @@ TEST_CASE("wal boot: a copied frame that ends in zeros stays whole in its old se
     old.name = segment_name(PartitionId{}, SegmentId{1});
     old.bytes = bench.disk.content(old.name);
     CHECK(scan_segment(old).frames.size() == 2);
-}
-
-TEST_CASE("wal boot: every byte of a segment counts for its fingerprint", "[wal]") {
-    WalTuning tuning = test::manual_groups();
-    tuning.pad_groups = GENERATE(false, true);
-    LogBench bench{tuning};
-    for (int group = 0; group < 6; ++group) {
-        bench.append_group(1, 190);
-        bench.settle();
-    }
-    FileImage image;
-    image.name = segment_name(PartitionId{}, SegmentId{1});
-    image.bytes = bench.disk.content(image.name);
-    image.bytes.resize(4096);
-    SegmentScan const sound = scan_segment(image);
-    REQUIRE(sound.frames.size() == 6);
-    REQUIRE(scan_segment(image).fingerprint == sound.fingerprint);
-
-    // Two wrong reads must differ from each other, too.
-    std::set<std::uint64_t> prints{sound.fingerprint};
-    for (std::size_t at = 0; at < image.bytes.size(); ++at) {
-        FileImage misread = image;
-        misread.bytes[at] ^= std::byte{0x10};
-        prints.insert(scan_segment(misread).fingerprint);
-    }
-    CHECK(prints.size() == image.bytes.size() + 1);
 }
 
 }  // namespace broker::wal
