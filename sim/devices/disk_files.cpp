@@ -7,12 +7,6 @@
 #include <algorithm>
 
 namespace brokersim {
-namespace {
-
-/// A segment may end with a GiB of zeros, of which faults and images make a reader get this many.
-constexpr std::uint64_t read_zeros_max = 1U << 20U;
-
-}  // namespace
 
 void DiskFiles::change_name(const DiskOperation& op) {
     std::uint64_t const sequence = contents_.next_sequence();

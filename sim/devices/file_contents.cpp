@@ -130,8 +130,10 @@ void FileContents::roll_back(std::uint32_t inode, std::uint64_t up_to) {
     faults_.errors.mark_rolled_back();
 }
 
-void FileContents::report_cut_write(std::uint32_t inode) {
-    watcher_.written(node_, inode, 0, files_[inode].read(0, files_[inode].size));
+void FileContents::report_cut_write(std::uint32_t inode, std::uint64_t write_end) {
+    const DiskFile& file = files_[inode];
+    std::uint64_t const end = std::max(file.written_end, write_end) + read_zeros_max;
+    watcher_.written(node_, inode, 0, file.read(0, std::min(end, file.size)));
 }
 
 void FileContents::report_held(std::uint32_t inode, std::uint64_t offset, std::uint64_t size) {

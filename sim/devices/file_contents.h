@@ -50,8 +50,8 @@ public:
     void roll_back(std::uint32_t inode, std::uint64_t up_to);
     /// The process died, or an error was reported, while a write was in flight. The bytes that it
     /// lacks may be zeros, which the file holds anyway, so the watcher receives the
-    /// whole content.
-    void report_cut_write(std::uint32_t inode);
+    /// content, to beyond the end that the write was to have.
+    void report_cut_write(std::uint32_t inode, std::uint64_t write_end);
     /// Tells the watcher what the file holds there, as if it was written now.
     void report_held(std::uint32_t inode, std::uint64_t offset, std::uint64_t size);
     /// While the file is open, it keeps its space.

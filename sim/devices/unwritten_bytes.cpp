@@ -53,7 +53,10 @@ void PowerLoss::show_old_blocks(const FileContents& contents, DiskFile& file,
     std::uint64_t const way = old_blocks % 4;  // zeros in two of four
     std::uint64_t end = 0;
     for (const FileChange& change : file.unsynced) {
-        end = std::max(end, change.offset + change.data.size());
+        // A preallocation may add a gibibyte, of which old blocks show only at the beginning.
+        std::uint64_t const limit =
+            is_zero(change.data) ? file.durable.size + read_zeros_max : UINT64_MAX;
+        end = std::max(end, std::min(limit, change.offset + change.data.size()));
     }
     if (way > 1 || end <= file.durable.size || spec_.traits.data_before_size) {
         return;

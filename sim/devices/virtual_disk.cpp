@@ -185,7 +185,7 @@ DiskDone VirtualDisk::complete(std::uint32_t slot) {
     if (op.is_write()) {
         answers.note_write(op, end, done);
         if (done.outcome != DiskOutcome::ok) {
-            files_.contents().report_cut_write(op.inode);
+            files_.contents().report_cut_write(op.inode, end);
         }
     }
     return done;
@@ -200,7 +200,7 @@ CrashReport VirtualDisk::crash_process() {
     }
     for (const DiskOperation& op : in_flight) {
         if (op.is_write()) {
-            files_.contents().report_cut_write(op.inode);
+            files_.contents().report_cut_write(op.inode, op.offset + op.data.size());
         }
     }
     // Nothing will write the rest of these, and the file may hold the same bytes there.

@@ -230,6 +230,19 @@ TEST_CASE(
     CHECK(shown(DiskProfile::xfs) == std::set<bool>{true});
 }
 
+TEST_CASE("disk: old blocks fill only the first mebibyte of a preallocation", "[sim]") {
+    std::set<std::uint64_t> held;
+    for (std::uint64_t seed = 1; seed <= 30; ++seed) {
+        DiskWithFile bench{seed, 512};
+        bench.disk.allocate(OpId{5}, bench.file, 8U << 20U);
+        bench.complete_all();
+        bench.crash_power();
+        held.insert(broker::wal::read_written(bench.disk, "f")->bytes.size());
+    }
+
+    CHECK(*held.rbegin() == 512 + (1U << 20U));
+}
+
 TEST_CASE("disk: a file whose name was never synced vanishes, even if its data was synced",
           "[sim]") {
     std::set<bool> there;
