@@ -147,7 +147,7 @@ void Raft::send_heartbeat(Leader::Peer& peer) {
                               .index = anchor(),
                               .log_term = commit < log_.start() ? Term{} : log_.term_at(commit),
                               .commit = commit,
-                              .round = std::get<Leader>(role_).read_round});
+                              .round = std::get<Leader>(role_).round});
 }
 
 void Raft::on_heartbeat(Time now, const Message& message) {

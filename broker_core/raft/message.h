@@ -48,7 +48,7 @@ struct Message {
     Term log_term;    // of the entry at `index`; rejected append_reply: of the entry at `hint`
     LogIndex commit;  // append, heartbeat: the receiver may commit up to here
     LogIndex hint;    // rejected append_reply: the last index where the logs may match
-    /// heartbeat, heartbeat_reply: the round of read requests it confirms (thesis 6.4).
+    /// heartbeat, heartbeat_reply: the leader's round, which confirms reads (thesis 6.4).
     std::uint64_t round = 0;
     /// snapshot: the offset of the chunk; snapshot_reply: the offset of the next chunk wanted.
     std::uint64_t offset = 0;

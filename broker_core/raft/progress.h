@@ -7,7 +7,6 @@
 #include "broker_core/base/tuning.h"
 
 #include <algorithm>
-#include <bit>
 #include <cstdint>
 #include <optional>
 #include <utility>
@@ -112,17 +111,17 @@ public:
         probe(match_.next());
         return true;
     }
-    /// The member answered a heartbeat, which says nothing about its log. A lost probe or a lost
-    /// chunk may now be sent again. Chunks back off: on a narrow link, their copies
-    /// delay the next chunk, which would then get even more copies.
-    void alive() {
-        constexpr std::uint32_t backoff_max = 4;  // heartbeats
-        std::uint64_t const wanted = std::exchange(earlier_offset_, std::nullopt).value_or(offset_);
-        ++chunk_heartbeats_;
-        bool const is_due =
-            std::has_single_bit(chunk_heartbeats_) || chunk_heartbeats_ % backoff_max == 0;
-        waiting_ = waiting_ && mode_ == Mode::installing && wanted == offset_ && !is_due;
-        offset_ = wanted;
+    /// Heartbeats of this round and of later ones leave after the last probe or chunk.
+    void precedes(std::uint64_t round) { round_behind_ = round; }
+    /// The member answered a heartbeat of this round, which says nothing about its log. If that
+    /// heartbeat left after a probe or chunk that has no reply yet, the leader takes the message
+    /// for lost (as TCP does in RFC 8985). Earlier heartbeats prove nothing: on a narrow link,
+    /// copies in answer to them would delay the next message, which would get even more copies.
+    void alive(std::uint64_t round) {
+        if (round >= round_behind_) {
+            waiting_ = false;
+            offset_ = std::exchange(earlier_offset_, std::nullopt).value_or(offset_);
+        }
     }
     /// The leader has checked its quorum, and the next period begins.
     void begin_period() {
@@ -135,7 +134,6 @@ public:
         clear_in_flight();
         catches_up_ = true;
         idle_periods_ = 0;
-        chunk_heartbeats_ = 0;
         mode_ = Mode::installing;
         installs_ = index;
         offset_ = 0;
@@ -157,7 +155,6 @@ public:
             return false;
         }
         idle_periods_ = 0;
-        chunk_heartbeats_ = 0;
         offset_ = offset;
         earlier_offset_.reset();
         waiting_ = false;
@@ -183,7 +180,7 @@ public:
 
     bool heard_since_check = false;     // for check-quorum
     bool heard_before = false;          // in the previous period
-    std::uint64_t confirmed_round = 0;  // last read round that it answered
+    std::uint64_t confirmed_round = 0;  // last round of heartbeats that it answered
     LogIndex synced;            // matches the leader's log and survives a power loss of the member
     std::uint64_t reading = 0;  // number of the raft::ReadBack in flight for it; 0: none
     bool has_space = false;     // its disk has free space, according to its last reply
@@ -214,8 +211,9 @@ private:
     LogIndex match_;
     LogIndex next_;
     Mode mode_ = Mode::probing;
-    bool waiting_ = false;      // probing or installing: for a reply
-    Fifo<InFlight> in_flight_;  // appends without a reply, ascending
+    bool waiting_ = false;            // probing or installing: for a reply
+    std::uint64_t round_behind_ = 0;  // see precedes()
+    Fifo<InFlight> in_flight_;        // appends without a reply, ascending
     std::uint64_t bytes_in_flight_ = 0;
     std::optional<LogIndex> gap_;  // replicating: where its log ended at a rejection
     Time gap_since_;
@@ -224,8 +222,7 @@ private:
     std::uint64_t offset_ = 0;
     std::optional<std::uint64_t> earlier_offset_;  // the last request that made no progress
     bool catches_up_ = false;                      // since it needed a snapshot
-    std::uint32_t idle_periods_ = 0;      // of check-quorum, since it last received something
-    std::uint32_t chunk_heartbeats_ = 0;  // answered since it last received a chunk
+    std::uint32_t idle_periods_ = 0;  // of check-quorum, since it last received something
 };
 
 }  // namespace broker::raft

@@ -192,7 +192,9 @@ struct Leader {
     Time quorum_check;
     std::optional<Transfer> transfer;
     std::optional<Joining> joining;
-    std::uint64_t read_round = 0;
+    /// Heartbeats carry it, and replies echo it. Each read, probe and chunk begins a new round, so
+    /// that a reply shows whether its heartbeat left after them.
+    std::uint64_t round = 0;
     std::vector<Read> reads;  // ascending by round
     OwnLog own_log;
 };
@@ -365,6 +367,8 @@ private:
     void maybe_send_append(Leader::Peer& peer, bool even_empty);
     /// An append message that starts at `first`, without entries yet.
     [[nodiscard]] Message append_at(LogIndex first) const;
+    /// After a message that the leader sends one at a time: a probe or a chunk.
+    void maybe_begin_round(Progress& progress);
     void maybe_read_back(Progress& progress);
     void send_heartbeats(Time now);
     void send_heartbeat(Leader::Peer& peer);

@@ -70,6 +70,7 @@ void Raft::send_chunk(Leader::Peer& peer) {
                               .total = total,
                               .count = static_cast<std::uint32_t>(count)});
     progress.chunk_sent();
+    maybe_begin_round(progress);
     probes_.reached(Probe::snapshot_chunk_sent);
 }
 

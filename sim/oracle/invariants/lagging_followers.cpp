@@ -15,6 +15,12 @@ LaggingFollowers::LaggingFollowers(const Evidence& evidence, const broker::Tunin
       tuning_{tuning.raft},
       followers_(topics_.partitions().size() * topics_.brokers() * topics_.brokers()) {}
 
+bool LaggingFollowers::answers_early_heartbeat(PartitionId partition, const Message& reply) const {
+    const Follower& lagging = followers_[place_of(reply.to.value(), partition, reply.from)];
+    return reply.kind == MessageKind::heartbeat_reply &&
+           (!lagging.first_round || reply.round < *lagging.first_round);
+}
+
 void LaggingFollowers::on_reply(const broker::Replica& leader, const Message& reply, Time now) {
     const auto& peers = std::get<broker::raft::Leader>(leader.raft().role()).peers;
     auto const peer = std::find_if(peers.begin(), peers.end(), [&](const auto& each) {
@@ -60,6 +66,9 @@ void LaggingFollowers::on_heartbeat_reply(const broker::Replica& leader, const M
                                           Follower& lagging) {
     if (progress.match() == leader.raft().log().last_index() || progress.reading != 0) {
         lagging.idle_replies = 0;
+        return;
+    }
+    if (answers_early_heartbeat(leader.partition(), reply)) {
         return;
     }
     // Of a full window, each reply may free the place of only one lost append.

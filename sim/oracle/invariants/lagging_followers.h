@@ -12,6 +12,7 @@
 #include "sim/oracle/invariants/checker.h"
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 namespace brokersim {
@@ -25,22 +26,39 @@ public:
     void on_reply(const broker::Replica& leader, const broker::raft::Message& reply, Time now);
     /// An append or a chunk of a snapshot leaves.
     void on_served(std::uint32_t node, PartitionId partition, broker::BrokerId to) {
-        follower(node, partition, to).idle_replies = 0;
+        Follower& lagging = follower(node, partition, to);
+        lagging.idle_replies = 0;
+        lagging.first_round.reset();
     }
+    /// A heartbeat leaves.
+    void on_heartbeat(PartitionId partition, const broker::raft::Message& heartbeat) {
+        Follower& lagging = follower(heartbeat.from.value(), partition, heartbeat.to);
+        lagging.first_round = lagging.first_round.value_or(heartbeat.round);
+    }
+
+    /// Whether the heartbeat of this reply left before the last append or chunk, which may still be
+    /// on its way.
+    [[nodiscard]] bool answers_early_heartbeat(PartitionId partition,
+                                               const broker::raft::Message& reply) const;
 
 private:
     struct Follower {
         Term term;
-        std::uint32_t idle_replies = 0;        // to heartbeats, since the leader served it
-        bool was_full = false;                 // its window, at one of these
-        std::uint32_t idle_confirmations = 0;  // in a row, after which nothing was in flight
-        LogIndex gap;                          // the hint of its last rejection
+        std::optional<std::uint64_t> first_round;  // of the heartbeats since the leader served it
+        std::uint32_t idle_replies = 0;            // to those heartbeats
+        bool was_full = false;                     // its window, at one of these
+        std::uint32_t idle_confirmations = 0;      // in a row, after which nothing was in flight
+        LogIndex gap;                              // the hint of its last rejection
         Time gap_since = Time::never();
     };
 
-    Follower& follower(std::uint32_t node, PartitionId partition, broker::BrokerId id) {
+    [[nodiscard]] std::size_t place_of(std::uint32_t node, PartitionId partition,
+                                       broker::BrokerId id) const {
         std::size_t const leader = partition.value() * topics_.brokers() + node - 1;
-        return followers_[leader * topics_.brokers() + id.value() - 1];
+        return leader * topics_.brokers() + id.value() - 1;
+    }
+    Follower& follower(std::uint32_t node, PartitionId partition, broker::BrokerId id) {
+        return followers_[place_of(node, partition, id)];
     }
     void on_heartbeat_reply(const broker::Replica& leader, const broker::raft::Message& reply,
                             const broker::raft::Progress& progress, Follower& lagging);

@@ -18,10 +18,15 @@ void LeaderChecks::on_datagram(std::uint32_t node, broker::BrokerId to, ByteSpan
     }
     heartbeats_.on_sent(node, *partition, to, now);
     auto const kind = static_cast<MessageKind>(datagram[broker::datagram_header_bytes]);
+    auto const decodes = [&] {
+        return broker::raft::decode(datagram.subspan(broker::datagram_header_bytes), received_)
+            .has_value();
+    };
     if (kind == MessageKind::append || kind == MessageKind::snapshot) {
         lagging_.on_served(node, *partition, to);
-    } else if (kind == MessageKind::snapshot_reply &&
-               broker::raft::decode(datagram.subspan(broker::datagram_header_bytes), received_)) {
+    } else if (kind == MessageKind::heartbeat && decodes()) {
+        lagging_.on_heartbeat(*partition, received_.message);
+    } else if (kind == MessageKind::snapshot_reply && decodes()) {
         incoming_.on_reply(node, *partition, received_.message);
     }
 }

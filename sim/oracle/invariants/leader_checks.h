@@ -39,7 +39,7 @@ public:
           in_sync_{evidence, tuning},
           relayed_{evidence, tuning},
           messages_{evidence, tuning},
-          transfers_{evidence, tuning},
+          transfers_{evidence, tuning, lagging_},
           incoming_{evidence, tuning} {}
 
     // Nodes are numbered from 1; times are by the monotonic clock of the node.

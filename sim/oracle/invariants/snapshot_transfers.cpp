@@ -27,7 +27,8 @@ void SnapshotTransfers::on_reply(const broker::Replica& leader, const broker::ra
         if (peer.member != std::get<broker::Member>(key)) {
             continue;
         }
-        if (peer.progress.installing() || !rewinds_.empty()) {
+        if ((peer.progress.installing() || !rewinds_.empty()) &&
+            !lagging_.answers_early_heartbeat(leader.partition(), reply)) {
             check_rewind(leader, peer, reply);
         }
         if (CatchUp* const record = follow(leader, peer, now)) {

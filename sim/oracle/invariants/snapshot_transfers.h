@@ -13,6 +13,7 @@
 
 #include "broker_core/broker/replica.h"
 #include "sim/oracle/invariants/checker.h"
+#include "sim/oracle/invariants/lagging_followers.h"
 
 #include <cstdint>
 #include <map>
@@ -22,8 +23,9 @@ namespace brokersim {
 
 class SnapshotTransfers : Checker {
 public:
-    SnapshotTransfers(const Evidence& evidence, const broker::Tuning& tuning)
-        : Checker{evidence}, heartbeat_{tuning.raft.heartbeat} {}
+    SnapshotTransfers(const Evidence& evidence, const broker::Tuning& tuning,
+                      const LaggingFollowers& lagging)
+        : Checker{evidence}, lagging_{lagging}, heartbeat_{tuning.raft.heartbeat} {}
 
     // Times are by the monotonic clock of the leader.
     /// The leader has handled a reply of its own term.
@@ -46,7 +48,8 @@ private:
         Time at = Time::never();       // when match last grew
         std::uint32_t heartbeats = 0;  // that the follower has answered since
     };
-    /// A follower has requested a chunk before the one that its leader sends.
+    /// A follower has requested a chunk before the one that its leader sends. Only heartbeats that
+    /// left after the last chunk count.
     struct Rewind {
         std::uint64_t offset = 0;
         bool is_new = false;        // no heartbeat was answered since the last such request
@@ -64,6 +67,7 @@ private:
     void check_dropped(std::uint32_t node, const broker::Replica& leader, const Peer& peer,
                        Time now);
 
+    const LaggingFollowers& lagging_;
     Duration heartbeat_;
     std::map<Key, Advance> advances_;
     std::map<Key, CatchUp> catch_ups_;

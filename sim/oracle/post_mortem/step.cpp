@@ -204,7 +204,7 @@ Mechanisms unconfirmed_read(const broker::Replica* deposed) {
     bool const has_quorum =
         deposed->raft().configuration().is_quorum([&](const broker::Member& voter) {
             auto const peer = std::ranges::find(role.peers, voter, &raft::Leader::Peer::member);
-            return peer == role.peers.end() || peer->progress.confirmed_round >= role.read_round;
+            return peer == role.peers.end() || peer->progress.confirmed_round >= role.round;
         });
     return {has_quorum ? Mechanism::old_round_confirms_read : Mechanism::read_not_confirmed};
 }

@@ -246,32 +246,36 @@ TEST_CASE("progress: a rejection below the matched index is stale", "[raft]") {
 TEST_CASE("progress: a sign of life frees a lost probe, but not a full window", "[raft]") {
     Progress probing{LogIndex{5}};
     probing.sent(LogIndex{5}, 10);
-    probing.alive();
+    probing.precedes(3);
+    probing.alive(2);
+    CHECK_FALSE(probing.may_send(window(64)));
+    probing.alive(3);
     CHECK(probing.may_send(window(64)));
 
     Progress full = replicating(4);
     full.sent(LogIndex{5}, 10);
     full.sent(LogIndex{6}, 10);
-    full.alive();
+    full.alive(3);
     CHECK_FALSE(full.may_send(window(2)));
 }
 
-TEST_CASE("progress: copies of a chunk back off, and begin anew with the next chunk", "[raft]") {
+TEST_CASE("progress: only a heartbeat that left after a chunk proves its loss", "[raft]") {
     Progress progress{LogIndex{1}};
     progress.install(LogIndex{9});
-    for (std::uint64_t const next_offset : {100U, 200U}) {
-        progress.chunk_sent();
-        std::vector<int> copied_after;
-        for (int heartbeat = 1; heartbeat <= 17; ++heartbeat) {
-            progress.alive();
-            if (progress.may_send_chunk()) {
-                copied_after.push_back(heartbeat);
-                progress.chunk_sent();
-            }
-        }
-        CHECK(copied_after == std::vector{1, 2, 4, 8, 12, 16});
-        CHECK(progress.chunk_wanted(next_offset));
+    progress.chunk_sent();
+    progress.precedes(7);
+    for (int heartbeat = 0; heartbeat < 20; ++heartbeat) {
+        progress.alive(6);
     }
+    CHECK_FALSE(progress.may_send_chunk());
+
+    progress.alive(7);
+    CHECK(progress.may_send_chunk());
+
+    progress.chunk_sent();
+    progress.precedes(8);
+    progress.alive(7);
+    CHECK_FALSE(progress.may_send_chunk());
 }
 
 TEST_CASE("progress: the window counts bytes as well as messages", "[raft]") {
