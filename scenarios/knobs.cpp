@@ -188,8 +188,8 @@ const KnobRow rows[] = {
          "time after which a leadership transfer is abandoned"),
      BROKERSIM_KNOB(raft.transfer_timeout), transfer_rare},
     {key("raft.stall_timeout", duration, 1 * ms, 3'600 * s,
-         "a leader gives up if its own disk stores nothing for this long while a quorum of others "
-         "does"),
+         "a leader gives up if its own disk stores nothing for this long beyond wal.group_window "
+         "while a quorum of others does"),
      BROKERSIM_KNOB(raft.stall_timeout), stall_rare},
     {key("raft.snapshot_threshold", integer, 1, 1'000'000,
          "number of deletable entries at which a snapshot replaces them"),

@@ -63,8 +63,8 @@ struct RaftTuning {
     std::uint64_t snapshot_threshold = 1'000;  // entries committed between two snapshots
     std::uint64_t trailing = 100;              // entries kept below the log start
     std::uint64_t snapshot_chunk = 16 * 1024;  // bytes of a snapshot in one message, >= 1
-    // A leader gives up its leadership if its own log stores nothing for this long although entries
-    // wait, while a quorum of the other voters stores them.
+    // A leader gives up its leadership if its own log stores nothing for this long beyond the group
+    // window although entries wait, while a quorum of the other voters stores them.
     Duration stall_timeout = 2'000_ms;
     // A snapshot waits until the deleted records take this many times the bytes of the last one,
     // which holds every producer (Raft thesis 5.1.2).

@@ -7,24 +7,26 @@
 // broker.preferred_leader_after.
 //
 // There are reasons to take a leadership from a broker again, such as a disk that is full or stalls
-// now and then. If it comes back sooner than the preferred replica had to wait for it, or a
-// transfer fails, the next wait is twice as long, up to eight times. So the two reasons do not pass
-// a leadership to and fro faster than that.
+// now and then. If it comes back sooner than the preferred replica had to wait for it, or as soon
+// as that replica can notice a stalled disk, or if a transfer fails, the next wait is twice as
+// long, up to longest_wait(). So a healthy leader serves the partition most of the time.
 #pragma once
 
 #include "broker_core/base/time.h"
+#include "broker_core/base/tuning.h"
 
-#include <cstdint>
 #include <optional>
 
 namespace broker {
 
 class HandBack {
 public:
-    /// after: broker.preferred_leader_after, not 0.
-    explicit HandBack(Duration after) : after_{after}, wait_{after} {}
+    /// Requires a broker.preferred_leader_after other than 0.
+    explicit HandBack(const Tuning& tuning);
 
-    static constexpr std::int64_t longest = 8;  // times `after`
+    /// Eight times broker.preferred_leader_after, and at least four times as long as a leader with
+    /// a stalled disk stays.
+    [[nodiscard]] static Duration longest_wait(const Tuning& tuning);
 
     /// This broker begins to lead.
     void begin(Time now);
@@ -36,6 +38,8 @@ public:
 
 private:
     Duration after_;
+    Duration trial_;  // a leadership that ends sooner may have ended by a stalled disk
+    Duration longest_;
     Duration wait_;
     std::optional<Time> able_since_;
     std::optional<Time> handed_over_at_;

@@ -51,6 +51,8 @@ struct Config {
     PayloadMemory payloads = {};
     /// Whether this node lets offsets count records (ControlKind::count_records).
     bool count_records = true;
+    /// The log may keep an entry for so long before it writes it: no sign of a stalled disk.
+    Duration write_delay = {};
 };
 
 /// The durable state that a node restarts from.

@@ -55,9 +55,10 @@ Duration stall_window_of(const Setting& setting) {
     // least eight looks: between two of them, a host or link may have failed for a moment.
     const broker::RaftTuning& raft = setting.config.tuning.raft;
     Duration const exchange = setting.network.largest_latency() * 2;
-    return std::max(raft.stall_timeout + raft.stall_timeout / 8 + raft.heartbeat * 4 +
-                        raft.transfer_timeout + exchange * 4,
-                    window_of(setting) / 8);
+    Duration const patience = setting.config.tuning.wal.group_window + raft.stall_timeout;
+    return std::max(
+        patience + patience / 8 + raft.heartbeat * 4 + raft.transfer_timeout + exchange * 4,
+        window_of(setting) / 8);
 }
 
 }  // namespace

@@ -9,11 +9,17 @@ namespace brokersim {
 
 LeaderReturns::LeaderReturns(const Evidence& evidence, const broker::Tuning& tuning)
     : Checker{evidence},
-      limit_{tuning.broker.preferred_leader_after * broker::HandBack::longest},
-      able_{topics_} {
-    if (limit_ != Duration{}) {
-        limit_ = limit_ + tuning.raft.election_timeout;  // a leader makes a step in far less
+      after_{tuning.broker.preferred_leader_after},
+      longest_wait_{broker::HandBack::longest_wait(tuning)},
+      step_{tuning.raft.election_timeout},
+      able_{topics_} {}
+
+Duration LeaderReturns::limit_after(std::uint64_t transfers) const {
+    Duration wait = after_;
+    for (; transfers > 0 && wait < longest_wait_; --transfers) {
+        wait = wait * 2;
     }
+    return std::min(wait, longest_wait_) + step_;
 }
 
 bool LeaderReturns::should_return(const broker::Replica& replica) const {
@@ -32,20 +38,23 @@ void LeaderReturns::look_at_stepped(std::uint32_t node, const broker::Node& stat
     for (PartitionId const partition : state.stepped()) {
         const broker::Replica* const replica = state.replica(partition);
         bool const runs = state.state() == broker::NodeState::running && replica != nullptr;
-        look(node, partition, runs && should_return(*replica), now);
+        look(node, partition, runs && should_return(*replica), now,
+             state.probes().count(broker::Probe::leadership_returned));
     }
 }
 
-void LeaderReturns::look(std::uint32_t node, PartitionId partition, bool should, Time now) {
+void LeaderReturns::look(std::uint32_t node, PartitionId partition, bool should, Time now,
+                         std::uint64_t transfers) {
     Lasting& able = able_.at(node, partition);
     able.look(should, now);
     violations_.checked(Rule::l10, should ? 1 : 0);
-    if (able.lasted(limit_, now)) {
+    Duration const limit = limit_after(transfers);
+    if (able.lasted(limit, now)) {
         violations_.add("L10", node, [&] {
             return fmt::format(
                 "n{} has led {} for {} ms although the preferred replica could have led it all the "
                 "time",
-                node, topics_.label(partition), limit_.nanoseconds() / 1'000'000);
+                node, topics_.label(partition), limit.nanoseconds() / 1'000'000);
         });
         able = Lasting{};
     }

@@ -2,8 +2,8 @@
 //
 // The rule counts by the clock of the leader and by what it knows: in every step for a while, the
 // preferred replica was another one, in sync, with free space, and not about to stop. The limit is
-// the longest time that the broker may take after leaderships that came back (HandBack). To begin a
-// transfer is enough: messages may be lost, and the successor may fail meanwhile.
+// the longest wait that the broker's earlier transfers allow (HandBack). To begin a transfer is
+// enough: messages may be lost, and the successor may fail meanwhile.
 #pragma once
 
 #include "broker_core/broker/hand_back.h"
@@ -22,20 +22,25 @@ public:
 
     /// The node (from 1) made a step. now: by its own clock.
     void on_step(std::uint32_t node, const broker::Node& state, Time now) {
-        if (limit_ != Duration{}) {
+        if (after_ != Duration{}) {
             look_at_stepped(node, state, now);
         }
     }
     /// The same for one partition. should: its leadership should go to the preferred replica.
-    void look(std::uint32_t node, PartitionId partition, bool should, Time now);
+    /// transfers: to preferred replicas, since the node started.
+    void look(std::uint32_t node, PartitionId partition, bool should, Time now,
+              std::uint64_t transfers);
     /// The node's memory is gone.
     void on_down(std::uint32_t node);
 
 private:
     void look_at_stepped(std::uint32_t node, const broker::Node& state, Time now);
+    [[nodiscard]] Duration limit_after(std::uint64_t transfers) const;
     [[nodiscard]] bool should_return(const broker::Replica& replica) const;
 
-    Duration limit_;  // 0: leaderships stay where they are
+    Duration after_;  // 0: leaderships stay where they are
+    Duration longest_wait_;
+    Duration step_;  // a leader makes a step in far less
     PerReplica<Lasting> able_;
 };
 

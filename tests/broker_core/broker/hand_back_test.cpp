@@ -134,7 +134,9 @@ TEST_CASE("hand back: a leader that stops leaves the choice of its successor to 
 
 TEST_CASE("hand back: a leadership that keeps coming back waits longer, up to a limit",
           "[broker]") {
-    HandBack back{10_s};
+    Tuning tuning;
+    tuning.broker.preferred_leader_after = 10_s;
+    HandBack back{tuning};
     Time now{};
     std::vector<std::int64_t> waits;
     for (int round = 0; round < 6; ++round) {
@@ -153,6 +155,22 @@ TEST_CASE("hand back: a leadership that keeps coming back waits longer, up to a 
     back.begin(now);
     CHECK_FALSE(back.is_due(now, true));
     CHECK(back.is_due(now + 10_s, true));
+}
+
+TEST_CASE("hand back: a short wait outgrows the time that a stalled leader stays", "[broker]") {
+    Tuning tuning;
+    tuning.broker.preferred_leader_after = 100_ms;
+    HandBack back{tuning};
+    Time now{};
+    for (int round = 0; round < 10; ++round) {
+        back.handed_over(now);
+        now = now + tuning.raft.stall_timeout;
+        back.begin(now);
+    }
+
+    CHECK_FALSE(back.is_due(now, true));
+    CHECK_FALSE(back.is_due(now + tuning.raft.stall_timeout * 4, true));
+    CHECK(back.is_due(now + HandBack::longest_wait(tuning), true));
 }
 
 }  // namespace broker

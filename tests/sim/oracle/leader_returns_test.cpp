@@ -27,11 +27,23 @@ TEST_CASE("L10: a leader that never hands over to the preferred replica is found
     LeaderReturns rule{cluster.evidence(), returning(Duration{1'000'000'000})};
     std::int64_t const back_at = GENERATE(0, 5, 8);  // seconds; 0: never
     for (std::int64_t second = 1; second <= 12; ++second) {
-        rule.look(2, orders, second != back_at, at_second(second));
+        rule.look(2, orders, second != back_at, at_second(second), 3);
     }
 
-    // The bound is eight times the wait and an election timeout; a break begins it anew.
+    // After three transfers the bound is eight times the wait and an election timeout; a break
+    // begins it anew.
     CHECK(cluster.fired("L10") == (back_at == 0));
+}
+
+TEST_CASE("L10: only earlier transfers allow a longer wait", "[sim]") {
+    WatchedCluster cluster{3, 0, 3};
+    LeaderReturns rule{cluster.evidence(), returning(Duration{1'000'000'000})};
+    std::uint64_t const transfers = GENERATE(0U, 1U, 100U);
+    for (std::int64_t second = 1; second <= 3; ++second) {
+        rule.look(2, orders, true, at_second(second), transfers);
+    }
+
+    CHECK(cluster.fired("L10") == (transfers == 0));
 }
 
 TEST_CASE("L10: leaders of other terms and brokers that went down begin anew", "[sim]") {
@@ -39,11 +51,11 @@ TEST_CASE("L10: leaders of other terms and brokers that went down begin anew", "
     LeaderReturns rule{cluster.evidence(), returning(Duration{1'000'000'000})};
     for (std::int64_t second = 1; second <= 40; ++second) {
         std::uint32_t const node = 2 + static_cast<std::uint32_t>(second / 8 % 2);
-        rule.look(node, orders, true, at_second(second));
-        rule.look(5 - node, orders, false, at_second(second));
+        rule.look(node, orders, true, at_second(second), 3);
+        rule.look(5 - node, orders, false, at_second(second), 3);
     }
     for (std::int64_t second = 1; second <= 40; ++second) {
-        rule.look(2, orders, true, at_second(second));
+        rule.look(2, orders, true, at_second(second), 3);
         if (second % 8 == 0) {
             rule.on_down(2);
         }
