@@ -14,6 +14,7 @@ struct Volume {
     std::uint32_t files = 0;        // on the disk that has most
     std::uint64_t longest_log = 0;  // entries
     std::uint64_t largest_snapshot = 0;
+    std::uint64_t unread_requests = 0;
 };
 
 Volume volume_of(const Setting& setting, const DiskTruth& truth, const Hosts& hosts) {
@@ -29,6 +30,10 @@ Volume volume_of(const Setting& setting, const DiskTruth& truth, const Hosts& ho
                     volume.largest_snapshot, replica->raft().log().snapshot().state.size());
             }
         }
+    }
+    const Connections& connections = setting.network.connections();
+    for (std::uint32_t id = 0; id < connections.attempts(); ++id) {
+        volume.unread_requests += connections.at(id).unread.size();
     }
     return volume;
 }
@@ -82,7 +87,10 @@ Duration settle_budget(const Setting& setting, const DiskTruth& truth, const Hos
     std::uint64_t const appends =
         std::min(volume.image_bytes / config.tuning.raft.max_append_bytes, volume.longest_log);
     std::uint64_t const chunks = volume.largest_snapshot / config.tuning.raft.snapshot_chunk;
-    auto const rounds = static_cast<std::int64_t>(appends + chunks + 64 + volume.longest_log / 16);
+    // Producers with acks=0 wait for nothing, so their requests pile up. A broker with the smallest
+    // limits admits one in each round.
+    auto const rounds = static_cast<std::int64_t>(appends + chunks + volume.unread_requests + 64 +
+                                                  volume.longest_log / 16);
     budget += round * rounds;
     for (const ProducerConfig& producer : config.producers) {
         Duration const wait = producer.delivery_timeout + producer.request_timeout +

@@ -246,6 +246,12 @@ std::optional<Stuck> Settlement::differing_replicas(const broker::PartitionInfo&
         }
         if (!are_equal(leader + 1, leading, host.number, *replica)) {
             return unmet("L3", [&] {
+                if (replica == &leading) {
+                    return fmt::format("n{} leads {} with a log to {}, committed to {}",
+                                       host.number, setting_.topics.label(info.id),
+                                       leading.raft().log().last_index().value(),
+                                       leading.raft().commit().value());
+                }
                 return fmt::format(
                     "n{} and n{} differ on {}: ends {} and {}, commits {} and {}, "
                     "records from {} and {}{}",

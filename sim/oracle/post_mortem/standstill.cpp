@@ -38,15 +38,20 @@ Mechanisms leaked_bytes(const Evidence& evidence, const Scene& scene) {
     if (scene.node == nullptr || scene.node->admitted_bytes() == 0) {
         return {};
     }
-    bool const has_work = std::ranges::any_of(evidence.topics.partitions(), [&](const auto& info) {
+    bool has_waiters = false;
+    for (const broker::PartitionInfo& info : evidence.topics.partitions()) {
         const broker::Replica* const replica = scene.serving(info.id);
-        return replica != nullptr && (replica->has_waiters() || !replica->wal().idle());
-    });
+        // A batch with acks=0 holds its bytes, without a request, until it is stored.
+        if (replica != nullptr && !replica->wal().idle()) {
+            return {};
+        }
+        has_waiters = has_waiters || (replica != nullptr && replica->has_waiters());
+    }
     broker::NodeMetrics const metrics = scene.node->metrics();
     bool const has_requests =
         metrics.requests_unanswered > metrics.requests_waiting + metrics.fetches_parked;
     // An admitted request is both unanswered and work for a replica.
-    return Mechanisms{}.add_if(!has_work || !has_requests, Mechanism::admitted_bytes_leak);
+    return Mechanisms{}.add_if(!has_waiters || !has_requests, Mechanism::admitted_bytes_leak);
 }
 
 Mechanisms recurring_damage(const Evidence& /*evidence*/, const Scene& scene) {
