@@ -2,6 +2,7 @@
 #include "sim/command/scenario_cli.h"
 
 #include "scenarios/library.h"
+#include "sim/command/run_command.h"
 #include "sim/command/scenario_command.h"
 
 #include <CLI/CLI.hpp>
@@ -60,6 +61,11 @@ ScenarioCli::ScenarioCli(CLI::App& app) : words_{std::make_unique<ScenarioWords>
     w.show->add_option("--diff", w.shown.diff,
                        "only the values that differ from this other scenario");
     w.show->add_flag("--json", w.shown.json, "one JSON object per value on stdout");
+    w.show
+        ->add_option_function<std::string>(
+            "--seed", [&w](const std::string& text) { w.shown.seed = seed_or_throw(text); },
+            "the values that this seed draws")
+        ->excludes("--resolved", "--origin", "--diff", "--json");
 
     w.preview = w.app->add_subcommand(
         "preview", "count how often each fault took effect; exit 6 if some part tests nothing");

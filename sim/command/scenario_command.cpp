@@ -12,6 +12,7 @@
 #include "scenarios/library.h"
 #include "scenarios/origin.h"
 #include "scenarios/parser.h"
+#include "scenarios/run_config.h"
 #include "scenarios/schema.h"
 #include "scenarios/suggest.h"
 #include "scenarios/template.h"
@@ -284,7 +285,9 @@ ExitCode show_scenario(const ShowScenario& command) {
         return other ? print_diff(origins_of(*path, *scenario), origins_of(*second, *other))
                      : ExitCode::scenario;
     }
-    if (command.origin || command.json) {
+    if (command.seed) {
+        std::ranges::for_each(draw_run(*scenario, *command.seed).drawn_values, print_line);
+    } else if (command.origin || command.json) {
         print_rows(origins_of(*path, *scenario), command.origin, command.json);
     } else if (command.resolved) {
         print_text(resolved_text(*scenario));

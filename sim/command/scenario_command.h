@@ -4,6 +4,7 @@
 #include "sim/harness/exit_code.h"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -25,9 +26,10 @@ ExitCode list_scenarios_command(const ListScenarios& command);
 
 struct ShowScenario {
     std::string name;
-    bool resolved = false;  // with every default filled in; else as written
-    bool origin = false;    // one line per value, with the file and line that set it
-    std::string diff;       // another scenario to compare with; empty: none
+    bool resolved = false;              // with every default filled in; else as written
+    bool origin = false;                // one line per value, with the file and line that set it
+    std::string diff;                   // another scenario to compare with; empty: none
+    std::optional<std::uint64_t> seed;  // only the values that it draws
     bool json = false;
 };
 ExitCode show_scenario(const ShowScenario& command);

@@ -26,8 +26,10 @@ MEMORY_LIMIT = 1.15  # resident memory depends on the size of the pages
 FEW, MANY = 1, 4  # seeds: the difference is free of the start of the program
 SEED_MIB_MAX = 256
 # Seeds of nightly-swarm that have exceeded it, by what took the memory.
-HEAVY_SEEDS = {"images of disks": "0x792ccc0b253e6ba2", "retries": "0x7cb90d7e3a2c44bf",
-               "segments without a header": "0xc9604b8490a9f2a1"}
+HEAVY_SEEDS = {"images of disks": ("nightly-swarm", "0x792ccc0b253e6ba2"),
+               "retries": ("nightly-swarm", "0x7cb90d7e3a2c44bf"),
+               "segments without a header": ("nightly-swarm", "0xc9604b8490a9f2a1"),
+               "cut writes in large segments": ("extreme-swarm", "0x1e490f4bb956bdb4")}
 
 # Runs in which something recurs that could visit the whole past each time.
 LONG_RUNS = {
@@ -186,8 +188,8 @@ def long_runs_fit(brokersim):
 
 
 def heavy_seeds_fit(brokersim):
-    sizes = {name: resident(brokersim, "nightly-swarm", seed)[0] >> 20
-             for name, seed in HEAVY_SEEDS.items()}
+    sizes = {name: resident(brokersim, swarm, seed)[0] >> 20
+             for name, (swarm, seed) in HEAVY_SEEDS.items()}
     print(json.dumps({"name": "heavy seeds", "MiB": sizes, "limit": SEED_MIB_MAX}))
     return max(sizes.values()) <= SEED_MIB_MAX
 
@@ -218,7 +220,7 @@ def main():
         print("a long run takes too much memory, or has another verdict", file=sys.stderr)
         passed = False
     if not heavy_seeds_fit(brokersim):
-        print(f"a seed of nightly-swarm takes more than {SEED_MIB_MAX} MiB", file=sys.stderr)
+        print(f"a seed of a swarm takes more than {SEED_MIB_MAX} MiB", file=sys.stderr)
         passed = False
     for key, limit, figures in (("bytes_per_message", MEMORY_LIMIT, memory(brokersim)),
                                 ("instructions_per_message", LIMIT, checked_history(brokersim)),

@@ -46,6 +46,8 @@ def bad_input(folder):
         ("check: no file", ["check"], 2, "scenario"),
         ("show: an unknown name", ["show", "quick-swrm"], 3, "quick-swarm"),
         ("show: a mistake", ["show", broken], 3, "SCN010"),
+        ("show: no seed", ["show", "quick-swarm", "--seed", "x"], 2, "not a seed"),
+        ("show: --seed with --json", ["show", "idle", "--seed", "1", "--json"], 2, "excludes"),
         ("show: a folder", ["show", "scenarios/library/base"], 3, "name one scenario"),
         ("show: no child of that name", ["show", "quick-swarm@acks=1"], 3, "SCN226"),
         ("preview: zero seeds", ["preview", "idle", "--seeds", "0"], 5, "nothing to preview"),
@@ -134,6 +136,10 @@ def show():
     code, out, _ = run("show", "nightly-swarm", "--diff", "quick-swarm")
     expect("show --diff: what differs", code == 0 and "/run/virtual_time" in out and
            "/workload/acks" not in out, out)
+    first, again, other = (run("show", "extreme-swarm", "--seed", seed)[1]
+                           for seed in ("17", "0x11", "18"))
+    expect("show --seed: the draws of that seed", "/cluster/brokers = " in first and
+           "wal.group_window = " in first and first == again != other, first)
 
 
 def author(folder):
