@@ -19,21 +19,19 @@ struct Bug {
     std::string name;                                   // its most frequent first symptom
     std::map<std::string, std::size_t> first_symptoms;  // and their numbers of failures
     std::vector<const SeedResult*> failures;
+    /// The first symptoms of at least a fifth of its failures. A rare one that has joined must not
+    /// draw another bug after it.
+    std::set<std::string> usual_symptoms;
 
     void take(Bug other) {
         failures.insert(failures.end(), other.failures.begin(), other.failures.end());
         first_symptoms.merge(other.first_symptoms);
-    }
-    /// The first symptoms of at least a fifth of its failures. A rare one that has joined must not
-    /// draw another bug after it.
-    [[nodiscard]] std::set<std::string> usual_symptoms() const {
-        std::set<std::string> usual;
+        usual_symptoms.clear();
         for (const auto& [symptom, count] : first_symptoms) {
             if (5 * count >= failures.size()) {
-                usual.insert(symptom);
+                usual_symptoms.insert(symptom);
             }
         }
-        return usual;
     }
     /// How many of its runs show one of these symptoms. loosely: or resemble one.
     [[nodiscard]] std::size_t showing(const std::set<std::string>& symptoms, bool loosely) const {
@@ -53,7 +51,7 @@ struct Bug {
 bool is_variant(const Bug& large, const Bug& small) {
     std::size_t const many = large.failures.size();
     std::size_t const few = small.failures.size();
-    std::set<std::string> of_small = small.usual_symptoms();
+    std::set<std::string> of_small = small.usual_symptoms;
     of_small.erase("stuck");
     bool const is_general = 4 * large.resembling(of_small) >= 3 * many &&
                             std::ranges::all_of(small.failures, [](const SeedResult* seed) {
@@ -70,11 +68,14 @@ double likeness(const Bug& large, const Bug& small) {
     auto const share = [&](std::size_t runs) {
         return static_cast<double>(runs) / static_cast<double>(few);
     };
-    std::set<std::string> of_large = large.usual_symptoms();
-    std::set<std::string> const of_small = small.usual_symptoms();
+    const std::set<std::string>& of_small = small.usual_symptoms;
     bool const is_rare = 2 * few <= many;
-    std::size_t const to_large = small.showing(of_large, true);
+    std::size_t const to_large = small.showing(large.usual_symptoms, true);
     std::size_t const to_small = large.showing(of_small, false);
+    if (to_large == 0 && large.showing(of_small, true) == 0) {
+        return 0;  // they share no symptom, as most pairs
+    }
+    std::set<std::string> of_large = large.usual_symptoms;
     bool const is_mutual = 2 * small.showing(of_large, false) > few && 2 * to_small > many;
     if (is_mutual || (is_rare && to_large > 0 && 2 * large.showing(of_small, true) >= few)) {
         return 1 + share(to_large);
@@ -130,7 +131,7 @@ std::map<std::string, std::string> bugs_of(const std::vector<const SeedResult*>&
     }
     std::vector<Bug> bugs;
     for (auto& [symptom, seeds] : by_symptom) {
-        bugs.push_back(Bug{symptom, {{symptom, seeds.size()}}, std::move(seeds)});
+        bugs.push_back(Bug{symptom, {{symptom, seeds.size()}}, std::move(seeds), {symptom}});
     }
     for (std::size_t before = 0; before != bugs.size();) {
         before = bugs.size();

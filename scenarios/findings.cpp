@@ -33,7 +33,8 @@ void Findings::add(Span span, std::string pointer, ValueError error,
         return;
     }
     const SourceFile& file = files[span.file];
-    std::string line = readable(file.line(span.line));
+    // A line may have a megabyte, and hundreds of mistakes.
+    std::string line = readable(file.line(span.line).substr(0, longest_line_shown + 1));
     if (line.size() > longest_line_shown) {
         line.clear();
     }

@@ -59,13 +59,18 @@ std::optional<std::string> nearest(std::string_view word,
     }
     // One number is no misspelling of another.
     bool const is_number = !word.empty() && word.find_first_not_of("+-.0123456789") == word.npos;
-    std::size_t const length = plain(word).size();
+    std::string const plain_word = plain(word);
+    std::size_t const length = plain_word.size();
     std::size_t const limit = std::max<std::size_t>(1, std::min<std::size_t>(3, length / 3));
     using Rank = std::tuple<std::size_t, bool, std::size_t, bool, std::size_t>;
     std::optional<Rank> best;
     std::string_view found;
     for (const Candidate& candidate : candidates) {
-        std::size_t const edits = edit_distance(word, candidate.word);
+        std::string const other = plain(candidate.word);
+        if (other.size() + limit < length || length + limit < other.size()) {
+            continue;  // an edit changes the length by at most one
+        }
+        std::size_t const edits = distance_as_written(plain_word, other);
         if (edits > limit || (is_number && candidate.word != word)) {
             continue;
         }
