@@ -139,22 +139,16 @@ std::string_view deed_of(const Timeline& timeline, const Failure& failure) {
     return deed;
 }
 
-/// The last request for a message without an answer; nullptr if all are answered.
-const Rung* newest_waiting(const Timeline& timeline) {
-    std::vector<bool> answered(timeline.messages.size(), false);
-    for (const Rung& rung : timeline.rungs) {
-        answered[rung.message] = answered[rung.message] || rung.step == Step::acked;
-    }
-    auto const newest = std::find_if(
-        timeline.rungs.rbegin(), timeline.rungs.rend(),
-        [&](const Rung& rung) { return rung.step == Step::sent && !answered[rung.message]; });
-    return newest == timeline.rungs.rend() ? nullptr : &*newest;
+std::optional<Rung> newest_waiting(const Timeline& timeline) {
+    return newest_unanswered(timeline.messages.size(), [&](const auto& visit) {
+        std::ranges::for_each(timeline.rungs, visit);
+    });
 }
 
 /// The last station of the newest message without an answer; empty if all are answered.
 std::string_view station_of_waiting(const Timeline& timeline) {
-    const Rung* const newest = newest_waiting(timeline);
-    if (newest == nullptr) {
+    std::optional<Rung> const newest = newest_waiting(timeline);
+    if (!newest) {
         return "";
     }
     Step last = Step::sent;
@@ -282,8 +276,8 @@ void place_at_the_standstill(const Timeline& timeline, const Failure& failure,
     auto const heal = std::find_if(
         timeline.moments.begin(), timeline.moments.end(),
         [](const Moment& one) { return one.change == Change::phase && one.text == "heal"; });
-    const Rung* const waiting = newest_waiting(timeline);
-    if (waiting != nullptr && heal != timeline.moments.end() && waiting->event >= heal->event &&
+    std::optional<Rung> const waiting = newest_waiting(timeline);
+    if (waiting && heal != timeline.moments.end() && waiting->event >= heal->event &&
         failure.violated != "L3") {
         diagnosis.messages = {waiting->message};
     }

@@ -21,6 +21,7 @@
 #include "reports/timeline.h"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -78,9 +79,26 @@ bool concerns(const Failure& failure, const Rung& rung);
 /// Messages that the judge's anomalies name; those of the first code come first.
 std::vector<std::uint32_t> judged_messages(const Timeline& timeline, const Judgement& judgement);
 
+/// The last request for a message without an answer. for_each_rung(visit) visits all rungs of the
+/// run in their order.
+template <class ForEachRung>
+std::optional<Rung> newest_unanswered(std::size_t messages, const ForEachRung& for_each_rung) {
+    std::vector<bool> answered(messages, false);
+    for_each_rung([&](const Rung& rung) {
+        answered[rung.message] = answered[rung.message] || rung.step == Step::acked;
+    });
+    std::optional<Rung> newest;
+    for_each_rung([&](const Rung& rung) {
+        if (rung.step == Step::sent && !answered[rung.message]) {
+            newest = rung;
+        }
+    });
+    return newest;
+}
+
 /// An excerpt gives the same result as the whole timeline if it has the event of the violation, and
 /// the rungs of: each message that concerns() the failure or has a rung in that event, the first of
-/// the judged_messages(), and the unanswered message that was sent last.
+/// the judged_messages(), and that of newest_unanswered().
 Diagnosis diagnose(const Timeline& timeline, const Failure& failure, const Judgement& judgement);
 
 /// The signature of a run that could not be observed to its end, because its process died or was

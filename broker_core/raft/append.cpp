@@ -103,7 +103,8 @@ bool Raft::hold(const Received& received) {
     bool const is_repeated = std::ranges::any_of(
         held_, [&](const Held& held) { return held.message.index == received.message.index; });
     // A whole window fits, because the leader repeats all of it for one append that is missing.
-    std::size_t const held_max = std::max<std::size_t>(held_min, config_.tuning.max_inflight);
+    std::size_t const held_max =
+        std::max<std::size_t>(held_capacity_min, config_.tuning.max_inflight);
     if (received.entries.empty() || is_repeated || held_.size() >= held_max) {
         return false;
     }

@@ -470,7 +470,7 @@ private:
         Message message;
         std::vector<Entry> entries;
     };
-    static constexpr std::size_t held_min = 64;
+    static constexpr std::size_t held_capacity_min = 64;
     std::vector<Held> held_;
 
     /// A snapshot being received, identified by its sender's term and its last entry.

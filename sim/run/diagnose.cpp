@@ -137,21 +137,6 @@ void mark_violations(const RunResult& result, reports::Timeline& timeline) {
     }
 }
 
-/// The unanswered message that was sent last.
-std::optional<std::uint32_t> newest_waiting(const StoryRecord& story) {
-    std::vector<bool> answered(story.outline.messages.size(), false);
-    story.rungs.for_each([&](const reports::Rung& rung) {
-        answered[rung.message] = answered[rung.message] || rung.step == reports::Step::acked;
-    });
-    std::optional<std::uint32_t> newest;
-    story.rungs.for_each([&](const reports::Rung& rung) {
-        if (rung.step == reports::Step::sent && !answered[rung.message]) {
-            newest = rung.message;
-        }
-    });
-    return newest;
-}
-
 /// The messages whose ladders reports::diagnose() and the explanation may read; some repeat.
 std::vector<std::uint32_t> suspects_of(const StoryRecord& story, const reports::Failure& failure,
                                        const reports::Judgement& judgement) {
@@ -162,8 +147,10 @@ std::vector<std::uint32_t> suspects_of(const StoryRecord& story, const reports::
             suspects.push_back(rung.message);
         }
     });
-    if (std::optional<std::uint32_t> const waiting = newest_waiting(story)) {
-        suspects.push_back(*waiting);
+    std::optional<reports::Rung> const waiting = reports::newest_unanswered(
+        story.outline.messages.size(), [&](const auto& visit) { story.rungs.for_each(visit); });
+    if (waiting) {
+        suspects.push_back(waiting->message);
     }
     return suspects;
 }
