@@ -108,6 +108,10 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(BROKERSIM_HEADERS <algorithm> <array> <charconv> <cstdint> <deque> <filesystem> <functional>
     <map> <memory> <optional> <set> <span> <string> <string_view> <utility> <variant> <vector>
     <fmt/format.h>)
+# The same for the upper layers of the simulator and their tests: each unit would parse these for
+# five seconds.
+set(BROKERSIM_SIM_HEADERS "\"broker_core/broker/node.h\"" "\"reports/results.h\""
+    "\"sim/run/run.h\"")
 
 # Optimises little, which takes g++ about half the time.
 function(brokersim_compile_fast target)
@@ -139,13 +143,14 @@ function(brokersim_units name size)
     endwhile()
 endfunction()
 
-# brokersim_library(NAME ALIAS [NOT_IN_RUNS] [HEADER path] SOURCES... LINK libraries...): one static
-# library per folder. Dependencies between folders run one way; tests/house checks every #include
-# against the table. NOT_IN_RUNS: runs do not wait for this code, which is compiled in half the time
-# instead. HEADER: most sources include it, so it is precompiled if they are compiled alone. The
-# global property "headers of FOLDER" then names this library.
+# brokersim_library(NAME ALIAS [NOT_IN_RUNS] [SIM_HEADERS | HEADER path] SOURCES... LINK
+# libraries...): one static library per folder. Dependencies between folders run one way;
+# tests/house checks every #include against the table. NOT_IN_RUNS: runs do not wait for this code,
+# which is compiled in half the time instead. SIM_HEADERS: uses the precompiled
+# BROKERSIM_SIM_HEADERS. HEADER: most sources include it, so it is precompiled if they are compiled
+# alone. The global property "headers of FOLDER" then names this library.
 function(brokersim_library name alias)
-    cmake_parse_arguments(ARG "NOT_IN_RUNS" "HEADER" "SOURCES;LINK" ${ARGN})
+    cmake_parse_arguments(ARG "NOT_IN_RUNS;SIM_HEADERS" "HEADER" "SOURCES;LINK" ${ARGN})
     add_library(${name} STATIC ${ARG_SOURCES})
     set_target_properties(${name} PROPERTIES UNITY_BUILD_MODE GROUP)
     set(plain "")
@@ -176,6 +181,10 @@ function(brokersim_library name alias)
     endif()
     if(name STREQUAL broker_base)
         target_precompile_headers(${name} PRIVATE ${BROKERSIM_HEADERS})
+    elseif(name STREQUAL brokersim_oracle)
+        target_precompile_headers(${name} PRIVATE ${BROKERSIM_HEADERS} ${BROKERSIM_SIM_HEADERS})
+    elseif(ARG_SIM_HEADERS)
+        target_precompile_headers(${name} REUSE_FROM brokersim_oracle)
     elseif(ARG_HEADER AND BROKERSIM_REPLACED_UNIT_SIZE EQUAL 1)
         target_precompile_headers(${name} PRIVATE ${BROKERSIM_HEADERS} "\"${ARG_HEADER}\"")
         file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})

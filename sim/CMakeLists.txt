@@ -34,7 +34,7 @@ if(TARGET brokersim_live)
     target_link_libraries(brokersim-live
         PRIVATE brokersim::live brokersim::commands brokersim::gzip CLI11::CLI11)
     brokersim_compile_fast(brokersim-live)
-    target_precompile_headers(brokersim-live REUSE_FROM broker_base)
+    target_precompile_headers(brokersim-live REUSE_FROM brokersim_oracle)
     # With the brokers of the incident, whose scenarios people try first.
     add_custom_target(live DEPENDS brokersim-live brokerd)
     if(BROKERSIM_PLANTS)

@@ -3,10 +3,10 @@ set(CMAKE_UNITY_BUILD_BATCH_SIZE 10)
 
 # Slow tests have a COST, about the seconds that they take: ctest starts the highest first.
 
-# brokersim_test(NAME SOURCES... LINK libraries...): one Catch2 program per top-level folder;
-# every TEST_CASE becomes a ctest entry.
+# brokersim_test(NAME [SIM_HEADERS] SOURCES... LINK libraries...): one Catch2 program per top-level
+# folder; every TEST_CASE becomes a ctest entry. SIM_HEADERS: as for brokersim_library().
 function(brokersim_test name)
-    cmake_parse_arguments(ARG "" "" "SOURCES;LINK" ${ARGN})
+    cmake_parse_arguments(ARG "SIM_HEADERS" "" "SOURCES;LINK" ${ARGN})
     add_executable(${name} ${ARG_SOURCES} ${PROJECT_SOURCE_DIR}/tests/support/rapidcheck_seed.cpp)
     target_link_libraries(${name} PRIVATE
         brokersim_flags ${ARG_LINK} Catch2::Catch2WithMain ${RAPIDCHECK_LIBRARY})
@@ -14,6 +14,8 @@ function(brokersim_test name)
     if(name STREQUAL test_base)
         # Without Catch2, whose CHECK must be defined after that of the broker.
         target_precompile_headers(${name} PRIVATE ${BROKERSIM_HEADERS} <rapidcheck.h>)
+    elseif(ARG_SIM_HEADERS)
+        target_precompile_headers(${name} REUSE_FROM brokersim_oracle)
     else()
         target_precompile_headers(${name} REUSE_FROM test_base)
     endif()

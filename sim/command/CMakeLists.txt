@@ -1,4 +1,4 @@
-brokersim_library(brokersim_commands brokersim::commands NOT_IN_RUNS
+brokersim_library(brokersim_commands brokersim::commands NOT_IN_RUNS SIM_HEADERS
     SOURCES enumerate_cluster.cpp enumerate_command.cpp enumeration_words.cpp explain_command.cpp
             hang_report.cpp inevitable.cpp locate_command.cpp replay_command.cpp
             replay_comparison.cpp report_command.cpp run_command.cpp run_tally.cpp
@@ -13,7 +13,7 @@ add_library(brokersim_main OBJECT
 target_link_libraries(brokersim_main PUBLIC brokersim::commands brokersim::gzip CLI11::CLI11)
 brokersim_compile_fast(brokersim_main)
 set_target_properties(brokersim_main PROPERTIES UNITY_BUILD_BATCH_SIZE 20)  # CLI11 is a long header
-target_precompile_headers(brokersim_main REUSE_FROM broker_base)
+target_precompile_headers(brokersim_main REUSE_FROM brokersim_oracle)
 if(NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
     target_sources(brokersim_main PRIVATE block_cache.cpp)
     set_source_files_properties(block_cache.cpp PROPERTIES COMPILE_OPTIONS -O2

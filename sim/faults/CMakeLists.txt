@@ -1,4 +1,4 @@
-brokersim_library(brokersim_fault_engine brokersim::fault_engine
+brokersim_library(brokersim_fault_engine brokersim::fault_engine SIM_HEADERS
     SOURCES administration.cpp clocks.cpp connections.cpp crashes.cpp damage.cpp damaged_places.cpp
             disk_delays.cpp disk_errors.cpp fault_engine.cpp forced_reconfiguration.cpp
             make_fault.cpp messages.cpp old_bytes.cpp partitions.cpp pauses.cpp restarts.cpp

@@ -1,4 +1,4 @@
-brokersim_library(brokersim_harness brokersim::harness NOT_IN_RUNS
+brokersim_library(brokersim_harness brokersim::harness NOT_IN_RUNS SIM_HEADERS
     SOURCES bundle.cpp colour.cpp cpu_limit.cpp event_log.cpp exit_code.cpp hard_deadline.cpp
             mutant.cpp mutant_build.cpp next_build.cpp on_all_cores.cpp preview.cpp
             regress.cpp run_alone.cpp run_text.cpp scenario_files.cpp scenario_runs.cpp

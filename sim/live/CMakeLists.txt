@@ -3,7 +3,7 @@ if(NOT RDKAFKA_INCLUDE_DIR OR NOT RDKAFKA_LIBRARY)
     message(STATUS "librdkafka is not installed: `brokersim live` is not built")
     return()
 endif()
-brokersim_library(brokersim_live brokersim::live NOT_IN_RUNS
+brokersim_library(brokersim_live brokersim::live NOT_IN_RUNS SIM_HEADERS
     SOURCES broker_commands.cpp broker_process.cpp final_read.cpp foreign_brokers.cpp
             foreign_topics.cpp kafka.cpp leader_watch.cpp live_clients.cpp live_cluster.cpp
             live_command.cpp live_machines.cpp live_processes.cpp live_run.cpp live_text.cpp

@@ -9,6 +9,6 @@ if(BROKERSIM_LOCATE)
     target_link_libraries(broker_base PUBLIC brokersim_coverage)
 endif()
 
-brokersim_library(brokersim_locate brokersim::locate NOT_IN_RUNS
+brokersim_library(brokersim_locate brokersim::locate NOT_IN_RUNS SIM_HEADERS
     SOURCES locate.cpp step_recorder.cpp suspicion.cpp symbols.cpp
     LINK brokersim::harness brokersim::coverage)

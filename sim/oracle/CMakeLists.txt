@@ -1,4 +1,4 @@
-brokersim_library(brokersim_oracle brokersim::oracle
+brokersim_library(brokersim_oracle brokersim::oracle SIM_HEADERS
     SOURCES disk/disk_log.cpp disk/intact_bytes.cpp disk/owed_log.cpp
             disk/proven_frames.cpp disk/replica_files.cpp disk/segment.cpp disk/unparsed_bytes.cpp
             disk_truth.cpp invariants/attempt_fates.cpp

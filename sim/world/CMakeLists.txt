@@ -1,4 +1,4 @@
-brokersim_library(brokersim_world brokersim::world
+brokersim_library(brokersim_world brokersim::world SIM_HEADERS
     SOURCES accounting.cpp announcements.cpp catch_up_rule.cpp client_set.cpp cluster.cpp
             delivery.cpp disk_drain.cpp disks.cpp healed_core.cpp host.cpp machines.cpp outcome.cpp
             parts.cpp power_cuts.cpp probe_watch.cpp processes.cpp progress_rule.cpp roles.cpp

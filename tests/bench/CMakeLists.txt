@@ -4,6 +4,9 @@ target_link_libraries(brokersim_bench PRIVATE brokersim::command)
 add_executable(brokersim_bugs bugs_main.cpp)
 target_link_libraries(brokersim_bugs PRIVATE brokersim::reports)
 brokersim_compile_fast(brokersim_bugs)
+foreach(program brokersim_bench brokersim_bugs)
+    target_precompile_headers(${program} REUSE_FROM brokersim_oracle)
+endforeach()
 
 # Speed must not leak away unnoticed. Debug builds and other compilers need other counts.
 find_program(VALGRIND valgrind)

@@ -40,7 +40,7 @@ target_compile_definitions(test_raft PRIVATE
 # The broker's CHECK must be defined before that of Catch2, which then replaces it.
 set_target_properties(test_raft test_wal PROPERTIES
     UNITY_BUILD_CODE_BEFORE_INCLUDE "#include \"broker_core/base/check.h\"")
-brokersim_test(test_broker
+brokersim_test(test_broker SIM_HEADERS
     SOURCES broker/admission_test.cpp broker/catch_up_test.cpp broker/cluster_bench.cpp
             broker/compaction_test.cpp broker/existence_test.cpp
             broker/fetch_from_disk_test.cpp broker/fetch_test.cpp broker/groups_test.cpp
@@ -51,7 +51,7 @@ brokersim_test(test_broker
             broker/new_disk_test.cpp broker/reassignment_test.cpp broker/deadlines_test.cpp
             broker/partition_set_test.cpp
     LINK broker::node broker::compression)
-brokersim_test(test_posix
+brokersim_test(test_posix SIM_HEADERS
     SOURCES posix/command_line_test.cpp posix/cluster_layout_test.cpp posix/page_file_test.cpp
             posix/whole_file_test.cpp
             ${PROJECT_SOURCE_DIR}/broker_core/posix/command_line.cpp

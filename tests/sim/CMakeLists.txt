@@ -1,4 +1,4 @@
-brokersim_test(test_sim
+brokersim_test(test_sim SIM_HEADERS
     SOURCES clients/acks_test.cpp clients/metadata_cache_test.cpp clients/fetched_records_test.cpp
             clients/payload_test.cpp devices/directory_test.cpp devices/disk_damage_test.cpp
             devices/disk_errors_test.cpp devices/disk_operations_test.cpp
@@ -45,7 +45,7 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
 endif()
 
 # Whole runs that test the words of the scenario language and the fault engine.
-brokersim_test(test_words
+brokersim_test(test_words SIM_HEADERS
     SOURCES world/budget_verdict_test.cpp faults/fault_engine_test.cpp
             faults/words_take_effect_test.cpp
             ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp
@@ -55,7 +55,7 @@ target_compile_definitions(test_words PRIVATE
 
 # Positive controls. The linker uses an idle injector in place of the real ones, see
 # controls/idle_injector.h.
-brokersim_test(test_controls
+brokersim_test(test_controls SIM_HEADERS
     SOURCES controls/effect_controls_test.cpp controls/idle_injector.cpp
             controls/injector_controls_test.cpp
             ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp
@@ -68,14 +68,14 @@ target_compile_definitions(test_controls PRIVATE
 
 # Failures to diagnose need a planted bug.
 if(BROKERSIM_PLANTS)
-    brokersim_test(test_excerpt
+    brokersim_test(test_excerpt SIM_HEADERS
         SOURCES run/excerpt_test.cpp $<TARGET_OBJECTS:brokersim-write-skipped-promise-kept>
         LINK brokersim::command)
     target_compile_definitions(test_excerpt PRIVATE BROKERSIM_LIBRARY_DIR="scenarios/library")
 endif()
 
 if(TARGET brokersim_live)
-    brokersim_test(test_live
+    brokersim_test(test_live SIM_HEADERS
         SOURCES live/broker_commands_test.cpp live/playable_test.cpp
                 ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp
         LINK brokersim::live)
