@@ -88,8 +88,9 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND PROJECT_IS_TOP_LEVEL)
     target_compile_options(brokersim_flags INTERFACE "$<BUILD_INTERFACE:${warnings};${memory}>")
 elseif(NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     # std::stable_sort of libstdc++ 12 uses a deprecated function inside, which clang 19 reports.
+    # A precompiled header of pcg names __DATE__, in a seed that nothing here uses.
     target_compile_options(brokersim_flags INTERFACE
-        $<BUILD_INTERFACE:-Wno-deprecated-declarations>)
+        $<BUILD_INTERFACE:-Wno-deprecated-declarations> $<BUILD_INTERFACE:-Wno-pch-date-time>)
 endif()
 # gold links more than a hundred executables, most of them with planted bugs, in half the time.
 # With link-time optimisation it misses symbols of libgcc, and it warns about those of sanitizers.
