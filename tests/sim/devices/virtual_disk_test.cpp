@@ -232,7 +232,7 @@ TEST_CASE(
 
 TEST_CASE("disk: old blocks fill only the first mebibyte of a preallocation", "[sim]") {
     std::set<std::uint64_t> held;
-    for (std::uint64_t seed = 1; seed <= 30; ++seed) {
+    for (std::uint64_t seed = 1; seed <= 200; ++seed) {
         DiskWithFile bench{seed, 512};
         bench.disk.allocate(OpId{5}, bench.file, 8U << 20U);
         bench.complete_all();
