@@ -20,7 +20,7 @@ struct Bug {
     std::map<std::string, std::size_t> first_symptoms;  // and their numbers of failures
     std::vector<const SeedResult*> failures;
     /// The first symptoms of at least a fifth of its failures. A rare one that has joined must not
-    /// draw another bug after it.
+    /// draw another bug after it. Stored, because every pair of bugs reads them.
     std::set<std::string> usual_symptoms;
 
     void take(Bug other) {

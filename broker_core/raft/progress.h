@@ -112,13 +112,13 @@ public:
         return true;
     }
     /// Heartbeats of this round and of later ones leave after the last probe or chunk.
-    void precedes(std::uint64_t round) { round_behind_ = round; }
+    void sent_before_round(std::uint64_t round) { round_after_send_ = round; }
     /// The member answered a heartbeat of this round, which says nothing about its log. If that
     /// heartbeat left after a probe or chunk that has no reply yet, the leader takes the message
     /// for lost (as TCP does in RFC 8985). Earlier heartbeats prove nothing: on a narrow link,
     /// copies in answer to them would delay the next message, which would get even more copies.
     void alive(std::uint64_t round) {
-        if (round >= round_behind_) {
+        if (round >= round_after_send_) {
             waiting_ = false;
             offset_ = std::exchange(earlier_offset_, std::nullopt).value_or(offset_);
         }
@@ -211,9 +211,9 @@ private:
     LogIndex match_;
     LogIndex next_;
     Mode mode_ = Mode::probing;
-    bool waiting_ = false;            // probing or installing: for a reply
-    std::uint64_t round_behind_ = 0;  // see precedes()
-    Fifo<InFlight> in_flight_;        // appends without a reply, ascending
+    bool waiting_ = false;                // probing or installing: for a reply
+    std::uint64_t round_after_send_ = 0;  // of the last probe or chunk
+    Fifo<InFlight> in_flight_;            // appends without a reply, ascending
     std::uint64_t bytes_in_flight_ = 0;
     std::optional<LogIndex> gap_;  // replicating: where its log ended at a rejection
     Time gap_since_;

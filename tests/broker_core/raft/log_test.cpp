@@ -246,7 +246,7 @@ TEST_CASE("progress: a rejection below the matched index is stale", "[raft]") {
 TEST_CASE("progress: a sign of life frees a lost probe, but not a full window", "[raft]") {
     Progress probing{LogIndex{5}};
     probing.sent(LogIndex{5}, 10);
-    probing.precedes(3);
+    probing.sent_before_round(3);
     probing.alive(2);
     CHECK_FALSE(probing.may_send(window(64)));
     probing.alive(3);
@@ -263,7 +263,7 @@ TEST_CASE("progress: only a heartbeat that left after a chunk proves its loss", 
     Progress progress{LogIndex{1}};
     progress.install(LogIndex{9});
     progress.chunk_sent();
-    progress.precedes(7);
+    progress.sent_before_round(7);
     for (int heartbeat = 0; heartbeat < 20; ++heartbeat) {
         progress.alive(6);
     }
@@ -273,7 +273,7 @@ TEST_CASE("progress: only a heartbeat that left after a chunk proves its loss", 
     CHECK(progress.may_send_chunk());
 
     progress.chunk_sent();
-    progress.precedes(8);
+    progress.sent_before_round(8);
     progress.alive(7);
     CHECK_FALSE(progress.may_send_chunk());
 }
