@@ -362,7 +362,7 @@ RunConfig draw_run(const Scenario& scenario, std::uint64_t seed) {
     Draws draws{seed};
     RunConfig run;
     run.seed = seed;
-    run.run_id = broker::mix64(broker::fold64(scenario.hash, seed));
+    run.run_id = broker::mix64(seed);
     run.brokers = static_cast<std::uint32_t>(
         draws.value("/cluster/brokers", "cluster", "brokers", scenario.cluster.brokers));
     run.warm_up = Duration{draws.value("/run/warm_up", "run", "warm_up", scenario.run.warm_up)};

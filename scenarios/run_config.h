@@ -67,7 +67,9 @@ struct DiskOfBroker {
 
 struct RunConfig {
     std::uint64_t seed = 0;
-    std::uint64_t run_id = 0;  // hash of scenario and seed; part of every message
+    /// Part of every message. It depends on the seed only: the size of a compressed batch depends
+    /// on it, and a scenario that says the same in other words must give the same run.
+    std::uint64_t run_id = 0;
     std::uint32_t brokers = 3;
     std::vector<broker::TopicConfig> topics;
     bool movable = false;  // every broker may become a replica of every partition

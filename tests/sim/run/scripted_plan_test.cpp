@@ -12,6 +12,7 @@
 namespace brokersim {
 
 TEST_CASE("scripted plan: its file is valid, and gives the same run", "[shrink]") {
+    // Their seeds compress batches and replace disks, which the ids of the run have an effect on.
     for (const char* const name : {"quick-swarm", "nightly-swarm"}) {
         FoundScenarios const found = find_scenario(name, {BROKERSIM_LIBRARY_DIR});
         REQUIRE(found.paths.size() == 1);
@@ -26,8 +27,6 @@ TEST_CASE("scripted plan: its file is valid, and gives the same run", "[shrink]"
             ParseOutcome read = parse_scenario_text("scenario.json", write_scenario(scripted));
             INFO(name << " with seed " << seed << ": " << render_text(read.diagnostics, 3));
             REQUIRE(read.scenario.has_value());
-            read.scenario->hash =
-                swarm.scenario->hash;  // of which disks and records have their ids
             RunResult const played = run_once(*read.scenario, seed, {});
             CHECK(played.events == drawn.events);
             CHECK(played.trace_hash == drawn.trace_hash);
