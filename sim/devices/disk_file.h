@@ -17,7 +17,7 @@ using broker::ByteSpan;
 struct FileChange;
 
 /// A segment may end with a GiB of zeros. Faults, images and reports to the oracle cover this many.
-inline constexpr std::uint64_t read_zeros_max = 1U << 20U;
+inline constexpr std::uint64_t unwritten_bytes_max = 1U << 20U;
 
 /// The bytes of a file: those that were written, and zeros from there to its size. Files are
 /// allocated long before they are written, so whole contents would be mostly zeros.

@@ -72,7 +72,8 @@ void DiskFiles::replace(const DiskImage& image) {
         file.reserved = other.size;
         std::uint32_t const inode = contents_.add(other.name, std::move(file));
         // keep_named() reports the file again, with all zeros that it needs.
-        std::uint64_t const length = std::min(other.size, other.written.size() + read_zeros_max);
+        std::uint64_t const length =
+            std::min(other.size, other.written.size() + unwritten_bytes_max);
         watcher_.written(node_, inode, 0, contents_.at(inode).durable.part(0, length));
         names[other.name] = inode;
     }
@@ -127,9 +128,10 @@ broker::UnwrittenEnd DiskFiles::zeros_at_end(std::string_view name) const {
     }
     const DiskFile& file = contents_.at(*inode);
     bool const has_faults = faults_.errors.any() || faults_.damage.any();
-    std::uint64_t const begin = broker::wal::sector_end(
-        has_faults ? std::max(file.content_end() + read_zeros_max, faults_.damage.end_in(*inode))
-                   : file.content_end());
+    std::uint64_t const begin =
+        broker::wal::sector_end(has_faults ? std::max(file.content_end() + unwritten_bytes_max,
+                                                      faults_.damage.end_in(*inode))
+                                           : file.content_end());
     return begin > 0 && begin < file.size ? broker::UnwrittenEnd{begin, file.size - begin}
                                           : broker::UnwrittenEnd{};
 }

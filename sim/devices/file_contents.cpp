@@ -132,7 +132,7 @@ void FileContents::roll_back(std::uint32_t inode, std::uint64_t up_to) {
 
 void FileContents::report_cut_write(std::uint32_t inode, std::uint64_t write_end) {
     const DiskFile& file = files_[inode];
-    std::uint64_t const end = std::max(file.written_end, write_end) + read_zeros_max;
+    std::uint64_t const end = std::max(file.written_end, write_end) + unwritten_bytes_max;
     watcher_.written(node_, inode, 0, file.read(0, std::min(end, file.size)));
 }
 

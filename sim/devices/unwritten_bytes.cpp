@@ -55,7 +55,7 @@ void PowerLoss::show_old_blocks(const FileContents& contents, DiskFile& file,
     for (const FileChange& change : file.unsynced) {
         // A preallocation may add a gibibyte, of which old blocks show only at the beginning.
         std::uint64_t const limit =
-            is_zero(change.data) ? file.durable.size + read_zeros_max : UINT64_MAX;
+            is_zero(change.data) ? file.durable.size + unwritten_bytes_max : UINT64_MAX;
         end = std::max(end, std::min(limit, change.offset + change.data.size()));
     }
     if (way > 1 || end <= file.durable.size || spec_.traits.data_before_size) {
