@@ -97,11 +97,11 @@ const PropertyRow properties[] = {
      "",
      "every request gets an answer in time"},
     {"progress_during_faults",
-     {"L5", "L6", "L7", "L9", "L10"},
+     {"L5", "L6", "L7", "L9", "L10", "L11"},
      true,
      "",
-     "during the faults healthy quorums keep committing, followers catch up, and leaderships "
-     "return to the preferred replicas"},
+     "during the faults healthy quorums keep committing, followers catch up, leaderships "
+     "return to the preferred replicas, and graceful stops end"},
     {"space_returned",
      {"L8"},
      true,

@@ -52,7 +52,9 @@ set(mutant_names
     frame-header-unprotected
     frame-length-unbounded
     frontier-claims-unsynced
+    grace-never-ends
     group-write-overwrites-segment
+    handover-without-timeout
     hard-state-slot-unchecked
     heartbeat-commit-unclamped
     heartbeat-drops-chunks
@@ -136,6 +138,7 @@ set(mutant_names
     stale-ack-accepted
     stalled-leader-stays
     start-keeps-unused-space
+    stop-forgets-deletion-mark
     sync-completion-aba
     sync-opens-all-queued
     sync-retried-and-believed

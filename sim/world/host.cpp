@@ -49,11 +49,14 @@ Time Host::delayed_until() const {
         {process.slowed_until, process.slow_step.ends, timer.is_late ? timer.at : Time{}});
 }
 
+bool Host::is_delayed(Time now) const {
+    return limits.slowness.cpu.any() || limits.slowness.timers.any() || now < delayed_until() ||
+           inbox.pauses.any() || clock.changed();
+}
+
 bool Host::runs_freely(Time now) const {
-    bool const slowed =
-        limits.slowness.cpu.any() || limits.slowness.timers.any() || now < delayed_until();
     return up() && node()->serving() && !process.stopping && !limits.memory.any() &&
-           !inbox.pauses.any() && !slowed && !clock.changed();
+           !is_delayed(now);
 }
 
 bool meets_stall(Host& host, Time now, FaultEngine& faults) {

@@ -195,8 +195,9 @@ struct Host {
     /// When the last step, timer, boot or disk operation that a fault has delayed is over. That may
     /// be long after the end of the fault.
     [[nodiscard]] Time delayed_until() const;
-    /// Up and serving, no fault slows or stops its machine or clocks, and no delay is left. Says
-    /// nothing else about its disk.
+    /// A fault slows or stops its machine or clocks, or a delay is left.
+    [[nodiscard]] bool is_delayed(Time now) const;
+    /// Up and serving, not delayed, and without a memory limit. Says nothing else about its disk.
     [[nodiscard]] bool runs_freely(Time now) const;
     /// Down, and it will not start by itself.
     [[nodiscard]] bool broken() const {

@@ -72,6 +72,7 @@ ProgressRule::ProgressRule(const Setting& setting, RunChecks& checks, const Clus
       watch_{setting.config.brokers, setting.topics.partitions().size(), window_of(setting)},
       stalls_{setting, checks, cluster, watch_, stall_window_of(setting)},
       catch_ups_{setting, checks, cluster, watch_, window_of(setting), round_of(setting)},
+      shutdowns_{setting, checks, window_of(setting) / 8},
       refusals_(setting.config.brokers),
       stored_(setting.topics.partitions().size() * setting.config.brokers) {}
 
@@ -150,6 +151,7 @@ void ProgressRule::look() {
     const broker::RaftTuning& raft = setting_.config.tuning.raft;
     Duration const delay_max = (raft.election_timeout - raft.heartbeat) / 4;
     for (const Host& host : cluster_.hosts()) {
+        shutdowns_.look(host);
         // A disk with room for segments may still have none for a large entry.
         std::uint64_t const refusals = trouble_of(*host.disk).refusals;
         bool const has_refused = std::exchange(refusals_[host.index()], refusals) != refusals;

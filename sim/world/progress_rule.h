@@ -10,6 +10,7 @@
 #include "sim/world/host.h"
 #include "sim/world/run_checks.h"
 #include "sim/world/setting.h"
+#include "sim/world/shutdown_rule.h"
 #include "sim/world/stall_rule.h"
 
 #include <cstdint>
@@ -46,6 +47,7 @@ private:
     ProgressWatch watch_;
     StallRule stalls_;
     CatchUpRule catch_ups_;
+    ShutdownRule shutdowns_;
     std::vector<std::uint64_t> refusals_;   // by host: for lack of space, up to the last look
     std::vector<broker::LogIndex> stored_;  // by partition, then host: at the last look
 };

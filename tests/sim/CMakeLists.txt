@@ -21,6 +21,7 @@ brokersim_test(test_sim SIM_HEADERS
             oracle/progress_watch_test.cpp oracle/raft_invariants_test.cpp
             oracle/message_rules_test.cpp oracle/recovered_log_test.cpp oracle/violations_test.cpp
             oracle/shared_log_test.cpp oracle/shown_records_test.cpp oracle/stall_watch_test.cpp
+            oracle/shutdown_watch_test.cpp
             run/futures_test.cpp run/released_headers_test.cpp run/run_test.cpp
             run/scripted_plan_test.cpp run/shrink_test.cpp run/spilling_test.cpp
             world/accounting_test.cpp world/core_heal_test.cpp

@@ -1,0 +1,38 @@
+// ShutdownRule: L11, a graceful stop ends.
+//
+// A broker that waits out its grace period exits without its clean-shutdown mark, and loses no
+// record by that, so no other rule notices. The rule applies while no fault delays the broker's
+// steps or timers. Faults of its disk and links excuse nothing:
+//
+//   L11.idle      it waits for its own disk, which has no operation of it to perform
+//   L11.handover  it waits for a successor for longer than raft.transfer_timeout
+//   L11.grace     it still runs after broker.shutdown_grace
+//
+// Before these phases the broker answers the requests that it has admitted; B20 bounds that wait.
+#pragma once
+
+#include "sim/oracle/shutdown_watch.h"
+#include "sim/world/run_checks.h"
+#include "sim/world/setting.h"
+
+#include <vector>
+
+namespace brokersim {
+
+struct Host;
+
+class ShutdownRule {
+public:
+    /// slack: several intervals between looks, since a fault may begin and end within one of them.
+    ShutdownRule(const Setting& setting, RunChecks& checks, Duration slack);
+
+    void look(const Host& host);
+
+private:
+    Setting setting_;
+    RunChecks& checks_;
+    ShutdownWatch::Windows windows_;
+    std::vector<ShutdownWatch> watches_;  // by host
+};
+
+}  // namespace brokersim
