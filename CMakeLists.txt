@@ -16,33 +16,40 @@ endif()
 
 # Compilers spend most of their time on headers, so several sources form a unit, which is compiled
 # as one. A planted bug replaces a whole unit, so sources with planted bugs form small units of
-# their own. The tests build all planted bugs, so there those sources are compiled alone.
+# their own, and those with defects of the checkers are compiled alone.
 set(CMAKE_UNITY_BUILD ON)
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 20)
-set(BROKERSIM_REPLACED_UNIT_SIZE 5)
+set(BROKERSIM_PLANTED_UNIT_SIZE 6)
 if(NOT BROKERSIM_PLANTS)
     # Builds for comparison and lint, which nobody waits for after each edit.
     set(CMAKE_UNITY_BUILD_BATCH_SIZE 40)
-elseif(BROKERSIM_TESTS)
-    set(BROKERSIM_REPLACED_UNIT_SIZE 1)
 endif()
+
+# brokersim_patched_source(PATCH RESULT): the path of the source that the patch changes.
+function(brokersim_patched_source patch result)
+    file(STRINGS ${patch} source REGEX "^--- a/" LIMIT_COUNT 1)
+    string(REGEX REPLACE "^--- a/([^\t ]*).*" "${PROJECT_SOURCE_DIR}/\\1" source "${source}")
+    set(${result} ${source} PARENT_SCOPE)
+endfunction()
+
 set(patches_folder ${PROJECT_SOURCE_DIR}/faults/mutants)
-set(patches "")
-if(BROKERSIM_PLANTS)
-    file(GLOB patches ${patches_folder}/*.patch)
-    if(BROKERSIM_TESTS)
-        file(GLOB checker_patches ${patches_folder}/checker/*.patch)
-        list(APPEND patches ${checker_patches})
-    endif()
-endif()
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS
     ${patches_folder} ${patches_folder}/checker)
-set(BROKERSIM_REPLACED "")
-foreach(patch IN LISTS patches)
-    file(STRINGS ${patch} original REGEX "^--- a/" LIMIT_COUNT 1)
-    string(REGEX REPLACE "^--- a/([^\t ]*).*" "${PROJECT_SOURCE_DIR}/\\1" original "${original}")
-    list(APPEND BROKERSIM_REPLACED ${original})
-endforeach()
+set(BROKERSIM_ALONE "")
+if(BROKERSIM_PLANTS)
+    file(GLOB patches ${patches_folder}/*.patch)
+    foreach(patch IN LISTS patches)
+        brokersim_patched_source(${patch} source)
+        set_property(GLOBAL APPEND PROPERTY "patches of ${source}" ${patch})
+    endforeach()
+endif()
+if(BROKERSIM_PLANTS AND BROKERSIM_TESTS)
+    file(GLOB patches ${patches_folder}/checker/*.patch)
+    foreach(patch IN LISTS patches)
+        brokersim_patched_source(${patch} source)
+        list(APPEND BROKERSIM_ALONE ${source})
+    endforeach()
+endif()
 
 # All dependencies are found here; folders only link them.
 find_package(fmt 9 REQUIRED)
@@ -144,31 +151,30 @@ function(brokersim_units name size)
     endwhile()
 endfunction()
 
-# brokersim_library(NAME ALIAS [NOT_IN_RUNS] [SIM_HEADERS | HEADER path] SOURCES... LINK
-# libraries...): one static library per folder. Dependencies between folders run one way;
-# tests/house checks every #include against the table. NOT_IN_RUNS: runs do not wait for this code,
-# which is compiled in half the time instead. SIM_HEADERS: uses the precompiled
-# BROKERSIM_SIM_HEADERS. HEADER: most sources include it, so it is precompiled if they are compiled
-# alone. The global property "headers of FOLDER" then names this library.
+# brokersim_library(NAME ALIAS [NOT_IN_RUNS] [SIM_HEADERS] SOURCES... LINK libraries...): one
+# static library per folder. Dependencies between folders run one way; tests/house checks every
+# #include against the table. NOT_IN_RUNS: runs do not wait for this code, which is compiled in half
+# the time instead. SIM_HEADERS: uses the precompiled BROKERSIM_SIM_HEADERS.
 function(brokersim_library name alias)
-    cmake_parse_arguments(ARG "NOT_IN_RUNS;SIM_HEADERS" "HEADER" "SOURCES;LINK" ${ARGN})
+    cmake_parse_arguments(ARG "NOT_IN_RUNS;SIM_HEADERS" "" "SOURCES;LINK" ${ARGN})
     add_library(${name} STATIC ${ARG_SOURCES})
     set_target_properties(${name} PROPERTIES UNITY_BUILD_MODE GROUP)
     set(plain "")
-    set(replaced "")
+    set(planted "")
     foreach(source IN LISTS ARG_SOURCES)
         get_source_file_property(alone ${source} SKIP_UNITY_BUILD_INCLUSION)
         set(path ${CMAKE_CURRENT_SOURCE_DIR}/${source})
-        if(alone)
+        get_property(patches GLOBAL PROPERTY "patches of ${path}")
+        if(alone OR path IN_LIST BROKERSIM_ALONE)
             continue()
-        elseif(path IN_LIST BROKERSIM_REPLACED)
-            list(APPEND replaced ${path})
+        elseif(patches)
+            list(APPEND planted ${path})
         else()
             list(APPEND plain ${path})
         endif()
     endforeach()
     brokersim_units(plain ${CMAKE_UNITY_BUILD_BATCH_SIZE} ${plain})
-    brokersim_units(replaced ${BROKERSIM_REPLACED_UNIT_SIZE} ${replaced})
+    brokersim_units(planted ${BROKERSIM_PLANTED_UNIT_SIZE} ${planted})
     add_library(${alias} ALIAS ${name})
     # Programs that use the installed libraries link them by the same names.
     set_target_properties(${name} PROPERTIES EXPORT_NAME ${alias})
@@ -186,10 +192,6 @@ function(brokersim_library name alias)
         target_precompile_headers(${name} PRIVATE ${BROKERSIM_HEADERS} ${BROKERSIM_SIM_HEADERS})
     elseif(ARG_SIM_HEADERS)
         target_precompile_headers(${name} REUSE_FROM brokersim_oracle)
-    elseif(ARG_HEADER AND BROKERSIM_REPLACED_UNIT_SIZE EQUAL 1)
-        target_precompile_headers(${name} PRIVATE ${BROKERSIM_HEADERS} "\"${ARG_HEADER}\"")
-        file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
-        set_property(GLOBAL PROPERTY "headers of ${folder}" ${name})
     else()
         target_precompile_headers(${name} REUSE_FROM broker_base)
     endif()

@@ -1,4 +1,4 @@
-brokersim_library(broker_node broker::node HEADER broker_core/broker/node.h
+brokersim_library(broker_node broker::node
     SOURCES admin.cpp administration.cpp admission.cpp connections.cpp existence.cpp fetch.cpp
             group_log.cpp group_requests.cpp hand_back.cpp in_sync.cpp leader_notice.cpp
             leaders.cpp members.cpp new_disk.cpp node.cpp outcome.cpp partition_state.cpp

@@ -1,4 +1,4 @@
-brokersim_library(broker_wal broker::wal HEADER broker_core/wal/wal.h
+brokersim_library(broker_wal broker::wal
     SOURCES base_file.cpp bases.cpp boot.cpp clean_mark.cpp file_image.cpp frame.cpp
             fresh_file.cpp group_sync.cpp hard_state.cpp index_files.cpp indexing.cpp log_check.cpp
             log_reader.cpp open_file.cpp promises.cpp reading.cpp

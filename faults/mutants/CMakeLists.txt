@@ -1,9 +1,10 @@
-# The planted bugs: one NAME.patch each, which changes one source file of the broker.
+# The planted bugs: one NAME.patch each, which changes functions of one source file of the broker.
 #
-# brokersim-NAME is brokersim with that one file patched. The patched object defines every symbol of
-# the original, so the linker never takes the original from its archive; all other objects are those
-# of brokersim itself. The target `mutants` builds them all; it is not part of `all`. tests/house
-# checks the headers of the patches.
+# All bugs of a unit are compiled together (merge.py). brokersim-NAME is brokersim with that object,
+# and with the name that selects the bug. The object defines every symbol of the original unit, so
+# the linker never takes the original from its archive; all other objects are those of brokersim
+# itself. The target `mutants` builds them all; it is not part of `all`. tests/house checks the
+# headers of the patches.
 set(mutant_names
     ack-by-offset-only
     ack-counts-a-majority-only
@@ -167,105 +168,86 @@ set(mutant_names
     write-error-ignored
     write-skipped-promise-kept)
 
-# brokersim_plant(PATCH RESULT): generates the patched source, and a unit with it if the original is
-# compiled with others. #line keeps the original's path in CHECK texts and debuggers. No fuzz: a
-# patch that fits only approximately is stale. If only the header of a patch changes, nothing is
-# compiled again. Below the patch's own folder, the path is that of the original, so that the folder
-# can precede the sources in the include path.
-function(brokersim_plant patch result)
-    get_filename_component(name ${patch} NAME_WE)
-    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${patch})
-    file(STRINGS ${patch} original_line REGEX "^--- a/" LIMIT_COUNT 1)
-    string(REGEX REPLACE "^--- a/([^\t ]*).*" "\\1" original "${original_line}")
-    set(source ${PROJECT_SOURCE_DIR}/${original})
-    set(planted ${CMAKE_CURRENT_BINARY_DIR}/${name}/${original})
-    get_filename_component(folder ${planted} DIRECTORY)
-    add_custom_command(OUTPUT ${planted}
-        COMMAND ${CMAKE_COMMAND} -E make_directory ${folder}
-        COMMAND patch --fuzz=0 --silent --no-backup-if-mismatch --reject-file=-
-                --output=${planted}.new --input=${patch} ${source}
-        COMMAND sed -i "1i #line 1 \"${source}\"" ${planted}.new
-        COMMAND ${CMAKE_COMMAND} -E copy_if_different ${planted}.new ${planted}
-        DEPENDS ${patch} ${source}
-        COMMENT "Planting ${name}"
-        VERBATIM)
-    set(options -w)  # removed code often leaves something unused
-    if(original MATCHES "^broker_core/")
-        list(APPEND options ${brokersim_reports_code})
-    endif()
+set(merge ${CMAKE_CURRENT_SOURCE_DIR}/merge.py)
+
+# brokersim_planted_unit(SOURCE RESULT): the object library with all bugs of the unit of SOURCE.
+function(brokersim_planted_unit source result)
     get_property(unit GLOBAL PROPERTY "unit of ${source}")
-    list(LENGTH unit length)
-    if(length GREATER 1)
-        set(text "")
-        foreach(path IN LISTS unit)
-            if(path STREQUAL source)
-                set(path ${planted})
-            endif()
-            string(APPEND text "#include \"${path}\"\n")
-        endforeach()
-        file(CONFIGURE OUTPUT ${folder}/unit.cpp CONTENT "${text}" @ONLY)
-        set_source_files_properties(${folder}/unit.cpp PROPERTIES OBJECT_DEPENDS ${planted})
-        set(planted ${folder}/unit.cpp)
+    list(GET unit 0 first)
+    file(RELATIVE_PATH target ${PROJECT_SOURCE_DIR} ${first})
+    string(MAKE_C_IDENTIFIER planted_${target} target)
+    set(${result} ${target} PARENT_SCOPE)
+    if(TARGET ${target})
+        return()
     endif()
-    set_source_files_properties(${planted} PROPERTIES COMPILE_OPTIONS "${options}")
-    set(${result} ${planted} PARENT_SCOPE)
+    set(inputs ${unit})
+    foreach(path IN LISTS unit)
+        get_property(patches GLOBAL PROPERTY "patches of ${path}")
+        list(APPEND inputs ${patches})
+    endforeach()
+    add_custom_command(OUTPUT ${target}.cpp
+        COMMAND python3 ${merge} ${PROJECT_SOURCE_DIR} ${target}.cpp ${inputs}
+        DEPENDS ${merge} ${inputs}
+        VERBATIM)
+    add_library(${target} OBJECT EXCLUDE_FROM_ALL ${target}.cpp)
+    set_target_properties(${target} PROPERTIES UNITY_BUILD OFF)
+    # Removed code often leaves something unused.
+    target_compile_options(${target} PRIVATE -w ${brokersim_reports_code})
+    target_link_libraries(${target} PRIVATE broker::node)
+    target_precompile_headers(${target} REUSE_FROM broker_base)
+endfunction()
+
+# brokersim_planted_program(TARGET NAME LIBRARY SOURCES...): a program with the bug NAME.
+function(brokersim_planted_program target name library)
+    get_property(objects GLOBAL PROPERTY "objects of ${name}")
+    add_executable(${target} EXCLUDE_FROM_ALL ${objects} ${ARGN})
+    target_link_libraries(${target} PRIVATE ${library})
+    set_target_properties(${target} PROPERTIES LINKER_LANGUAGE CXX
+        RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/sim/mutants)
 endfunction()
 
 add_custom_target(mutants)
 set(mutant_rows "")
-# Loading the precompiled headers would take ten times as long as compiling this file.
-set_source_files_properties(${PROJECT_SOURCE_DIR}/sim/command/planted.cpp PROPERTIES
-    SKIP_PRECOMPILE_HEADERS ON SKIP_UNITY_BUILD_INCLUSION ON)
 foreach(name IN LISTS mutant_names)
     set(patch ${CMAKE_CURRENT_SOURCE_DIR}/${name}.patch)
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${patch})
     file(STRINGS ${patch} id_line REGEX "^# id: " LIMIT_COUNT 1)
     string(REPLACE "# id: " "" id "${id_line}")
     string(APPEND mutant_rows "MutantRow{\"${id}\", \"${name}\"},\n")
     if(NOT BROKERSIM_PLANTS)
         continue()
     endif()
-    brokersim_plant(${patch} planted)
+    brokersim_patched_source(${patch} source)
+    brokersim_planted_unit(${source} unit)
 
-    set(target brokersim-${name})
-    add_executable(${target} EXCLUDE_FROM_ALL
-        ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp ${planted})
-    target_compile_definitions(${target} PRIVATE
-        BROKERSIM_MUTANT="${name}" BROKERSIM_MUTANT_ID="${id}")
-    target_link_libraries(${target} PRIVATE brokersim_main)
-    string(REGEX MATCH "broker_core/[a-z]+" folder "${planted}")
-    get_property(headers GLOBAL PROPERTY "headers of ${folder}")
-    if(NOT headers)
-        set(headers broker_base)
-    endif()
-    target_precompile_headers(${target} REUSE_FROM ${headers})
-    if(BROKERSIM_TESTS)  # which build all planted bugs, and run each one briefly
-        brokersim_compile_fast(${target})
-    endif()
+    # The unit leaves out a stale patch. This keeps such a bug from being linked. No fuzz: a patch
+    # that fits only approximately is stale.
+    add_custom_command(OUTPUT ${name}.checked
+        COMMAND patch --fuzz=0 --force --silent --dry-run --input=${patch} ${source}
+        COMMAND touch ${name}.checked
+        DEPENDS ${patch} ${source}
+        VERBATIM)
+    add_library(name-${name} OBJECT EXCLUDE_FROM_ALL
+        ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp ${name}.checked)
+    set_target_properties(name-${name} PROPERTIES UNITY_BUILD OFF)
+    target_compile_definitions(name-${name} PRIVATE BROKERSIM_MUTANT="${name}")
+    target_link_libraries(name-${name} PRIVATE brokersim_flags)
+    set_property(GLOBAL PROPERTY "objects of ${name}"
+        $<TARGET_OBJECTS:name-${name}> $<TARGET_OBJECTS:${unit}>)
+    set_property(GLOBAL PROPERTY brokersim_mutant_${id} ${name})
+
+    brokersim_planted_program(brokersim-${name} ${name} brokersim_main)
+    add_dependencies(mutants brokersim-${name})
     # Without line tables they link in half the time.
     if(NOT BROKERSIM_LOCATE)
-        target_link_options(${target} PRIVATE -Wl,--strip-debug)
+        target_link_options(brokersim-${name} PRIVATE -Wl,--strip-debug)
     endif()
-    set_target_properties(${target} PROPERTIES
-        RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/sim/mutants)
-    add_dependencies(mutants ${target})
-
-    # The same with line tables, for `replay --break-at`; built on request.
-    add_executable(debug-${name} EXCLUDE_FROM_ALL $<TARGET_OBJECTS:${target}>)
-    target_link_libraries(debug-${name} PRIVATE brokersim_main)
-    set_target_properties(debug-${name} PROPERTIES LINKER_LANGUAGE CXX
-        RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/sim/mutants)
-
-    # For `brokersim live`; built on request.
-    if(planted MATCHES "/broker_core/")
-        add_executable(brokerd-${name} EXCLUDE_FROM_ALL
-            ${PROJECT_SOURCE_DIR}/broker_core/posix/brokerd.cpp ${planted})
-        target_link_libraries(brokerd-${name} PRIVATE brokerd_main)
-        target_precompile_headers(brokerd-${name} REUSE_FROM broker_base)
-        target_link_options(brokerd-${name} PRIVATE -Wl,--strip-debug)
-        set_target_properties(brokerd-${name} PROPERTIES
-            RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/sim/mutants)
-    endif()
-    set_property(GLOBAL PROPERTY brokersim_mutant_${id} ${name})
+    # On request: the same with line tables, for `replay --break-at`; and one for `brokersim live`.
+    brokersim_planted_program(debug-${name} ${name} brokersim_main)
+    brokersim_planted_program(brokerd-${name} ${name} brokerd_main
+        ${PROJECT_SOURCE_DIR}/broker_core/posix/brokerd.cpp)
+    target_precompile_headers(brokerd-${name} REUSE_FROM broker_base)
+    target_link_options(brokerd-${name} PRIVATE -Wl,--strip-debug)
 endforeach()
 
 # The command finds a mutant by its id or its name.

@@ -39,6 +39,30 @@ foreach(type plain optimised)
     add_test(NAME "checkers: a CHECK trips in the ${type} build" COMMAND check_canary_${type})
 endforeach()
 
+# Generates the patched source. #line keeps the original's path in CHECK texts and debuggers. No
+# fuzz: a patch that fits only approximately is stale. If only the header of a patch changes,
+# nothing is compiled again. Below the defect's own folder, the path is that of the original, so
+# that the folder can precede the sources in the include path.
+function(plant_defect name patch result)
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${patch})
+    brokersim_patched_source(${patch} source)
+    file(RELATIVE_PATH original ${PROJECT_SOURCE_DIR} ${source})
+    set(planted ${CMAKE_CURRENT_BINARY_DIR}/${name}/${original})
+    get_filename_component(folder ${planted} DIRECTORY)
+    add_custom_command(OUTPUT ${planted}
+        COMMAND ${CMAKE_COMMAND} -E make_directory ${folder}
+        COMMAND patch --fuzz=0 --silent --no-backup-if-mismatch --reject-file=-
+                --output=${planted}.new --input=${patch} ${source}
+        COMMAND sed -i "1i #line 1 \"${source}\"" ${planted}.new
+        COMMAND ${CMAKE_COMMAND} -E copy_if_different ${planted}.new ${planted}
+        DEPENDS ${patch} ${source}
+        COMMENT "Planting ${name}"
+        VERBATIM)
+    # Removed code often leaves something unused.
+    set_source_files_properties(${planted} PROPERTIES COMPILE_OPTIONS -w)
+    set(${result} ${planted} PARENT_SCOPE)
+endfunction()
+
 # The executable for one witness of a defect: `test PROGRAM NAME`, `canary TYPE`, `bug ID`,
 # `void SCENARIO` or `red SCENARIO`.
 function(add_witness name planted witness)
@@ -70,7 +94,7 @@ function(add_witness name planted witness)
     elseif(kind STREQUAL "bug")
         get_property(bug GLOBAL PROPERTY brokersim_mutant_${subject})
         set(target brokersim-${name}-${subject})
-        set(objects $<TARGET_OBJECTS:brokersim-${bug}>)
+        get_property(objects GLOBAL PROPERTY "objects of ${bug}")
         set(libraries brokersim_main)
         set(baseline brokersim-${bug})  # checkers.py runs it too
     else()
@@ -93,7 +117,7 @@ endif()
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR})
 foreach(name IN LISTS checker_names)
     set(patch ${PROJECT_SOURCE_DIR}/faults/mutants/checker/${name}.patch)
-    brokersim_plant(${patch} planted)
+    plant_defect(${name} ${patch} planted)
     file(STRINGS ${patch} witnesses REGEX "^# witness: ")
     foreach(witness IN LISTS witnesses)
         string(REPLACE "# witness: " "" witness "${witness}")

@@ -69,8 +69,9 @@ target_compile_definitions(test_controls PRIVATE
 
 # Failures to diagnose need a planted bug.
 if(BROKERSIM_PLANTS)
+    get_property(planted GLOBAL PROPERTY "objects of write-skipped-promise-kept")
     brokersim_test(test_excerpt SIM_HEADERS
-        SOURCES run/excerpt_test.cpp $<TARGET_OBJECTS:brokersim-write-skipped-promise-kept>
+        SOURCES run/excerpt_test.cpp ${planted}
         LINK brokersim::command)
     target_compile_definitions(test_excerpt PRIVATE BROKERSIM_LIBRARY_DIR="scenarios/library")
 endif()

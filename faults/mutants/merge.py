@@ -1,0 +1,95 @@
+#!/usr/bin/env python3
+"""Merges planted bugs into one copy of their sources, so that the compiler reads these only once.
+
+Each function that a patch changes gets the patched body as a branch before its own. The name that
+the executable is linked with selects the branch (mutation testing calls this a schema).
+A patch may therefore change the bodies of functions only.
+
+usage: merge.py ROOT OUT (SOURCE|PATCH)...
+A patch that does not apply is left out, so that the others can be built.
+"""
+
+import dataclasses
+import pathlib
+import re
+import subprocess
+import sys
+
+FUNCTION_END = re.compile(r"( *)\}")
+
+
+@dataclasses.dataclass
+class Piece:
+    line: int = dataclasses.field(compare=False)
+    lines: list[str]
+
+    def text(self, source: pathlib.Path) -> str:
+        """Keeps the lines of the source in CHECK texts and debuggers."""
+        return "".join(f"{line}\n" for line in [f'#line {self.line} "{source}"', *self.lines])
+
+
+def pieces(text: str) -> list[Piece]:
+    """Splits formatted C++: the pieces at odd places are the bodies of its functions.
+
+    Only a function ends with a brace that stands alone in its line, outside of functions. Its head
+    is the nearest line above that is indented no further.
+    """
+    lines = text.splitlines()
+    cuts = [len(lines)]
+    at = len(lines) - 1
+    while at > 0:
+        if end := FUNCTION_END.fullmatch(lines[at]):
+            head = re.compile(rf"{end.group(1)}\S")
+            last = at
+            at = next(i for i in reversed(range(last)) if head.match(lines[i]))
+            cuts += [last, 1 + next(i for i in range(at, last) if lines[i].endswith(" {"))]
+        at -= 1
+    cuts = [0, *reversed(cuts)]
+    return [Piece(begin + 1, lines[begin:end]) for begin, end in zip(cuts, cuts[1:])]
+
+
+def source_of(root: pathlib.Path, patch: pathlib.Path) -> pathlib.Path:
+    return root / patch.read_text().partition("\n--- a/")[2].split(maxsplit=1)[0]
+
+
+def patched_text(source: pathlib.Path, patch: pathlib.Path) -> str | None:
+    done = subprocess.run(["patch", "--fuzz=0", "--force", "--silent", "--reject-file=-",
+                           "--output=-", f"--input={patch}", source],
+                          capture_output=True, text=True, check=False)
+    return done.stdout if done.returncode == 0 else None
+
+
+def merged(source: pathlib.Path, patches: list[pathlib.Path]) -> str:
+    original = pieces(source.read_text())
+    text = ""
+    bugs = {}
+    for patch in patches:
+        if (changed := patched_text(source, patch)) is None:
+            continue
+        flag = "has_bug_" + patch.stem.replace("-", "_")
+        bugs[flag] = pieces(changed)
+        if bugs[flag][::2] != original[::2]:
+            sys.exit(f"{patch.name}: error: it changes more than the bodies of functions")
+        text += f'static bool const {flag} = is_planted("{patch.stem}");\n'
+    for place, piece in enumerate(original):
+        branches = "".join(f"if ({flag}) {{\n{patched[place].text(source)}}} else "
+                           for flag, patched in bugs.items() if patched[place] != piece)
+        text += f"{branches}{{\n{piece.text(source)}}}\n" if branches else piece.text(source)
+    return text
+
+
+def write(root: pathlib.Path, out: pathlib.Path, paths: list[pathlib.Path]) -> None:
+    """Leaves an equal file untouched: a change to the header of a patch compiles nothing."""
+    patches = [path for path in paths if path.suffix == ".patch"]
+    text = ('#include "sim/harness/planted_name.h"\n#include <string_view>\n'
+            "static bool is_planted(std::string_view name) {\n"
+            "    return name == brokersim::planted_name();\n}\n")
+    text += "".join(merged(path, [patch for patch in patches if source_of(root, patch) == path])
+                    for path in paths if path not in patches)
+    if not out.exists() or out.read_text() != text:
+        out.write_text(text)
+
+
+if __name__ == "__main__":
+    root_folder, out_file, *inputs = map(pathlib.Path, sys.argv[1:])
+    write(root_folder, out_file, inputs)

@@ -1,0 +1,98 @@
+"""faults/mutants/merge.py: each bug of a merged unit behaves like its patched source.
+
+usage: merge_test.py COMPILER
+"""
+
+import difflib
+import pathlib
+import subprocess
+import sys
+import tempfile
+import unittest
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+COMPILER = sys.argv.pop(1)
+SOURCE = """namespace {
+
+constexpr int base = 100;
+
+struct Counter {
+    Counter(int first, int second)
+        : count{first}, step{second} {
+        count += 0;
+    }
+    int next() {
+        if (count < 0) {
+            return 0;
+        }
+        return count + step;
+    }
+    int count;
+    int step;
+};
+
+}  // namespace
+
+int result(int first,
+           int second) {
+    Counter counter{first, second};
+    return base + counter.next() + __LINE__ * 1000;
+}
+"""
+MAIN = """#include <cstdio>
+#include <cstdlib>
+int result(int, int);
+namespace brokersim { const char* planted_name() { return std::getenv("BUG"); } }
+int main() { std::printf("%d", result(1, 2)); }
+"""
+BUGS = {"in-constructor": ("count += 0;", "count += 10;"),
+        "in-method": ("count + step", "count - step"),
+        "same-method": ("count < 0", "count > 0"),
+        "one-more-line": ("    Counter counter", "    first = 5;\n    Counter counter")}
+
+
+class Merge(unittest.TestCase):
+    def setUp(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.source = self.folder / "source.cpp"
+        self.source.write_text(SOURCE)
+        for name, (old, new) in BUGS.items():
+            self.add_patch(name, old, new)
+
+    def add_patch(self, name, old, new):
+        (self.folder / f"{name}.patch").write_text("# id: M1\n" + "".join(difflib.unified_diff(
+            SOURCE.splitlines(True), SOURCE.replace(old, new).splitlines(True),
+            "a/source.cpp", "b/source.cpp")))
+
+    def merge(self):
+        return subprocess.run([sys.executable, ROOT / "faults/mutants/merge.py", self.folder,
+                               self.folder / "unit.cpp", self.source, *self.folder.glob("*.patch")],
+                              capture_output=True, text=True, check=False)
+
+    def results(self):
+        unit, main, program = (self.folder / name for name in ("unit.cpp", "main.cpp", "program"))
+        done = self.merge()
+        self.assertEqual(done.returncode, 0, done.stderr)
+        main.write_text(MAIN)
+        subprocess.run([COMPILER, "-std=c++20", f"-I{ROOT}", unit, main, "-o", program], check=True)
+        return {bug: int(subprocess.check_output([program], env={"BUG": bug}))
+                for bug in ["", *BUGS]}
+
+    def test_the_name_selects_one_bug_and_lines_keep_their_numbers(self):
+        self.assertEqual(self.results(), {
+            "": 25103, "in-constructor": 25113, "in-method": 25099, "same-method": 25100,
+            "one-more-line": 26107})
+
+    def test_a_change_outside_of_bodies_is_refused(self):
+        self.add_patch("outside", "base = 100", "base = 200")
+        done = self.merge()
+        self.assertEqual(done.returncode, 1)
+        self.assertIn("outside.patch: error: it changes more than the bodies", done.stderr)
+
+    def test_a_stale_patch_does_not_stop_the_others(self):
+        self.source.write_text(SOURCE.replace("count += 0;", "count -= 0;"))
+        results = self.results()
+        self.assertEqual((results["in-constructor"], results["in-method"]), (25103, 25099))
+
+
+unittest.main()
