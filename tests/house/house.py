@@ -2,7 +2,7 @@
 """The house test: laws of the code that no compiler knows. Prints each breach as path:line: text.
 
 Usage: house.py [--figures] [--brokersim EXECUTABLE]
-With an executable every scenario file is read by it as well.
+With an executable every scenario file is read by it as well; without one, the figures are printed.
 """
 
 import argparse
@@ -29,13 +29,12 @@ def check_scenarios(brokersim, report):
     if asked.returncode != 0:
         print("house: this brokersim cannot check scenario files; they are not read")
         return
-    for path in sources.files(".json"):
-        if not path.startswith("scenarios/") or path.endswith(".schema.json"):
-            continue
-        result = subprocess.run([brokersim, "scenario", "check", path], cwd=sources.ROOT,
-                                capture_output=True, text=True, check=False)
-        if result.returncode != 0:
-            report(path, (result.stderr or result.stdout).strip())
+    paths = [path for path in sources.files(".json")
+             if path.startswith("scenarios/") and not path.endswith(".schema.json")]
+    result = subprocess.run([brokersim, "scenario", "check", *paths], cwd=sources.ROOT,
+                            capture_output=True, text=True, check=False)
+    if result.returncode != 0:
+        report("scenarios", (result.stderr or result.stdout).strip())
 
 
 def main():
@@ -68,7 +67,8 @@ def main():
     check_links(report)
     check_scenarios(options.brokersim, report)
 
-    print_figures()
+    if options.brokersim is None:
+        print_figures()
     for breach in breaches:
         print(breach)
     print(f"house: {len(breaches)} breaches")

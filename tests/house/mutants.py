@@ -126,13 +126,9 @@ def check_mutants(report):
         check_diff(where, path, lines[begin:], is_broker_source, report)
     # The broker and the harness know nothing of single bugs; an error text about `plant` in the
     # scenario parser may give an example.
-    words = [word for pair in names.items() for word in pair]
-    if not words:
-        return
-    pattern = re.compile(r"(?<![\w-])(" + "|".join(map(re.escape, words)) + r")(?![\w-])")
+    known = {word for pair in names.items() for word in pair}
     for path in files(".h", ".cpp"):
         if path.startswith(("tests/", "scenarios/")):
             continue
-        for number, line in enumerate((ROOT / path).read_text().split("\n"), 1):
-            for word in pattern.findall(line):
-                report(f"{path}:{number}", f"mutant {word} is named in a source file")
+        for word in sorted(known.intersection(re.findall(r"[\w-]+", (ROOT / path).read_text()))):
+            report(path, f"mutant {word} is named in a source file")

@@ -1,5 +1,6 @@
 """The source files of the project, and the rules that read them line by line."""
 
+import functools
 import pathlib
 import re
 
@@ -33,6 +34,8 @@ BANNED_NAMES = (
 # nlohmann's reader demands the parameter; the value is read from the text instead.
 FLOATS_ALLOWED = {"scenarios/json_reader.cpp"}
 FLOAT = re.compile(r"\b(?:float|double)\b")
+INCLUDE = re.compile(r"#\s*include\s*<([^>]+)>")
+STREAM = re.compile(r"std::[io]?fstream\b|\bfopen\b")
 # Built from pieces, so that this file obeys itself.
 LEFTOVER = re.compile(r"\b(?:" + "|".join(("TO" "DO", "FIX" "ME", "XX" "X")) + r")\b")
 ABSOLUTE_PATH = re.compile(
@@ -41,15 +44,17 @@ ABSOLUTE_PATH = re.compile(
 SYSTEM_PATHS = ("/usr/bin/env", "/usr/lib/cmake/Catch2")
 
 
+@functools.cache
+def all_files():
+    found = (path for folder in FOLDERS for path in (ROOT / folder).rglob("*"))
+    return sorted(path.relative_to(ROOT).as_posix() for path in found
+                  if path.is_file() and "__pycache__" not in path.parts
+                  and not RELEASED.search(path.as_posix()))
+
+
 def files(*suffixes):
     """Repository-relative paths of the files with these suffixes, in a fixed order."""
-    found = []
-    for folder in FOLDERS:
-        for path in (ROOT / folder).rglob("*"):
-            if (path.is_file() and path.suffix in suffixes and "__pycache__" not in path.parts
-                    and not RELEASED.search(path.as_posix())):
-                found.append(path.relative_to(ROOT).as_posix())
-    return sorted(found)
+    return [path for path in all_files() if path.endswith(suffixes)]
 
 
 def texts():
@@ -60,6 +65,7 @@ def texts():
                        ".css")
 
 
+@functools.cache
 def without_comments(text):
     """The code alone, line by line as before. Strings stay."""
     def blank(match):
@@ -67,6 +73,11 @@ def without_comments(text):
         return whole if whole[0] in "\"'" else re.sub(r"[^\n]", " ", whole)
     return re.sub(r'//[^\n]*|/\*.*?\*/|"(?:\\.|[^"\\\n])*"|\'(?:\\.|[^\'\\\n])\'', blank, text,
                   flags=re.S)
+
+
+def lines_with(pattern, text):
+    """The numbers of the lines in which a match begins."""
+    return sorted({text.count("\n", 0, found.start()) + 1 for found in pattern.finditer(text)})
 
 
 def check_text(path, text, report):
@@ -94,9 +105,8 @@ def check_streams(path, text, report):
     """Files are read and written by files/, which knows encodings and full disks."""
     if not path.startswith(("faults/", "reports/", "scenarios/", "sim/")):
         return
-    for number, line in enumerate(without_comments(text).split("\n"), 1):
-        if re.search(r"\bstd::[io]?fstream\b|\bfopen\b", line):
-            report(f"{path}:{number}", "read and write files with files/")
+    for number in lines_with(STREAM, without_comments(text)):
+        report(f"{path}:{number}", "read and write files with files/")
 
 
 def check_first_line(path, text, report):
@@ -110,16 +120,17 @@ def check_determinism(path, text, report):
     """Laws of everything that runs inside a run."""
     if not path.startswith(DETERMINISTIC) or AROUND_RUNS.match(path):
         return
-    for number, line in enumerate(without_comments(text).split("\n"), 1):
-        where = f"{path}:{number}"
-        include = re.match(r"\s*#\s*include\s*<([^>]+)>", line)
-        if include and include.group(1) in BANNED_HEADERS:
-            report(where, f"<{include.group(1)}> is banned inside a run")
-        for pattern, name in BANNED_NAMES:
-            if pattern.search(line):
-                report(where, f"{name} is banned inside a run")
-        if path not in FLOATS_ALLOWED and FLOAT.search(line):
-            report(where, "no floating point inside a run")
+    code = without_comments(text)
+    for found in INCLUDE.finditer(code):
+        if found.group(1) in BANNED_HEADERS:
+            number = code.count("\n", 0, found.start()) + 1
+            report(f"{path}:{number}", f"<{found.group(1)}> is banned inside a run")
+    for pattern, name in BANNED_NAMES:
+        for number in lines_with(pattern, code):
+            report(f"{path}:{number}", f"{name} is banned inside a run")
+    if path not in FLOATS_ALLOWED:
+        for number in lines_with(FLOAT, code):
+            report(f"{path}:{number}", "no floating point inside a run")
 
 
 def check_probes(report):
@@ -131,6 +142,7 @@ def check_probes(report):
             report("broker_core/base/probes.h", f"probe {name} is declared twice")
     code = "\n".join(without_comments((ROOT / path).read_text())
                      for path in files(".h", ".cpp") if path.startswith("broker_core/"))
+    reached = set(re.findall(r"Probe::(\w+)", code))
     for name in names:
-        if not re.search(rf"\bProbe::{name}\b", code):
+        if name not in reached:
             report("broker_core/base/probes.h", f"nothing reaches probe {name}")
