@@ -3,11 +3,13 @@
 
 #include "files/installation.h"
 #include "files/write_file.h"
+#include "reports/diagnosis.h"
 #include "reports/escape.h"
 #include "reports/finding.h"
 #include "scenarios/parser.h"
 #include "scenarios/writer.h"
 #include "sim/command/hang_report.h"
+#include "sim/command/run_command.h"
 #include "sim/harness/bundle.h"
 #include "sim/harness/hard_deadline.h"
 #include "sim/harness/on_all_cores.h"
@@ -92,17 +94,25 @@ private:
     int tells_ = 0;
 };
 
+/// The folder in which a run or a campaign has left the bundle; of a copy or a pin, that of `run`.
+std::string findings_folder(const Subject& subject) {
+    std::error_code error;
+    files::path const parent = files::canonical(subject.folder, error).parent_path();
+    return parent.filename() == reports::signature_folder(subject.repro->signature)
+               ? parent.parent_path().string()
+               : RunCommand{}.out;
+}
+
 /// Other failures that shrinking came across are findings of their own.
 void save_others(const Subject& subject, const ShrinkResult& result) {
     constexpr std::size_t saved_max = 3;
     std::size_t saved = 0;
     for (const auto& [signature, shown] : result.others) {
-        if (saved == saved_max || subject.folder.empty()) {
+        if (saved == saved_max || !subject.repro) {
             break;
         }
-        std::string const root =
-            files::absolute(subject.folder).parent_path().parent_path().string();
-        auto const folder = write_bundle(root, BundleOf{shown.first, "", shown.second});
+        auto const folder =
+            write_bundle(findings_folder(subject), BundleOf{shown.first, "", shown.second});
         if (folder) {
             ++saved;
             say(fmt::format("found another failure while shrinking: {}\n    {} replay {}\n",
@@ -246,14 +256,14 @@ ExitCode shrink_command(const ShrinkCommand& command, const std::vector<std::str
             result.after.virtual_ns, result.tries, ms, result.finished));
     }
     say(faults_text(result));
-    say(
-        fmt::format("{}: {} tries in {}.{} s\n  from {}\n  to   {}\n"
-                    "{}to run it:\n    {} run {}\n",
+    say(fmt::format("{}: {} tries in {}.{} s\n  from {}\n  to   {}\n{}",
                     result.finished ? "shrunk" : "stopped early, the best result so far is kept",
                     result.tries, ms / 1000, ms % 1000 / 100,
                     fmt::format("{} faults, {} events", original.plan.size(), original.events),
-                    size_text(result.after), failure_text(*written), program_call(),
-                    reports::shell_quoted(file_for(out).string())));
+                    size_text(result.after), failure_text(*written)));
+    if (out != standard_output) {
+        say(fmt::format("to run it:\n    {} run {}\n", program_call(), reports::shell_quoted(out)));
+    }
     return stop.asked() ? stop.exit_code() : ExitCode::ok;
 }
 

@@ -51,11 +51,9 @@ void add_signature(const Scenario& scenario, RunResult& failed,
     find_signature(scenario, failed.seed, {}, *timeline, failed);
 }
 
-/// The seeds number `first` to `last` that follow `from`.
-std::vector<std::uint64_t> other_seeds(std::uint64_t from, std::uint64_t first,
-                                       std::uint64_t last) {
+std::vector<std::uint64_t> seeds_after(std::uint64_t from, std::uint64_t count) {
     std::vector<std::uint64_t> seeds;
-    for (std::uint64_t i = first; i <= last; ++i) {
+    for (std::uint64_t i = 1; i <= count; ++i) {
         seeds.push_back(broker::mix64(from + i));
     }
     return seeds;
@@ -83,16 +81,16 @@ ShrinkSize Candidates::size_of(const Scenario& scenario, const RunResult& run) {
     return size;
 }
 
-bool Candidates::begin(const Scenario& original) {
-    // Another scenario text gives the messages other names, and so another run. A failure that
-    // depends on chance may need another seed.
-    constexpr std::uint64_t seeds_max = 100;
-    constexpr std::uint64_t at_once = 10;
-    std::vector<Seeds> batches{{seed_}};
-    for (std::uint64_t i = 0; i < seeds_max; i += at_once) {
-        batches.push_back(other_seeds(seed_, i + 1, i + at_once));
+void Candidates::replace(const Scenario& candidate) {
+    std::optional<Scenario> scenario = as_read(candidate);
+    RunResult run;
+    if (scenario && match(*scenario, seed_, Grow::yes, run) == Match::same) {
+        keep(std::move(*scenario), std::move(run));
     }
-    return attempt_batches(original, std::move(batches), Grow::yes);
+}
+
+std::optional<Scenario> Candidates::as_read(const Scenario& candidate) const {
+    return parse_scenario_text(options_.path, write_scenario(candidate)).scenario;
 }
 
 bool Candidates::attempt_same_seed(const Scenario& candidate, Grow grow) {
@@ -102,7 +100,7 @@ bool Candidates::attempt_same_seed(const Scenario& candidate, Grow grow) {
 bool Candidates::attempt(const Scenario& candidate, Grow grow) {
     // The same seed runs alone: it matches most often, and the others would be waited for in vain.
     constexpr std::uint64_t others = 6;
-    return attempt_batches(candidate, {Seeds{seed_}, other_seeds(seed_, 1, others)}, grow);
+    return attempt_batches(candidate, {Seeds{seed_}, seeds_after(seed_, others)}, grow);
 }
 
 RunResult Candidates::run_within(const Scenario& scenario, std::uint64_t seed, Grow grow,
@@ -187,10 +185,7 @@ bool Candidates::attempt_batches(const Scenario& candidate, std::vector<Seeds> b
     if (batches.empty() || stopped()) {
         return false;
     }
-    // As it would be read from its file. None: it refers to a removed part, or the format forbids
-    // it.
-    std::optional<Scenario> scenario =
-        parse_scenario_text(options_.path, write_scenario(candidate)).scenario;
+    std::optional<Scenario> scenario = as_read(candidate);
     return scenario && std::ranges::any_of(batches, [&](const Seeds& seeds) {
                return !stopped() && attempt_seeds(*scenario, seeds, grow);
            });

@@ -6,6 +6,7 @@
 
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <tuple>
@@ -28,8 +29,8 @@ public:
     bool attempt(const Scenario& candidate, Grow grow = Grow::no);
     /// The same, with the seed of the best one only.
     bool attempt_same_seed(const Scenario& candidate, Grow grow = Grow::yes);
-    /// The same for the original scenario.
-    bool begin(const Scenario& original);
+    /// The same, also after a stop: for the last changes to the result.
+    void replace(const Scenario& candidate);
 
     [[nodiscard]] const Scenario& best() const { return result_.scenario; }
     [[nodiscard]] const RunResult& run() const { return run_; }
@@ -41,6 +42,8 @@ private:
     /// How a run of a candidate ends, in two bits.
     enum class Match : std::uint8_t { none, same, other };  // other: with a new signature
 
+    /// As from its file. None: it refers to a removed part, or the format forbids it.
+    [[nodiscard]] std::optional<Scenario> as_read(const Scenario& candidate) const;
     /// Ends a run that may not grow once it takes more events than the best one. timeline: receives
     /// its story.
     [[nodiscard]] RunResult run_within(const Scenario& scenario, std::uint64_t seed, Grow grow,

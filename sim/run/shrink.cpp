@@ -8,6 +8,8 @@
 #include "sim/run/shrink_time.h"
 
 #include <algorithm>
+#include <span>
+#include <utility>
 
 namespace brokersim {
 namespace {
@@ -178,9 +180,6 @@ Scenario as_starting_point(const Scenario& scenario, const std::vector<Element>&
     first.why.resize(std::min<std::size_t>(first.why.size(), 200));
     first.tags.clear();
     first.covers.clear();
-    for (ScriptElement& element : first.faults.script) {
-        element.may_miss = true;
-    }
     // The probes that the original had to reach say nothing about the failure, and would void a
     // small run.
     first.expect.reaches.clear();
@@ -200,11 +199,46 @@ bool start(Candidates& candidates, const Scenario& first, std::optional<Time> vi
         candidates.attempt_same_seed(fixed)) {
         return true;
     }
-    if (!candidates.begin(first)) {
+    if (!candidates.attempt_same_seed(first)) {
         return false;
     }
     candidates.attempt_same_seed(with_fixed_draws(candidates.best(), candidates.seed()));
     return true;
+}
+
+/// A fault that misses in a smaller run, or once the bug is fixed, must not void it. But a fault
+/// that may miss also aims as a random one does, which can change the run.
+void let_faults_miss(Candidates& candidates) {
+    auto const attempt = [&](std::size_t first, std::size_t count) {
+        Scenario lenient = candidates.best();
+        bool changed = false;
+        for (ScriptElement& element : std::span{lenient.faults.script}.subspan(first, count)) {
+            changed = !std::exchange(element.may_miss, true) || changed;
+        }
+        return !changed || candidates.attempt(lenient, Grow::yes);
+    };
+    std::size_t const faults = candidates.best().faults.script.size();
+    if (!attempt(0, faults)) {
+        for (std::size_t i = 0; i < faults; ++i) {
+            attempt(i, 1);
+        }
+    }
+}
+
+/// The result must meet its expectation now, and pass once the bug is fixed.
+void finish(Candidates& candidates, const Scenario& original) {
+    if (candidates.best().run.settle != original.run.settle) {
+        Scenario patient = candidates.best();
+        patient.run.settle = original.run.settle;
+        candidates.replace(patient);
+    }
+    // Only the first of the broken rules is kept for certain.
+    if (const ExpectSpec& expect = candidates.best().expect;
+        expect.kind == ExpectSpec::Kind::violates && !candidates.run().violates(expect.violates)) {
+        Scenario exact = candidates.best();
+        exact.expect.violates = candidates.run().violated.front();
+        candidates.replace(exact);
+    }
 }
 
 }  // namespace
@@ -225,11 +259,10 @@ ShrinkResult shrink(const Scenario& scenario, const std::vector<Element>& plan, 
         std::size_t const faults = candidates.best().faults.script.size();
         // These come first, because they make all later attempts cheaper.
         end_after_violation(candidates);
-        if (candidates.run().stuck && !candidates.run().violations.empty()) {
-            limit_settle_phase(candidates);  // the standstill only follows the violation
-        }
+        limit_settle_phase(candidates);
         reduce_rate(candidates);
         reduce_plan(candidates);
+        let_faults_miss(candidates);
         place_faults(candidates);
         shorten_gaps(candidates);
         reduce_workload(candidates);
@@ -242,6 +275,7 @@ ShrinkResult shrink(const Scenario& scenario, const std::vector<Element>& plan, 
     }
     round_values(candidates);
     result.finished = !candidates.stopped();
+    finish(candidates, scenario);
     for (const Element& element : plan) {
         const std::vector<ScriptElement>& kept = candidates.best().faults.script;
         bool const needed = std::any_of(kept.begin(), kept.end(), [&](const ScriptElement& one) {

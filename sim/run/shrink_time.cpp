@@ -135,11 +135,14 @@ void reduce_time(Candidates& candidates) {
 }
 
 void limit_settle_phase(Candidates& candidates) {
-    if (candidates.best().run.settle) {
+    // If the standstill is the failure, a shorter phase could cause it by itself.
+    const RunResult& run = candidates.run();
+    bool const follows_violation = run.stuck && run.stuck->id != run.violated.front();
+    if (candidates.best().run.settle || !follows_violation) {
         return;
     }
-    // A cluster that the bug has broken uses the whole settle phase. Any other needs a few election
-    // timeouts; this leaves more than ten of the longest.
+    // A cluster that the bug has broken uses the whole settle phase. Most others need a few
+    // election timeouts; this leaves more than ten of the longest.
     RunConfig const config = draw_run(candidates.best(), candidates.seed());
     Duration const timeout =
         config.tuning.raft.election_timeout + config.tuning.raft.election_jitter;

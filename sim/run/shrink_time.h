@@ -16,7 +16,8 @@ void end_after_violation(Candidates& candidates);
 void shorten_gaps(Candidates& candidates);
 /// Shortens the warm-up, the run phase and the time for settling.
 void reduce_time(Candidates& candidates);
-/// Gives the cluster a short fixed time for settling, unless the scenario sets one.
+/// Gives a cluster that stands still after a violation a short fixed time for settling, unless the
+/// scenario sets one. That only speeds up attempts: a sound cluster may need longer.
 void limit_settle_phase(Candidates& candidates);
 /// Replaces triggers and roles by the times and brokers that they resolved to, where the failure
 /// allows it.
