@@ -282,14 +282,17 @@ ExitCode bisect_code(ExitCode code, const Subject& subject, const RunResult& res
 }
 
 /// The event of the failure, or the last one of a run that does not fail.
+std::uint64_t failed_at(const RunResult& result) {
+    return result.diagnosis.event > 0 ? result.diagnosis.event : result.events;
+}
+
 std::uint64_t failed_at(const Subject& subject) {
     if (subject.repro && subject.repro->failed_at > 0) {
         return subject.repro->failed_at;
     }
     RunOptions options;
     options.plan = subject.recorded_plan();
-    RunResult const result = run_subject(subject, options);
-    return result.diagnosis.event > 0 ? result.diagnosis.event : result.events;
+    return failed_at(run_subject(subject, options));
 }
 
 /// Sets the numbers of the events that the command names.
@@ -306,21 +309,50 @@ void number_events(const Subject& subject, ReplayCommand& command) {
     command.branch_at = parse_event(words.branch_at, fail);
 }
 
+EventWindow events_up_to(std::uint64_t last) {
+    constexpr std::uint64_t usual = 200;
+    return {last - std::min(last, usual), last};
+}
+
 /// The events to print, if the command asks only for a part of the run up to some event. The run
 /// is then not repeated as a whole, as it may hang behind that event.
 std::optional<EventWindow> part_asked(const ReplayCommand& command, const Filter& filter) {
     bool const needs_all = filter.node != 0 || !filter.message.empty() ||
                            command.log == LogKind::brief ||
-                           command.window.find("FAIL") != std::string::npos;
+                           (command.window + command.words.until).find("FAIL") != std::string::npos;
     if (needs_all || (!command.until && (!command.break_at || command.log == LogKind::full))) {
         return std::nullopt;
     }
-    constexpr std::uint64_t usual = 200;
     std::uint64_t const last = command.until.value_or(0);
-    EventWindow window = command.window.empty() ? EventWindow{last - std::min(last, usual), last}
-                                                : *parse_window(command.window, 0);
+    EventWindow window =
+        command.window.empty() ? events_up_to(last) : *parse_window(command.window, 0);
     window.to = std::min(window.to, last);
     return window;
+}
+
+/// The events to print of a run that is known. None: FAIL has reversed the window.
+std::optional<EventWindow> window_asked(const ReplayCommand& command, const Filter& filter,
+                                        const RunResult& result) {
+    std::uint64_t const fail = failed_at(result);
+    std::optional<EventWindow> window = EventWindow{};
+    if (!command.window.empty()) {
+        window = parse_window(command.window, fail);
+    } else if (command.log == LogKind::full && filter.message.empty()) {
+        window = command.until ? events_up_to(std::min(*command.until, result.events))
+                               : parse_window("FAIL-200..FAIL+20", fail);
+    }
+    if (!window) {
+        say(fmt::format("brokersim: --window \"{}\" ends before it begins: FAIL is event {}\n",
+                        command.window, fail));
+    } else if (command.until) {
+        window->to = std::min(window->to, *command.until);
+    }
+    return window;
+}
+
+/// Whether the text is a window for some event of the failure.
+bool is_window(const std::string& text) {
+    return parse_window(text, 0) || parse_window(text, UINT64_MAX / 2);
 }
 
 }  // namespace
@@ -362,7 +394,7 @@ ExitCode replay_command(const ReplayCommand& given, const std::vector<std::strin
                         command.filter));
         return ExitCode::usage;
     }
-    if (!command.window.empty() && !parse_window(command.window, 0)) {
+    if (!command.window.empty() && !is_window(command.window)) {
         say(
             fmt::format("brokersim: --window \"{}\" is not A..B: two event numbers (FAIL, FAIL-200 "
                         "and FAIL+20 are event numbers), the smaller first\n",
@@ -398,26 +430,23 @@ ExitCode replay_command(const ReplayCommand& given, const std::vector<std::strin
         return replay_branches(*subject, *command.branch_at, command.branches.value_or(100));
     }
     std::optional<EventWindow> const part = part_asked(command, *filter);
+    ExitCode const stopped_early = command.bisect ? ExitCode::cannot_judge : ExitCode::ok;
     if (part && !run_loudly(*subject, command, *part, std::nullopt)) {
-        return ExitCode::ok;
+        return stopped_early;
     }
     Marked const now = run_marked(*subject);
     const RunResult& result = now.result;
-    if (command.break_at > result.events) {
-        say(fmt::format("brokersim: --break-at: the run ends with event {}\n", result.events));
+    if (command.break_at > result.events || command.until > result.events) {
+        say(fmt::format("brokersim: {}: the run ends with event {}\n",
+                        command.break_at > result.events ? "--break-at" : "--until",
+                        result.events));
     }
-    std::uint64_t const fail = result.diagnosis.event > 0 ? result.diagnosis.event : result.events;
-    EventWindow window;
-    if (!command.window.empty()) {
-        window = *parse_window(command.window, fail);
-    } else if (command.log == LogKind::full && filter->message.empty()) {
-        window = *parse_window("FAIL-200..FAIL+20", fail);
-    }
-    if (command.until) {
-        window.to = std::min(window.to, *command.until);
+    std::optional<EventWindow> const window = window_asked(command, *filter, result);
+    if (!window) {
+        return ExitCode::usage;
     }
     if (command.log == LogKind::brief) {
-        if (ExitCode const printed = print_lanes(*subject, window, *filter);
+        if (ExitCode const printed = print_lanes(*subject, *window, *filter);
             printed != ExitCode::ok) {
             return printed;
         }
@@ -427,8 +456,8 @@ ExitCode replay_command(const ReplayCommand& given, const std::vector<std::strin
         if (!only) {
             return only.error();
         }
-        if (!run_loudly(*subject, command, window, *only, result.violations)) {
-            return ExitCode::ok;
+        if (!run_loudly(*subject, command, *window, *only, result.violations)) {
+            return stopped_early;
         }
     }
     flush_text();  // keeps the log before the report if both go to one file

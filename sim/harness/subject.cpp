@@ -9,6 +9,7 @@
 #include "scenarios/parser.h"
 #include "scenarios/run_config.h"
 #include "scenarios/writer.h"
+#include "sim/harness/mutant.h"
 #include "sim/harness/run_text.h"
 #include "sim/harness/scenario_files.h"
 
@@ -133,7 +134,7 @@ tl::expected<Subject, ExitCode> bundle_subject(const std::string& name) {
     subject.scenario.name = repro->scenario_name;
     subject.seed = repro->seed;
     subject.name = name;
-    subject.folder = path.parent_path().string();
+    subject.folder = path.has_parent_path() ? path.parent_path().string() : ".";
     if (!same_plan(draw_run(subject.scenario, subject.seed).plan, *repro)) {
         subject.plan = read_plan(subject.scenario, *repro);
         if (!subject.plan) {
@@ -200,6 +201,11 @@ tl::expected<Subject, ExitCode> find_subject(const std::string& name,
         tl::expected<Subject, ExitCode> recorded = bundle_subject(name);
         if (recorded) {
             recorded->json = json;
+        }
+        // A planted bug's executable gets the same command line.
+        if (recorded && seed && *seed != recorded->seed && planted_mutant().empty()) {
+            say(fmt::format("brokersim: --seed is ignored: the bundle has the seed {}\n",
+                            seed_text(recorded->seed)));
         }
         return recorded;
     }
