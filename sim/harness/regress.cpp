@@ -26,11 +26,17 @@ namespace files = std::filesystem;
 /// is.
 std::string with_regression(const std::string& text, const std::string& entry) {
     constexpr std::string_view key = "\"regressions\"";
-    std::size_t const list = text.find(key);
-    std::size_t const open = list == std::string::npos ? list : text.find('[', list);
-    if (open != std::string::npos) {
-        std::size_t const next = text.find_first_not_of(" \r\n\t", open + 1);
-        return text.substr(0, open + 1) + entry + ", " + text.substr(next);
+    auto const token_from = [&](std::size_t at) {
+        return std::min(text.find_first_not_of(" \r\n\t", at), text.size());
+    };
+    for (std::size_t at = text.find(key); at != std::string::npos; at = text.find(key, at + 1)) {
+        std::size_t const colon = token_from(at + key.size());
+        std::size_t const open = token_from(colon + 1);
+        if (text[colon] == ':' && text[open] == '[') {  // else it is a value, such as a tag
+            std::size_t const next = token_from(open + 1);
+            return text.substr(0, open + 1) + entry + (text[next] == ']' ? "" : ", ") +
+                   text.substr(next);
+        }
     }
     std::size_t const end = text.rfind('}');
     std::size_t const last =
@@ -54,6 +60,9 @@ void add_to_scenario(const reports::Repro& repro, const files::path& pinned) {
         R"({{"seed": "{:#x}", "signature": {}, "commit": {}, "repro": {}}})", repro.seed,
         quote_json(repro.signature), quote_json(repro.commit), quote_json(beside));
     auto const old = read_text(path);
+    if (old && old->text.find(quote_json(beside)) != std::string::npos) {
+        return;  // it was pinned before
+    }
     bool const usable = old && !old->text.empty() && !old->form.compressed;
     std::string const changed = usable ? with_regression(old->text, entry) : "";
     bool const whole = usable && parse_scenario_text(path, changed).scenario;
@@ -63,6 +72,18 @@ void add_to_scenario(const reports::Repro& repro, const files::path& pinned) {
         say(fmt::format("{} has changed; if it still fails, add to its regressions:\n    {}\n",
                         path.empty() ? "the scenario" : path, entry));
     }
+}
+
+/// Different scenarios may share a name and a seed: every shrunk one is called "shrunk".
+files::path pin_path(const files::path& folder, const Subject& subject) {
+    const reports::Repro& repro = *subject.repro;
+    files::path usual = folder / fmt::format("{:016x}.repro.json", repro.seed);
+    auto const text = read_text(usual.string());
+    auto const earlier = reports::parse_repro(text ? text->text : "");
+    if (!earlier || earlier->scenario_hash == repro.scenario_hash) {
+        return usual;
+    }
+    return folder / fmt::format("{:016x}-{:016x}.repro.json", repro.seed, subject.scenario.hash);
 }
 
 ExitCode pin(const RegressCommand& command) {
@@ -81,7 +102,7 @@ ExitCode pin(const RegressCommand& command) {
     files::path const folder = files::path{command.folder} / scenario;
     std::error_code error;
     files::create_directories(folder, error);
-    files::path const path = folder / fmt::format("{:016x}.repro.json", subject->seed);
+    files::path const path = pin_path(folder, *subject);
     auto const written = write_file(path.string(), reports::to_json(*subject->repro));
     if (!written) {
         say(fmt::format("brokersim: cannot write {}: {}\n", path.string(), written.error()));

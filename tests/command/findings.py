@@ -11,7 +11,7 @@ import signal
 import subprocess
 from pathlib import Path
 
-from support import EXE, ROOT, WORK, expect, main, pasted, run
+from support import EXE, ROOT, WORK, expect, main, pasted, run, stuck_scenario
 
 
 def commands_of(text):
@@ -77,6 +77,70 @@ def test_findings():
         expect("pins of planted bugs are found again", replayed.returncode == 0, replayed.stderr)
 
 
+def bundle_of(scenario, out, *arguments):
+    shown = run("run", scenario, "--out", out, *arguments).stderr
+    return Path(re.search(r"run explain (\S+)", shown).group(1))
+
+
+def test_shrunk_file_outlives_its_bug():
+    """The broker stops for lack of file handles, so the cluster never settles while shrinking."""
+    path, small = WORK / "never-settles.json", WORK / "outlives.json"
+    canary = Path(ROOT, "scenarios/library/canaries/files-stay-open.json")
+    path.write_text(json.dumps({
+        "format": 1, "name": path.stem, "why": "A test.", "extends": os.path.relpath(canary, WORK),
+        "expect": {"violates": "L1"}}))
+    run("shrink", path, "--seed", 1, "--budget", 3, "--out", small)
+    text = json.loads(small.read_text())
+    expect("the result has no short time for settling", text["run"]["settle"] == "auto", text)
+    expect("it meets its expectation", run("run", small, "--out", WORK / "last").returncode == 0)
+    del text["plant"]
+    small.write_text(json.dumps({**text, "expect": {"holds": ["safety", "liveness"]}}))
+    fixed = run("run", small, "--out", WORK / "last")
+    expect("and passes without the bug", fixed.returncode == 0, fixed.stderr)
+
+
+def test_pins_of_namesakes():
+    pins = WORK / "namesakes"
+    path = stuck_scenario()
+    for messages in (20, 21, 21):
+        text = json.loads(path.read_text())
+        text["workload"]["messages"] = messages
+        path.write_text(json.dumps(text))
+        run("regress", "--pins", pins, "--pin", bundle_of(path, WORK / "same-name", "--seed", 5))
+    found = list(pins.rglob("*.repro.json"))
+    expect("two scenarios of one name and seed have a pin each", len(found) == 2, found)
+
+
+def test_events_relative_to_the_failure():
+    bundle = bundle_of(stuck_scenario(), WORK / "relative", "--seed", 5)
+    fail = json.loads((bundle / "repro.json").read_text())["failed_at"]
+
+    def events(*arguments):
+        lines = run("replay", bundle, "--log", "full", *arguments).stdout.splitlines()
+        return sorted({int(line.split()[0]) for line in lines})
+
+    expect("a window may end with FAIL",
+           events("--window", f"{fail - 9}..FAIL") == list(range(fail - 9, fail + 1)))
+    reversed_window = run("replay", bundle, "--log", "full", "--window", "FAIL..10")
+    expect("one that FAIL reverses: 2", reversed_window.returncode == 2 and
+           f"FAIL is event {fail}" in reversed_window.stderr, reversed_window.stderr)
+    early = events("--until", 50, "--filter", "node=n1")
+    expect("--until with a filter prints the events up to it", early and early[-1] <= 50, early)
+    expect("--until behind the run is told",
+           "--until: the run ends" in run("replay", bundle, "--until", 999999).stderr)
+    expect("--bisect cannot judge a part of a run",
+           run("replay", bundle, "--bisect", "--until", 10).returncode == 125)
+    expect("another --seed than the bundle's is told",
+           "--seed is ignored" in run("replay", bundle, "--seed", 6).stderr)
+    subprocess.run([os.path.abspath(EXE), "report", "repro.json"], cwd=bundle,
+                   capture_output=True, check=True)
+    expect("repro.json stands for its folder, also from inside",
+           [page.name for page in bundle.glob("*.html")] == ["report.html"])
+    copy = shutil.copytree(bundle, WORK / "copies/of/bundle")
+    shown = run("shrink", copy, "--budget", 1, "--out", "-").stderr
+    expect("shrink names no file that it has not written", "to run it" not in shown, shown)
+
+
 def test_failure_in_time():
     """Where it was decided, and what came right before."""
     for scenario, _, line in planted(PLANTED[-1:]):
@@ -107,6 +171,8 @@ def test_failure_in_time():
         expect("report --inevitable ends with the decision",
                re.search(r"FAIL .*decided", page.stderr, re.DOTALL), page.stderr)
         full = run(*one, "--log", "full").stdout
+        expect("a log that ends with the failure marks it",
+               "VIOLATED" in run(*one, "--log", "full", "--until", "FAIL").stdout)
         expect("the full log marks the broken rule",
                full.count(f"VIOLATED {line['violated'][0]}: ") == 1, full[-3000:])
 
@@ -345,7 +411,9 @@ def test_watch_planted():
         watch_two_builds(folder / "brokersim", scenario, line["seed"])
 
 
-main([test_replay_options, test_exports, test_watch],
+main([test_replay_options, test_exports, test_watch, test_pins_of_namesakes,
+      test_events_relative_to_the_failure],
      [test_findings, test_failure_in_time, test_last_lines, test_changed_source,
       test_watch_planted, test_copies_are_told_right, test_other_rule_is_explained,
-      test_too_few_findings_are_explained, test_bundle_without_file])
+      test_too_few_findings_are_explained, test_bundle_without_file,
+      test_shrunk_file_outlives_its_bug])

@@ -167,7 +167,9 @@ def author(folder):
         return subprocess.run([brokersim, *arguments], cwd=own, text=True, capture_output=True,
                               timeout=300, check=False)
 
-    for seed in ("0x2a", "0x2b"):
+    text = json.load(open(os.path.join(own, path)))
+    json.dump({**text, "tags": ["regressions"]}, open(os.path.join(own, path), "w"))
+    for seed in ("0x2a", "0x2b", "0x2a"):
         brokersim_there("bundle", path, "--seed", seed, "--out", "found")
         bundle = next(os.path.join("found", sub, f"{int(seed, 16):016x}")
                       for sub in os.listdir(os.path.join(own, "found")))
@@ -176,7 +178,7 @@ def author(folder):
                f'"seed": "{seed}"' in open(os.path.join(own, path)).read(), pinned_one.stderr)
     expect("and is right", run("check", path, cwd=own)[0] == 0, run("check", path, cwd=own)[2])
     played = brokersim_there("run", path, "--seeds", "1", "--json").stdout
-    expect("and plays both", played.count('"type":"seed"') == 3, played)
+    expect("and plays both, once each", played.count('"type":"seed"') == 3, played)
 
     full = os.path.join(own, path)
     text = json.load(open(full))
