@@ -268,7 +268,8 @@ std::string cause_sentence(const Timeline& timeline, const Diagnosis& diagnosis)
     Ladder const ladder = build_ladder(timeline, diagnosis.messages.front());
     const Rung* const promise = ladder.promise();
     std::string text;
-    if (ladder.copies.size() > 1) {
+    // A message that waits in a standstill may have legal copies.
+    if (ladder.copies.size() > 1 && !diagnosis.cause.starts_with("stuck.")) {
         const Rung* const first = ladder.copies[0].first(Step::appended);
         const Rung* const second = ladder.copies[1].first(Step::appended);
         if (first != nullptr && second != nullptr) {

@@ -207,6 +207,16 @@ TEST_CASE("diagnosis: a run that never settles fails at its deadline", "[ladder]
           "no broker sent success; the message got as far as \"received\" on n2 at event 12");
 }
 
+TEST_CASE("diagnosis: copies of a waiting message are not the cause of a standstill", "[ladder]") {
+    Timeline timeline = timeline_with({at(10, Step::sent, 0), at(12, Step::appended, 2, 5),
+                                       at(20, Step::sent, 0), at(22, Step::appended, 2, 6)});
+    timeline.moments = {Moment{.change = Change::phase, .event = 8, .text = "heal"}};
+    Failure const failure{.violated = "L4", .stuck_phase = "settle", .stuck_event = 90};
+
+    CHECK(cause_sentence(timeline, diagnose(timeline, failure, {})) ==
+          "no broker sent success; the message got as far as \"appended\" on n2 at event 22");
+}
+
 TEST_CASE("signature: the fault counts only if it touched the message's brokers in its time",
           "[signature]") {
     Timeline timeline = timeline_with({at(10, Step::sent, 0), at(12, Step::admitted, 1),
