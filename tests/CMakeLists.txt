@@ -11,6 +11,9 @@ function(brokersim_test name)
     target_link_libraries(${name} PRIVATE
         brokersim_flags ${ARG_LINK} Catch2::Catch2WithMain ${RAPIDCHECK_LIBRARY})
     brokersim_compile_fast(${name})  # the tested code keeps the flags of its build
+    if(CMAKE_CXX_FLAGS MATCHES "-O2")  # Catch2 names the lines; debuggers get the preset debug
+        target_compile_options(${name} PRIVATE -g0)
+    endif()
     if(name STREQUAL test_base)
         # Without Catch2, whose CHECK must be defined after that of the broker.
         target_precompile_headers(${name} PRIVATE ${BROKERSIM_HEADERS} <rapidcheck.h>)

@@ -105,6 +105,7 @@ function(add_witness name planted witness)
     if(NOT TARGET ${target})
         add_executable(${target} $<TARGET_OBJECTS:${object}> ${objects})
         target_link_libraries(${target} PRIVATE ${libraries})
+        target_link_options(${target} PRIVATE -Wl,--strip-debug)  # which halves the time
         if(kind STREQUAL "bug")
             add_dependencies(${target} ${baseline})
         endif()
