@@ -49,6 +49,7 @@ set(mutant_names
     fetch-offset-of-32-bits
     fetch-outlives-its-topic
     files-stay-open
+    final-commit-outlives-cut
     first-bad-frame-ends-log
     frame-header-unprotected
     frame-length-unbounded
