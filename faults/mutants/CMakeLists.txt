@@ -174,6 +174,9 @@ set(merge ${CMAKE_CURRENT_SOURCE_DIR}/merge.py)
 # brokersim_planted_unit(SOURCE RESULT): the object library with all bugs of the unit of SOURCE.
 function(brokersim_planted_unit source result)
     get_property(unit GLOBAL PROPERTY "unit of ${source}")
+    if(NOT unit)  # the source is gone, which fails only the build of its bugs
+        set(unit ${source})
+    endif()
     list(GET unit 0 first)
     file(RELATIVE_PATH target ${PROJECT_SOURCE_DIR} ${first})
     string(MAKE_C_IDENTIFIER planted_${target} target)
@@ -221,15 +224,14 @@ foreach(name IN LISTS mutant_names)
     brokersim_patched_source(${patch} source)
     brokersim_planted_unit(${source} unit)
 
-    # The unit leaves out a stale patch. This keeps such a bug from being linked. No fuzz: a patch
-    # that fits only approximately is stale.
+    # Prints why the unit has left the bug out, if it has, and keeps it from being linked.
     add_custom_command(OUTPUT ${name}.checked
-        COMMAND patch --fuzz=0 --force --silent --dry-run --input=${patch} ${source}
-        COMMAND touch ${name}.checked
-        DEPENDS ${patch} ${source}
+        COMMAND sh -c "! grep '^// ${name}.patch: ' ${unit}.cpp && touch ${name}.checked"
+        DEPENDS ${CMAKE_CURRENT_BINARY_DIR}/${unit}.cpp
         VERBATIM)
     add_library(name-${name} OBJECT EXCLUDE_FROM_ALL
         ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp ${name}.checked)
+    add_dependencies(name-${name} ${unit})
     set_target_properties(name-${name} PROPERTIES UNITY_BUILD OFF)
     target_compile_definitions(name-${name} PRIVATE BROKERSIM_MUTANT="${name}")
     target_link_libraries(name-${name} PRIVATE brokersim_flags)

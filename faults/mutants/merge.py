@@ -6,7 +6,7 @@ the executable is linked with selects the branch (mutation testing calls this a 
 A patch may therefore change the bodies of functions only.
 
 usage: merge.py ROOT OUT (SOURCE|PATCH)...
-A patch that does not apply is left out, so that the others can be built.
+A patch that cannot be merged is left out, so that the others can be built; a comment says why.
 """
 
 import dataclasses
@@ -16,6 +16,10 @@ import subprocess
 import sys
 
 FUNCTION_END = re.compile(r"( *)\}")
+
+
+class Unfit(Exception):
+    """Why a patch cannot be merged."""
 
 
 @dataclasses.dataclass
@@ -32,14 +36,14 @@ def pieces(text: str) -> list[Piece]:
     """Splits formatted C++: the pieces at odd places are the bodies of its functions.
 
     Only a function ends with a brace that stands alone in its line, outside of functions. Its head
-    is the nearest line above that is indented no further.
+    is the nearest line above that is indented no further and is not for the preprocessor.
     """
     lines = text.splitlines()
     cuts = [len(lines)]
     at = len(lines) - 1
     while at > 0:
         if end := FUNCTION_END.fullmatch(lines[at]):
-            head = re.compile(rf"{end.group(1)}\S")
+            head = re.compile(rf"{end.group(1)}[^\s#]")
             last = at
             at = next(i for i in reversed(range(last)) if head.match(lines[i]))
             cuts += [last, 1 + next(i for i in range(at, last) if lines[i].endswith(" {"))]
@@ -52,11 +56,20 @@ def source_of(root: pathlib.Path, patch: pathlib.Path) -> pathlib.Path:
     return root / patch.read_text().partition("\n--- a/")[2].split(maxsplit=1)[0]
 
 
-def patched_text(source: pathlib.Path, patch: pathlib.Path) -> str | None:
+def patched_pieces(source: pathlib.Path, original: list[Piece], patch: pathlib.Path) -> list[Piece]:
+    """No fuzz: a patch that fits only approximately is stale."""
+    if "\n# tier: impossible\n" in patch.read_text():
+        raise Unfit("a bug of the tier impossible is not built")
     done = subprocess.run(["patch", "--fuzz=0", "--force", "--silent", "--reject-file=-",
                            "--output=-", f"--input={patch}", source],
                           capture_output=True, text=True, check=False)
-    return done.stdout if done.returncode == 0 else None
+    if done.returncode != 0:
+        raise Unfit("its patch no longer applies; faults/mutants/refresh.py adapts it where only "
+                    "the lines around the bug have changed")
+    patched = pieces(done.stdout)
+    if patched[::2] != original[::2]:
+        raise Unfit("its patch changes more than the bodies of functions")
+    return patched
 
 
 def merged(source: pathlib.Path, patches: list[pathlib.Path]) -> str:
@@ -64,13 +77,12 @@ def merged(source: pathlib.Path, patches: list[pathlib.Path]) -> str:
     text = ""
     bugs = {}
     for patch in patches:
-        if (changed := patched_text(source, patch)) is None:
-            continue
         flag = "has_bug_" + patch.stem.replace("-", "_")
-        bugs[flag] = pieces(changed)
-        if bugs[flag][::2] != original[::2]:
-            sys.exit(f"{patch.name}: error: it changes more than the bodies of functions")
-        text += f'static bool const {flag} = is_planted("{patch.stem}");\n'
+        try:
+            bugs[flag] = patched_pieces(source, original, patch)
+            text += f'static bool const {flag} = is_planted("{patch.stem}");\n'
+        except Unfit as reason:
+            text += f"// {patch.name}: error: {reason}\n"
     for place, piece in enumerate(original):
         branches = "".join(f"if ({flag}) {{\n{patched[place].text(source)}}} else "
                            for flag, patched in bugs.items() if patched[place] != piece)

@@ -50,14 +50,10 @@ private:
 };
 
 std::string cause_in(const std::string& output) {
-    if (output.find("hunk") != std::string::npos) {  // the words of patch
-        return "its patch no longer applies; faults/mutants/refresh.py adapts it where only the "
-               "lines around the bug have changed";
-    }
     std::istringstream lines{output};
     for (std::string line; std::getline(lines, line);) {
-        if (line.find("error") != std::string::npos) {
-            return line;
+        if (line.find("error: ") != std::string::npos) {
+            return line.starts_with("// ") ? line.substr(3) : line;  // a comment of merge.py
         }
     }
     return "ninja failed";

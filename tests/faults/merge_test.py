@@ -36,6 +36,7 @@ struct Counter {
 int result(int first,
            int second) {
     Counter counter{first, second};
+#pragma GCC diagnostic ignored "-Wall"
     return base + counter.next() + __LINE__ * 1000;
 }
 """
@@ -80,19 +81,17 @@ class Merge(unittest.TestCase):
 
     def test_the_name_selects_one_bug_and_lines_keep_their_numbers(self):
         self.assertEqual(self.results(), {
-            "": 25103, "in-constructor": 25113, "in-method": 25099, "same-method": 25100,
-            "one-more-line": 26107})
+            "": 26103, "in-constructor": 26113, "in-method": 26099, "same-method": 26100,
+            "one-more-line": 27107})
 
-    def test_a_change_outside_of_bodies_is_refused(self):
+    def test_unfit_patches_are_named_and_do_not_stop_the_others(self):
         self.add_patch("outside", "base = 100", "base = 200")
-        done = self.merge()
-        self.assertEqual(done.returncode, 1)
-        self.assertIn("outside.patch: error: it changes more than the bodies", done.stderr)
-
-    def test_a_stale_patch_does_not_stop_the_others(self):
         self.source.write_text(SOURCE.replace("count += 0;", "count -= 0;"))
         results = self.results()
-        self.assertEqual((results["in-constructor"], results["in-method"]), (25103, 25099))
+        self.assertEqual((results["in-constructor"], results["in-method"]), (26103, 26099))
+        unit = (self.folder / "unit.cpp").read_text()
+        self.assertIn("\n// outside.patch: error: its patch changes more than the bodies", unit)
+        self.assertIn("\n// in-constructor.patch: error: its patch no longer applies", unit)
 
 
 unittest.main()
