@@ -147,7 +147,9 @@ ShrinkResult shrink_or_exit(const Subject& subject, const RunResult& original, S
         tell(result);
         // A write waits for the disk, which takes longer than most attempts.
         if (is_stored && Clock::now() >= next_write) {
-            (void)write_file(out, text_for(result, out));  // the last write reports an error
+            ShrinkResult patient = result;  // attempts may have less time to settle
+            patient.scenario.run.settle = subject.scenario.run.settle;
+            (void)write_file(out, text_for(patient, out));  // the last write reports an error
             next_write = Clock::now() + std::chrono::milliseconds{250};
         }
     };
@@ -256,6 +258,10 @@ ExitCode shrink_command(const ShrinkCommand& command, const std::vector<std::str
             result.after.virtual_ns, result.tries, ms, result.finished));
     }
     say(faults_text(result));
+    if (result.scenario.run.settle != subject->scenario.run.settle) {
+        say("  it fails in this way only with a short run.settle: remove that once the bug is "
+            "fixed\n");
+    }
     say(fmt::format("{}: {} tries in {}.{} s\n  from {}\n  to   {}\n{}",
                     result.finished ? "shrunk" : "stopped early, the best result so far is kept",
                     result.tries, ms / 1000, ms % 1000 / 100,
