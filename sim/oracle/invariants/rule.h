@@ -224,8 +224,8 @@
 //     With broker.preferred_leader_after, a leader begins to hand over to the preferred replica
 //     within a bound, once that one could lead.
 // L11 sim/oracle/shutdown_watch.h, sim/world/shutdown_rule.h
-//     A graceful stop ends within its grace period. It waits for a successor no longer than
-//     raft.transfer_timeout, and for its disk only while that has work.
+//     A graceful stop ends within its grace period. The broker waits for a successor no longer than
+//     raft.transfer_timeout, and for its disk only while operations are in flight or being retried.
 #pragma once
 
 #include <array>
