@@ -67,8 +67,8 @@ struct DiskOfBroker {
 
 struct RunConfig {
     std::uint64_t seed = 0;
-    /// Part of every message. It depends on the seed only: the size of a compressed batch depends
-    /// on it, and a scenario that says the same in other words must give the same run.
+    /// Names the messages and disks. These names change compressed sizes and the order of members,
+    /// so only the seed decides them: an equivalent scenario must give the same run.
     std::uint64_t run_id = 0;
     std::uint32_t brokers = 3;
     std::vector<broker::TopicConfig> topics;

@@ -12,7 +12,7 @@
 namespace brokersim {
 
 TEST_CASE("scripted plan: its file is valid, and gives the same run", "[shrink]") {
-    // Their seeds compress batches and replace disks, which the ids of the run have an effect on.
+    // These swarms compress batches and replace disks, so another run id would change their runs.
     for (const char* const name : {"quick-swarm", "nightly-swarm"}) {
         FoundScenarios const found = find_scenario(name, {BROKERSIM_LIBRARY_DIR});
         REQUIRE(found.paths.size() == 1);
