@@ -5,7 +5,8 @@ Each function that a patch changes gets the patched body as a branch before its 
 the executable is linked with selects the branch (mutation testing calls this a schema).
 A patch may therefore change the bodies of functions only.
 
-usage: merge.py ROOT OUT (SOURCE|PATCH)...
+usage: merge.py [--defects] ROOT OUT (SOURCE|PATCH)...
+--defects: of the checkers; the variable BROKERSIM_DEFECT selects them, so that they can meet a bug.
 A patch that cannot be merged is left out, so that the others can be built; a comment says why.
 """
 
@@ -16,6 +17,19 @@ import subprocess
 import sys
 
 FUNCTION_END = re.compile(r"( *)\}")
+LINKED_NAME = """#include "sim/harness/planted_name.h"
+#include <string_view>
+static bool is_planted(std::string_view name) {
+    return name == brokersim::planted_name();
+}
+"""
+NAME_IN_ENVIRONMENT = """#include <cstdlib>
+#include <string_view>
+static bool is_planted(std::string_view name) {
+    const char* const chosen = std::getenv("BROKERSIM_DEFECT");
+    return chosen != nullptr && name == chosen;
+}
+"""
 
 
 class Unfit(Exception):
@@ -90,12 +104,10 @@ def merged(source: pathlib.Path, patches: list[pathlib.Path]) -> str:
     return text
 
 
-def write(root: pathlib.Path, out: pathlib.Path, paths: list[pathlib.Path]) -> None:
+def write(root: pathlib.Path, out: pathlib.Path, paths: list[pathlib.Path], selector: str) -> None:
     """Leaves an equal file untouched: a change to the header of a patch compiles nothing."""
     patches = [path for path in paths if path.suffix == ".patch"]
-    text = ('#include "sim/harness/planted_name.h"\n#include <string_view>\n'
-            "static bool is_planted(std::string_view name) {\n"
-            "    return name == brokersim::planted_name();\n}\n")
+    text = selector
     text += "".join(merged(path, [patch for patch in patches if source_of(root, patch) == path])
                     for path in paths if path not in patches)
     if not out.exists() or out.read_text() != text:
@@ -103,5 +115,6 @@ def write(root: pathlib.Path, out: pathlib.Path, paths: list[pathlib.Path]) -> N
 
 
 if __name__ == "__main__":
-    root_folder, out_file, *inputs = map(pathlib.Path, sys.argv[1:])
-    write(root_folder, out_file, inputs)
+    of_checkers = sys.argv[1] == "--defects"
+    root_folder, out_file, *inputs = map(pathlib.Path, sys.argv[2 if of_checkers else 1:])
+    write(root_folder, out_file, inputs, NAME_IN_ENVIRONMENT if of_checkers else LINKED_NAME)

@@ -1,9 +1,10 @@
 # Tests of the checkers: each patch of faults/mutants/checker plants one defect in the judge or the
 # simulator, and each witness that it names must then fail (checkers.py).
 #
-# Only the patched file is compiled: its object defines every symbol of the original, so the linker
-# never pulls the original from its archive. All other objects are those of the tests, of brokersim,
-# or of the planted broker bug that a witness names.
+# All defects are compiled together (faults/mutants/merge.py), and a variable of the environment
+# selects one. Their object defines every symbol of the patched sources, so the linker never takes
+# those from their archives. All other objects are those of the tests, of brokersim, or of the
+# planted bug of the broker that a witness names.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 set(checker_names
     checks-stripped
@@ -39,76 +40,46 @@ foreach(type plain optimised)
     add_test(NAME "checkers: a CHECK trips in the ${type} build" COMMAND check_canary_${type})
 endforeach()
 
-# Generates the patched source. #line keeps the original's path in CHECK texts and debuggers. No
-# fuzz: a patch that fits only approximately is stale. If only the header of a patch changes,
-# nothing is compiled again. Below the defect's own folder, the path is that of the original, so
-# that the folder can precede the sources in the include path.
-function(plant_defect name patch result)
-    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${patch})
+# A defect in a header cannot be merged. Its patched copy lies below a folder that precedes the
+# sources in the include path.
+function(add_canary name patch type)
     brokersim_patched_source(${patch} source)
     file(RELATIVE_PATH original ${PROJECT_SOURCE_DIR} ${source})
-    set(planted ${CMAKE_CURRENT_BINARY_DIR}/${name}/${original})
+    set(planted ${CMAKE_CURRENT_BINARY_DIR}/${name}-${type}.headers/${original})
     get_filename_component(folder ${planted} DIRECTORY)
     add_custom_command(OUTPUT ${planted}
         COMMAND ${CMAKE_COMMAND} -E make_directory ${folder}
         COMMAND patch --fuzz=0 --silent --no-backup-if-mismatch --reject-file=-
-                --output=${planted}.new --input=${patch} ${source}
-        COMMAND sed -i "1i #line 1 \"${source}\"" ${planted}.new
-        COMMAND ${CMAKE_COMMAND} -E copy_if_different ${planted}.new ${planted}
+                --output=${planted} --input=${patch} ${source}
         DEPENDS ${patch} ${source}
-        COMMENT "Planting ${name}"
         VERBATIM)
-    # Removed code often leaves something unused.
-    set_source_files_properties(${planted} PROPERTIES COMPILE_OPTIONS -w)
-    set(${result} ${planted} PARENT_SCOPE)
+    add_executable(${name}-${type} check_canary.cpp ${planted})
+    target_include_directories(${name}-${type} BEFORE
+        PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/${name}-${type}.headers)
+    target_compile_options(${name}-${type} PRIVATE ${canary_${type}})
+    target_link_libraries(${name}-${type} PRIVATE broker::base)
 endfunction()
 
-# The executable for one witness of a defect: `test PROGRAM NAME`, `canary TYPE`, `bug ID`,
-# `void SCENARIO` or `red SCENARIO`.
-function(add_witness name planted witness)
-    string(REGEX MATCH "^([a-z]+) ([A-Za-z0-9_]+)" ignored "${witness}")
-    set(kind ${CMAKE_MATCH_1})
-    set(subject ${CMAKE_MATCH_2})
-    set(object checker-${name})
-    if(kind STREQUAL "canary")
-        set(target ${name}-${subject})
-        if(NOT TARGET ${target})
-            # The defect is in a header, which must be found before the one of the sources.
-            add_executable(${target} check_canary.cpp ${planted})
-            target_include_directories(${target} BEFORE PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/${name})
-            target_compile_options(${target} PRIVATE ${canary_${subject}})
-            target_link_libraries(${target} PRIVATE broker::base)
-        endif()
-        return()
-    endif()
-    if(NOT TARGET ${object})
-        add_library(${object} OBJECT ${planted})
-        brokersim_compile_fast(${object})
-        target_precompile_headers(${object} REUSE_FROM brokersim_oracle)
-        target_link_libraries(${object} PRIVATE brokersim::sim)
-    endif()
+# The executable for one witness: `test PROGRAM NAME`, `bug ID`, `void SCENARIO` or `red SCENARIO`.
+function(add_witness kind subject)
     if(kind STREQUAL "test")
-        set(target ${subject}-${name})
+        set(target defects-${subject})
         set(objects $<TARGET_OBJECTS:${subject}>)
         set(libraries $<TARGET_PROPERTY:${subject},LINK_LIBRARIES>)
     elseif(kind STREQUAL "bug")
         get_property(bug GLOBAL PROPERTY brokersim_mutant_${subject})
-        set(target brokersim-${name}-${subject})
+        set(target defects-${subject})
         get_property(objects GLOBAL PROPERTY "objects of ${bug}")
         set(libraries brokersim_main)
-        set(baseline brokersim-${bug})  # checkers.py runs it too
     else()
-        set(target brokersim-${name})
+        set(target defects-brokersim)
         set(objects $<TARGET_OBJECTS:brokersim>)
         set(libraries brokersim_main)
     endif()
     if(NOT TARGET ${target})
-        add_executable(${target} $<TARGET_OBJECTS:${object}> ${objects})
-        target_link_libraries(${target} PRIVATE ${libraries})
+        add_executable(${target} $<TARGET_OBJECTS:defects> ${objects})
+        target_link_libraries(${target} PRIVATE ${libraries} brokersim::sim)
         target_link_options(${target} PRIVATE -Wl,--strip-debug)  # which halves the time
-        if(kind STREQUAL "bug")
-            add_dependencies(${target} ${baseline})
-        endif()
     endif()
 endfunction()
 
@@ -116,13 +87,22 @@ if(NOT BROKERSIM_PLANTS)
     return()
 endif()
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR})
+set(inputs "")
 foreach(name IN LISTS checker_names)
     set(patch ${PROJECT_SOURCE_DIR}/faults/mutants/checker/${name}.patch)
-    plant_defect(${name} ${patch} planted)
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${patch})
+    brokersim_patched_source(${patch} source)
+    if(source MATCHES "\\.cpp$")
+        list(APPEND inputs ${patch} ${source})
+    endif()
     file(STRINGS ${patch} witnesses REGEX "^# witness: ")
     foreach(witness IN LISTS witnesses)
-        string(REPLACE "# witness: " "" witness "${witness}")
-        add_witness(${name} ${planted} "${witness}")
+        string(REGEX MATCH "^# witness: ([a-z]+) ([A-Za-z0-9_]+)" ignored "${witness}")
+        if(CMAKE_MATCH_1 STREQUAL "canary")
+            add_canary(${name} ${patch} ${CMAKE_MATCH_2})
+        else()
+            add_witness(${CMAKE_MATCH_1} ${CMAKE_MATCH_2})
+        endif()
     endforeach()
     file(STRINGS ${patch} id REGEX "^# id: " LIMIT_COUNT 1)
     string(REPLACE "# id: " "" id "${id}")
@@ -130,3 +110,16 @@ foreach(name IN LISTS checker_names)
         COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/checkers.py ${patch}
                 ${CMAKE_CURRENT_BINARY_DIR} ${PROJECT_SOURCE_DIR})
 endforeach()
+
+list(REMOVE_DUPLICATES inputs)
+set(merge ${PROJECT_SOURCE_DIR}/faults/mutants/merge.py)
+add_custom_command(OUTPUT defects.cpp
+    COMMAND Python3::Interpreter ${merge} --defects ${PROJECT_SOURCE_DIR} defects.cpp ${inputs}
+    DEPENDS ${merge} ${inputs}
+    VERBATIM)
+add_library(defects OBJECT defects.cpp)
+set_target_properties(defects PROPERTIES UNITY_BUILD OFF)
+brokersim_compile_fast(defects)
+target_compile_options(defects PRIVATE -w)  # removed code often leaves something unused
+target_precompile_headers(defects REUSE_FROM brokersim_oracle)
+target_link_libraries(defects PRIVATE brokersim::sim)

@@ -14,6 +14,7 @@ Exit 1: the defect survives.
 """
 
 import json
+import os
 import re
 import subprocess
 import sys
@@ -26,9 +27,9 @@ SEEDS = 5  # of a scenario
 SEEDS_OF_BUG = 12
 
 
-def run(*command, cwd=ROOT):
-    return subprocess.run([str(word) for word in command], cwd=cwd, capture_output=True, text=True,
-                          timeout=300, check=False)
+def run(*command, defect=NAME):
+    return subprocess.run([str(word) for word in command], cwd=ROOT, capture_output=True, text=True,
+                          env={**os.environ, "BROKERSIM_DEFECT": defect}, timeout=300, check=False)
 
 
 def lines_of(result):
@@ -42,14 +43,15 @@ def seeds_of(result):
 def test(program, name):
     # Commas separate tests, brackets name tags.
     pattern = re.sub(r"([,\[\]\\])", r"\\\1", name)
-    result = run(FOLDER / f"{program}-{NAME}", pattern)
+    result = run(FOLDER / f"defects-{program}", pattern)
     ended = re.search(r"test cases: +1 \|( +0 passed \|)? +1 failed", result.stdout)
     return bool(ended), (result.stdout + result.stderr)[-2000:]
 
 
-def first_detectors(executable, scenario):
+def first_detectors(identity, scenario, defect):
     """What saw the bug first in each seed, or None; no list if a seed is missing."""
-    seeds = seeds_of(run(executable, "run", scenario, "--seeds", SEEDS_OF_BUG, "--json"))
+    seeds = seeds_of(run(FOLDER / f"defects-{identity}", "run", scenario, "--seeds", SEEDS_OF_BUG,
+                         "--json", defect=defect))
     if len(seeds) < SEEDS_OF_BUG:  # more, where a bug still unseen runs on to the count of its file
         return None
     return [seed["violated"][0] if seed["verdict"] == "fail" else None
@@ -58,24 +60,23 @@ def first_detectors(executable, scenario):
 
 def bug(identity):
     board = json.loads((ROOT / "faults/mutants/scoreboard.json").read_text())["mutants"]
-    name, row = next(item for item in board.items() if item[1]["id"] == identity)
-    sound = first_detectors(FOLDER.parents[1] / "sim/mutants" / f"brokersim-{name}",
-                            row["scenario"])
-    blind = first_detectors(FOLDER / f"brokersim-{NAME}-{identity}", row["scenario"])
+    row = next(row for row in board.values() if row["id"] == identity)
+    sound = first_detectors(identity, row["scenario"], defect="")
+    blind = first_detectors(identity, row["scenario"], defect=NAME)
     told = f"without the defect {sound}, with {blind}"
     # The runs are the same, so only the defect can make a difference.
     return bool(sound and any(sound) and blind is not None and sound != blind), told
 
 
 def void(scenario):
-    result = run(FOLDER / f"brokersim-{NAME}", "run", LIBRARY / scenario, "--seeds", SEEDS,
+    result = run(FOLDER / "defects-brokersim", "run", LIBRARY / scenario, "--seeds", SEEDS,
                  "--json")
     verdicts = [seed["verdict"] for seed in seeds_of(result)]
     return verdicts == ["void"] * SEEDS, f"verdicts {verdicts}\n{result.stderr[-1500:]}"
 
 
 def red(scenario):
-    result = run(FOLDER / f"brokersim-{NAME}", "run", LIBRARY / scenario)
+    result = run(FOLDER / "defects-brokersim", "run", LIBRARY / scenario)
     return result.returncode in (1, 6), f"exit {result.returncode}\n{result.stderr[-1500:]}"
 
 
@@ -87,7 +88,14 @@ def canary(build_type):
 WITNESSES = {"test": test, "bug": bug, "void": void, "red": red, "canary": canary}
 
 
+def left_out():
+    """Why the patch could not be merged, if so."""
+    return re.findall(rf"^// {PATCH.name}: .*", (FOLDER / "defects.cpp").read_text(), re.MULTILINE)
+
+
 def main():
+    for reason in left_out():
+        sys.exit(reason)
     witnesses = [line[len("# witness: "):] for line in PATCH.read_text().split("\n")
                  if line.startswith("# witness: ")]
     survived = not witnesses
