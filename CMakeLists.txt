@@ -98,6 +98,10 @@ elseif(NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     # A precompiled header of pcg names __DATE__, in a seed that nothing here uses.
     target_compile_options(brokersim_flags INTERFACE
         $<BUILD_INTERFACE:-Wno-deprecated-declarations> $<BUILD_INTERFACE:-Wno-pch-date-time>)
+    if(CMAKE_CXX_FLAGS MATCHES "-fsanitize=")
+        target_compile_options(brokersim_flags INTERFACE
+            "$<BUILD_INTERFACE:-fsanitize-ignorelist=${PROJECT_SOURCE_DIR}/tests/sanitizers.txt>")
+    endif()
 endif()
 # gold links more than a hundred executables, most of them with planted bugs, in half the time.
 # With link-time optimisation it misses symbols of libgcc, and it warns about those of sanitizers.
