@@ -8,6 +8,7 @@
 
 #include <atomic>
 #include <csignal>
+#include <cstring>
 #include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -141,7 +142,7 @@ private:
             }
             Bytes content{row.content.begin(), row.content.end()};
             content.resize(row.size);
-            if (content != at->second) {
+            if (!content.empty() && std::memcmp(content.data(), at->second.data(), row.size) != 0) {
                 return false;
             }
         }
