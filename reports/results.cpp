@@ -156,20 +156,27 @@ std::string to_json(const Manifest& manifest) {
                              {"sometimes", one.sometimes},
                              {"sometimes_after", one.sometimes_after}});
     }
-    Json const object = {{"v", 1},
-                         {"campaign_seed", seed_text(manifest.campaign_seed)},
-                         {"seeds", manifest.seeds},
-                         {"shard", manifest.shard},
-                         {"shards", manifest.shards},
-                         {"source", manifest.source},
-                         {"commit", manifest.commit},
-                         {"dirty", manifest.dirty},
-                         {"build", manifest.build},
-                         {"canaries", manifest.canaries},
-                         {"budget_ns", manifest.budget_ns},
-                         {"note", manifest.note},
-                         {"not_built", manifest.not_built},
-                         {"scenarios", scenarios}};
+    Json object = {{"v", 1},
+                   {"campaign_seed", seed_text(manifest.campaign_seed)},
+                   {"seeds", manifest.seeds},
+                   {"shard", manifest.shard},
+                   {"shards", manifest.shards},
+                   {"source", manifest.source},
+                   {"commit", manifest.commit},
+                   {"dirty", manifest.dirty},
+                   {"build", manifest.build},
+                   {"canaries", manifest.canaries},
+                   {"budget_ns", manifest.budget_ns},
+                   {"note", manifest.note},
+                   {"not_built", manifest.not_built},
+                   {"known", manifest.known},
+                   {"scenarios", scenarios}};
+    if (manifest.timeout_ns) {
+        object["timeout_ns"] = *manifest.timeout_ns;
+    }
+    if (manifest.memory_mib) {
+        object["memory_mib"] = *manifest.memory_mib;
+    }
     return object.dump(1, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 
@@ -193,6 +200,13 @@ tl::expected<Manifest, std::string> parse_manifest(std::string_view json) {
         manifest.budget_ns = object.value("budget_ns", std::int64_t{0});
         manifest.note = object.value("note", std::string{});
         manifest.not_built = object.value("not_built", std::uint64_t{0});
+        manifest.known = object.value("known", std::string{});
+        if (object.contains("timeout_ns")) {
+            manifest.timeout_ns = object.at("timeout_ns").get<std::int64_t>();
+        }
+        if (object.contains("memory_mib")) {
+            manifest.memory_mib = object.at("memory_mib").get<std::uint64_t>();
+        }
         for (const Json& one : object.at("scenarios")) {
             manifest.scenarios.push_back(CampaignScenario{
                 one.at("name").get<std::string>(), one.at("path").get<std::string>(),

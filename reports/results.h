@@ -58,6 +58,10 @@ struct Manifest {
     std::string note;             // why it is not divided, if a job scheduler numbers it
     std::uint64_t not_built = 0;  // scenarios left out, because their planted bugs are not built
     std::vector<CampaignScenario> scenarios;
+    // Options on which the verdict depends, if they were given; --resume repeats them.
+    std::string known;
+    std::optional<std::int64_t> timeout_ns;
+    std::optional<std::uint64_t> memory_mib;
 };
 /// Hashes of the scenarios that must not pass.
 std::set<std::string> canary_hashes(const Manifest& manifest);

@@ -80,8 +80,8 @@ DriverOptions driver_options(const CampaignCommand& command, const PreparedCampa
     DriverOptions options;
     options.jobs = command.jobs > 0 ? command.jobs : core_count();
     options.budget_ns = campaign.budget_ns;
-    options.seed_timeout_ns = command.timeout_ns;
-    options.memory_mib = command.memory_mib;
+    options.seed_timeout_ns = campaign.manifest.timeout_ns.value_or(options.seed_timeout_ns);
+    options.memory_mib = campaign.manifest.memory_mib.value_or(options.memory_mib);
     options.failures_max = command.failures_max;
     continue_after(campaign.before, campaign.manifest, campaign.spent_ns, options);
     options.stop = [&stop] { return stop.asked(); };
@@ -91,6 +91,7 @@ DriverOptions driver_options(const CampaignCommand& command, const PreparedCampa
 PublishOptions publish_options(const CampaignCommand& command, const PreparedCampaign& campaign) {
     PublishOptions options;
     options.known = campaign.known;
+    options.known_path = campaign.manifest.known;
     options.kept_in = campaign.folder;
     options.whole = campaign.manifest.shards == 1;
     options.ci = command.ci;
@@ -198,16 +199,17 @@ ExitCode campaign_command(const CampaignCommand& command) {
         options.bundles_ns = a_moment;
     } else {
         options.shrink_ns = shrinking_time(driver.state().elapsed_ns);
+        options.stop = &stop;
     }
     ExitCode code = worse(publish(folder, merge, manifest, options), regressed);
-    if (end == DriverEnd::stopped) {
+    if (stop.asked()) {
         say(fmt::format("stopped; to go on:\n    {}\n",
                         resume_command(folder, manifest.shard, manifest.shards)));
         code = worse(code, stop.exit_code());
     } else if (end == DriverEnd::no_process) {
         code = worse(code, ExitCode::environment);
     }
-    progress.last(driver.state(), "over", reason_of(end));
+    progress.last(driver.state(), "over", reason_of(stop.asked() ? DriverEnd::stopped : end));
     return code;
 }
 
@@ -232,6 +234,10 @@ ExitCode merge_command(const MergeCommand& command) {
                             folder));
             return ExitCode::usage;
         }
+        if (manifest && manifest->seeds != read->seeds) {
+            say(fmt::format("brokersim: {} holds a campaign with another --seeds\n", folder));
+            return ExitCode::usage;
+        }
         manifest = manifest ? manifest : *read;
         if (!add_results(folder, merge)) {
             return ExitCode::environment;
@@ -244,6 +250,7 @@ ExitCode merge_command(const MergeCommand& command) {
     options.known = *known;
     options.ci = command.ci;
     options.kept_in = command.folders.front();
+    options.parts = command.folders;
     return publish(out, merge, *manifest, options);
 }
 

@@ -22,8 +22,8 @@ struct CampaignCommand {
     bool resume = false;
     Shard shard;
     std::uint64_t failures_max = 0;  // failing seeds that end it; 0: any number
-    std::int64_t timeout_ns = 60'000'000'000;
-    std::uint64_t memory_mib = 2048;
+    std::optional<std::int64_t> timeout_ns;
+    std::optional<std::uint64_t> memory_mib;
     bool canaries = true;
     bool all_canaries = false;  // builds all planted bugs that the scenarios ask for
     std::string known;

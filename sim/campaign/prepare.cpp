@@ -46,6 +46,22 @@ ExitCode check_resumed(const std::string& folder, const reports::Manifest& manif
     return ExitCode::ok;
 }
 
+/// Options that are given replace those that the campaign began with.
+void take_options(const CampaignCommand& command, reports::Manifest& manifest) {
+    manifest.known = command.known.empty() ? manifest.known : command.known;
+    manifest.timeout_ns = command.timeout_ns ? command.timeout_ns : manifest.timeout_ns;
+    manifest.memory_mib = command.memory_mib ? command.memory_mib : manifest.memory_mib;
+}
+
+ExitCode take_known(const std::string& path, PreparedCampaign& campaign) {
+    auto known = read_known(path);
+    if (!known) {
+        return known.error();
+    }
+    campaign.known = std::move(*known);
+    return ExitCode::ok;
+}
+
 /// Which part --resume continues: the one that is named, or the only one that has begun.
 ExitCode choose_part(const CampaignCommand& command, PreparedCampaign& campaign) {
     reports::Manifest& manifest = campaign.manifest;
@@ -97,6 +113,15 @@ ExitCode prepare_resumed(const CampaignCommand& command, PreparedCampaign& campa
         return read.error();
     }
     campaign.manifest = std::move(*read);
+    if (command.seed.value_or(campaign.manifest.campaign_seed) != campaign.manifest.campaign_seed ||
+        command.seeds.value_or(campaign.manifest.seeds) != campaign.manifest.seeds) {
+        say("brokersim: --seed and --seeds are ignored: a campaign goes on with its own\n");
+    }
+    take_options(command, campaign.manifest);
+    if (ExitCode const taken = take_known(campaign.manifest.known, campaign);
+        taken != ExitCode::ok) {
+        return taken;
+    }
     if (ExitCode const chosen = choose_part(command, campaign); chosen != ExitCode::ok) {
         return chosen;
     }
@@ -151,6 +176,9 @@ ExitCode join(const CampaignCommand& command, PreparedCampaign& campaign) {
         return ExitCode::usage;
     }
     theirs->shard = campaign.manifest.shard;
+    theirs->known = command.known;
+    theirs->timeout_ns = command.timeout_ns;
+    theirs->memory_mib = command.memory_mib;
     campaign.manifest = std::move(*theirs);
     std::vector<std::string> mutants;
     for (const reports::CampaignScenario& one : campaign.manifest.scenarios) {
@@ -199,6 +227,7 @@ ExitCode prepare_new(const CampaignCommand& command, PreparedCampaign& campaign)
     campaign.manifest.shard = command.shard.index;
     campaign.manifest.shards = command.shard.count;
     campaign.manifest.note = command.shard.note;
+    take_options(command, campaign.manifest);
     campaign.manifest.budget_ns = command.budget_ns.value_or(0);
     campaign.budget_ns = campaign.manifest.budget_ns;
     campaign.folder =
@@ -213,18 +242,18 @@ ExitCode prepare_new(const CampaignCommand& command, PreparedCampaign& campaign)
 }  // namespace
 
 ExitCode prepare_campaign(const CampaignCommand& command, PreparedCampaign& campaign) {
-    auto known = read_known(command.known);
-    if (!known) {
-        return known.error();
+    if (command.resume) {
+        return prepare_resumed(command, campaign);
     }
-    campaign.known = std::move(*known);
+    if (ExitCode const taken = take_known(command.known, campaign); taken != ExitCode::ok) {
+        return taken;
+    }
     RegressCommand const pins;
-    campaign.plays_pins =
-        !command.resume && command.shard.index == 0 && !find_pins(pins.folder).empty();
+    campaign.plays_pins = command.shard.index == 0 && !find_pins(pins.folder).empty();
     if (campaign.plays_pins && !are_pins_readable(pins.folder)) {
         return ExitCode::scenario;
     }
-    return command.resume ? prepare_resumed(command, campaign) : prepare_new(command, campaign);
+    return prepare_new(command, campaign);
 }
 
 ExitCode begin_folder(const CampaignCommand& command, PreparedCampaign& campaign) {

@@ -68,7 +68,10 @@ std::string Progress::line(const DriverState& state) const {
 void Progress::tell(const DriverState& state, std::string_view phase) {
     bool const asked = state_asked != 0;
     state_asked = 0;
-    if (asked || state.elapsed_ns - status_at_ns_ >= 5 * second_ns || status_at_ns_ == 0) {
+    // A campaign that is killed must not leave a status that lacks a finding.
+    bool const has_news = state.last_new_ns > status_at_ns_;
+    if (asked || has_news || state.elapsed_ns - status_at_ns_ >= 5 * second_ns ||
+        status_at_ns_ == 0) {
         status_at_ns_ = std::max<std::int64_t>(state.elapsed_ns, 1);
         write_status(folder_, manifest_, state, phase);
     }

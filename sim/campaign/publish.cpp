@@ -31,6 +31,7 @@
 #include <cstdio>
 #include <ctime>
 #include <filesystem>
+#include <set>
 
 namespace brokersim {
 namespace {
@@ -84,6 +85,26 @@ void write_bare_bundle(const std::string& folder, const reports::Manifest& manif
     }
 }
 
+/// Lets the commands that reproduce a finding name the campaign's copy of a scenario that has been
+/// edited since.
+void name_kept_copies(const std::string& folder, reports::Summary& summary) {
+    std::set<std::string> failed;
+    for (const reports::SummaryFinding& finding : summary.findings) {
+        for (const reports::SeedResult& seed : finding.row.shortest) {
+            failed.insert(seed.scenario_hash);
+        }
+    }
+    for (reports::CampaignScenario& one : summary.manifest.scenarios) {
+        if (!failed.contains(one.hash) || !files::exists(split_child(one.path).path)) {
+            continue;
+        }
+        std::optional<Scenario> const now = parse_scenario(one.path).scenario;
+        if (!now || fmt::format("{:016x}", now->hash) != one.hash) {
+            one.path = kept_path(folder, one.path);
+        }
+    }
+}
+
 /// Whether this process sees to the bundle of a seed: the part that ran it does.
 bool is_own(const reports::SeedResult& seed, const reports::Manifest& manifest, bool whole) {
     return whole || seed.k / reports::seeds_per_chunk % manifest.shards == manifest.shard;
@@ -106,7 +127,7 @@ std::size_t write_bundles(const std::string& folder, const PublishOptions& optio
             if (files::exists(target / "repro.json") || !is_own(seed, manifest, options.whole)) {
                 continue;
             }
-            if (wall_clock_ns() - began > options.bundles_ns) {
+            if (wall_clock_ns() - began > options.bundles_ns || options.is_stopped()) {
                 ++missing;
                 continue;
             }
@@ -156,10 +177,17 @@ void shrink_findings(const std::string& folder, reports::Summary& summary,
         std::int64_t const left_s = (options.shrink_ns - (wall_clock_ns() - began)) / second_ns;
         bool const is_new = finding.state != reports::SummaryFinding::State::known;
         bool const own = is_own(seed, summary.manifest, options.whole);
-        if (!files::exists(shrunk) && is_new && own && !reports::is_unseen(seed) && left_s > 0) {
+        for (const std::string& part : options.parts) {
+            std::error_code ignored;  // most parts do not have it
+            files::copy_file(files::path{part} / bundle / "shrunk.json", shrunk,
+                             files::copy_options::skip_existing, ignored);
+        }
+        bool const has_time = left_s > 0 && !options.is_stopped();
+        if (!files::exists(shrunk) && is_new && own && !reports::is_unseen(seed) && has_time) {
             constexpr std::int64_t one_max_s = 60;
             run_captured({own_executable(), "shrink", (files::path{folder} / bundle).string(),
-                          "--json", "--budget", std::to_string(std::min(left_s, one_max_s))});
+                          "--json", "--budget", std::to_string(std::min(left_s, one_max_s))},
+                         Streams::both, options.stop);
         }
         finding.shrunk = files::exists(shrunk) ? bundle + "/shrunk.json" : "";
     }
@@ -208,6 +236,7 @@ reports::Summary summary_of(const reports::Merge& merge, const reports::Manifest
                                   ": its last line is missing: the campaign was killed or still "
                                   "runs, or the file is cut off");
     }
+    name_kept_copies(options.kept_in, summary);
     summary.not_simulated = what_is_missing(
         [&](FaultKind kind) { return summary.faults.contains(std::string{name_of(kind)}); });
     return summary;
@@ -278,8 +307,11 @@ ExitCode publish(const std::string& folder, const reports::Merge& merge,
     std::string const wrong = write_reports(base, pages, merge);
     say(reports::closing_text(summary, folder));
     if (missing > 0) {
-        say(fmt::format("{} bundles are not written yet; to write them:\n    {} merge {}\n",
-                        missing, program_call(), reports::shell_quoted(folder)));
+        say(fmt::format("{} bundles are not written yet; to write them:\n    {} merge {}{}\n",
+                        missing, program_call(), reports::shell_quoted(folder),
+                        options.known_path.empty()
+                            ? ""
+                            : " --known " + reports::shell_quoted(options.known_path)));
     }
     if (options.ci == "github") {
         print_text(reports::annotations(summary));

@@ -5,6 +5,7 @@
 #include "reports/results.h"
 #include "reports/summary.h"
 #include "sim/harness/exit_code.h"
+#include "sim/harness/stop_signal.h"
 
 #include <cstdint>
 #include <limits>
@@ -15,6 +16,8 @@ namespace brokersim {
 
 struct PublishOptions {
     std::vector<reports::KnownFinding> known;
+    std::string known_path;          // as given; empty: the usual one
+    std::vector<std::string> parts;  // merged folders, which may have shrunk their findings
     std::string kept_in;  // the campaign's folder, which has the scenarios as they were played
     bool bundles = true;  // write the bundles of the shortest seeds
     /// Time for them; without the rest, the closing text says how to get it.
@@ -24,6 +27,9 @@ struct PublishOptions {
     std::string ci;     // "github" prints annotations on stdout
     /// Total time for shrinking new findings; 0: do not shrink.
     std::int64_t shrink_ns = 0;
+    const StopSignal* stop = nullptr;  // ends the time for bundles and for shrinking
+
+    [[nodiscard]] bool is_stopped() const { return stop != nullptr && stop->asked(); }
 };
 
 /// Sums up the results and marks the known findings.

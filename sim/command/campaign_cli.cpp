@@ -82,8 +82,9 @@ struct CampaignWords {
         campaign_app.add_option("--shard-count", shard.count,
                                 "number of parts, with --shard-index");
         campaign_app.add_option("--max-failures", campaign.failures_max,
-                                "stop after this many failing seeds");
-        campaign_app.add_flag("--fail-fast", fail_fast, "stop after the first failing seed");
+                                "stop after the chunk that brings this many failing seeds");
+        campaign_app.add_flag("--fail-fast", fail_fast,
+                              "stop after the first chunk with a failing seed");
         campaign_app.add_option("--timeout", timeout, "time limit of one seed (default 60s)");
         campaign_app.add_option("--memory", campaign.memory_mib,
                                 "MiB of address space per worker (default 2048; 0: no limit)");

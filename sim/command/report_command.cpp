@@ -40,7 +40,8 @@ ExitCode report_campaign(const ReportCommand& command) {
         return manifest.error();
     }
     PublishOptions options;
-    auto known = read_known("");
+    options.kept_in = command.subject;
+    auto known = read_known(files::exists(manifest->known) ? manifest->known : "");
     if (!known) {
         return known.error();
     }

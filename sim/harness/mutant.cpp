@@ -7,8 +7,10 @@
 #include "sim/harness/planted_name.h"
 
 #include <cerrno>
+#include <csignal>
 #include <fcntl.h>
 #include <filesystem>
+#include <poll.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -81,7 +83,8 @@ int run_executable(const std::string& path, const std::vector<std::string>& argu
     return WEXITSTATUS(status);
 }
 
-Captured run_captured(const std::vector<std::string>& command, Streams streams) {
+Captured run_captured(const std::vector<std::string>& command, Streams streams,
+                      const StopSignal* stop) {
     constexpr int not_started = 127;
     constexpr int signalled = 128;
     int pipe_ends[2];
@@ -101,6 +104,15 @@ Captured run_captured(const std::vector<std::string>& command, Streams streams) 
     Captured captured{not_started, ""};
     char buffer[4096];
     while (child > 0) {
+        constexpr int look_every_ms = 100;
+        if (stop != nullptr && stop->asked()) {
+            kill(child, SIGTERM);
+            stop = nullptr;
+        }
+        if (pollfd output{pipe_ends[0], POLLIN, 0};
+            stop != nullptr && poll(&output, 1, look_every_ms) <= 0) {
+            continue;
+        }
         ssize_t const got = read(pipe_ends[0], buffer, sizeof buffer);
         if (got > 0) {
             captured.output.append(buffer, static_cast<std::size_t>(got));

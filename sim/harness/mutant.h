@@ -1,6 +1,8 @@
 // Selects the executable for a scenario: the clean one, or the one with its planted bug.
 #pragma once
 
+#include "sim/harness/stop_signal.h"
+
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -29,7 +31,8 @@ struct Captured {
     std::string output;  // stdout and stderr, or stdout alone
 };
 enum class Streams : std::uint8_t { both, output_only };
-/// Runs a command found by its path or in PATH, and keeps what it prints.
-Captured run_captured(const std::vector<std::string>& command, Streams streams = Streams::both);
+/// Runs a command found by its path or in PATH, and keeps what it prints. Passes `stop` on to it.
+Captured run_captured(const std::vector<std::string>& command, Streams streams = Streams::both,
+                      const StopSignal* stop = nullptr);
 
 }  // namespace brokersim

@@ -10,7 +10,7 @@ import subprocess
 import sys
 import time
 
-from support import (EXE, ROOT, SEEDS, SMALL, WORK, campaign, expect, main, merged, run,
+from support import (EXE, ROOT, SEEDS, SMALL, WORK, campaign, expect, main, merged, pasted, run,
                      stuck_scenario, summary, wait_for_a_chunk, whole)
 
 
@@ -46,6 +46,48 @@ def test_shards():
     missing = run("merge", parts[0], parts[2], "--out", WORK / "hole")
     expect("a missing shard is named, and exit code 7",
            missing.returncode == 7 and "of shard 2/3" in missing.stderr, missing.stderr)
+    campaign(WORK / "shorter", "--seeds", 9, "--seed", 5, "--shard", "2/3")
+    for folders in ([parts[0], WORK / "shorter"], [WORK / "shorter", parts[0]]):
+        mixed = run("merge", *folders, "--out", WORK / "mixed")
+        expect("parts with other --seeds: 2",
+               mixed.returncode == 2 and "another --seeds" in mixed.stderr, mixed.stderr)
+
+
+def test_options_are_remembered():
+    known, out = WORK / "known.json", WORK / "remembers"
+    known.write_text('[{"signature": "L1/stuck.sent/crash.power", "until": "2999-01-01"}]')
+    first = campaign(out, "--seeds", 1, "--seed", 5, "--known", known, "--timeout", "7s",
+                     scenarios=[stuck_scenario()])
+    again = run("campaign", "--resume", "-q", "--seeds", 2, "--out", out)
+    expect("a known finding stays known after --resume",
+           (first.returncode, again.returncode) == (0, 0), first.stderr + again.stderr)
+    expect("other --seeds are not silently ignored", "are ignored" in again.stderr, again.stderr)
+    expect("the manifest has the limit",
+           json.loads((out / "manifest.json").read_text())["timeout_ns"] == 7e9)
+    known.write_text("[]")
+    expect("the list is read again", run("campaign", "--resume", "--out", out).returncode == 1)
+
+
+def test_findings_of_parts():
+    """Their shrunk scenarios reach the merged folder; an edited scenario is not named."""
+    scenario, out, everything = stuck_scenario(), WORK / "finder", WORK / "finders"
+    campaign(out, "--seeds", 1, "--seed", 5, scenarios=[scenario])
+    scenario.write_text(scenario.read_text().replace('"20ms"', '"auto"'))
+    run("merge", out, "--out", everything)
+    expect("shrunk.json is merged", list(everything.glob("findings/*/*/shrunk.json")))
+    command = summary(everything)["findings"][0]["shortest"][0]["repro"]
+    expect("the command reproduces the failure", pasted(command).returncode == 1, command)
+
+
+def test_signal_while_publishing():
+    out = WORK / "publishing"
+    with subprocess.Popen([EXE, "campaign", stuck_scenario(), "--no-canaries", "--seeds", "64",
+                           "--out", out], cwd=ROOT, stderr=subprocess.PIPE, text=True) as process:
+        next(line for line in process.stderr if " virtual h/s" in line)
+        process.send_signal(signal.SIGTERM)
+        rest = process.stderr.read()
+    expect("it stops, and says how to go on", "stopped; to go on" in rest, rest)
+    expect("without shrinking", not list(out.glob("findings/*/*/shrunk.json")))
 
 
 def kill_a_part(command, folder):
@@ -220,5 +262,6 @@ def test_budget_is_remembered():
            over.stderr)
 
 
-main([test_shards, test_late_parts, test_four_machines, test_job_schedulers,
+main([test_options_are_remembered, test_findings_of_parts, test_signal_while_publishing,
+      test_shards, test_late_parts, test_four_machines, test_job_schedulers,
       test_budget_is_remembered], [])
