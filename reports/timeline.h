@@ -45,7 +45,7 @@ struct Rung {
     std::uint64_t term = 0;
     std::int64_t offset = -1;     // ack_sent, acked: the offset in the response
     std::uint32_t attempt = 0;    // sent: from 1
-    std::uint32_t to_broker = 0;  // sent: the target broker
+    std::uint32_t to_broker = 0;  // sent, acked: the broker that the request went to
 };
 
 /// A message of this run: its producer, and its number there.

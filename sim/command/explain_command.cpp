@@ -138,6 +138,11 @@ ExitCode export_command(const ExportCommand& command, const std::vector<std::str
                 return ExitCode::usage;
             }
             messages = {*message};
+        } else if (!messages.empty()) {
+            say(
+                fmt::format("only the {} of {} messages that the failure concerns; --message "
+                            "names another\n",
+                            messages.size(), timeline.messages.size()));
         }
         text = reports::shiviz_log(timeline, messages);
     } else if (command.format == "jepsen") {

@@ -8,11 +8,13 @@
 #include "sim/clients/batch_compression.h"
 #include "sim/clients/payload.h"
 #include "sim/clients/request_parts.h"
+#include "sim/engine/content_hash.h"
 #include "sim/faults/fault_engine.h"
 
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <utility>
 
 namespace brokersim {
 
@@ -20,6 +22,17 @@ namespace partition_ns = broker::partition;
 namespace protocol = broker::protocol;
 using reports::Change;
 using reports::Step;
+
+namespace {
+
+/// Identifies a batch everywhere, since a broker stamps only its header. The checksums of 32 bits
+/// would collide in a long run.
+std::uint64_t key_of(ByteSpan batch, std::uint32_t partition) {
+    return broker::fold64(content_hash(batch.subspan(partition_ns::batch_header_size_bytes)),
+                          partition);
+}
+
+}  // namespace
 
 void Story::begin(const broker::Topics& topics, const DiskTruth& truth) {
     topics_ = &topics;
@@ -126,10 +139,8 @@ Story::MessageIds Story::messages_of_log(ByteSpan batch, std::uint32_t partition
     if (batch.size() < partition_ns::batch_header_size_bytes) {
         return {};
     }
-    // The checksum does not cover what the broker stamps, so it identifies the batch everywhere.
-    std::uint32_t const crc = partition_ns::RecordBatchView{batch}.crc();
-    auto const known = by_crc_.find({partition, crc});
-    return known != by_crc_.end() ? known->second : messages_of(batch, partition);
+    auto const known = by_records_.find(key_of(batch, partition));
+    return known != by_records_.end() ? known->second : messages_of(batch, partition);
 }
 
 void Story::on_request_sent(std::uint32_t connection, const Connection& to, const RequestTag& tag,
@@ -143,17 +154,19 @@ void Story::on_request_sent(std::uint32_t connection, const Connection& to, cons
         return;
     }
     auto const produce = protocol::decode_produce_request(request->body, tag.version);
-    Asked asked{tag, {}};
+    Asked asked{tag, to.broker + 1, {}};
     for_each_part(tag, [&](const RequestTag& of, std::size_t) {
         const protocol::ProducePartition* const part = part_about(produce, *topics_, of.partition);
         MessageIds const messages =
             part == nullptr ? MessageIds{} : messages_of(part->records, of.partition);
-        by_crc_[{of.partition, of.batch_crc}] = messages;
+        if (messages.count > 0) {
+            by_records_[key_of(part->records, of.partition)] = messages;
+        }
         for (std::uint32_t const message : ids(messages)) {
             rung(Step::sent, {&message, 1},
                  reports::Rung{.partition = of.partition,
                                .attempt = ++attempts_[message],
-                               .to_broker = to.broker + 1});
+                               .to_broker = asked.broker});
         }
         asked.messages.push_back(messages);
     });
@@ -186,7 +199,12 @@ void Story::on_request_received(std::uint32_t node, std::uint32_t incarnation,
 void Story::on_step(std::uint32_t node, std::uint32_t incarnation, const broker::Node& state) {
     for (const broker::Fact& fact : state.facts()) {
         const broker::Replica* const replica_of = state.replica(fact.partition);
-        if (replica_of != nullptr) {
+        if (fact.kind == broker::FactKind::deleted) {
+            std::uint32_t const partition = fact.partition.value();
+            if (std::uint64_t const term = std::exchange(replica(node, partition).leads_in, 0)) {
+                moment(Change::stepped_down, node, incarnation, partition, term);
+            }
+        } else if (replica_of != nullptr) {
             on_fact(node, incarnation, *replica_of, fact);
         }
     }
@@ -236,9 +254,11 @@ void Story::on_fact(std::uint32_t node, std::uint32_t incarnation, const broker:
     Replica& mine = replica(node, partition);
     switch (fact.kind) {
         case broker::FactKind::became_leader:
+            mine.leads_in = fact.term.value();
             moment(Change::became_leader, node, incarnation, partition, fact.term.value());
             break;
         case broker::FactKind::stepped_down:
+            mine.leads_in = 0;
             moment(Change::stepped_down, node, incarnation, partition, fact.term.value());
             break;
         case broker::FactKind::accepted:
@@ -359,7 +379,7 @@ void Story::on_answer_received(std::uint32_t connection, ByteSpan payload) {
     auto const asked = asked_.find({connection, frame->correlation_id});
     if (asked != asked_.end()) {
         traffic_.on_answer_received(connection, frame->correlation_id);
-        on_answer(asked->second, payload, {}, Step::acked);
+        on_answer(asked->second, payload, {.to_broker = asked->second.broker}, Step::acked);
         asked_.erase(asked);
     }
 }
@@ -388,6 +408,7 @@ void Story::on_node(std::uint32_t node, std::uint32_t incarnation, NodeChange ch
         if (left < mine.last()) {
             mine.log.resize(left > mine.start ? left - mine.start : 0);
         }
+        mine.leads_in = 0;
         mine.written = left;
         mine.synced =
             truth_->durable_log(node, broker::PartitionId{partition}).last_index().value();

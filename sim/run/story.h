@@ -69,6 +69,7 @@ private:
         std::uint64_t written = 0;
         std::uint64_t synced = 0;
         std::uint64_t committed = 0;
+        std::uint64_t leads_in = 0;  // the term; 0: it does not lead
         [[nodiscard]] std::uint64_t last() const { return start + log.size(); }
         [[nodiscard]] const Entry* at(std::uint64_t index) const {
             return index > start && index <= last() ? &log[index - start - 1] : nullptr;
@@ -77,6 +78,7 @@ private:
     /// A produce request in flight, and the messages for each of its partitions.
     struct Asked {
         RequestTag tag;
+        std::uint32_t broker = 0;
         std::vector<MessageIds> messages;
     };
 
@@ -117,7 +119,7 @@ private:
     std::vector<std::uint32_t> batches_;                             // messages
     std::map<std::pair<std::uint32_t, std::int32_t>, Asked> asked_;  // connection, correlation
     std::vector<std::uint32_t> attempts_;                            // by message
-    std::map<std::pair<std::uint32_t, std::uint32_t>, MessageIds> by_crc_;  // partition, crc
+    std::map<std::uint64_t, MessageIds> by_records_;                 // by their hash
     /// By node - 1: the messages that it admits next, with their partition.
     std::vector<std::vector<std::pair<std::uint32_t, MessageIds>>> received_;
     std::vector<std::size_t> faults_;     // by element: index into Timeline::faults

@@ -382,6 +382,41 @@ def test_exports():
            run("export", "standard", "--format", "jepsen").returncode == 2)
 
 
+def test_shiviz_follows_the_network():
+    """A host learns the clocks of others only from what it receives."""
+    lines = run("export", "chaos-2-three-node-formation", "--seed", 1, "--format", "shiviz",
+                "--message", "1/5").stdout.splitlines()
+    clocks = {}
+    for text, clock in zip(lines[::2], lines[1::2]):
+        host, counts = clock.split(" ", 1)
+        clocks[host, re.search(r"producer-1 (.*) event", text)[1]] = json.loads(counts)
+    leader = next(host for host, station in clocks if station == "received")
+    followers = {"n1", "n2", "n3"} - {leader}
+    for follower in followers:
+        expect("a follower appends after the leader, and knows nothing of the other follower",
+               clocks[follower, "appended"].keys() == {"producer-1", leader, follower}, clocks)
+    committed = clocks[leader, "committed"]
+    expect("the commit follows the sync of a follower",
+           any(committed.get(one, 0) >= clocks[one, "synced"][one] for one in followers), clocks)
+    expect("the producer learns what the leader knew when it answered",
+           clocks["producer-1", "acked"][leader] == clocks[leader, "ack sent"][leader], clocks)
+
+
+def test_deleted_topic_has_no_leader():
+    one = ("topic-is-recreated-while-one-sleeps", "--seed", 1)
+    events = json.loads(run("export", *one, "--format", "perfetto").stdout)["traceEvents"]
+    tracks = {(event["pid"], event["tid"]): event["args"]["name"] for event in events
+              if event["name"] == "thread_name"}
+    ends = {}
+    for event in events:
+        if event.get("cat") == "leader":
+            partition = event["tid"], tracks[event["pid"], event["tid"]]
+            ends[partition] = max(ends.get(partition, 0), event["ts"] + event["dur"])
+    first, *_, last = (ends[partition] for partition in sorted(ends))
+    expect("leaderships of the first topic end seconds before those of its successor",
+           first < last - 3e6, ends)
+
+
 def watch_two_builds(program, scenario, seed):
     """A replay begins anew when the program was built again: here, when it is replaced."""
     shutil.copy(EXE, program)
@@ -412,7 +447,8 @@ def test_watch_planted():
 
 
 main([test_replay_options, test_exports, test_watch, test_pins_of_namesakes,
-      test_events_relative_to_the_failure],
+      test_events_relative_to_the_failure, test_shiviz_follows_the_network,
+      test_deleted_topic_has_no_leader],
      [test_findings, test_failure_in_time, test_last_lines, test_changed_source,
       test_watch_planted, test_copies_are_told_right, test_other_rule_is_explained,
       test_too_few_findings_are_explained, test_bundle_without_file,
