@@ -1,6 +1,7 @@
 // Prints and draws a curve of futures.
 #include "reports/futures.h"
 
+#include "reports/escape.h"
 #include "reports/timeline.h"
 
 #include <fmt/format.h>
@@ -8,6 +9,31 @@
 #include <algorithm>
 
 namespace brokersim::reports {
+namespace {
+
+std::string decision_of(const FutureCurve& curve) {
+    if (curve.step == 0 && curve.is_stopped) {
+        return "no rise so far";
+    }
+    if (curve.step == 0) {
+        bool const always = !curve.points.empty() &&
+                            std::ranges::all_of(curve.points, [](const FuturesAfter& point) {
+                                return point.runs > 0 && point.failed == point.runs;
+                            });
+        return always ? "no event decided it: it happens in every future"
+                      : "no event decided it: chance explains each rise, and more futures may show "
+                        "a small one";
+    }
+    const FuturesAfter& before = curve.points[curve.before];
+    const FuturesAfter& after = curve.points[curve.step];
+    return fmt::format("decided {} {}: it happens in {} % of the futures before, and in {} % after",
+                       after.event - before.event == 1
+                           ? "by event"
+                           : fmt::format("between events {} and", before.event),
+                       after.event, before.percent(), after.percent());
+}
+
+}  // namespace
 
 bool rises(const FuturesAfter& before, const FuturesAfter& after) {
     // A z-test of two proportions. Chance exceeds this score once in a thousand comparisons.
@@ -38,22 +64,26 @@ std::string futures_table(const FutureCurve& curve) {
 }
 
 std::string futures_sentence(const FutureCurve& curve) {
-    if (curve.step == 0) {
-        bool const always = !curve.points.empty() &&
-                            std::ranges::all_of(curve.points, [](const FuturesAfter& point) {
-                                return point.failed == point.runs;
-                            });
-        return always ? "no event decided it: it happens in every future"
-                      : "no event decided it: chance explains each rise, and more futures may show "
-                        "a small one";
+    return (curve.is_stopped ? "stopped early; " : "") + decision_of(curve) +
+           (curve.unjudged == 0
+                ? ""
+                : fmt::format("; not counted: {} that hung or crashed", curve.unjudged));
+}
+
+std::string futures_json(const FutureCurve& curve) {
+    std::vector<std::string> points;
+    for (const FuturesAfter& point : curve.points) {
+        points.push_back(fmt::format(R"({{"event":{},"virtual_ns":{},"runs":{},"failed":{}}})",
+                                     point.event, point.time_ns, point.runs, point.failed));
     }
-    const FuturesAfter& before = curve.points[curve.before];
-    const FuturesAfter& after = curve.points[curve.step];
-    return fmt::format("decided {} {}: it happens in {} % of the futures before, and in {} % after",
-                       after.event - before.event == 1
-                           ? "by event"
-                           : fmt::format("between events {} and", before.event),
-                       after.event, before.percent(), after.percent());
+    std::string const rise =
+        curve.step == 0 ? "null"
+                        : fmt::format(R"({{"from":{},"to":{}}})", curve.points[curve.before].event,
+                                      curve.points[curve.step].event);
+    return fmt::format(R"({{"v":1,"type":"futures","failure":{},"points":[{}],"rise":{},)"
+                       R"("unjudged":{},"finished":{}}})",
+                       json_quoted(curve.failure), fmt::join(points, ","), rise, curve.unjudged,
+                       !curve.is_stopped);
 }
 
 std::string futures_chart(const FutureCurve& curve) {

@@ -30,13 +30,18 @@ struct FutureCurve {
     std::size_t step = 0;
     // The full log of the event that decided it; if no single one did, the faults of the rise.
     std::string deciding_lines;
+    std::uint64_t unjudged = 0;  // futures that hung or crashed; no point counts them
+    bool is_stopped = false;     // by a signal, so points are missing
 };
 
 /// A line and a bar for each point.
 std::string futures_table(const FutureCurve& curve);
 
-/// One sentence: which event decided it, or that none did.
+/// Which event decided it, or that none did; and which futures are missing.
 std::string futures_sentence(const FutureCurve& curve);
+
+/// The curve as one line of JSON.
+std::string futures_json(const FutureCurve& curve);
 
 /// An SVG element; its points link to their events in the picture of the run.
 std::string futures_chart(const FutureCurve& curve);

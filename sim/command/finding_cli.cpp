@@ -2,14 +2,17 @@
 #include "sim/command/finding_cli.h"
 
 #include "sim/command/explain_command.h"
+#include "sim/command/hang_report.h"
 #include "sim/command/locate_command.h"
 #include "sim/command/replay_command.h"
 #include "sim/command/report_command.h"
 #include "sim/command/run_command.h"
 #include "sim/command/shrink_command.h"
 #include "sim/harness/next_build.h"
+#include "sim/harness/scenario_files.h"
 
 #include <CLI/CLI.hpp>
+#include <fmt/core.h>
 
 #include <algorithm>
 #include <cstdio>
@@ -75,9 +78,11 @@ struct FindingWords {
                         "runs of --branch-at (default 100), or of --inevitable for each event "
                         "(default 40)")
             ->check(CLI::Range(std::uint64_t{1}, std::uint64_t{1'000'000}));
-        replay_app.add_flag("--bisect", replay.bisect,
-                            "for git bisect: exit 0 if the failure is gone, 1 if its signature is "
-                            "the same, else 125");
+        replay_app
+            .add_flag("--bisect", replay.bisect,
+                      "for git bisect: exit 0 if the failure is gone, 1 if its signature is "
+                      "the same, else 125")
+            ->excludes("--branch-at", "--inevitable");
         replay_app.add_flag("--watch", replay.watch, "replay after every build, until Ctrl-C");
         replay_app.add_flag("--watched", watched)->group("");
         locate_app
@@ -128,6 +133,10 @@ struct FindingWords {
             ->needs(with_curve);
         report_app.add_option("--out", report.out,
                               "output file (default: report.html in the folder)");
+        for (CLI::App* const one :
+             {&replay_app, &explain_app, &report_app, &shrink_app, &export_app}) {
+            one->add_option("--hung", hung)->group("");  // of hang_report.h
+        }
     }
 
     CLI::App& replay_app;
@@ -148,6 +157,7 @@ struct FindingWords {
     bool watched = false;  // by the process that started this one
     std::string break_at;
     std::string branch_at;
+    std::string hung;
 };
 
 FindingCli::FindingCli(CLI::App& app) : words_{std::make_unique<FindingWords>(app)} {}
@@ -159,7 +169,15 @@ bool FindingCli::asked() const {
            words_->report_app.parsed() || words_->locate_app.parsed();
 }
 
-ExitCode FindingCli::run(const std::vector<std::string>& arguments) const {
+ExitCode FindingCli::run(const std::vector<std::string>& given) const {
+    std::vector<std::string> const arguments{given.begin(), std::ranges::find(given, "--hung")};
+    prepare_hang_of_subject(arguments);
+    std::optional<RunPlace> const hung = parse_place(words_->hung);
+    if (hung && !words_->replay_app.parsed()) {
+        say(fmt::format("brokersim: this run hangs, so it cannot be observed; use `replay`\n  {}\n",
+                        hung->hang_text()));
+        return ExitCode::unsupported;
+    }
     std::optional<std::uint64_t> seed;
     if (!words_->seed.empty()) {
         seed = seed_or_throw(words_->seed);
@@ -186,6 +204,7 @@ ExitCode FindingCli::run(const std::vector<std::string>& arguments) const {
     }
     ReplayCommand& replay = words_->replay;
     replay.seed = seed;
+    replay.hung = hung;
     replay.log = log_named(words_->log);
     replay.words.until = event_or_throw("--until", words_->until);
     replay.words.break_at = event_or_throw("--break-at", words_->break_at);

@@ -23,20 +23,30 @@ struct Prepared {
 
 Prepared prepared;
 
-}  // namespace
-
-void prepare_hang_report(const std::vector<std::string>& arguments) {
+void prepare(const std::vector<std::string>& arguments, bool with_seed) {
     prepared.executable = own_executable();
     prepared.words = {"brokersim"};
     prepared.words.insert(prepared.words.end(), arguments.begin(), arguments.end());
-    prepared.words.emplace_back("--seed");
     prepared.arguments.clear();
     for (std::string& word : prepared.words) {
         prepared.arguments.push_back(word.data());
     }
-    static char option[] = "--hung";
-    prepared.arguments.insert(prepared.arguments.end(),
-                              {prepared.seed.data(), option, nullptr, nullptr});
+    static char seed_option[] = "--seed";
+    static char hung_option[] = "--hung";
+    if (with_seed) {
+        prepared.arguments.insert(prepared.arguments.end(), {seed_option, prepared.seed.data()});
+    }
+    prepared.arguments.insert(prepared.arguments.end(), {hung_option, nullptr, nullptr});
+}
+
+}  // namespace
+
+void prepare_hang_report(const std::vector<std::string>& arguments) {
+    prepare(arguments, true);
+}
+
+void prepare_hang_of_subject(const std::vector<std::string>& arguments) {
+    prepare(arguments, false);
 }
 
 void hang_report_seed(std::uint64_t seed) {
@@ -59,14 +69,6 @@ void report_hang(const RunPlace& place) {
 }
 
 RunResult run_subject(const Subject& subject, const RunOptions& options) {
-    std::string const path =
-        subject.folder.empty() ? subject.name : subject.folder + "/scenario.json";
-    std::vector<std::string> arguments{"run", path, "--as-replay"};
-    if (subject.json) {
-        arguments.emplace_back("--json");
-    }
-    prepare_hang_report(arguments);
-    hang_report_seed(subject.seed);
     CpuLimit watch{subject.scenario.run.wall_limit.nanoseconds(), &report_hang,
                    CpuLimit::AtLimit::report_hang};
     RunOptions watched = options;

@@ -5,8 +5,8 @@
 #include "files/output.h"
 #include "reports/headline.h"
 #include "sim/command/hang_report.h"
+#include "sim/harness/answers_apart.h"
 #include "sim/harness/event_log.h"
-#include "sim/harness/on_all_cores.h"
 #include "sim/harness/run_text.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/run/futures.h"
@@ -105,7 +105,22 @@ reports::FutureCurve find_decision(const Subject& subject, const RunResult& resu
         return anomalies.empty() ? future.violates(result.violated.front())
                                  : future.judgement.count(anomalies.front().code) > 0;
     };
-    options.sum = &sum_on_all_cores;
+    // A future that hangs is only left out, so it need not get the whole limit of the scenario.
+    constexpr std::int64_t ns_per_event_max = 20'000;
+    std::int64_t const limit_ns =
+        std::min(subject.scenario.run.wall_limit.nanoseconds(),
+                 static_cast<std::int64_t>(result.events) * ns_per_event_max);
+    options.count = [&](reports::FuturesAfter& point, const FutureFails& fails) {
+        std::vector<std::string> const answers = answers_apart(
+            point.runs,
+            [&](std::uint64_t number, RunWatch& watch) {
+                return fails(number, &watch) ? "fails" : "holds";
+            },
+            limit_ns, stop);
+        point.failed = static_cast<std::uint64_t>(std::ranges::count(answers, "fails"));
+        point.runs =
+            point.failed + static_cast<std::uint64_t>(std::ranges::count(answers, "holds"));
+    };
     options.stops = [&] { return stop.asked(); };
     reports::FutureCurve curve = draw_futures(subject.scenario, subject.seed, options);
     curve.deciding_lines = deciding_lines(subject, curve);
@@ -125,11 +140,15 @@ ExitCode replay_inevitable(const Subject& subject, std::uint64_t runs) {
     say(failure_text(result));
     StopSignal const stop;
     reports::FutureCurve const curve = find_decision(subject, result, runs, stop);
-    print_text(fmt::format(
-        "{}\nhow often does that happen if everything after an event is drawn "
-        "anew, in {} futures each?\n{}{}\n{}{}",
-        curve.failure, runs, reports::futures_table(curve), reports::futures_sentence(curve),
-        curve.deciding_lines, next_command(subject, curve)));
+    if (subject.json) {
+        print_line(reports::futures_json(curve));
+    } else {
+        print_text(fmt::format(
+            "{}\nhow often does that happen if everything after an event is drawn "
+            "anew, in {} futures each?\n{}{}\n{}{}",
+            curve.failure, runs, reports::futures_table(curve), reports::futures_sentence(curve),
+            curve.deciding_lines, next_command(subject, curve)));
+    }
     return stop.asked() ? stop.exit_code() : ExitCode::ok;
 }
 

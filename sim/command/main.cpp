@@ -129,7 +129,6 @@ int run_main(int argc, char** argv) {
     std::string hung;
     // Used by hang_report.h.
     run_app->add_option("--hung", hung)->group("");
-    run_app->add_flag("--as-replay", run.as_replay)->group("");
 
     FindingCli const finding{app};
     CampaignCli const campaign{app};

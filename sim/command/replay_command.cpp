@@ -6,17 +6,17 @@
 #include "reports/escape.h"
 #include "reports/explain.h"
 #include "reports/lanes.h"
+#include "sim/command/branches.h"
 #include "sim/command/hang_report.h"
 #include "sim/command/inevitable.h"
 #include "sim/command/replay_comparison.h"
+#include "sim/command/replay_unseen.h"
 #include "sim/command/run_command.h"
 #include "sim/harness/event_log.h"
 #include "sim/harness/mutant.h"
 #include "sim/harness/mutant_build.h"
-#include "sim/harness/run_alone.h"
 #include "sim/harness/run_text.h"
 #include "sim/harness/scenario_files.h"
-#include "sim/harness/source_id.h"
 #include "sim/harness/subject.h"
 #include "sim/harness/worker_process.h"
 #include "sim/run/run.h"
@@ -24,44 +24,11 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <map>
 #include <span>
 #include <sstream>
 
 namespace brokersim {
 namespace {
-
-/// Replays a run that crashed its process or hung, in a process of its own.
-ExitCode replay_unseen(const Subject& subject, const ReplayCommand& command) {
-    const reports::Repro& then = *subject.repro;
-    auto const now =
-        run_alone(own_executable(), subject.name, subject.scenario.run.wall_limit.nanoseconds());
-    if (!now) {
-        say(fmt::format("brokersim: {}\n", now.error()));
-        return command.bisect ? ExitCode::cannot_judge : ExitCode::environment;
-    }
-    if (command.json) {
-        print_line(reports::to_json(*now));
-    }
-    if (now->verdict == "fail") {
-        bool const same = now->signature == then.signature;
-        say(fmt::format("{}: {}\n  {}\n", same ? "same failure" : "gone, another failure",
-                        now->signature, now->summary));
-        return same || !command.bisect ? ExitCode::finding : ExitCode::cannot_judge;
-    }
-    // The limit of CPU time depends on the machine, a crash does not.
-    bool const crashed = !then.violated.empty() && then.violated.front() == "CRASH";
-    if (crashed && then.source == source_id().source) {
-        say(
-            fmt::format("not deterministic: same source, same seed, recorded: {}; now the run "
-                        "ends: {}\n",
-                        then.signature, now->verdict));
-        return command.bisect ? ExitCode::cannot_judge : ExitCode::nondeterminism;
-    }
-    say(fmt::format("gone: the run ends: {}\n", now->verdict));
-    bool const proves = now->verdict == "pass";
-    return proves ? ExitCode::ok : command.bisect ? ExitCode::cannot_judge : ExitCode::inconclusive;
-}
 
 struct Filter {
     std::uint32_t node = 0;
@@ -240,38 +207,6 @@ bool run_loudly(const Subject& subject, const ReplayCommand& command, const Even
     return true;
 }
 
-/// Repeats the run with another order of events and other latencies after `event`, and prints how
-/// often it fails.
-ExitCode replay_branches(const Subject& subject, std::uint64_t event, std::uint64_t branches) {
-    std::map<std::string, std::uint64_t> first_broken;
-    std::uint64_t failed = 0;
-    for (std::uint64_t branch = 1; branch <= branches; ++branch) {
-        RunOptions options;
-        options.plan = subject.recorded_plan();
-        options.diagnose = false;
-        options.branch = Branch{event, branch};
-        RunResult const result = run_subject(subject, options);
-        if (result.events <= event) {
-            say(fmt::format("brokersim: --branch-at {}: the run has {} events\n", event,
-                            result.events));
-            return ExitCode::usage;
-        }
-        if (result.verdict == RunVerdict::fail) {
-            ++failed;
-            ++first_broken[result.violated.front()];
-        }
-    }
-    print_line(fmt::format("fails in {} of {} suffixes after event {}", failed, branches, event));
-    for (const auto& [rule, runs] : first_broken) {
-        print_line(fmt::format("  {} first in {}", rule, runs));
-    }
-    if (failed > 0) {
-        say(fmt::format("to find the event that decides it:\n    {} replay {} --inevitable\n",
-                        program_call(), subject.as_typed()));
-    }
-    return ExitCode::ok;
-}
-
 ExitCode bisect_code(ExitCode code, const Subject& subject, const RunResult& result) {
     if (code == ExitCode::ok && result.verdict == RunVerdict::pass) {
         return ExitCode::ok;
@@ -295,12 +230,14 @@ std::uint64_t failed_at(const Subject& subject) {
     return failed_at(run_subject(subject, options));
 }
 
+bool counts_from_failure(const ReplayCommand::EventWords& words) {
+    return (words.until + words.break_at + words.branch_at).find("FAIL") != std::string::npos;
+}
+
 /// Sets the numbers of the events that the command names.
 void number_events(const Subject& subject, ReplayCommand& command) {
     const ReplayCommand::EventWords& words = command.words;
-    bool const from_failure =
-        (words.until + words.break_at + words.branch_at).find("FAIL") != std::string::npos;
-    std::uint64_t const fail = from_failure ? failed_at(subject) : 0;
+    std::uint64_t const fail = counts_from_failure(words) ? failed_at(subject) : 0;
     command.until = parse_event(words.until, fail);
     command.break_at = parse_event(words.break_at, fail);
     if (command.break_at == 0U) {
@@ -415,7 +352,10 @@ ExitCode replay_command(const ReplayCommand& given, const std::vector<std::strin
         return command.bisect && *handed == ExitCode::unsupported ? ExitCode::cannot_judge
                                                                   : *handed;
     }
-    if (subject->is_unseen()) {
+    if (command.hung) {
+        return replay_hung(*subject, command);
+    }
+    if (subject->is_unseen() && (command.inevitable || counts_from_failure(command.words))) {
         return replay_unseen(*subject, command);
     }
     if (command.inevitable) {
@@ -433,6 +373,9 @@ ExitCode replay_command(const ReplayCommand& given, const std::vector<std::strin
     ExitCode const stopped_early = command.bisect ? ExitCode::cannot_judge : ExitCode::ok;
     if (part && !run_loudly(*subject, command, *part, std::nullopt)) {
         return stopped_early;
+    }
+    if (subject->is_unseen()) {
+        return replay_unseen(*subject, command);
     }
     Marked const now = run_marked(*subject);
     const RunResult& result = now.result;

@@ -1,6 +1,7 @@
 // `brokersim replay`: repeats a run and compares it with the recorded one.
 #pragma once
 
+#include "sim/harness/cpu_limit.h"
 #include "sim/harness/exit_code.h"
 
 #include <cstdint>
@@ -39,8 +40,9 @@ struct ReplayCommand {
     std::optional<std::uint64_t> branch_at;
     std::optional<std::uint64_t> branches;  // none: the usual number of the option
     bool watch = false;                     // the answer must fit on one screen
-    bool inevitable = false;  // replay_inevitable(), with `branches` futures for each event
-    bool bisect = false;      // exit 0: gone, 1: same signature, 125: anything else
+    bool inevitable = false;       // replay_inevitable(), with `branches` futures for each event
+    bool bisect = false;           // exit 0: gone, 1: same signature, 125: anything else
+    std::optional<RunPlace> hung;  // do not run it: report that it hung there
 };
 ExitCode replay_command(const ReplayCommand& command, const std::vector<std::string>& arguments);
 

@@ -111,7 +111,8 @@ ExitCode report_command(const ReportCommand& command, const std::vector<std::str
     PageExtras extras;
     extras.futures = decision ? &*decision : nullptr;
     extras.suspects = suspects_of(*subject);
-    return write_page(out, page_of(of, result, timeline, again, extras));
+    return worse(write_page(out, page_of(of, result, timeline, again, extras)),
+                 decision && decision->is_stopped ? stop.exit_code() : ExitCode::ok);
 }
 
 }  // namespace brokersim

@@ -26,6 +26,10 @@ reports::SeedResult unseen_end(const std::string& violated, const std::string& c
 
 }  // namespace
 
+reports::SeedResult hung_seed(const RunPlace& place) {
+    return unseen_end("L5", "hang.wall_limit", place.hang_text());
+}
+
 tl::expected<reports::SeedResult, std::string> run_alone(const std::string& executable,
                                                          const std::string& path,
                                                          std::int64_t limit_ns) {
@@ -46,7 +50,7 @@ tl::expected<reports::SeedResult, std::string> run_alone(const std::string& exec
         bool closed = false;
         for (const std::string& line : worker.lines(closed)) {
             if (std::optional<RunPlace> const place = hang_in(line)) {
-                return unseen_end("L5", "hang.wall_limit", place->hang_text());
+                return hung_seed(*place);
             }
             reports::ResultLine const read = reports::parse_result_line(line);
             if (read.type == "seed") {

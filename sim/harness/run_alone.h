@@ -2,6 +2,7 @@
 #pragma once
 
 #include "reports/results.h"
+#include "sim/harness/cpu_limit.h"
 
 #include <tl/expected.hpp>
 
@@ -9,6 +10,9 @@
 #include <string>
 
 namespace brokersim {
+
+/// The result of a run that hangs there.
+reports::SeedResult hung_seed(const RunPlace& place);
 
 /// Runs the bundle at `path` with `executable`, for at most `limit_ns`. If the process dies, the
 /// run failed with CRASH; if it exceeds the limit, the run failed with L5. Both have no trace hash.

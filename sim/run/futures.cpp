@@ -45,20 +45,21 @@ public:
         point.event = event;
         point.time_ns = event == 0 ? 0 : times_[event - 1];
         point.runs = options_.runs;
-        auto const fails = [&](std::uint64_t future) {
+        auto const fails = [&](std::uint64_t future, RunWatch* watch) {
             std::uint64_t const drawn = broker::fold64(seed_, future + 1);
             std::vector<Element> const plan = plan_after(point, drawn);
             RunOptions options;
             options.plan = &plan;
+            options.watch = watch;
             options.branch = Branch{event, drawn, past_.plan.size()};
             return options_.fails(play(scenario_, seed_, options, nullptr));
         };
-        if (options_.sum) {
-            point.failed = options_.sum(point.runs, fails);
+        if (options_.count) {
+            options_.count(point, fails);
             return point;
         }
         for (std::uint64_t future = 0; future < point.runs; ++future) {
-            point.failed += fails(future) ? 1U : 0U;
+            point.failed += fails(future, nullptr) ? 1U : 0U;
         }
         return point;
     }
@@ -103,13 +104,13 @@ public:
     void extend(std::uint64_t last, std::uint64_t count) {
         std::vector<FuturesAfter>& points = curve_.points;
         if (points.empty() && !stops()) {
-            points.push_back(futures_.after(0));
+            add(0, 0);
         }
         std::uint64_t const first = points.empty() ? 0 : points.back().event;
         for (std::uint64_t i = 1; i <= count && !stops(); ++i) {
             std::uint64_t const event = first + (last - first) * i / count;
             if (event > points.back().event) {
-                points.push_back(futures_.after(event));
+                add(points.size(), event);
             }
         }
     }
@@ -126,15 +127,26 @@ public:
             if (to - from < 2) {
                 break;
             }
-            points.insert(points.begin() + static_cast<std::ptrdiff_t>(curve_.step),
-                          futures_.after(from + (to - from) / 2));
+            add(curve_.step, from + (to - from) / 2);
             choose_rise();
         }
     }
-    FutureCurve take() { return std::move(curve_); }
+    FutureCurve take() {
+        curve_.is_stopped = stops();
+        return std::move(curve_);
+    }
 
 private:
     [[nodiscard]] bool stops() const { return options_.stops && options_.stops(); }
+
+    /// A point whose futures were interrupted is left out.
+    void add(std::size_t place, std::uint64_t event) {
+        FuturesAfter const point = futures_.after(event);
+        if (!stops()) {
+            curve_.points.insert(curve_.points.begin() + static_cast<std::ptrdiff_t>(place), point);
+            curve_.unjudged += options_.runs - point.runs;
+        }
+    }
 
     /// The largest significant rise between two points that are as few points apart as possible.
     void choose_rise() {

@@ -4,7 +4,6 @@
 
 #include "reports/futures.h"
 #include "sim/run/run.h"
-#include "sim/run/summing.h"
 
 #include <cstdint>
 #include <functional>
@@ -12,13 +11,18 @@
 
 namespace brokersim {
 
+/// Plays the future with this number, and returns whether it fails. watch: may be nullptr.
+using FutureFails = std::function<bool(std::uint64_t number, RunWatch* watch)>;
+
 struct FutureOptions {
     std::uint64_t runs = 40;                      // futures for each point
     std::uint64_t last = 0;                       // the event of the failure
     const std::vector<Element>* plan = nullptr;   // the recorded plan; nullptr: drawn
     std::function<bool(const RunResult&)> fails;  // whether a future counts as failed
-    std::function<bool()> stops;                  // asked before each point; true: that is enough
-    Summing sum;                                  // empty: the futures run one after the other
+    std::function<bool()> stops;                  // true: that is enough
+    /// Plays the `runs` futures of a point, and sets `failed`; takes those without a verdict from
+    /// `runs`. Empty: the futures run here, one after the other.
+    std::function<void(reports::FuturesAfter& point, const FutureFails& fails)> count;
 };
 
 /// Draws anew, after each point: latencies, the order of simultaneous events, and random faults

@@ -38,6 +38,8 @@ brokersim_command_test("campaign: parts, job schedulers and budgets" 20 parts.py
 brokersim_command_test("campaign: the ready files for CI and job schedulers" 55 ready_files.py)
 brokersim_command_test("campaign: it finds the planted bugs, and no others" 140
     campaign.py --planted)
+brokersim_command_test("hangs: every command that meets one ends, and says so" 40
+    hangs.py --planted)
 brokersim_command_test("findings: replay and exports" 5 findings.py)
 brokersim_command_test("findings: shrunk, explained and pinned" 15 findings.py --planted)
 brokersim_command_test("findings: each mechanism explains a planted bug" 10 mechanisms.py --planted)

@@ -333,79 +333,6 @@ def test_slow_run():
         r"cut off after \d+ events \(run.wall_limit.*at \d+ of 3600 s", alone.stderr), alone.stderr)
 
 
-def test_livelock():
-    """Brokers that answer each other forever end the run long before its limit of events."""
-    bug = "equal-reassignments-answered-for-ever"
-    canary = Path(ROOT, "scenarios/library/canaries", f"{bug}.json")
-    path = WORK / "livelock.json"
-    path.write_text(json.dumps({
-        "format": 1, "name": path.stem, "why": "A test.", "plant": [bug],
-        "extends": os.path.relpath(canary, WORK), "run": {"max_events": 5_000_000}}))
-    done = run("run", path, "--seeds", 1, "--json", "--out", WORK / "last")
-    line = json.loads(done.stdout.splitlines()[0])
-    expect("L5, early", line["violated"] == ["L5"] and line["events"] < 1_000_000, line)
-
-
-def test_hang():
-    """A broker that does not end a step is found, and its bundle replays."""
-    hang = "torn-tail-searched-for-ever"
-    alone = run("run", hang, "--out", WORK / "last")
-    expect("run ends it, and says where", alone.returncode == 0
-           and re.search(r"L5 at event \d+, .* does not end", alone.stderr), alone.stderr)
-    stopped = pasted(re.search(r"debugger:\n +(.*)", alone.stderr).group(1))
-    expect("a debugger stops before it", stopped.returncode == -signal.SIGTRAP, stopped.stderr)
-    seed = re.search(r"seed (0x[0-9a-f]+)", alone.stderr).group(1)
-    replayed = run("replay", hang, "--seed", seed, "--json")
-    lines = [json.loads(line) for line in replayed.stdout.splitlines()]
-    expect("replay --json prints the seed's line",
-           [line["violated"] for line in lines if line["type"] == "seed"] == [["L5"]],
-           replayed.stdout)
-    out = WORK / "hang"
-    result = run("campaign", hang, "--seeds", 1, "-q", "--out", out)
-    expect("a campaign finds it", result.returncode == 0, result.stderr)
-    bundle = next((out / "findings").rglob("repro.json")).parent
-    again = run("replay", bundle)
-    expect("the bundle replays", again.returncode == 1 and "same failure" in again.stderr,
-           again.stderr)
-    expect("bisect: the same signature", run("replay", "--bisect", bundle).returncode == 1)
-    expect("nothing to explain or shrink: 77", run("explain", bundle).returncode == 77
-           and run("shrink", bundle).returncode == 77)
-    pins = WORK / "hang-pins"
-    run("regress", "--pin", bundle, "--pins", pins)
-    found = run("regress", "--pins", pins)
-    expect("pinned, it is found", found.returncode == 0 and "as planted" in found.stderr,
-           found.stderr)
-    pin = next(pins.rglob("*.repro.json"))
-    text = pin.read_text()
-    # A pin that does not know of the planted bug takes it for a failure of the clean broker.
-    pin.write_text(re.sub(r'("mutant": *)"[^"]*"', r'\1""', text))
-    back = run("regress", "--pins", pins)
-    expect("a failure is back: 1", back.returncode == 1 and "IT IS BACK" in back.stderr,
-           back.stderr)
-    pin.write_text(text.replace("L5/hang.wall_limit/none", "R16/other/none"))
-    other = run("regress", "--pins", pins)
-    expect("a pin that fails in another way: 1", other.returncode == 1
-           and "IN ANOTHER WAY" in other.stderr, other.stderr)
-
-
-def test_hang_while_shrinking():
-    """The broker hangs only in runs that the shrinker tries; a campaign would wait forever."""
-    path = WORK / "hangs.json"
-    path.write_text(json.dumps({
-        **json.loads(stuck_scenario().read_text()), "name": path.stem,
-        "plant": ["torn-tail-searched-for-ever"], "workload": {"messages": 400, "rate": "400/s"},
-        "run": {"virtual_time": "1s", "settle": "20ms", "wall_limit": "1s"},
-        "expect": {"violates": "liveness"}}))
-    small = WORK / "hangs-shrunk.json"
-    for seed in range(4, 60):  # about one in ten meets the hang
-        ended = run("shrink", path, "--seed", seed, "--budget", 2, "--out", small)
-        if ended.returncode == 6:
-            break
-    expect("it ends, and says why", ended.returncode == 6 and "shrinking stops" in ended.stderr,
-           ended.stderr)
-    expect("the result so far fails", '"verdict":"fail"' in run("run", small, "--json").stdout)
-
-
 def test_seeds_are_the_products():
     out = WORK / "canaries-apart"
     # One canary that is named stands for all those of the library.
@@ -699,5 +626,4 @@ main([test_report_of_campaign,
       test_seeds_are_the_products, test_few_seeds, test_disk_full, test_idle_faults, test_interrupt,
       test_reasons_of_idle_faults, test_event_limit, test_slow_votes, test_state_on_demand,
       test_plan, test_budget_and_bad_input, test_hostile_names, test_scenarios_without_seeds],
-     [test_campaign_over_plants, test_planted_bugs_apart, test_livelock, test_hang,
-      test_hang_while_shrinking])
+     [test_campaign_over_plants, test_planted_bugs_apart])

@@ -315,6 +315,10 @@ def test_replay_options():
     branches = run(*one, "--branch-at", "500", "--seeds", "3")
     expect("--branch-at draws the rest anew", branches.returncode == 0
            and "fails in 0 of 3 suffixes after event 500" in branches.stdout, branches.stderr)
+    counts = json.loads(run(*one, "--branch-at", "500", "--seeds", "3", "--json").stdout)
+    expect("and counts in JSON", (counts["runs"], counts["failed"]) == (3, 0), counts)
+    expect("a count is no answer for git bisect",
+           run(*one, "--branch-at", "500", "--bisect").returncode == 2)
     expect("--branch-at behind the end: 2",
            run(*one, "--branch-at", "99999999").returncode == 2)
     expect("--break-at stops for a debugger",

@@ -47,8 +47,8 @@ TEST_CASE("futures: the curve goes on until all fail, and narrows down a rise", 
     std::size_t asked = 0;
     FutureOptions options;
     options.last = run.events / 2;
-    options.sum = [&](std::uint64_t /*runs*/, const auto& /*fails*/) {
-        return shares[std::min(asked++, shares.size() - 1)];
+    options.count = [&](reports::FuturesAfter& point, const FutureFails& /*fails*/) {
+        point.failed = shares[std::min(asked++, shares.size() - 1)];
     };
 
     SECTION("chance") {
@@ -56,6 +56,13 @@ TEST_CASE("futures: the curve goes on until all fail, and narrows down a rise", 
         reports::FutureCurve const curve = draw_futures(scenario, 1, options);
         CHECK(curve.points.back().event == run.events);
         CHECK(curve.step == 0);
+    }
+    SECTION("a signal during the third point") {
+        shares = {40};
+        options.stops = [&] { return asked >= 3; };
+        reports::FutureCurve const curve = draw_futures(scenario, 1, options);
+        CHECK(curve.points.size() == 2);
+        CHECK(reports::futures_sentence(curve) == "stopped early; no rise so far");
     }
     SECTION("a step") {
         shares.assign(13, 4);

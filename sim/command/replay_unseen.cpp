@@ -1,0 +1,81 @@
+// Compares only signatures: such a run has no trace hash.
+#include "sim/command/replay_unseen.h"
+
+#include "files/output.h"
+#include "reports/merge.h"
+#include "sim/command/run_command.h"
+#include "sim/harness/run_alone.h"
+#include "sim/harness/scenario_files.h"
+#include "sim/harness/source_id.h"
+#include "sim/harness/worker_process.h"
+
+#include <fmt/core.h>
+
+namespace brokersim {
+namespace {
+
+void tell_unmet_options(const ReplayCommand& command) {
+    const ReplayCommand::EventWords& words = command.words;
+    if (command.log != LogKind::none || command.inevitable ||
+        !(words.until + words.break_at + words.branch_at).empty()) {
+        say("brokersim: this run does not reach its end; to look at it, use --log full --until N, "
+            "--break-at N or --branch-at N, with the number of an earlier event and no --filter\n");
+    }
+}
+
+ExitCode compare_ends(const reports::Repro& then, const reports::SeedResult& now,
+                      const ReplayCommand& command) {
+    if (command.json) {
+        print_line(reports::to_json(now));
+    }
+    if (now.verdict == "fail") {
+        bool const same = now.signature == then.signature;
+        say(fmt::format("{}: {}\n  {}\n", same ? "same failure" : "gone, another failure",
+                        now.signature, now.summary));
+        if (reports::is_unseen(now)) {
+            tell_unmet_options(command);
+        }
+        return same || !command.bisect ? ExitCode::finding : ExitCode::cannot_judge;
+    }
+    // The limit of CPU time depends on the machine, a crash does not.
+    bool const crashed = !then.violated.empty() && then.violated.front() == "CRASH";
+    if (crashed && then.source == source_id().source) {
+        say(
+            fmt::format("not deterministic: same source, same seed, recorded: {}; now the run "
+                        "ends: {}\n",
+                        then.signature, now.verdict));
+        return command.bisect ? ExitCode::cannot_judge : ExitCode::nondeterminism;
+    }
+    say(fmt::format("gone: the run ends: {}\n", now.verdict));
+    bool const proves = now.verdict == "pass";
+    return proves ? ExitCode::ok : command.bisect ? ExitCode::cannot_judge : ExitCode::inconclusive;
+}
+
+}  // namespace
+
+ExitCode replay_unseen(const Subject& subject, const ReplayCommand& command) {
+    auto const now =
+        run_alone(own_executable(), subject.name, subject.scenario.run.wall_limit.nanoseconds());
+    if (!now) {
+        say(fmt::format("brokersim: {}\n", now.error()));
+        return command.bisect ? ExitCode::cannot_judge : ExitCode::environment;
+    }
+    return compare_ends(*subject.repro, *now, command);
+}
+
+ExitCode replay_hung(const Subject& subject, const ReplayCommand& command) {
+    if (subject.repro) {
+        return compare_ends(*subject.repro, hung_seed(*command.hung), command);
+    }
+    RunCommand run;
+    run.scenarios = {subject.name};
+    run.seed = subject.seed;
+    run.json = command.json;
+    run.hung = command.hung;
+    run.as_replay = true;
+    ExitCode const code = run_command(run, {});
+    tell_unmet_options(command);
+    return code;
+}
+
+}  // namespace brokersim
