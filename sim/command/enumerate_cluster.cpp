@@ -2,6 +2,7 @@
 #include "sim/command/enumerate_cluster.h"
 
 #include "files/installation.h"
+#include "reports/escape.h"
 #include "sim/command/enumeration_words.h"
 #include "sim/enumerate/cluster_enumeration.h"
 #include "sim/harness/run_text.h"
@@ -25,11 +26,12 @@ std::vector<ToldFinding> tell_findings(const ClusterEnumeration& enumeration,
     for (const ClusterReport::Row& row : report.findings) {
         ClusterState const smallest = enumeration.shrink(row.first, row.code);
         std::string const state = enumeration::text_of(smallest);
-        told.push_back(
-            ToldFinding{row.code, row.states, state, failure_sentence(enumeration.play(smallest)),
-                        fmt::format("{} enumerate {} --cluster --seed {} "
-                                    "--state {}",
-                                    program_call(), path, seed_text(command.seed), state)});
+        told.push_back(ToldFinding{row.code, row.states, state,
+                                   failure_sentence(enumeration.play(smallest)),
+                                   fmt::format("{} enumerate {} --cluster --seed {} "
+                                               "--state {}",
+                                               program_call(), reports::shell_quoted(path),
+                                               seed_text(command.seed), state)});
     }
     return told;
 }
@@ -100,8 +102,8 @@ ExitCode play_one(const EnumerateCommand& command, const ClusterEnumeration& enu
 }  // namespace
 
 ExitCode enumerate_cluster(const EnumerateCommand& command, const Scenario& scenario,
-                           const std::string& path) {
-    ClusterEnumeration enumeration{scenario, command.seed};
+                           const std::string& path, RunWatch& watch) {
+    ClusterEnumeration enumeration{scenario, command.seed, &watch};
     if (!command.state.empty()) {
         return play_one(command, enumeration);
     }

@@ -3,6 +3,7 @@
 
 #include "scenarios/scenario.h"
 #include "sim/command/enumerate_command.h"
+#include "sim/engine/run_watch.h"
 
 #include <string>
 
@@ -10,6 +11,6 @@ namespace brokersim {
 
 /// path: of the scenario file, for the commands that are printed.
 ExitCode enumerate_cluster(const EnumerateCommand& command, const Scenario& scenario,
-                           const std::string& path);
+                           const std::string& path, RunWatch& watch);
 
 }  // namespace brokersim

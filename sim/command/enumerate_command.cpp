@@ -2,8 +2,10 @@
 #include "sim/command/enumerate_command.h"
 
 #include "files/installation.h"
+#include "reports/escape.h"
 #include "scenarios/library.h"
 #include "sim/command/enumerate_cluster.h"
+#include "sim/command/enumeration_watch.h"
 #include "sim/command/enumeration_words.h"
 #include "sim/engine/check_tripped.h"
 #include "sim/enumerate/log_recording.h"
@@ -24,8 +26,8 @@ using enumeration::Judgement;
 using enumeration::LogRecording;
 
 std::string command_of(const std::string& path, std::uint64_t seed, const CrashState& state) {
-    return fmt::format("{} enumerate {} --seed {} --state {}", program_call(), path,
-                       seed_text(seed), enumeration::text_of(state));
+    return fmt::format("{} enumerate {} --seed {} --state {}", program_call(),
+                       reports::shell_quoted(path), seed_text(seed), enumeration::text_of(state));
 }
 
 std::vector<ToldFinding> tell_findings(LogRecording& recording, const EnumerationReport& report,
@@ -143,20 +145,25 @@ ExitCode enumerate_command(const EnumerateCommand& command,
     if (!scenario) {
         return ExitCode::scenario;
     }
+    tell_first_child(path);
     if (std::optional<ExitCode> const handed = hand_over(*scenario, arguments)) {
         return *handed;
     }
+    EnumerationWatch watch{command, *scenario};
     if (command.cluster) {
-        return enumerate_cluster(command, *scenario, path);
+        return enumerate_cluster(command, *scenario, path, watch);
     }
     try {
+        watch.on_event(0, {}, {});  // the broker may hang without a crash, too
         tl::expected<LogRecording, std::string> recording =
             enumeration::record_log(draw_run(*scenario, command.seed));
+        watch.on_end();
         if (!recording) {
             say(fmt::format("brokersim: {}: too large to enumerate: {}\n", path,
                             recording.error()));
             return ExitCode::scenario;
         }
+        recording->watch = &watch;
         return enumerate_recording(command, *scenario, path, *recording);
     } catch (const CheckTripped& tripped) {
         say(fmt::format("{}:{}: CHECK failed in {}: {}; no crash was needed\n",

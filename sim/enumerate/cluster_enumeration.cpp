@@ -61,6 +61,7 @@ RunResult ClusterEnumeration::play(const ClusterState& state) const {
     RunOptions options;
     options.power_cut = &cut;
     options.plan = &no_faults;
+    options.watch = watch_;
     options.diagnose = false;
     return run_once(scenario_, seed_, options);
 }
@@ -70,6 +71,7 @@ std::vector<std::uint64_t> ClusterEnumeration::instants() const {
     RunOptions options;
     options.disk_events = &events;
     options.plan = &no_faults;
+    options.watch = watch_;
     options.diagnose = false;
     (void)run_once(scenario_, seed_, options);
     return events;

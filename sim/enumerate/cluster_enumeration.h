@@ -55,8 +55,9 @@ struct ClusterReport {
 
 class ClusterEnumeration {
 public:
-    ClusterEnumeration(const Scenario& scenario, std::uint64_t seed)
-        : scenario_{scenario}, seed_{seed} {}
+    /// watch: sees every run; may be nullptr.
+    ClusterEnumeration(const Scenario& scenario, std::uint64_t seed, RunWatch* watch = nullptr)
+        : scenario_{scenario}, seed_{seed}, watch_{watch} {}
 
     /// Errors: why the scenario is too large to enumerate, as a sentence.
     tl::expected<ClusterReport, std::string> run();
@@ -75,6 +76,7 @@ private:
 
     const Scenario& scenario_;
     std::uint64_t seed_;
+    RunWatch* watch_;
 };
 
 }  // namespace brokersim::enumeration

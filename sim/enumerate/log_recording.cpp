@@ -352,7 +352,7 @@ tl::expected<LogRecording, std::string> record_log(const RunConfig& config) {
     if (recording.groups > groups_max) {
         return tl::unexpected{fmt::format(
             "{} groups were written; enumeration takes at most {}: raise wal.group_max_batches, "
-            "wal.group_window or workload.batch.records",
+            "wal.group_window or workload.batch_records",
             recording.groups, groups_max)};
     }
     if (recording.segments > segments_max) {

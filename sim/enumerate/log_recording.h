@@ -8,6 +8,7 @@
 
 #include "scenarios/run_config.h"
 #include "sim/devices/virtual_disk.h"
+#include "sim/engine/run_watch.h"
 #include "sim/enumerate/io_trace.h"
 #include "sim/enumerate/log_model.h"
 
@@ -42,6 +43,7 @@ struct LogRecording {
     std::uint64_t records = 0;
     std::uint64_t groups = 0;
     std::uint64_t segments = 0;
+    RunWatch* watch = nullptr;  // sees each recovery from its images as one event
 };
 
 inline constexpr broker::wal::DiskIdentity recorded_identity{

@@ -19,6 +19,9 @@ RecoveryRun::RecoveryRun(LogRecording& recording, std::uint64_t seed)
 }
 
 const Outcome& RecoveryRun::run(const Image& image, const DiskState* start) {
+    if (recording_.watch != nullptr) {
+        recording_.watch->on_event(0, {}, {});
+    }
     marks_ = Marks{};
     outcome_.later.reset();
     extras_ = inherited_;
@@ -34,6 +37,9 @@ const Outcome& RecoveryRun::run(const Image& image, const DiskState* start) {
         recover_again(image, start);
     }
     log_.reset();
+    if (recording_.watch != nullptr) {
+        recording_.watch->on_end();
+    }
     return outcome_;
 }
 

@@ -74,6 +74,14 @@ std::optional<ExitCode> hand_over(const Scenario& scenario,
     return static_cast<ExitCode>(run_executable(executable, arguments));
 }
 
+void tell_first_child(const std::string& path) {
+    if (std::vector<std::string> const children = with_children(path);
+        children.size() > 1 && planted_mutant().empty()) {
+        say(fmt::format("brokersim: this is only the first of the {} scenarios of a matrix: {}\n",
+                        children.size(), children.front()));
+    }
+}
+
 std::vector<std::string> with_children(const std::string& path) {
     if (path.find('@') != std::string::npos) {
         return {path};

@@ -28,5 +28,7 @@ std::optional<ExitCode> hand_over(const Scenario& scenario,
 
 /// The paths of the children of a file with a matrix; without a matrix, the path itself.
 std::vector<std::string> with_children(const std::string& path);
+/// For commands that take one scenario: says which one a file with a matrix stands for.
+void tell_first_child(const std::string& path);
 
 }  // namespace brokersim

@@ -235,6 +235,7 @@ tl::expected<Subject, ExitCode> find_subject(const std::string& name,
     if (!scenario) {
         return tl::unexpected(ExitCode::scenario);
     }
+    tell_first_child(found.paths.front());
     Subject subject;
     subject.json = json;
     subject.scenario = std::move(*scenario);

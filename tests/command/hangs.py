@@ -117,6 +117,17 @@ def test_hang_in_variations():
            futures.stdout)
 
 
+def test_enumerate_ends():
+    for base, options in (("small-log", ()), ("small-cluster", ("--cluster",))):
+        path = WORK / f"{base}-hangs.json"
+        path.write_text(json.dumps({
+            "format": 1, "name": path.stem, "why": "A test.", "extends": base, "plant": [HANG],
+            "run": {"wall_limit": "100ms"}, "expect": {"holds": None, "violates": "L5"}}))
+        done = run("enumerate", path, *options, "--json")
+        expect(f"{base}: the planted bug is found", done.returncode == 0 and
+               json.loads(done.stdout)["findings"][0]["code"] == "L5", done.stderr)
+
+
 def test_watch_outlives_hang():
     """Also if the hang is in the watching process itself, as that of a real bug is."""
     with subprocess.Popen([MUTANTS / f"brokersim-{HANG}", "replay", HANG, "--watch", "--seed",
@@ -129,4 +140,4 @@ def test_watch_outlives_hang():
 
 
 main([], [test_livelock, test_hang, test_hang_while_shrinking, test_hang_in_variations,
-          test_watch_outlives_hang])
+          test_enumerate_ends, test_watch_outlives_hang])
