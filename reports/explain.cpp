@@ -53,14 +53,16 @@ std::string words_of(const Rung& rung) {
         case Step::committed:
             return "this broker knows that it is committed";
         case Step::ack_sent:
-            return fmt::format("the broker sent success for offset {}", rung.offset);
+            return rung.offset < 0
+                       ? "the broker answered DUPLICATE_SEQUENCE_NUMBER, which means success"
+                       : fmt::format("the broker sent success for offset {}", rung.offset);
         case Step::acked:
             return "the producer received the success";
         case Step::truncated:
             return fmt::format("entry {} of term {} was truncated from the log", rung.index,
                                rung.term);
         case Step::lost:
-            return fmt::format("entry {} of term {} is not on the broker's disk after the crash",
+            return fmt::format("entry {} of term {} is not on the broker's disk any more",
                                rung.index, rung.term);
     }
     return "";
@@ -94,8 +96,9 @@ void rung_lines(std::string& text, const Timeline& timeline, const Ladder& ladde
         } else if (!ever) {
             broker::append_text(
                 text, "  {:>8}  {:>12}  {:<11} {:<10} {}\n", "-", "not yet", "", name_of(step),
-                fmt::format("on {} of {} brokers when success was sent; {} are needed", have,
-                            timeline.partitions[message.partition].replicas, needed));
+                fmt::format("on {} of {} brokers when success was sent{}", have,
+                            timeline.partitions[message.partition].replicas,
+                            needed > 1 ? fmt::format("; a quorum is {}", needed) : ""));
         }
     };
     for (const Rung& rung : rungs) {
@@ -138,13 +141,14 @@ void copies_text(std::string& text, const Timeline& timeline, const Ladder& ladd
             line(text, rung, message, words_of(rung));
         }
     }
-    const Copy& first = ladder.copies.front();
-    const Copy& second = ladder.copies[1];
-    const Rung* const a = first.first(Step::appended);
-    const Rung* const b = second.first(Step::appended);
-    if (a == nullptr || b == nullptr) {
+    auto const duplicate = find_duplicate(ladder);
+    if (!duplicate) {
+        text +=
+            "  no log held two of these copies: a leader that lacked the earlier one appended the "
+            "next\n";
         return;
     }
+    const auto& [a, b] = *duplicate;
     auto const admissions =
         std::count_if(ladder.requests.begin(), ladder.requests.end(),
                       [](const Rung& rung) { return rung.step == Step::admitted; });
@@ -152,7 +156,7 @@ void copies_text(std::string& text, const Timeline& timeline, const Ladder& ladd
         text,
         "  the copies diverge at the append: n{}/{} wrote entry {} at event {}, n{}/{} wrote "
         "entry {} at event {}; {}\n",
-        a->node, a->incarnation, a->index, a->event, b->node, b->incarnation, b->index, b->event,
+        a.node, a.incarnation, a.index, a.event, b.node, b.incarnation, b.index, b.event,
         admissions > 1 ? fmt::format("the message was admitted {} times: the retry was not "
                                      "recognised as a duplicate",
                                      admissions)
@@ -269,15 +273,11 @@ std::string cause_sentence(const Timeline& timeline, const Diagnosis& diagnosis)
     const Rung* const promise = ladder.promise();
     std::string text;
     // A message that waits in a standstill may have legal copies.
-    if (ladder.copies.size() > 1 && !diagnosis.cause.starts_with("stuck.")) {
-        const Rung* const first = ladder.copies[0].first(Step::appended);
-        const Rung* const second = ladder.copies[1].first(Step::appended);
-        if (first != nullptr && second != nullptr) {
-            return fmt::format(
-                "it was appended as entry {} at event {} and as entry {} at event "
-                "{}",
-                first->index, first->event, second->index, second->event);
-        }
+    if (auto const duplicate = find_duplicate(ladder);
+        duplicate && !diagnosis.cause.starts_with("stuck.")) {
+        const auto& [first, second] = *duplicate;
+        return fmt::format("it was appended as entry {} at event {} and as entry {} at event {}",
+                           first.index, first.event, second.index, second.event);
     }
     if (promise != nullptr) {
         std::uint32_t synced = 0;

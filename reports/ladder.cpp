@@ -13,6 +13,19 @@ bool is_of_entry(Step step) {
            step == Step::lost;
 }
 
+/// Whether the leader that made this append had the copy in its log.
+bool was_in_log(const Copy& copy, const Rung& append) {
+    bool has = false;
+    for (const Rung& rung : copy.rungs) {
+        if (rung.event <= append.event && rung.node == append.node) {
+            has = rung.step != Step::truncated && rung.step != Step::lost;
+        }
+    }
+    // A committed copy may have reached it within a snapshot.
+    return has || (copy.index < append.index && copy.brokers(Step::committed, append.event) > 0 &&
+                   copy.first(Step::appended, append.node) == nullptr);
+}
+
 }  // namespace
 
 const Rung* Copy::first(Step step, std::uint32_t node) const {
@@ -37,6 +50,20 @@ const Rung* Ladder::first(Step step) const {
     auto const at = std::find_if(requests.begin(), requests.end(),
                                  [&](const Rung& rung) { return rung.step == step; });
     return at == requests.end() ? nullptr : &*at;
+}
+
+std::optional<std::pair<Rung, Rung>> find_duplicate(const Ladder& ladder) {
+    for (auto later = ladder.copies.begin(); later != ladder.copies.end(); ++later) {
+        const Rung* const second = later->first(Step::appended);
+        for (auto earlier = ladder.copies.begin(); second != nullptr && earlier != later;
+             ++earlier) {
+            const Rung* const first = earlier->first(Step::appended);
+            if (first != nullptr && was_in_log(*earlier, *second)) {
+                return std::pair{*first, *second};
+            }
+        }
+    }
+    return std::nullopt;
 }
 
 Ladder build_ladder(const Timeline& timeline, std::uint32_t message) {
@@ -99,7 +126,7 @@ Cause cause_of_loss(const Timeline& timeline, const Ladder& ladder, std::uint64_
     if (cut) {
         return Cause::truncated_after_commit;
     }
-    bool const gone = any([](const Copy& copy) { return copy.first(Step::lost) != nullptr; });
+    bool const gone = any([&](const Copy& copy) { return copy.brokers(Step::lost, until) > 0; });
     return gone ? Cause::lost_on_disk : Cause::none;
 }
 

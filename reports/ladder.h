@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <utility>
 #include <vector>
 
 namespace brokersim::reports {
@@ -30,6 +31,10 @@ struct Ladder {
     /// The first ack that a broker sent; nullptr if there was none.
     [[nodiscard]] const Rung* promise() const { return first(Step::ack_sent); }
 };
+
+/// The first two appends of the message that put it twice into one log. Nothing: each broker that
+/// appended it again had lost, or never got, the earlier copies.
+std::optional<std::pair<Rung, Rung>> find_duplicate(const Ladder& ladder);
 
 Ladder build_ladder(const Timeline& timeline, std::uint32_t message);
 

@@ -197,7 +197,7 @@ private:
     std::string_view on_fault(const Moment& moment) {
         const Fault& fault = timeline_.faults[moment.fault];
         bool const begins = moment.change == Change::fault_began;
-        for (std::uint32_t const node : fault.nodes) {
+        for (std::uint32_t const node : fault.cut_off.empty() ? fault.nodes : fault.cut_off) {
             std::uint32_t* const count = lanes_[node - 1].count_of(fault);
             if (count != nullptr && !fault.instant) {
                 *count = begins ? *count + 1 : *count - (*count > 0 ? 1 : 0);

@@ -26,7 +26,7 @@ enum class Step : std::uint8_t {
     ack_sent,   // a broker sent the producer a success
     acked,      // the producer received the success
     truncated,  // a broker truncated its entry
-    lost,       // a broker's entry did not survive a crash
+    lost,       // a broker's entry did not survive a crash, or what struck its disk meanwhile
 };
 inline constexpr std::size_t step_count = 11;
 /// "sent", "received", and so on.
@@ -43,7 +43,7 @@ struct Rung {
     std::uint32_t partition = 0;    // index into Timeline::partitions
     std::uint64_t index = 0;        // of its entry in the partition's log; 0: not about an entry
     std::uint64_t term = 0;
-    std::int64_t offset = -1;     // ack_sent, acked: the offset in the response
+    std::int64_t offset = -1;     // ack_sent, acked: of the message; -1: the response has none
     std::uint32_t attempt = 0;    // sent: from 1
     std::uint32_t to_broker = 0;  // sent, acked: the broker that the request went to
 };
@@ -107,6 +107,7 @@ struct Fault {
     bool effective = false;
     std::string group;     // "process", "disk", "network", "clock", ..
     bool instant = false;  // it was over as soon as it began: a crash, or one without a target
+    std::vector<std::uint32_t> cut_off;  // brokers that a partition keeps from a majority; from 1
 };
 
 /// What a message on the network carries.

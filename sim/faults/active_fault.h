@@ -96,6 +96,12 @@ public:
     /// All its hosts are down: whether that ends it.
     [[nodiscard]] virtual bool ends_with_hosts() const { return false; }
 
+    /// The nodes, from 1, that it keeps from a majority of the brokers for as long as it lasts.
+    [[nodiscard]] virtual std::vector<std::uint32_t> cut_off(const FaultScene& scene) const {
+        (void)scene;
+        return {};
+    }
+
     /// Messages, operations or events it could have acted on so far; the engine takes differences.
     [[nodiscard]] virtual std::uint64_t chances(const FaultScene& scene) const {
         (void)scene;

@@ -29,6 +29,8 @@ public:
     bool make(FaultScene& scene);
     void mend(FaultScene& scene);
     [[nodiscard]] bool made() const { return made_; }
+    /// The nodes, from 1, that can exchange messages with no majority of the brokers.
+    [[nodiscard]] std::vector<std::uint32_t> cut_off(std::uint32_t brokers) const;
     /// Messages sent across the cut so far while it was applied. The network counts them before it
     /// checks for cuts.
     [[nodiscard]] std::uint64_t chances(const FaultScene& scene) const;

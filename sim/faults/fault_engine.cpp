@@ -348,6 +348,9 @@ void FaultEngine::fire(std::uint32_t element) {
     if (state.fate == ElementFate::scheduled) {
         state.fate = ElementFate::fired;
     }
+    if (trace_.observer() != nullptr) {
+        trace_.observer()->on_cut_off(element, state.fault->cut_off(scene));
+    }
     state.chances_before = chances_now(element);
     if (state.fault->watches_steps()) {
         watchers_.add({.element = element, .is_active = true});

@@ -170,6 +170,9 @@ private:
 class Partition final : public OnLinks {
 public:
     bool begin(FaultScene& scene) override { return cut_.plan(scene) && cut_.make(scene); }
+    [[nodiscard]] std::vector<std::uint32_t> cut_off(const FaultScene& scene) const override {
+        return cut_.cut_off(scene.cluster.brokers());
+    }
 };
 
 /// The same cut again and again: each state lasts half to one and a half times `by`.
@@ -212,6 +215,23 @@ public:
 };
 
 }  // namespace
+
+std::vector<std::uint32_t> Cut::cut_off(std::uint32_t brokers) const {
+    std::vector<std::uint32_t> unreachable(brokers, 0);  // by host: a bit for each other one
+    for (const auto& [from, to] : pairs_) {
+        if (from < brokers && to < brokers) {
+            unreachable[from] |= 1U << to;
+            unreachable[to] |= 1U << from;
+        }
+    }
+    std::vector<std::uint32_t> nodes;
+    for (std::uint32_t host = 0; host < brokers; ++host) {
+        if (2 * static_cast<std::uint32_t>(std::popcount(unreachable[host])) >= brokers) {
+            nodes.push_back(host + 1);
+        }
+    }
+    return nodes;
+}
 
 bool Cut::plan(FaultScene& scene) {
     std::vector<Group> const groups = groups_of(scene);

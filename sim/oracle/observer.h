@@ -10,6 +10,7 @@
 #include "sim/oracle/disk_truth.h"
 
 #include <cstdint>
+#include <span>
 #include <string_view>
 
 namespace brokersim {
@@ -61,6 +62,8 @@ public:
     /// An element of the plan begins to act, or ends. `number`: its place in the plan.
     virtual void on_fault(std::uint32_t /*number*/, const ElementState& /*element*/,
                           bool /*begins*/) {}
+    /// The element that has just begun keeps these nodes from a majority of the brokers.
+    virtual void on_cut_off(std::uint32_t /*number*/, std::span<const std::uint32_t> /*nodes*/) {}
     /// The element that has just begun is over already: it has no duration, or could not act.
     virtual void on_instant_fault(std::uint32_t /*number*/) {}
 };

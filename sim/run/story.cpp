@@ -1,38 +1,26 @@
 // Finds messages in frames, logs and on disks.
 #include "sim/run/story.h"
 
-#include "broker_core/base/hash.h"
-#include "broker_core/partition/record_batch.h"
 #include "broker_core/protocol/frame.h"
 #include "broker_core/protocol/produce.h"
-#include "sim/clients/batch_compression.h"
-#include "sim/clients/payload.h"
 #include "sim/clients/request_parts.h"
-#include "sim/engine/content_hash.h"
 #include "sim/faults/fault_engine.h"
 
-#include <fmt/core.h>
-
 #include <algorithm>
-#include <utility>
 
 namespace brokersim {
 
-namespace partition_ns = broker::partition;
 namespace protocol = broker::protocol;
 using reports::Change;
 using reports::Step;
 
-namespace {
-
-/// Identifies a batch everywhere, since a broker stamps only its header. The checksums of 32 bits
-/// would collide in a long run.
-std::uint64_t key_of(ByteSpan batch, std::uint32_t partition) {
-    return broker::fold64(content_hash(batch.subspan(partition_ns::batch_header_size_bytes)),
-                          partition);
+std::uint64_t Story::Replica::shared_with(const FoldedLog& disk) const {
+    std::uint64_t index = std::min(last(), disk.last_index().value());
+    while (index > start && at(index)->term != disk.at(broker::LogIndex{index})->term.value()) {
+        --index;
+    }
+    return index;
 }
-
-}  // namespace
 
 void Story::begin(const broker::Topics& topics, const DiskTruth& truth) {
     topics_ = &topics;
@@ -89,7 +77,7 @@ void Story::rungs(Step step, std::uint32_t node, std::uint32_t incarnation, std:
     for (std::uint64_t index = first; index <= last; ++index) {
         const Entry* const entry = state.at(index);
         if (entry != nullptr) {
-            rung(step, ids(entry->messages),
+            rung(step, messages_.ids(entry->messages),
                  reports::Rung{.node = node,
                                .incarnation = incarnation,
                                .partition = partition,
@@ -97,50 +85,6 @@ void Story::rungs(Step step, std::uint32_t node, std::uint32_t incarnation, std:
                                .term = entry->term});
         }
     }
-}
-
-std::uint32_t Story::id_of(const reports::TracedMessage& message) {
-    constexpr std::uint32_t unseen = UINT32_MAX;
-    std::vector<std::uint32_t>& of_producer = ids_[message.producer];
-    if (message.sequence >= of_producer.size()) {
-        of_producer.resize(message.sequence + std::size_t{1}, unseen);
-    }
-    std::uint32_t& id = of_producer[message.sequence];
-    if (id == unseen) {
-        id = static_cast<std::uint32_t>(record_.outline.messages.size());
-        record_.outline.messages.push_back(message);
-        attempts_.push_back(0);
-    }
-    return id;
-}
-
-Story::MessageIds Story::messages_of(ByteSpan batch, std::uint32_t partition) {
-    MessageIds messages{static_cast<std::uint32_t>(batches_.size()), 0};
-    if (batch.size() < partition_ns::batch_header_size_bytes) {
-        return messages;
-    }
-    BatchRecords reader{partition_ns::RecordBatchView{batch}};
-    for (partition_ns::Record record; reader.next(record);) {
-        std::optional<MessageIdentity> const identity =
-            record.value ? read_payload(*record.value) : std::nullopt;
-        if (!identity) {
-            continue;
-        }
-        if (record_.outline.run.empty()) {
-            record_.outline.run = fmt::format("{:016x}", identity->run);
-        }
-        batches_.push_back(id_of({identity->client, identity->sequence, partition}));
-        ++messages.count;
-    }
-    return messages;
-}
-
-Story::MessageIds Story::messages_of_log(ByteSpan batch, std::uint32_t partition) {
-    if (batch.size() < partition_ns::batch_header_size_bytes) {
-        return {};
-    }
-    auto const known = by_records_.find(key_of(batch, partition));
-    return known != by_records_.end() ? known->second : messages_of(batch, partition);
 }
 
 void Story::on_request_sent(std::uint32_t connection, const Connection& to, const RequestTag& tag,
@@ -158,14 +102,11 @@ void Story::on_request_sent(std::uint32_t connection, const Connection& to, cons
     for_each_part(tag, [&](const RequestTag& of, std::size_t) {
         const protocol::ProducePartition* const part = part_about(produce, *topics_, of.partition);
         MessageIds const messages =
-            part == nullptr ? MessageIds{} : messages_of(part->records, of.partition);
-        if (messages.count > 0) {
-            by_records_[key_of(part->records, of.partition)] = messages;
-        }
-        for (std::uint32_t const message : ids(messages)) {
+            part == nullptr ? MessageIds{} : messages_.of_request(part->records, of.partition);
+        for (std::uint32_t const message : messages_.ids(messages)) {
             rung(Step::sent, {&message, 1},
                  reports::Rung{.partition = of.partition,
-                               .attempt = ++attempts_[message],
+                               .attempt = messages_.next_attempt(message),
                                .to_broker = asked.broker});
         }
         asked.messages.push_back(messages);
@@ -191,7 +132,7 @@ void Story::on_request_received(std::uint32_t node, std::uint32_t incarnation,
     for_each_part(asked->second.tag, [&](const RequestTag& of, std::size_t place) {
         MessageIds const messages = asked->second.messages[place];
         received_[node - 1].emplace_back(of.partition, messages);
-        rung(Step::received, ids(messages),
+        rung(Step::received, messages_.ids(messages),
              reports::Rung{.node = node, .incarnation = incarnation, .partition = of.partition});
     });
 }
@@ -200,10 +141,7 @@ void Story::on_step(std::uint32_t node, std::uint32_t incarnation, const broker:
     for (const broker::Fact& fact : state.facts()) {
         const broker::Replica* const replica_of = state.replica(fact.partition);
         if (fact.kind == broker::FactKind::deleted) {
-            std::uint32_t const partition = fact.partition.value();
-            if (std::uint64_t const term = std::exchange(replica(node, partition).leads_in, 0)) {
-                moment(Change::stepped_down, node, incarnation, partition, term);
-            }
+            on_deleted(node, incarnation, fact.partition.value());
         } else if (replica_of != nullptr) {
             on_fact(node, incarnation, *replica_of, fact);
         }
@@ -239,13 +177,57 @@ void Story::take_log(std::uint32_t node, std::uint32_t incarnation, const broker
         const broker::raft::Entry& entry = state.raft().log().at(broker::LogIndex{index});
         Entry one{entry.term.value(), {}};
         if (!entry.control) {
-            one.messages = messages_of_log(entry.payload, partition);
+            one.messages = messages_.of_entry(entry.payload, partition);
         }
         mine.log.push_back(one);
     }
     if (!recovered) {
         rungs(Step::appended, node, incarnation, partition, first, last);
     }
+}
+
+MessageIds Story::admitted_messages(std::uint32_t node, const broker::Replica& state,
+                                    broker::LogIndex index) {
+    // A batch may have waited since an earlier step; a broken broker may not append it at once.
+    std::uint32_t const partition = state.partition().value();
+    const broker::raft::Log& log = state.raft().log();
+    if (index > log.start() && index <= log.last_index() && !log.at(index).control) {
+        return messages_.of_entry(log.at(index).payload, partition);
+    }
+    for (const auto& [of, messages] : received_[node - 1]) {
+        if (of == partition) {
+            return messages;
+        }
+    }
+    return {};
+}
+
+void Story::on_recovered(std::uint32_t node, std::uint32_t incarnation,
+                         const broker::Replica& state, std::uint64_t last) {
+    std::uint32_t const partition = state.partition().value();
+    Replica& mine = replica(node, partition);
+    const broker::raft::Log& log = state.raft().log();
+    // The disk may have been damaged, wiped or replaced while the broker was down.
+    std::uint64_t kept = std::min(mine.last(), last);
+    while (kept > std::max(mine.start, log.start().value()) &&
+           mine.at(kept)->term != log.at(broker::LogIndex{kept}).term.value()) {
+        --kept;
+    }
+    rungs(Step::lost, node, incarnation, partition, std::max(kept, mine.start) + 1, mine.last());
+    mine.log.clear();
+    mine.start = log.start().value();
+    take_log(node, incarnation, state, mine.start + 1, last, true);
+    mine.committed = mine.start;
+    mine.written = mine.shared_with(truth_->written_log(node, state.partition()));
+    mine.synced = mine.shared_with(truth_->durable_log(node, state.partition()));
+}
+
+void Story::on_deleted(std::uint32_t node, std::uint32_t incarnation, std::uint32_t partition) {
+    Replica& mine = replica(node, partition);
+    if (mine.leads_in != 0) {
+        moment(Change::stepped_down, node, incarnation, partition, mine.leads_in);
+    }
+    mine = Replica{};
 }
 
 void Story::on_fact(std::uint32_t node, std::uint32_t incarnation, const broker::Replica& state,
@@ -262,13 +244,8 @@ void Story::on_fact(std::uint32_t node, std::uint32_t incarnation, const broker:
             moment(Change::stepped_down, node, incarnation, partition, fact.term.value());
             break;
         case broker::FactKind::accepted:
-            for (const auto& [of, messages] : received_[node - 1]) {
-                if (of == partition) {
-                    rung(Step::admitted, ids(messages),
-                         reports::Rung{
-                             .node = node, .incarnation = incarnation, .partition = partition});
-                }
-            }
+            rung(Step::admitted, messages_.ids(admitted_messages(node, state, fact.index)),
+                 reports::Rung{.node = node, .incarnation = incarnation, .partition = partition});
             break;
         case broker::FactKind::truncated: {
             std::uint64_t const first = std::max(fact.index.value(), mine.start + 1);
@@ -293,12 +270,7 @@ void Story::on_fact(std::uint32_t node, std::uint32_t incarnation, const broker:
                                        mine.last()});
             break;
         case broker::FactKind::serving:
-            mine.log.clear();
-            mine.start = state.raft().log().start().value();
-            take_log(node, incarnation, state, mine.start + 1, fact.last.value(), true);
-            mine.committed = mine.start;
-            mine.written = truth_->written_log(node, fact.partition).last_index().value();
-            mine.synced = truth_->durable_log(node, fact.partition).last_index().value();
+            on_recovered(node, incarnation, state, fact.last.value());
             moment(Change::serving, node, incarnation, partition, fact.term.value());
             break;
         case broker::FactKind::installed:
@@ -319,8 +291,8 @@ void Story::on_fact(std::uint32_t node, std::uint32_t incarnation, const broker:
 void Story::look_at_disk(std::uint32_t node, std::uint32_t incarnation, std::uint32_t partition) {
     Replica& mine = replica(node, partition);
     broker::PartitionId const id{partition};
-    std::uint64_t const written = truth_->written_log(node, id).last_index().value();
-    std::uint64_t const synced = truth_->durable_log(node, id).last_index().value();
+    std::uint64_t const written = mine.shared_with(truth_->written_log(node, id));
+    std::uint64_t const synced = mine.shared_with(truth_->durable_log(node, id));
     if (written > mine.written) {
         rungs(Step::written, node, incarnation, partition, mine.written + 1, written);
     }
@@ -351,10 +323,17 @@ void Story::on_answer(const Asked& asked, ByteSpan payload, reports::Rung facts,
     for_each_part(asked.tag, [&](const RequestTag& of, std::size_t place) {
         const protocol::ProducePartitionResponse* const part =
             part_about(response, *topics_, of.partition);
-        if (part != nullptr && part->error == protocol::KafkaError::none) {
-            facts.partition = of.partition;
-            facts.offset = part->base_offset.value();
-            rung(step, ids(asked.messages[place]), facts);
+        // Clients take the answer that a batch is a duplicate for a success without an offset.
+        bool const has_offset = part != nullptr && part->error == protocol::KafkaError::none;
+        if (!has_offset &&
+            (part == nullptr || part->error != protocol::KafkaError::duplicate_sequence_number)) {
+            return;
+        }
+        facts.partition = of.partition;
+        facts.offset = has_offset ? part->base_offset.value() : -1;
+        for (std::uint32_t const message : messages_.ids(asked.messages[place])) {
+            rung(step, {&message, 1}, facts);
+            facts.offset += has_offset ? 1 : 0;
         }
     });
 }
@@ -402,7 +381,9 @@ void Story::on_node(std::uint32_t node, std::uint32_t incarnation, NodeChange ch
          ++partition) {
         Replica& mine = replica(node, partition);
         std::uint64_t const left =
-            truth_->written_log(node, broker::PartitionId{partition}).last_index().value();
+            mine.shared_with(truth_->written_log(node, broker::PartitionId{partition}));
+        // A write that was in flight may have reached the disk.
+        rungs(Step::written, node, incarnation, partition, mine.written + 1, left);
         rungs(Step::lost, node, incarnation, partition, std::max(left, mine.start) + 1,
               mine.last());
         if (left < mine.last()) {
@@ -410,8 +391,7 @@ void Story::on_node(std::uint32_t node, std::uint32_t incarnation, NodeChange ch
         }
         mine.leads_in = 0;
         mine.written = left;
-        mine.synced =
-            truth_->durable_log(node, broker::PartitionId{partition}).last_index().value();
+        mine.synced = mine.shared_with(truth_->durable_log(node, broker::PartitionId{partition}));
     }
     if (gone) {
         probes_[node - 1] = broker::Probes{};
@@ -446,6 +426,10 @@ void Story::on_fault(std::uint32_t number, const ElementState& element, bool beg
                element.hosts.empty() ? 0 : element.hosts.front() + 1, 0, 0, 0, element.element.id);
         record_.outline.moments.back().fault = static_cast<std::uint32_t>(faults_[number]);
     }
+}
+
+void Story::on_cut_off(std::uint32_t number, std::span<const std::uint32_t> nodes) {
+    record_.outline.faults[faults_[number]].cut_off.assign(nodes.begin(), nodes.end());
 }
 
 void Story::on_instant_fault(std::uint32_t number) {

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "sim/oracle/observer.h"
+#include "sim/run/story_messages.h"
 #include "sim/run/story_record.h"
 #include "sim/run/traffic.h"
 
@@ -49,14 +50,10 @@ public:
     void on_datagram_received(std::uint32_t from, std::uint32_t to, std::uint32_t number) override;
     void on_node(std::uint32_t node, std::uint32_t incarnation, NodeChange change) override;
     void on_fault(std::uint32_t number, const ElementState& element, bool begins) override;
+    void on_cut_off(std::uint32_t number, std::span<const std::uint32_t> nodes) override;
     void on_instant_fault(std::uint32_t number) override;
 
 private:
-    /// The messages of a batch: a range of `batches_`.
-    struct MessageIds {
-        std::uint32_t first = 0;
-        std::uint32_t count = 0;
-    };
     /// One entry of a log in memory, and the messages in it.
     struct Entry {
         std::uint64_t term = 0;
@@ -74,6 +71,8 @@ private:
         [[nodiscard]] const Entry* at(std::uint64_t index) const {
             return index > start && index <= last() ? &log[index - start - 1] : nullptr;
         }
+        /// The last entry that the disk has too; it may still hold a suffix that was truncated.
+        [[nodiscard]] std::uint64_t shared_with(const FoldedLog& disk) const;
     };
     /// A produce request in flight, and the messages for each of its partitions.
     struct Asked {
@@ -87,13 +86,6 @@ private:
     }
     /// The messages that an answer reports as stored.
     void on_answer(const Asked& asked, ByteSpan payload, reports::Rung facts, reports::Step step);
-    MessageIds messages_of(ByteSpan batch, std::uint32_t partition);
-    MessageIds messages_of_log(ByteSpan batch, std::uint32_t partition);
-    /// Finds or adds a message.
-    std::uint32_t id_of(const reports::TracedMessage& message);
-    [[nodiscard]] std::span<const std::uint32_t> ids(MessageIds messages) const {
-        return std::span{batches_}.subspan(messages.first, messages.count);
-    }
     void rung(reports::Step step, std::span<const std::uint32_t> messages,
               const reports::Rung& facts);
     /// A rung for each message of the entries first..last.
@@ -103,6 +95,11 @@ private:
                 std::uint32_t partition, std::uint64_t term, std::string text = {});
     void on_fact(std::uint32_t node, std::uint32_t incarnation, const broker::Replica& state,
                  const broker::Fact& fact);
+    MessageIds admitted_messages(std::uint32_t node, const broker::Replica& state,
+                                 broker::LogIndex index);
+    void on_recovered(std::uint32_t node, std::uint32_t incarnation, const broker::Replica& state,
+                      std::uint64_t last);
+    void on_deleted(std::uint32_t node, std::uint32_t incarnation, std::uint32_t partition);
     void take_log(std::uint32_t node, std::uint32_t incarnation, const broker::Replica& state,
                   std::uint64_t first, std::uint64_t last, bool recovered);
     void note_probes(std::uint32_t node, const broker::Probes& probes);
@@ -112,14 +109,11 @@ private:
     std::shared_ptr<SpillFile> file_;
     StoryRecord record_;
     Traffic traffic_;
+    StoryMessages messages_{record_.outline};
     const broker::Topics* topics_ = nullptr;
     const DiskTruth* truth_ = nullptr;
     std::vector<Replica> replicas_;                                  // by node - 1, then partition
-    std::map<std::uint32_t, std::vector<std::uint32_t>> ids_;        // by producer, then sequence
-    std::vector<std::uint32_t> batches_;                             // messages
     std::map<std::pair<std::uint32_t, std::int32_t>, Asked> asked_;  // connection, correlation
-    std::vector<std::uint32_t> attempts_;                            // by message
-    std::map<std::uint64_t, MessageIds> by_records_;                 // by their hash
     /// By node - 1: the messages that it admits next, with their partition.
     std::vector<std::vector<std::pair<std::uint32_t, MessageIds>>> received_;
     std::vector<std::size_t> faults_;     // by element: index into Timeline::faults

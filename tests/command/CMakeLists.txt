@@ -40,6 +40,7 @@ brokersim_command_test("campaign: it finds the planted bugs, and no others" 140
     campaign.py --planted)
 brokersim_command_test("hangs: every command that meets one ends, and says so" 40
     hangs.py --planted)
+brokersim_command_test("findings: the story of a run agrees with its history" 2 stories.py)
 brokersim_command_test("findings: replay and exports" 5 findings.py)
 brokersim_command_test("findings: shrunk, explained and pinned" 15 findings.py --planted)
 brokersim_command_test("findings: each mechanism explains a planted bug" 10 mechanisms.py --planted)

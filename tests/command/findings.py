@@ -421,6 +421,24 @@ def test_deleted_topic_has_no_leader():
            first < last - 3e6, ends)
 
 
+def test_commands_keep_their_checks():
+    told = run("run", stuck_scenario(), "--seed", 1, "--net", "history").stderr
+    expect("the same checks judge the run again", commands_of(told)[-1].endswith(" --net history"),
+           told)
+
+
+def test_history_of_planted_run():
+    history = WORK / "last.jsonl"
+    run("run", "t01-no-fault", "incident-a-inline-wal-skipped", "--seeds", 1, "--history", history)
+    expect("the last run has lost messages", run("check", history).returncode == 1)
+
+
+def test_duplicate_answer_is_success():
+    told = run("run", "later-sequence-overtakes", "--seeds", 1, "--out", WORK / "last").stderr
+    expect("the cause knows of the acknowledgement",
+           "was acknowledged" in told and re.search(r"because n\d sent success", told), told)
+
+
 def watch_two_builds(program, scenario, seed):
     """A replay begins anew when the program was built again: here, when it is replaced."""
     shutil.copy(EXE, program)
@@ -456,4 +474,5 @@ main([test_replay_options, test_exports, test_watch, test_pins_of_namesakes,
      [test_findings, test_failure_in_time, test_last_lines, test_changed_source,
       test_watch_planted, test_copies_are_told_right, test_other_rule_is_explained,
       test_too_few_findings_are_explained, test_bundle_without_file,
-      test_shrunk_file_outlives_its_bug])
+      test_shrunk_file_outlives_its_bug, test_history_of_planted_run,
+      test_duplicate_answer_is_success])

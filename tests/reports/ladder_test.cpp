@@ -114,6 +114,19 @@ TEST_CASE("ladder: one admission means written twice, two mean an unrecognised r
     CHECK(ladder_text(once, 0).find("the copies diverge at the append") != std::string::npos);
 }
 
+TEST_CASE("ladder: a retry is a duplicate only in a log that has the first copy", "[ladder]") {
+    auto const duplicate_after = [](std::vector<Rung> rungs) {
+        rungs.insert(rungs.begin(), at(3, Step::appended, 1, 5));
+        rungs.push_back(at(9, Step::appended, 2, 6));
+        return find_duplicate(build_ladder(timeline_with(rungs), 0)).has_value();
+    };
+
+    CHECK_FALSE(duplicate_after({}));
+    CHECK(duplicate_after({at(4, Step::appended, 2, 5)}));
+    CHECK_FALSE(duplicate_after({at(4, Step::appended, 2, 5), at(5, Step::truncated, 2, 5)}));
+    CHECK(duplicate_after({at(4, Step::committed, 1, 5)}));  // broker 2 got a snapshot
+}
+
 TEST_CASE("explain: a station that was never passed has a line", "[ladder]") {
     Timeline const timeline =
         timeline_with({at(1, Step::sent, 0), at(2, Step::appended, 1), at(9, Step::ack_sent, 1)});

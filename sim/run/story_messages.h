@@ -1,0 +1,48 @@
+// StoryMessages: numbers the messages of a run, and finds them in the batches that carry them.
+#pragma once
+
+#include "broker_core/base/bytes.h"
+#include "reports/timeline.h"
+
+#include <cstdint>
+#include <map>
+#include <span>
+#include <vector>
+
+namespace brokersim {
+
+/// The messages of a batch, as StoryMessages::ids() lists them.
+struct MessageIds {
+    std::uint32_t first = 0;
+    std::uint32_t count = 0;
+};
+
+class StoryMessages {
+public:
+    /// outline: gets the messages and the name of the run; must outlive this object.
+    explicit StoryMessages(reports::Timeline& outline) : outline_{outline} {}
+
+    /// Of a batch that a producer sends.
+    MessageIds of_request(broker::ByteSpan batch, std::uint32_t partition);
+    /// Of a batch in the log of a broker.
+    MessageIds of_entry(broker::ByteSpan batch, std::uint32_t partition);
+    /// Indexes into Timeline::messages; valid until the next batch is read.
+    [[nodiscard]] std::span<const std::uint32_t> ids(MessageIds messages) const {
+        return std::span{batches_}.subspan(messages.first, messages.count);
+    }
+    /// Counts a request with this message, and returns its number, from 1.
+    std::uint32_t next_attempt(std::uint32_t message) { return ++attempts_[message]; }
+
+private:
+    MessageIds read(broker::ByteSpan batch, std::uint32_t partition);
+    /// Finds or adds a message.
+    std::uint32_t id_of(const reports::TracedMessage& message);
+
+    reports::Timeline& outline_;
+    std::map<std::uint32_t, std::vector<std::uint32_t>> ids_;  // by producer, then sequence
+    std::vector<std::uint32_t> batches_;                       // messages
+    std::vector<std::uint32_t> attempts_;                      // by message
+    std::map<std::uint64_t, MessageIds> by_records_;           // by their hash
+};
+
+}  // namespace brokersim

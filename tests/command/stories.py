@@ -1,0 +1,74 @@
+"""The story of a run agrees with its history, and its stations come in a possible order.
+
+usage: stories.py BROKERSIM SOURCE_DIR [TEST...]
+"""
+
+import collections
+import json
+import re
+
+from support import expect, main, run
+
+ORDER = ["appended", "written", "synced"]
+
+
+def stations(scenario, seed):
+    """By message: (host, station) in the order of the run."""
+    lines = run("export", scenario, "--seed", seed, "--format", "shiviz").stdout.splitlines()
+    found = collections.defaultdict(list)
+    for text, clock in zip(lines[::2], lines[1::2]):
+        message, station = re.fullmatch(r"(.* of producer-\d+) (.*) event .*", text).groups()
+        found[message].append((clock.split()[0], station))
+    return found
+
+
+def mistake_in(passed):
+    """The first station that a broker cannot have reached; None if all is well."""
+    copies = collections.Counter()  # by broker and station: of the entries that it has
+    for host, station in passed:
+        before = ORDER[ORDER.index(station) - 1] if station in ORDER[1:] else None
+        if before and copies[host, before] == 0:
+            return host, station
+        if station == "appended" and copies[host, station] > 0:
+            return host, "appended again"
+        if station in ("truncated", "lost"):
+            for one in ORDER:
+                copies[host, one] = 0
+        copies[host, station] += 1
+    seen = {station for _, station in passed}
+    return "not admitted" if "appended" in seen and "admitted" not in seen else None
+
+
+def test_order_of_stations():
+    """With truncations, a wiped disk, batches that wait for memory, and a crash during a write."""
+    for scenario, seed in (("t08-write-cache-power-loss-of-one", 1), ("t15-unsafe-wipe", 1),
+                           ("memory-limit", 1), ("quick-swarm", 10)):
+        all_stations = stations(scenario, seed)
+        wrong = {message: mistake for message, passed in all_stations.items()
+                 if (mistake := mistake_in(passed))}
+        expect(f"{scenario}: possible stations", all_stations and not wrong, wrong)
+
+
+def test_deleted_is_not_lost():
+    told = run("explain", "topics-come-and-go", "--seed", 1, "--message", "1/0").stdout
+    expect("a later crash does not lose it", "synced" in told and " lost " not in told, told)
+
+
+def test_offset_within_batch():
+    one = ("small-log", "--seed", 1)
+    history = run("export", *one, "--format", "history").stdout.splitlines()[1:]
+    offset = next(message["offset"] for op in map(json.loads, history)
+                  if op["f"] == "send" and op["type"] == "ok"
+                  for message in op["mops"] if message["value"].endswith("/1/3"))
+    told = run("explain", *one, "--message", "1/3").stdout
+    expect("the story has the offset of the history", f"for offset {offset}\n" in told, told)
+
+
+def test_cut_off_leader():
+    lanes = run("replay", "old-leader-isolated", "--seed", 1, "--log", "short").stdout
+    expect("one broker is cut off, and no other", "~" in lanes
+           and all(line.count("~") <= 1 for line in lanes.splitlines()), lanes)
+
+
+main([test_order_of_stations, test_deleted_is_not_lost, test_offset_within_batch,
+      test_cut_off_leader], [])
