@@ -25,7 +25,7 @@ namespace {
 
 /// pinned: how many of the runs played a pinned seed.
 std::string summary_line(const Scenario& scenario, const ScenarioOutcome& outcome,
-                         std::size_t pinned) {
+                         std::size_t pinned, Net net) {
     std::string text =
         fmt::format("{:<44} {:>6} runs  {:>6} pass", scenario.name, outcome.runs, outcome.passed);
     if (outcome.failed > 0) {
@@ -53,7 +53,9 @@ std::string summary_line(const Scenario& scenario, const ScenarioOutcome& outcom
         text += fmt::format("  {} of them pinned seeds", pinned);
     }
     std::int64_t const ms = outcome.wall_ns / 1'000'000;
-    text += fmt::format("  {} acked  {} ms", outcome.acked, ms);
+    text +=
+        net == Net::invariants ? "" : fmt::format("  {} acked", outcome.acked);  // the judge counts
+    text += fmt::format("  {} ms", ms);
     return text + (outcome.code == ExitCode::ok ? "  ok\n" : "  NOT AS EXPECTED\n");
 }
 
@@ -96,7 +98,10 @@ std::vector<std::string> arguments_for_one(const RunCommand& command, const std:
         own.emplace_back("--counters");
     }
     if (command.net != Net::both) {
-        own.insert(own.end(), {"--net", command.net == Net::history ? "history" : "invariants"});
+        own.insert(own.end(), {"--net", command.net_word()});
+    }
+    if (!command.history_path.empty()) {
+        own.insert(own.end(), {"--history", command.history_path});
     }
     return own;
 }
@@ -174,8 +179,11 @@ ExitCode run_one(const RunCommand& command, const LoadedScenario& loaded,
     if (enough || command.counters) {
         tally.print_counters(outcome);
     }
-    say(summary_line(scenario, outcome, command.seed ? 0 : scenario.regressions.size()));
-    if (!command.history_path.empty()) {
+    say(summary_line(scenario, outcome, command.seed ? 0 : scenario.regressions.size(),
+                     command.net));
+    if (!command.history_path.empty() && command.hung) {
+        say("brokersim: --history: a run that hangs leaves none\n");
+    } else if (!command.history_path.empty()) {
         if (auto const written = write_file(command.history_path, history); !written) {
             say(fmt::format("brokersim: cannot write {}: {}\n", command.history_path,
                             written.error()));
@@ -191,7 +199,8 @@ ExitCode run_one(const RunCommand& command, const LoadedScenario& loaded,
         return ExitCode::finding;
     }
     if (command.hung) {
-        say("the process could not leave that event: what was to follow did not run\n");
+        say("the process could not leave that event: what was to follow did not run, and the "
+            "summary counts no earlier seed\n");
     }
     return tally.is_bundle_lost() ? worse(outcome.code, ExitCode::environment) : outcome.code;
 }

@@ -33,6 +33,9 @@ struct RunCommand {
     std::string history_path;       // file for the history of the last run; empty: none
     std::string out = "runs/last";  // folder for the bundle of a scenario's first finding
 
+    [[nodiscard]] const char* net_word() const {
+        return net == Net::both ? "both" : net == Net::history ? "history" : "invariants";
+    }
     [[nodiscard]] bool names_folder() const { return out != RunCommand{}.out; }
 };
 ExitCode run_command(const RunCommand& command, const std::vector<std::string>& arguments);

@@ -28,6 +28,18 @@ std::string bundle_of(const RunCommand& command, const Scenario& scenario, const
     return *folder;
 }
 
+/// Only `run` takes --net, without which the run may take another course.
+std::string finding_text(const RunCommand& command, const RunResult& result,
+                         const std::string& path, const std::string& bundle) {
+    if (command.net == Net::both) {
+        return closing_block(result, path, bundle);
+    }
+    return fmt::format(
+        "{}to reproduce it:\n    {} run {} --net {}\n",
+        result.verdict == RunVerdict::fail ? failure_text(result) : verdict_text(result),
+        program_call(), typed_run(path, result.seed), command.net_word());
+}
+
 std::string kind_of(const RunResult& result) {
     if (!result.signature.empty()) {
         return result.signature;
@@ -92,15 +104,15 @@ bool Tally::add(const RunResult& result) {
         bool const is_wanted = is_single() || (command_.names_folder() && shows_findings());
         std::string const bundle =
             is_wanted ? bundle_of(command_, scenario, loaded_.path, result, is_bundle_lost_) : "";
-        first_found_ = closing_block(result, loaded_.path, bundle);
+        first_found_ = finding_text(command_, result, loaded_.path, bundle);
     }
     if (!expected) {
         unexpected_.add(result);
     }
     if (!expected && first_unexpected_.empty()) {
         first_unexpected_ =
-            closing_block(result, loaded_.path,
-                          bundle_of(command_, scenario, loaded_.path, result, is_bundle_lost_));
+            finding_text(command_, result, loaded_.path,
+                         bundle_of(command_, scenario, loaded_.path, result, is_bundle_lost_));
     }
     found_ = found_ || expected;
     bool const enough = ++done_ >= seeds_.asked && found_;
