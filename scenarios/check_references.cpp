@@ -60,7 +60,7 @@ void check_regressions(Meaning& m) {
             m.error(
                 at + "/repro", "SCN217",
                 "the pinned file belongs to another scenario, or to an older version of this one",
-                "pin a new failure of this scenario, or remove \"repro\"");
+                "remove \"repro\"; if the scenario still fails, pin the new bundle");
         }
     }
 }

@@ -109,7 +109,7 @@ ExitCode pin(const RegressCommand& command) {
         return ExitCode::environment;
     }
     say(fmt::format("pinned: {}\n", path.string()));
-    if (command.folder == RegressCommand{}.folder) {
+    if (files::equivalent(command.folder, RegressCommand{}.folder, error)) {
         add_to_scenario(*subject->repro, path);
     }
     return ExitCode::ok;

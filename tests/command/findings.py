@@ -470,7 +470,7 @@ def test_watch_planted():
 
 main([test_replay_options, test_exports, test_watch, test_pins_of_namesakes,
       test_events_relative_to_the_failure, test_shiviz_follows_the_network,
-      test_deleted_topic_has_no_leader],
+      test_deleted_topic_has_no_leader, test_commands_keep_their_checks],
      [test_findings, test_failure_in_time, test_last_lines, test_changed_source,
       test_watch_planted, test_copies_are_told_right, test_other_rule_is_explained,
       test_too_few_findings_are_explained, test_bundle_without_file,
