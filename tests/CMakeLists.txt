@@ -11,6 +11,8 @@ function(brokersim_test name)
     target_link_libraries(${name} PRIVATE
         brokersim_flags ${ARG_LINK} Catch2::Catch2WithMain ${RAPIDCHECK_LIBRARY})
     brokersim_compile_fast(${name})  # the tested code keeps the flags of its build
+    # An unexpected exception ends the test case, not only its assertion, which compiles faster.
+    target_compile_definitions(${name} PRIVATE CATCH_CONFIG_FAST_COMPILE)
     if(CMAKE_CXX_FLAGS MATCHES "-O2")  # Catch2 names the lines; debuggers get the preset debug
         target_compile_options(${name} PRIVATE -g0)
     endif()
