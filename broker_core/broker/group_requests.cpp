@@ -6,6 +6,8 @@
 #include "broker_core/protocol/group_offsets.h"
 
 #include <algorithm>
+#include <map>
+#include <set>
 #include <utility>
 
 namespace broker {
@@ -93,11 +95,23 @@ void Node::answer_groups() {
         }
         answer_slot(join.to.connection, join.to.slot, response);
     }
-    for (const groups::SyncAnswer& sync : answers.syncs) {
+    auto const answer_sync = [this](const groups::SyncAnswer& sync) {
         protocol::SyncGroupResponse response;
         response.error = sync.error;
         response.assignment = sync.assignment;
         answer_slot(sync.to.connection, sync.to.slot, response);
+    };
+    GroupService::Leadership& led = *groups_->leadership;
+    for (groups::SyncAnswer& sync : answers.syncs) {
+        if (sync.error == KafkaError::none) {
+            led.assignments.push_back({std::move(sync), std::nullopt});
+        } else {
+            answer_sync(sync);
+        }
+    }
+    const Replica* const replica = leading(groups_->partition);
+    for (; replica != nullptr && led.is_assignment_due(*replica); led.assignments.pop_front()) {
+        answer_sync(led.assignments.front().answer);
     }
 }
 
@@ -207,7 +221,7 @@ void Node::on_offset_commit(Instant now, ConnectionId connection,
         refusal = KafkaError::coordinator_not_available;
     }
     protocol::OffsetCommitResponse stored;
-    groups::OffsetBatches batches;
+    std::map<groups::TopicPartition, groups::CommittedOffset> offsets;  // the last one counts
     std::int64_t const now_ms = now.wall.nanoseconds() / 1'000'000;
     for (const protocol::CommittedTopic& topic : commit->topics) {
         protocol::CommittedTopicResult& results = stored.topics.add();
@@ -222,12 +236,14 @@ void Node::on_offset_commit(Instant now, ConnectionId connection,
                 : metadata.size() > metadata_max_bytes  ? KafkaError::offset_metadata_too_large
                                                         : KafkaError::none;
             if (result.error == KafkaError::none) {
-                batches.commit(commit->group,
-                               groups::TopicPartition{std::string{topic.name}, each.index},
-                               groups::CommittedOffset{each.offset, each.leader_epoch,
-                                                       std::string{metadata}, now_ms});
+                offsets[{std::string{topic.name}, each.index}] = {each.offset, each.leader_epoch,
+                                                                  std::string{metadata}, now_ms};
             }
         }
+    }
+    groups::OffsetBatches batches;
+    for (const auto& [of, committed] : offsets) {
+        batches.commit(commit->group, of, committed);
     }
     auto const with = [&](KafkaError error) {
         protocol::OffsetCommitResponse response = stored;
@@ -387,7 +403,9 @@ void Node::on_describe_groups(ConnectionId connection, const protocol::RequestFr
         }
         const groups::Group* const group = coordinator().find(name);
         if (group == nullptr) {
-            described.state = coordinator().offsets().find(name) != nullptr ? "Empty" : "Dead";
+            bool const has_offsets = coordinator().offsets().find(name) != nullptr;
+            described.state = has_offsets ? "Empty" : "Dead";
+            described.protocol_type = has_offsets ? "consumer" : "";
             continue;
         }
         described.state = name_of(group->state());
@@ -398,11 +416,7 @@ void Node::on_describe_groups(ConnectionId connection, const protocol::RequestFr
             each.id = member.id;
             each.client_id = member.client;
             each.assignment = member.assignment;
-            for (const groups::Protocol& offered : member.protocols) {
-                if (offered.name == group->protocol()) {
-                    each.metadata = offered.metadata;
-                }
-            }
+            each.metadata = member.metadata_for(group->protocol());
         }
     }
     answer(connection, request.header, response);
@@ -422,20 +436,23 @@ void Node::on_delete_groups(Instant now, ConnectionId connection,
     }
     protocol::DeleteGroupsResponse deleted;
     protocol::DeleteGroupsResponse unknown;
+    std::map<std::string_view, std::set<groups::TopicPartition>> partitions;
+    if (refusal == KafkaError::none) {
+        partitions =
+            groups_->leadership->partitions_of({wanted->groups.begin(), wanted->groups.end()});
+    }
     groups::OffsetBatches batches;
     for (std::string_view const name : wanted->groups) {
         protocol::DeletedGroup result{name, refusal};
-        const groups::OffsetTable::OfGroup* offsets = nullptr;
         if (refusal == KafkaError::none) {
-            offsets = coordinator().offsets().find(name);
             result.error = coordinator().find(name) != nullptr ? KafkaError::non_empty_group
-                           : offsets == nullptr                ? KafkaError::group_id_not_found
+                           : !partitions.contains(name)        ? KafkaError::group_id_not_found
                                                                : KafkaError::none;
         }
         deleted.groups.push_back(result);
         if (result.error == KafkaError::none) {
             result.error = KafkaError::coordinator_not_available;
-            for (const auto& [of, committed] : *offsets) {
+            for (const groups::TopicPartition& of : std::exchange(partitions[name], {})) {
                 batches.erase(name, of, now.wall.nanoseconds() / 1'000'000);
             }
         }

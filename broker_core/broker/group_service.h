@@ -10,6 +10,9 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 namespace broker {
@@ -23,8 +26,21 @@ struct Node::GroupService {
 
     /// Serves the groups during one term of this broker's leadership.
     struct Leadership {
-        Leadership(std::uint64_t seed, Term of, LogIndex first)
-            : coordinator{seed}, term{of}, next{first} {}
+        Leadership(groups::Coordinator of_groups, Term of, LogIndex first)
+            : coordinator{std::move(of_groups)}, term{of}, next{first} {}
+
+        /// Of those of these groups that have offsets, in the table or in the log behind it.
+        [[nodiscard]] std::map<std::string_view, std::set<groups::TopicPartition>> partitions_of(
+            const std::set<std::string_view>& names) const;
+        /// Whether the first of `assignments` may leave.
+        [[nodiscard]] bool is_assignment_due(const Replica& replica) const {
+            // Consumers go on reading while the disk is full, although the next coordinator may not
+            // know their generation.
+            return !assignments.empty() &&
+                   (replica.wal().short_of_space() ||
+                    (assignments.front().stored_at &&
+                     *assignments.front().stored_at <= replica.raft().commit()));
+        }
 
         groups::Coordinator coordinator;
         Term term;
@@ -40,6 +56,13 @@ struct Node::GroupService {
             LogIndex last;  // the next portion, or the deletion, waits for its commit
         };
         std::optional<Rewrite> rewrite;
+        /// A member learns its partitions only once every later coordinator knows its generation.
+        struct HeldAssignment {
+            groups::SyncAnswer answer;
+            std::optional<LogIndex> stored_at;  // none: the generation may not be appended yet
+        };
+        std::deque<HeldAssignment> assignments;
+        LogIndex last_generation;  // the last entry with generations that this leader appended
     };
     /// A commit of offsets that waits for the log, with both responses that it can get.
     struct Commit {

@@ -352,8 +352,7 @@ private:
                           const protocol::RequestFrame& request);
     /// Why this broker serves no group now; none: it does.
     [[nodiscard]] protocol::KafkaError group_error() const;
-    /// Requires group_error() == none.
-    groups::Coordinator& coordinator();
+    groups::Coordinator& coordinator();  // requires group_error() == none
     /// Sends the answers to requests of groups that waited.
     void answer_groups();
     [[nodiscard]] bool takes_offsets(const Replica& replica) const;
@@ -368,6 +367,7 @@ private:
     void apply_offsets(ByteSpan batch);
     void take_group_read(PartitionId partition, wal::EntriesRead& entries);
     void maybe_rewrite_offsets(Instant now, Replica& replica);
+    void store_generations(Instant now, Replica& replica);
     void append_offsets(Instant now, Replica& replica, ByteSpan batch, Replica::Acks acks,
                         const wal::ProducePart& part);
     enum class Stored : std::uint8_t { yes, unknown };

@@ -2,6 +2,7 @@
 // exist and how they are set, so clients can read settings and change none. Each refusal leaves at
 // once and says why: a client that gets no answer would hang until its own timeout.
 #include "broker_core/broker/node.h"
+#include "broker_core/groups/offset_table.h"
 #include "broker_core/protocol/describe_configs.h"
 #include "broker_core/protocol/topic_admin.h"
 
@@ -39,19 +40,24 @@ std::vector<Setting> settings_of(const TopicConfig& topic, const BrokerTuning& t
     auto const milliseconds = [](Duration time) {
         return static_cast<std::uint64_t>(time.nanoseconds()) / nanoseconds_per_ms;
     };
+    bool const expires = topic.name != groups::offsets_topic;
     bool const own_bytes = topic.retention_bytes != 0;
     bool const own_time = topic.retention_time != Duration{};
-    return {{"cleanup.policy", "delete", true},
-            {"compression.type", "producer", true},
-            {"max.message.bytes", std::to_string(tuning.message_max_bytes), true},
-            {"message.timestamp.type", "CreateTime", true},
-            {"min.insync.replicas", std::to_string(std::max(topic.min_insync_replicas, 1U)),
-             topic.min_insync_replicas == 0},
-            {"retention.bytes",
-             limit_text(own_bytes ? topic.retention_bytes : tuning.retention_bytes), !own_bytes},
-            {"retention.ms",
-             limit_text(milliseconds(own_time ? topic.retention_time : tuning.retention_time)),
-             !own_time}};
+    return {
+        {"cleanup.policy", "delete", true},
+        {"compression.type", "producer", true},
+        {"max.message.bytes", std::to_string(tuning.message_max_bytes), true},
+        {"message.timestamp.type", "CreateTime", true},
+        {"min.insync.replicas", std::to_string(std::max(topic.min_insync_replicas, 1U)),
+         topic.min_insync_replicas == 0},
+        {"retention.bytes",
+         !expires ? "-1" : limit_text(own_bytes ? topic.retention_bytes : tuning.retention_bytes),
+         !own_bytes},
+        {"retention.ms",
+         !expires
+             ? "-1"
+             : limit_text(milliseconds(own_time ? topic.retention_time : tuning.retention_time)),
+         !own_time}};
 }
 
 std::vector<Setting> settings_of(BrokerId broker, const BrokerTuning& tuning) {

@@ -1,3 +1,3 @@
 brokersim_library(broker_groups broker::groups
-    SOURCES coordinator.cpp group.cpp offset_rewrite.cpp offset_table.cpp
+    SOURCES coordinator.cpp generation_table.cpp group.cpp offset_rewrite.cpp offset_table.cpp
     LINK broker::partition broker::protocol fmt::fmt)

@@ -5,6 +5,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -14,6 +15,18 @@ namespace {
 constexpr Duration longest_session = 1800_s;  // Kafka's group.max.session.timeout.ms
 /// Of a client's name in the ids of its members, which must fit a STRING.
 constexpr std::size_t name_max_bytes = 200;
+
+/// Ends between two characters, since clients decode ids as UTF-8.
+std::string_view shortened(std::string_view name) {
+    std::size_t length = std::min(name.size(), name_max_bytes);
+    auto const continues = [&] {
+        return (static_cast<unsigned char>(name[length]) & 0xc0U) == 0x80U;
+    };
+    while (length > 0 && length < name.size() && continues()) {
+        --length;
+    }
+    return name.substr(0, length);
+}
 
 }  // namespace
 
@@ -31,14 +44,25 @@ void Coordinator::change(std::string_view group, Act act) {
     auto& [name, changed] = *at;
     deadlines_.erase({changed.next_deadline(), name});
     rebalancing_.erase(name);
+    GroupState const before = changed.state();
     act(changed);
+    if (before == GroupState::completing && changed.state() == GroupState::stable) {
+        generations_.set(name, changed.generation());
+    }
     if (changed.state() == GroupState::empty) {
+        generations_.erase(name);
         groups_.erase(at);
         return;
     }
     deadlines_.emplace(changed.next_deadline(), name);
     if (changed.state() != GroupState::stable) {
         rebalancing_.emplace(name);
+    }
+}
+
+void Coordinator::resume(Time now) {
+    for (auto& stored : generations_.generations()) {
+        change(stored.first, [&](Group& found) { found.resume(now, std::move(stored.second)); });
     }
 }
 
@@ -58,8 +82,8 @@ void Coordinator::join(Time now, std::string_view group, JoinRequest request,
         return;
     }
     ++named_;
-    std::string id = fmt::format("{}-{:016x}", request.client.substr(0, name_max_bytes),
-                                 mix64(fold64(seed_, named_)));
+    std::string id =
+        fmt::format("{}-{:016x}", shortened(request.client), mix64(fold64(seed_, named_)));
     change(group, [&](Group& found) {
         found.join(now, std::move(request), std::move(id), caller, answers_);
     });

@@ -1,10 +1,11 @@
 // The coordinator: serves every consumer group, as long as this broker leads the partition of the
 // topic `__consumer_offsets`.
 //
-// Members live in memory only: after a change of coordinators they join again. Committed offsets
-// are in the log, and the table here is what its committed records add up to.
+// Committed offsets are in the log, and their table here is what its committed records add up to.
+// The table of generations is ahead of the log: the caller appends its changes.
 #pragma once
 
+#include "broker_core/groups/generation_table.h"
 #include "broker_core/groups/group.h"
 #include "broker_core/groups/offset_table.h"
 
@@ -20,7 +21,11 @@ class Coordinator {
 public:
     /// seed: of the ids for new members. No two coordinators may have the same one, or a member of
     /// the former would pass for a member of the next.
-    explicit Coordinator(std::uint64_t seed) : seed_{seed} {}
+    explicit Coordinator(std::uint64_t seed, std::uint64_t generation_max_bytes = UINT64_MAX)
+        : seed_{seed}, generations_{generation_max_bytes} {}
+
+    /// Resumes the groups that generations() has loaded. Must precede every request.
+    void resume(Time now);
 
     /// Errors: invalid_group_id, invalid_session_timeout; the others of Group::join().
     void join(Time now, std::string_view group, JoinRequest request, const Caller& caller);
@@ -45,6 +50,7 @@ public:
     [[nodiscard]] const std::map<std::string, Group, std::less<>>& groups() const {
         return groups_;
     }
+    [[nodiscard]] GenerationTable& generations() { return generations_; }
     [[nodiscard]] OffsetTable& offsets() { return offsets_; }
     [[nodiscard]] const OffsetTable& offsets() const { return offsets_; }
 
@@ -56,6 +62,7 @@ private:
     std::uint64_t seed_;
     std::uint64_t named_ = 0;  // members
     std::map<std::string, Group, std::less<>> groups_;
+    GenerationTable generations_;
     OffsetTable offsets_;
     Answers answers_;
     // Indexes, so that no request costs time for each group. The names are the keys of groups_.

@@ -4,6 +4,7 @@
 #include "broker_core/base/check.h"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 namespace broker::groups {
@@ -11,18 +12,6 @@ namespace {
 
 /// How long the first generation waits for more members: consumers of a group often start together.
 constexpr Duration settling_time = 500_ms;
-
-/// What the leader of the group needs for the assignment.
-ByteSpan metadata_of(const Member& member, std::string_view protocol) {
-    auto const at = std::find_if(member.protocols.begin(), member.protocols.end(),
-                                 [&](const Protocol& each) { return each.name == protocol; });
-    return at != member.protocols.end() ? ByteSpan{at->metadata} : ByteSpan{};
-}
-
-bool supports(const Member& member, std::string_view protocol) {
-    return std::any_of(member.protocols.begin(), member.protocols.end(),
-                       [&](const Protocol& each) { return each.name == protocol; });
-}
 
 void refuse(const Caller& caller, std::string member, KafkaError error, Answers& answers) {
     JoinAnswer answer;
@@ -34,17 +23,48 @@ void refuse(const Caller& caller, std::string member, KafkaError error, Answers&
 
 }  // namespace
 
+ByteSpan Member::metadata_for(std::string_view protocol) const {
+    auto const at = std::ranges::find(protocols, protocol, &Protocol::name);
+    return at != protocols.end() ? ByteSpan{at->metadata} : ByteSpan{};
+}
+
 Member* Group::find(std::string_view member) {
     auto const at = std::find_if(members_.begin(), members_.end(),
                                  [&](const Member& each) { return each.id == member; });
     return at != members_.end() ? &*at : nullptr;
 }
 
+std::set<std::string_view> Group::common_protocols() const {
+    std::set<std::string_view> common;
+    for (const Member& member : members_) {
+        std::set<std::string_view> kept;
+        for (const Protocol& protocol : member.protocols) {
+            if (&member == &members_.front() || common.contains(protocol.name)) {
+                kept.insert(protocol.name);
+            }
+        }
+        common = std::move(kept);
+    }
+    return common;
+}
+
 bool Group::shares_protocol(const std::vector<Protocol>& protocols) const {
-    return std::any_of(protocols.begin(), protocols.end(), [&](const Protocol& protocol) {
-        return std::all_of(members_.begin(), members_.end(),
-                           [&](const Member& member) { return supports(member, protocol.name); });
-    });
+    std::set<std::string_view> const common = common_protocols();
+    return std::ranges::any_of(protocols,
+                               [&](const Protocol& each) { return common.contains(each.name); });
+}
+
+void Group::resume(Time now, Generation generation) {
+    CHECK(state_ == GroupState::empty && !generation.members.empty());
+    state_ = GroupState::stable;
+    generation_ = generation.number;
+    protocol_type_ = std::move(generation.protocol_type);
+    protocol_ = std::move(generation.protocol);
+    leader_ = std::move(generation.leader);
+    members_ = std::move(generation.members);
+    for (Member& member : members_) {
+        member.silent_until = now + member.session_timeout;
+    }
 }
 
 // ---------------------------------------------------------------------------------------------
@@ -144,20 +164,18 @@ void Group::maybe_complete(Time now, Answers& answers) {
 
 /// Each member votes for the first of its protocols that all support.
 void Group::choose_protocol() {
+    std::set<std::string_view> const common = common_protocols();
+    std::map<std::string_view, std::size_t> votes_for;
+    for (const Member& member : members_) {
+        auto const first = std::ranges::find_if(
+            member.protocols, [&](const Protocol& each) { return common.contains(each.name); });
+        if (first != member.protocols.end()) {
+            ++votes_for[first->name];
+        }
+    }
     std::size_t most = 0;
-    auto const votes_for = [&](std::string_view protocol) {
-        return std::count_if(members_.begin(), members_.end(), [&](const Member& member) {
-            auto const first = std::find_if(
-                member.protocols.begin(), member.protocols.end(), [&](const Protocol& each) {
-                    return std::all_of(members_.begin(), members_.end(), [&](const Member& other) {
-                        return supports(other, each.name);
-                    });
-                });
-            return first != member.protocols.end() && first->name == protocol;
-        });
-    };
     for (const Protocol& candidate : members_.front().protocols) {
-        auto const votes = static_cast<std::size_t>(votes_for(candidate.name));
+        std::size_t const votes = votes_for[candidate.name];
         if (votes > most) {
             most = votes;
             protocol_ = candidate.name;
@@ -175,7 +193,7 @@ void Group::answer_join(Time now, Member& member, const Caller& caller, Answers&
     answer.member = member.id;
     if (member.id == leader_) {
         for (const Member& each : members_) {
-            ByteSpan const metadata = metadata_of(each, protocol_);
+            ByteSpan const metadata = each.metadata_for(protocol_);
             answer.members.push_back(Protocol{each.id, Bytes{metadata.begin(), metadata.end()}});
         }
     }

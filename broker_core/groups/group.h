@@ -23,6 +23,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -68,6 +69,17 @@ struct Member {
     std::optional<Caller> syncing;  // waits for the leader's assignment
 
     [[nodiscard]] bool waits() const { return joining || syncing; }
+    /// What the leader of the group needs for the assignment; empty without that protocol.
+    [[nodiscard]] ByteSpan metadata_for(std::string_view protocol) const;
+};
+
+/// What another coordinator needs to resume a stable group.
+struct Generation {
+    std::int32_t number = 0;
+    std::string protocol_type;
+    std::string protocol;
+    std::string leader;
+    std::vector<Member> members;
 };
 
 struct JoinAnswer {
@@ -100,6 +112,13 @@ enum class GroupState : std::uint8_t { empty, preparing, completing, stable };
 
 class Group {
 public:
+    /// Makes an empty group stable with this generation. The sessions of its members begin now.
+    void resume(Time now, Generation generation);
+    /// Requires a stable group.
+    [[nodiscard]] Generation generation() const {
+        return Generation{generation_, protocol_type_, protocol_, leader_, members_};
+    }
+
     /// new_member: the id for the member if the request names none; never used before.
     void join(Time now, JoinRequest request, std::string new_member, const Caller& caller,
               Answers& answers);
@@ -128,6 +147,8 @@ private:
     Member* find(std::string_view member);
     /// The member that such a request comes from; else why it is refused.
     KafkaError check(std::string_view member, std::int32_t generation, Member*& found);
+    /// The names of those that every member supports.
+    [[nodiscard]] std::set<std::string_view> common_protocols() const;
     [[nodiscard]] bool shares_protocol(const std::vector<Protocol>& protocols) const;
     void prepare(Time now, Answers& answers);
     /// Begins the next generation if no member is missing, or its time is over.

@@ -1,6 +1,8 @@
 // Encodes and applies the records of committed offsets.
 #include "broker_core/groups/offset_table.h"
 
+#include "broker_core/groups/record_fields.h"
+
 #include <optional>
 #include <utility>
 
@@ -9,21 +11,6 @@ namespace {
 
 constexpr std::int16_t key_version = 1;
 constexpr std::int16_t value_version = 3;
-
-void append_string(Bytes& target, std::string_view text) {
-    append_be(target, static_cast<std::int16_t>(text.size()));
-    append(target, as_bytes(text));
-}
-
-std::string read_string(ByteReader& reader) {
-    auto const length = reader.be<std::int16_t>();
-    if (length < 0) {
-        reader.fail();
-        return {};
-    }
-    ByteSpan const bytes = reader.bytes(static_cast<std::size_t>(length));
-    return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
-}
 
 Bytes key_of(std::string_view group, const TopicPartition& of) {
     Bytes key;

@@ -83,13 +83,12 @@ class OffsetBatches {
 public:
     void commit(std::string_view group, const TopicPartition& of, const CommittedOffset& committed);
     void erase(std::string_view group, const TopicPartition& of, std::int64_t now_ms);
+    void add(const partition::Record& record);
     [[nodiscard]] bool empty() const { return batches_.empty() && !open_; }
     /// Completes the last batch and returns all, in order.
     std::vector<Bytes> take();
 
 private:
-    void add(const partition::Record& record);
-
     struct Open {
         Bytes bytes;
         partition::RecordBatchBuilder builder{bytes, partition::BatchProducer{}};

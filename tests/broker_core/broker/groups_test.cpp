@@ -1,115 +1,13 @@
 // Tests of brokers that serve consumer groups: who does, and what becomes of committed offsets.
-#include "broker_core/groups/offset_table.h"
-#include "broker_core/protocol/group_admin.h"
-#include "broker_core/protocol/group_membership.h"
-#include "broker_core/protocol/group_offsets.h"
-#include "tests/broker_core/broker/cluster_bench.h"
+#include "broker_core/protocol/describe_configs.h"
+#include "tests/broker_core/broker/group_bench.h"
 
 namespace broker {
-namespace {
 
 using protocol::KafkaError;
 using test::ClusterBench;
-
-constexpr PartitionId offsets_partition{2};  // after those of "orders" and "audit"
-
-struct GroupBench : ClusterBench {
-    explicit GroupBench(Tuning const& tuning = test::immediate_groups())
-        : ClusterBench{
-              3,
-              tuning,
-              {},
-              0,
-              false,
-              {TopicConfig{.name = std::string{groups::offsets_topic}, .replication_factor = 3}}} {}
-
-    template <class Decode>
-    auto take_response(std::uint32_t number, std::int16_t version, Decode decode) {
-        test::Sent const sent = take(number);
-        auto const frame = protocol::decode_response_frame(ByteSpan{sent.frame}.subspan(4));
-        frames_.push_back(Bytes{frame->body.begin(), frame->body.end()});
-        auto const response = decode(frames_.back(), version);
-        REQUIRE(response.has_value());
-        return *response;
-    }
-    template <class Request, class Decode>
-    auto ask(std::uint32_t number, const Request& wanted, std::int16_t version, Decode decode) {
-        request(number, 1, wanted, version);
-        settle();
-        return take_response(number, version, decode);
-    }
-
-    static protocol::OffsetCommitRequest to_commit(std::int64_t offset,
-                                                   std::string_view group = "g",
-                                                   std::string_view note = "note") {
-        protocol::OffsetCommitRequest wanted;
-        wanted.group = group;
-        protocol::CommittedTopic& topic = wanted.topics.add();
-        topic.name = "orders";
-        topic.partitions.push_back({0, Offset{offset}, -1, note});
-        return wanted;
-    }
-    /// Without waiting for the answer.
-    void send_commit(std::uint32_t number, std::int64_t offset) {
-        request(number, 1, to_commit(offset), 6);
-    }
-    KafkaError commit(std::uint32_t number, std::int64_t offset, std::string_view group = "g",
-                      std::string_view note = "note") {
-        request(number, 1, to_commit(offset, group, note), 6);
-        settle();
-        return take_committed(number);
-    }
-    KafkaError take_committed(std::uint32_t number) {
-        return take_response(number, 6, protocol::decode_offset_commit_response)
-            .topics[0]
-            .partitions[0]
-            .error;
-    }
-    static protocol::OffsetFetchRequest to_fetch(std::string_view group) {
-        protocol::OffsetFetchRequest wanted;
-        wanted.group = group;
-        protocol::PartitionsOfTopic& topic = wanted.topics.emplace().add();
-        topic.name = "orders";
-        topic.partitions.push_back(0);
-        return wanted;
-    }
-    protocol::FetchedOffset committed(std::uint32_t number, std::string_view group = "g") {
-        return ask(number, to_fetch(group), 5, protocol::decode_offset_fetch_response)
-            .topics[0]
-            .partitions[0];
-    }
-
-    /// This broker leads the partition of offsets, too.
-    void serve_groups(std::uint32_t number) {
-        elect(number);
-        for (int i = 0; i < 100 && !node(number).replica(offsets_partition)->leads(); ++i) {
-            tick(number);
-            settle();
-        }
-        REQUIRE(node(number).replica(offsets_partition)->leads());
-    }
-
-    /// Time passes until one of the brokers that run leads the partition of offsets.
-    std::uint32_t next_leader(std::uint32_t down) {
-        for (int i = 0; i < 100; ++i) {
-            pass(200_ms);
-            for (std::uint32_t const number : {1U, 2U, 3U}) {
-                const Replica* const held =
-                    number == down ? nullptr : node(number).replica(offsets_partition);
-                if (held != nullptr && held->watermark_known()) {
-                    return number;
-                }
-            }
-        }
-        FAIL("no leader");
-        return 0;
-    }
-
-private:
-    std::deque<Bytes> frames_;  // responses refer to them
-};
-
-}  // namespace
+using test::GroupBench;
+using test::offsets_partition;
 
 TEST_CASE("groups: any broker names the one that serves them", "[broker]") {
     GroupBench bench;
@@ -343,51 +241,28 @@ TEST_CASE("groups: no acknowledged offset is lost, whichever broker fails", "[br
     }
 }
 
+TEST_CASE("groups: their topic reports that nothing expires in it", "[broker]") {
+    Tuning tuning = test::immediate_groups();
+    tuning.broker.retention_time = 60_s;
+    GroupBench bench{tuning};
+    bench.serve_groups(1);
+    protocol::DescribeConfigsRequest wanted;
+    wanted.resources.push_back({protocol::resource_topic, groups::offsets_topic, std::nullopt});
+    auto const described = bench.ask(1, wanted, 2, protocol::decode_describe_configs_response);
+    const auto& settings = described.resources[0].settings;
+    auto const retention = std::find_if(settings.begin(), settings.end(), [](const auto& each) {
+        return each.name == "retention.ms";
+    });
+    REQUIRE(retention != settings.end());
+    CHECK(retention->value == "-1");
+}
+
 TEST_CASE("groups: only brokers write to the topic of offsets", "[broker]") {
     GroupBench bench;
     bench.serve_groups(1);
     bench.produce(test::batch_of(1), -1, 0, groups::offsets_topic);
     bench.settle();
     CHECK(bench.take_produced().error == KafkaError::invalid_topic);
-}
-
-TEST_CASE("groups: consumers share partitions, and join again at the next leader", "[broker]") {
-    GroupBench bench;
-    bench.serve_groups(1);
-    protocol::JoinGroupRequest join;
-    join.group = "g";
-    join.session_timeout_ms = 10'000;
-    join.protocol_type = "consumer";
-    join.protocols.push_back({"range", as_bytes("m")});
-    bench.request(1, 1, join, 3);
-    bench.pass(1_s);
-    test::Sent const sent = bench.take(1);
-    auto const frame = protocol::decode_response_frame(ByteSpan{sent.frame}.subspan(4));
-    auto const joined = protocol::decode_join_group_response(frame->body, 3);
-    REQUIRE(joined.has_value());
-    REQUIRE(joined->error == KafkaError::none);
-    CHECK(joined->members.size() == 1);
-
-    protocol::SyncGroupRequest sync{"g", joined->generation, joined->member, {}};
-    sync.assignments.push_back({joined->member, as_bytes("all")});
-    protocol::SyncGroupResponse const synced =
-        bench.ask(1, sync, 2, protocol::decode_sync_group_response);
-    CHECK(synced.error == KafkaError::none);
-    CHECK(protocol::same_bytes(synced.assignment, as_bytes("all")));
-
-    // A stop answers a consumer that waits for others, and lets it look for the next coordinator.
-    bench.request(1, 2, join, 3);
-    CHECK(bench.answers(1) == 0);
-    bench.step(1, StopRequested{});
-    bench.settle();
-    test::Sent const refusal = bench.take(1);
-    auto const last = protocol::decode_response_frame(ByteSpan{refusal.frame}.subspan(4));
-    CHECK(protocol::decode_join_group_response(last->body, 3)->error ==
-          KafkaError::not_coordinator);
-    bench.serve_groups(2);
-    protocol::HeartbeatRequest const heartbeat{"g", joined->generation, joined->member};
-    CHECK(bench.ask(2, heartbeat, 2, protocol::decode_heartbeat_response).error ==
-          KafkaError::unknown_member_id);
 }
 
 TEST_CASE("groups: administrators list, describe and delete them", "[broker]") {
@@ -402,6 +277,7 @@ TEST_CASE("groups: administrators list, describe and delete them", "[broker]") {
         bench.ask(1, protocol::DescribeGroupsRequest{{"g", "none"}}, 2,
                   protocol::decode_describe_groups_response);
     CHECK(described.groups[0].state == "Empty");
+    CHECK(described.groups[0].protocol_type == listed.groups[0].protocol_type);
     CHECK(described.groups[1].state == "Dead");
     protocol::DeleteGroupsRequest const deletion{{"g", "none"}};
     protocol::DeleteGroupsResponse const deleted =
@@ -409,6 +285,35 @@ TEST_CASE("groups: administrators list, describe and delete them", "[broker]") {
     CHECK(deleted.groups[0].error == KafkaError::none);
     CHECK(deleted.groups[1].error == KafkaError::group_id_not_found);
     CHECK(bench.committed(1).offset == Offset{-1});
+}
+
+TEST_CASE("groups: a deletion also removes offsets that still wait for the log", "[broker]") {
+    GroupBench bench;
+    bench.serve_groups(1);
+    bench.send_commit(1, 5);
+    bench.request(1, 1, protocol::DeleteGroupsRequest{{"g"}}, 1);
+    bench.settle();
+
+    CHECK(bench.take_committed(1) == KafkaError::none);
+    CHECK(bench.take_response(1, 1, protocol::decode_delete_groups_response).groups[0].error ==
+          KafkaError::none);
+    CHECK(bench.committed(1).offset == Offset{-1});
+}
+
+TEST_CASE("groups: a partition that a commit names many times is stored once", "[broker]") {
+    GroupBench bench;
+    bench.serve_groups(1);
+    protocol::OffsetCommitRequest commit = GroupBench::to_commit(0);
+    for (std::int64_t offset = 1; offset <= 100; ++offset) {
+        commit.topics[0].partitions.push_back({0, Offset{offset}, -1, ""});
+    }
+    const Replica& replica = *bench.node(1).replica(offsets_partition);
+    Offset const before = replica.offsets().log_end();
+
+    bench.ask(1, commit, 6, protocol::decode_offset_commit_response);
+
+    CHECK(replica.offsets().log_end().value() == before.value() + 1);
+    CHECK(bench.committed(1).offset == Offset{100});
 }
 
 }  // namespace broker

@@ -67,6 +67,31 @@ struct Bench {
 
 }  // namespace
 
+TEST_CASE("groups: a member id holds only whole characters of a long name", "[groups]") {
+    Bench bench;
+    std::string name;
+    for (int i = 0; i < 100; ++i) {
+        name += "\xe6\xb3\xa8";
+    }
+    bench.coordinator.join(bench.now, "g",
+                           JoinRequest{"", name, 10_s, 60_s, "consumer", {{"r", {}}}},
+                           bench.caller(1));
+    bench.pass(1_s);
+    CHECK(bench.joined().at(0).member.starts_with(name.substr(0, 198) + "-"));
+}
+
+TEST_CASE("groups: members with very many protocols find the one that they share", "[groups]") {
+    Bench bench;
+    std::vector<Protocol> many;
+    for (int i = 0; i < 20'000; ++i) {
+        many.push_back({std::to_string(i), {}});
+    }
+    bench.join(1, {}, many);
+    bench.join(2, {}, {many.back()});
+    bench.pass(1_s);
+    CHECK(bench.joined().at(0).protocol == "19999");
+}
+
 TEST_CASE("groups: consumers that start together share one generation", "[groups]") {
     Bench bench;
     bench.join(1);

@@ -1,0 +1,142 @@
+// Keeps each generation encoded, as the log has it.
+#include "broker_core/groups/generation_table.h"
+
+#include "broker_core/groups/offset_table.h"
+#include "broker_core/groups/record_fields.h"
+
+#include <utility>
+
+namespace broker::groups {
+namespace {
+
+constexpr std::int16_t generation_key_version = 2;
+constexpr std::int16_t generation_value_version = 1;
+constexpr std::int64_t nanoseconds_per_ms = 1'000'000;
+
+Bytes encode(const Generation& generation) {
+    Bytes value;
+    append_be(value, generation_value_version);
+    append_string(value, generation.protocol_type);
+    append_be(value, generation.number);
+    append_string(value, generation.protocol);
+    append_string(value, generation.leader);
+    append_be(value, static_cast<std::int32_t>(generation.members.size()));
+    for (const Member& member : generation.members) {
+        append_string(value, member.id);
+        append_string(value, member.client);
+        append_string(value, "");
+        for (Duration const timeout : {member.rebalance_timeout, member.session_timeout}) {
+            append_be(value, static_cast<std::int32_t>(timeout.nanoseconds() / nanoseconds_per_ms));
+        }
+        append_field<std::int32_t>(value, member.metadata_for(generation.protocol));
+        append_field<std::int32_t>(value, member.assignment);
+    }
+    return value;
+}
+
+Member read_member(ByteReader& value, const std::string& protocol) {
+    Member member;
+    member.id = read_string(value);
+    member.client = read_string(value);
+    read_string(value);
+    member.rebalance_timeout = Duration{value.be<std::int32_t>() * nanoseconds_per_ms};
+    member.session_timeout = Duration{value.be<std::int32_t>() * nanoseconds_per_ms};
+    ByteSpan const subscription = read_field<std::int32_t>(value);
+    member.protocols.push_back(Protocol{protocol, Bytes{subscription.begin(), subscription.end()}});
+    ByteSpan const assignment = read_field<std::int32_t>(value);
+    member.assignment.assign(assignment.begin(), assignment.end());
+    return member;
+}
+
+std::optional<Generation> decode(ByteSpan bytes) {
+    ByteReader value{bytes};
+    if (value.be<std::int16_t>() != generation_value_version) {
+        return std::nullopt;
+    }
+    Generation generation;
+    generation.protocol_type = read_string(value);
+    generation.number = value.be<std::int32_t>();
+    generation.protocol = read_string(value);
+    generation.leader = read_string(value);
+    for (auto left = value.be<std::int32_t>(); left > 0 && value.ok(); --left) {
+        generation.members.push_back(read_member(value, generation.protocol));
+    }
+    return value.ok() && !generation.members.empty() ? std::optional{std::move(generation)}
+                                                     : std::nullopt;
+}
+
+}  // namespace
+
+void GenerationTable::replace(const std::string& group, std::optional<ByteSpan> value) {
+    constexpr std::uint64_t fixed_bytes = 16;
+    if (auto const at = values_.find(group); at != values_.end()) {
+        size_bytes_ -= fixed_bytes + group.size() + at->second.size();
+        values_.erase(at);
+    }
+    if (value) {
+        size_bytes_ += fixed_bytes + group.size() + value->size();
+        values_.emplace(group, Bytes{value->begin(), value->end()});
+    }
+}
+
+void GenerationTable::load(partition::RecordBatchView batch) {
+    partition::RecordReader reader{batch};
+    for (partition::Record record; reader.next(record);) {
+        ByteReader key{record.key.value_or(ByteSpan{})};
+        if (key.be<std::int16_t>() != generation_key_version) {
+            continue;
+        }
+        if (std::string const group = read_string(key); key.ok()) {
+            replace(group, record.value);
+        }
+    }
+}
+
+std::map<std::string, Generation> GenerationTable::generations() const {
+    std::map<std::string, Generation> found;
+    for (const auto& [group, value] : values_) {
+        if (std::optional<Generation> generation = decode(value)) {
+            found.emplace(group, std::move(*generation));
+        }
+    }
+    return found;
+}
+
+void GenerationTable::set(const std::string& group, const Generation& generation) {
+    Bytes const value = encode(generation);
+    if (value.size() > value_max_bytes_) {
+        erase(group);
+        return;
+    }
+    replace(group, value);
+    changed_.insert(group);
+}
+
+void GenerationTable::erase(const std::string& group) {
+    if (values_.contains(group)) {
+        replace(group, std::nullopt);
+        changed_.insert(group);
+    }
+}
+
+void GenerationTable::change_all() {
+    for (const auto& [group, value] : values_) {
+        changed_.insert(group);
+    }
+}
+
+std::vector<Bytes> GenerationTable::take_changes(std::int64_t now_ms) {
+    OffsetBatches batches;
+    for (const std::string& group : std::exchange(changed_, {})) {
+        Bytes key;
+        append_be(key, generation_key_version);
+        append_string(key, group);
+        auto const at = values_.find(group);
+        batches.add(partition::Record{
+            ByteSpan{key}, at != values_.end() ? std::optional{ByteSpan{at->second}} : std::nullopt,
+            now_ms});
+    }
+    return batches.take();
+}
+
+}  // namespace broker::groups

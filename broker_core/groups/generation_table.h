@@ -1,0 +1,56 @@
+// The last generation of each group that has an assignment, as records of `__consumer_offsets`.
+// The next coordinator resumes it, so that consumers keep their partitions and can go on
+// committing.
+//
+//   key    := int16 2, STRING group
+//   value  := int16 1, STRING protocol type, int32 generation, STRING protocol, STRING leader,
+//             int32 count, member...; a null value: the group has no members
+//   member := STRING id, STRING client, STRING host (empty), int32 rebalance timeout in ms,
+//             int32 session timeout in ms, BYTES subscription, BYTES assignment
+//
+// This is the format of Kafka (GroupMetadataKey, GroupMetadataValue). BYTES have an int32 length.
+#pragma once
+
+#include "broker_core/groups/group.h"
+#include "broker_core/partition/record_batch.h"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace broker::groups {
+
+class GenerationTable {
+public:
+    /// A larger generation is stored as an empty group: its members join the next coordinator anew.
+    explicit GenerationTable(std::uint64_t value_max_bytes) : value_max_bytes_{value_max_bytes} {}
+
+    /// Applies a batch of an earlier coordinator. Records of other kinds change nothing.
+    void load(partition::RecordBatchView batch);
+    /// By group; those that are malformed are left out.
+    [[nodiscard]] std::map<std::string, Generation> generations() const;
+
+    void set(const std::string& group, const Generation& generation);
+    void erase(const std::string& group);
+    /// Counts every group as changed, so that older records can be deleted.
+    void change_all();
+    [[nodiscard]] bool has_changes() const { return !changed_.empty(); }
+    /// The batches that bring the log up to date with the table.
+    std::vector<Bytes> take_changes(std::int64_t now_ms);
+
+    /// About the size of the records of all groups.
+    [[nodiscard]] std::uint64_t size_bytes() const { return size_bytes_; }
+
+private:
+    void replace(const std::string& group, std::optional<ByteSpan> value);
+
+    std::uint64_t value_max_bytes_;
+    std::map<std::string, Bytes> values_;
+    std::set<std::string> changed_;
+    std::uint64_t size_bytes_ = 0;
+};
+
+}  // namespace broker::groups

@@ -1,0 +1,37 @@
+// The fields of variable length in the records of `__consumer_offsets`.
+#pragma once
+
+#include "broker_core/base/bytes.h"
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace broker::groups {
+
+template <class Length>
+void append_field(Bytes& target, ByteSpan bytes) {
+    append_be(target, static_cast<Length>(bytes.size()));
+    append(target, bytes);
+}
+
+template <class Length>
+ByteSpan read_field(ByteReader& reader) {
+    auto const length = reader.be<Length>();
+    if (length < 0) {
+        reader.fail();
+        return {};
+    }
+    return reader.bytes(static_cast<std::size_t>(length));
+}
+
+inline void append_string(Bytes& target, std::string_view text) {
+    append_field<std::int16_t>(target, as_bytes(text));
+}
+
+inline std::string read_string(ByteReader& reader) {
+    ByteSpan const bytes = read_field<std::int16_t>(reader);
+    return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
+}
+
+}  // namespace broker::groups

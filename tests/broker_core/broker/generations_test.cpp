@@ -1,0 +1,148 @@
+// Tests of what becomes of a group's members when another broker becomes their coordinator.
+#include "tests/broker_core/broker/group_bench.h"
+
+namespace broker {
+namespace {
+
+using protocol::KafkaError;
+
+/// A group with one consumer, which has joined it at broker 1.
+struct MemberBench : test::GroupBench {
+    explicit MemberBench(Tuning const& tuning = test::immediate_groups()) : GroupBench{tuning} {
+        serve_groups(1);
+        join.group = "g";
+        join.session_timeout_ms = 60'000;
+        join.protocol_type = "consumer";
+        join.protocols.push_back({"range", as_bytes("m")});
+        request(1, 1, join, 3);
+        pass(1_s);
+        joined = take_response(1, 3, protocol::decode_join_group_response);
+        REQUIRE(joined.error == KafkaError::none);
+    }
+
+    void send_assignment(std::uint32_t number) {
+        protocol::SyncGroupRequest sync{"g", joined.generation, joined.member, {}};
+        sync.assignments.push_back({joined.member, as_bytes(assignment)});
+        request(number, 1, sync, 2);
+    }
+    protocol::SyncGroupResponse assign(std::uint32_t number) {
+        send_assignment(number);
+        settle();
+        return take_response(number, 2, protocol::decode_sync_group_response);
+    }
+    KafkaError heartbeat(std::uint32_t number) {
+        protocol::HeartbeatRequest const beat{"g", joined.generation, joined.member};
+        return ask(number, beat, 2, protocol::decode_heartbeat_response).error;
+    }
+    void fail_over() {
+        kill(1);
+        serve_groups(2);
+        settle();
+    }
+
+    protocol::JoinGroupRequest join;
+    protocol::JoinGroupResponse joined;
+    std::string assignment = "all";
+};
+
+}  // namespace
+
+TEST_CASE("generations: the next coordinator resumes a group", "[broker]") {
+    Tuning tuning = test::immediate_groups();
+    tuning.broker.hot_buffer_bytes = GENERATE(0U, 20'000U);
+    MemberBench bench{tuning};
+    REQUIRE(bench.assign(1).error == KafkaError::none);
+
+    bench.fail_over();
+
+    CHECK(bench.heartbeat(2) == KafkaError::none);
+    bench.assignment = "another";
+    CHECK(protocol::same_bytes(bench.assign(2).assignment, as_bytes("all")));
+    protocol::OffsetCommitRequest own = MemberBench::to_commit(7);
+    own.member = bench.joined.member;
+    own.generation = bench.joined.generation;
+    bench.request(2, 1, own, 6);
+    bench.settle();
+    CHECK(bench.take_committed(2) == KafkaError::none);
+    // Others can neither overwrite its offsets nor delete them.
+    CHECK(bench.commit(2, 0) == KafkaError::unknown_member_id);
+    CHECK(bench
+              .ask(2, protocol::DeleteGroupsRequest{{"g"}}, 1,
+                   protocol::decode_delete_groups_response)
+              .groups[0]
+              .error == KafkaError::non_empty_group);
+}
+
+TEST_CASE("generations: a resumed member that stays silent is removed", "[broker]") {
+    MemberBench bench;
+    REQUIRE(bench.assign(1).error == KafkaError::none);
+    bench.fail_over();
+    for (int second = 0; second < 61; ++second) {
+        bench.pass(1_s);
+    }
+    CHECK(bench.heartbeat(bench.next_leader(1)) == KafkaError::unknown_member_id);
+}
+
+TEST_CASE("generations: a group that all have left stays empty", "[broker]") {
+    MemberBench bench;
+    REQUIRE(bench.assign(1).error == KafkaError::none);
+    bench.ask(1, protocol::LeaveGroupRequest{"g", bench.joined.member}, 1,
+              protocol::decode_leave_group_response);
+    bench.fail_over();
+    CHECK(bench.heartbeat(2) == KafkaError::unknown_member_id);
+}
+
+TEST_CASE("generations: no member gets partitions before a quorum has stored them", "[broker]") {
+    MemberBench bench;
+    bench.cut(1);
+    bench.send_assignment(1);
+    bench.settle();
+    CHECK(bench.answers(1) == 0);
+
+    bench.pass(5_s);
+
+    REQUIRE(bench.answers(1) == 1);
+    CHECK(bench.take_response(1, 2, protocol::decode_sync_group_response).error ==
+          KafkaError::not_coordinator);
+}
+
+TEST_CASE("generations: they outlive rewrites of the log", "[broker]") {
+    MemberBench bench;
+    REQUIRE(bench.assign(1).error == KafkaError::none);
+    std::string const long_note(4000, 'x');
+    for (std::int64_t offset = 0; bench.probe(Probe::group_offsets_rewritten) < 2; ++offset) {
+        REQUIRE(bench.commit(1, offset, "other", long_note) == KafkaError::none);
+        REQUIRE(offset < 1000);
+    }
+    REQUIRE(bench.node(1).replica(test::offsets_partition)->log_start() > Offset{100});
+    bench.fail_over();
+    CHECK(bench.heartbeat(2) == KafkaError::none);
+}
+
+TEST_CASE("generations: one that is too large for the log is served, but not resumed", "[broker]") {
+    Tuning tuning = test::immediate_groups();
+    tuning.broker.message_max_bytes = 10'000;
+    MemberBench bench{tuning};
+    bench.assignment.assign(6'000, 'x');
+    CHECK(bench.assign(1).assignment.size() == 6'000);
+    bench.fail_over();
+    CHECK(bench.heartbeat(2) == KafkaError::unknown_member_id);
+}
+
+TEST_CASE("generations: a stop tells a consumer that waits to look for the next coordinator",
+          "[broker]") {
+    MemberBench bench;
+    REQUIRE(bench.assign(1).error == KafkaError::none);
+    bench.request(1, 2, bench.join, 3);
+    CHECK(bench.answers(1) == 0);
+
+    bench.step(1, StopRequested{});
+    bench.settle();
+
+    CHECK(bench.take_response(1, 3, protocol::decode_join_group_response).error ==
+          KafkaError::not_coordinator);
+    bench.serve_groups(2);
+    CHECK(bench.heartbeat(2) == KafkaError::none);
+}
+
+}  // namespace broker
