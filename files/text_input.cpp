@@ -215,6 +215,7 @@ void TextBuffer::add_lines(std::string_view text) {
 
 TextInput::TextInput(const std::string& path) : std::istream{nullptr}, buffer_{reader_of(path)} {
     rdbuf(&buffer_);
+    exceptions(badbit);  // else a lack of memory would look like the end of the text
 }
 
 TextInput::TextInput(std::istream& in)
@@ -224,6 +225,7 @@ TextInput::TextInput(std::istream& in)
           return in.bad() ? -1 : in.gcount();
       }} {
     rdbuf(&buffer_);
+    exceptions(badbit);
 }
 
 tl::expected<Text, std::string> read_text(const std::string& path, std::size_t most) {
