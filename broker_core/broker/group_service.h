@@ -54,6 +54,7 @@ struct Node::GroupService {
             groups::OffsetRewrite copy;
             Offset begin;   // the records from here on stay
             LogIndex last;  // the next portion, or the deletion, waits for its commit
+            bool has_generations = false;  // they are appended again, too
         };
         std::optional<Rewrite> rewrite;
         /// A member learns its partitions only once every later coordinator knows its generation.

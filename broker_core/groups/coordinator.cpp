@@ -61,6 +61,7 @@ void Coordinator::change(std::string_view group, Act act) {
 }
 
 void Coordinator::resume(Time now) {
+    generations_.begin_term();
     for (auto& stored : generations_.generations()) {
         change(stored.first, [&](Group& found) { found.resume(now, std::move(stored.second)); });
     }

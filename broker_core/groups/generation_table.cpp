@@ -79,7 +79,7 @@ void GenerationTable::replace(const std::string& group, std::optional<ByteSpan> 
     }
 }
 
-void GenerationTable::load(partition::RecordBatchView batch) {
+void GenerationTable::load(partition::RecordBatchView batch, Term term) {
     partition::RecordReader reader{batch};
     for (partition::Record record; reader.next(record);) {
         ByteReader key{record.key.value_or(ByteSpan{})};
@@ -88,7 +88,18 @@ void GenerationTable::load(partition::RecordBatchView batch) {
         }
         if (std::string const group = read_string(key); key.ok()) {
             replace(group, record.value);
+            last_term_ = term;
         }
+    }
+    if (term != last_term_) {
+        values_.clear();
+        size_bytes_ = 0;
+    }
+}
+
+void GenerationTable::begin_term() {
+    if (!values_.empty()) {
+        changed_.insert(values_.begin()->first);
     }
 }
 

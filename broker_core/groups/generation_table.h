@@ -28,8 +28,12 @@ public:
     /// A larger generation is stored as an empty group: its members join the next coordinator anew.
     explicit GenerationTable(std::uint64_t value_max_bytes) : value_max_bytes_{value_max_bytes} {}
 
-    /// Applies a batch of an earlier coordinator. Records of other kinds change nothing.
-    void load(partition::RecordBatchView batch);
+    /// Applies a batch that the coordinator of `term` has appended. One that knows generations
+    /// begins its term with one of them; else it is an older broker, whose groups have moved on
+    /// without a record, so the table forgets them all.
+    void load(partition::RecordBatchView batch, Term term);
+    /// Counts one group as changed, for the first batch of a term.
+    void begin_term();
     /// By group; those that are malformed are left out.
     [[nodiscard]] std::map<std::string, Generation> generations() const;
 
@@ -51,6 +55,7 @@ private:
     std::map<std::string, Bytes> values_;
     std::set<std::string> changed_;
     std::uint64_t size_bytes_ = 0;
+    Term last_term_;  // of the last generation that was loaded
 };
 
 }  // namespace broker::groups

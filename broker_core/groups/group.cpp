@@ -57,6 +57,7 @@ bool Group::shares_protocol(const std::vector<Protocol>& protocols) const {
 void Group::resume(Time now, Generation generation) {
     CHECK(state_ == GroupState::empty && !generation.members.empty());
     state_ = GroupState::stable;
+    is_resumed_ = true;
     generation_ = generation.number;
     protocol_type_ = std::move(generation.protocol_type);
     protocol_ = std::move(generation.protocol);
@@ -81,6 +82,14 @@ void Group::join(Time now, JoinRequest request, std::string new_member, const Ca
     bool const fits = !request.protocols.empty() &&
                       (members_.empty() || (request.protocol_type == protocol_type_ &&
                                             shares_protocol(request.protocols)));
+    if (!fits && is_resumed_ && is_new && request.protocol_type == protocol_type_) {
+        // The members name all their protocols when they join again; then it may fit.
+        if (state_ == GroupState::stable) {
+            prepare(now, answers);
+        }
+        refuse(caller, {}, KafkaError::coordinator_load_in_progress, answers);
+        return;
+    }
     if (!fits) {
         refuse(caller, std::move(request.member), KafkaError::inconsistent_group_protocol, answers);
         return;
@@ -142,6 +151,7 @@ void Group::maybe_complete(Time now, Answers& answers) {
     std::erase_if(members_, [](const Member& member) { return !member.joining; });
     complete_by_ = Time::never();
     ++generation_;
+    is_resumed_ = false;
     if (members_.empty()) {
         state_ = GroupState::empty;
         protocol_.clear();

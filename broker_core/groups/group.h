@@ -164,6 +164,7 @@ private:
     std::string protocol_type_;
     std::string protocol_;
     std::string leader_;
+    bool is_resumed_ = false;           // its members are known with the chosen protocol only
     Time settles_at_;                   // a new group does not begin its generation before
     Time complete_by_ = Time::never();  // while preparing or completing
 };

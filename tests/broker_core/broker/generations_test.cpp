@@ -71,6 +71,12 @@ TEST_CASE("generations: the next coordinator resumes a group", "[broker]") {
                    protocol::decode_delete_groups_response)
               .groups[0]
               .error == KafkaError::non_empty_group);
+
+    bench.boot(1);
+    bench.kill(2);
+    std::uint32_t const third = bench.next_leader(2);
+    bench.settle();
+    CHECK(bench.heartbeat(third) == KafkaError::none);
 }
 
 TEST_CASE("generations: a resumed member that stays silent is removed", "[broker]") {

@@ -67,6 +67,47 @@ struct Bench {
 
 }  // namespace
 
+TEST_CASE("groups: a resumed group asks its members for their other protocols", "[groups]") {
+    std::vector<Protocol> const both = {{"range", {}}, {"roundrobin", {}}};
+    Bench first;
+    first.join(1, {}, both);
+    first.pass(1_s);
+    JoinAnswer const member = first.joined().at(0);
+    first.sync(member);
+    Bench next;
+    next.coordinator = Coordinator{8};
+    next.coordinator.generations().load(
+        partition::RecordBatchView{first.coordinator.generations().take_changes(0).at(0)}, Term{1});
+    next.coordinator.resume(next.now);
+
+    next.join(2, {}, {both[1]});
+    CHECK(next.joined().at(0).error == KafkaError::coordinator_load_in_progress);
+    CHECK(next.coordinator.heartbeat(next.now, "g", member.member, member.generation) ==
+          KafkaError::rebalance_in_progress);
+    next.join(1, member.member, both);
+    next.joined();
+    next.join(2, {}, {both[1]});
+    next.join(1, member.member, both);
+
+    CHECK(next.joined().at(0).protocol == "roundrobin");
+}
+
+TEST_CASE("groups: no generation outlives the commits of a broker that stores none", "[groups]") {
+    Bench bench;
+    bench.form(1);
+    Bytes const generation = bench.coordinator.generations().take_changes(0).at(0);
+    OffsetBatches batches;
+    batches.commit("g", {"orders", 0}, {});
+    Bytes const commit = batches.take().at(0);
+    GenerationTable table{UINT64_MAX};
+
+    table.load(partition::RecordBatchView{generation}, Term{1});
+    table.load(partition::RecordBatchView{commit}, Term{1});
+    CHECK(table.generations().size() == 1);
+    table.load(partition::RecordBatchView{commit}, Term{2});
+    CHECK(table.generations().empty());
+}
+
 TEST_CASE("groups: a member id holds only whole characters of a long name", "[groups]") {
     Bench bench;
     std::string name;
