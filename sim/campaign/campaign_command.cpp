@@ -146,6 +146,9 @@ ExitCode campaign_command(const CampaignCommand& command) {
                               command.shard.rule.empty() ? folder : command.shard.rule));
         return ExitCode::ok;
     }
+    if (command.resume) {
+        keep_options(command, folder);
+    }
     if (!prepared.is_begun) {
         if (ExitCode const begun = begin_folder(command, prepared); begun != ExitCode::ok) {
             return begun;

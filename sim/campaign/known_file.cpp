@@ -207,4 +207,14 @@ tl::expected<std::vector<reports::KnownFinding>, ExitCode> read_known(const std:
     return std::move(*known);
 }
 
+std::string known_path_of(const reports::Manifest& manifest) {
+    std::error_code error;
+    if (manifest.known.empty() || std::filesystem::is_regular_file(manifest.known, error)) {
+        return manifest.known;
+    }
+    say(fmt::format("brokersim: the known findings of this campaign are no longer in {}\n",
+                    manifest.known));
+    return "";
+}
+
 }  // namespace brokersim

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "reports/known.h"
+#include "reports/results.h"
 #include "sim/harness/exit_code.h"
 
 #include <tl/expected.hpp>
@@ -14,5 +15,8 @@ namespace brokersim {
 /// Reads a file of known findings; with an empty path, the project's, if it exists. Prints every
 /// mistake in it, also a signature that no finding can have, and a date that no calendar has.
 tl::expected<std::vector<reports::KnownFinding>, ExitCode> read_known(const std::string& path);
+
+/// The file that a campaign was given, if it is still there; else says so, and returns "".
+std::string known_path_of(const reports::Manifest& manifest);
 
 }  // namespace brokersim

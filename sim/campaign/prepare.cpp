@@ -48,7 +48,10 @@ ExitCode check_resumed(const std::string& folder, const reports::Manifest& manif
 
 /// Options that are given replace those that the campaign began with.
 void take_options(const CampaignCommand& command, reports::Manifest& manifest) {
-    manifest.known = command.known.empty() ? manifest.known : command.known;
+    std::error_code error;
+    if (!command.known.empty()) {
+        manifest.known = files::absolute(command.known, error).lexically_normal().string();
+    }
     manifest.timeout_ns = command.timeout_ns ? command.timeout_ns : manifest.timeout_ns;
     manifest.memory_mib = command.memory_mib ? command.memory_mib : manifest.memory_mib;
 }
@@ -118,8 +121,9 @@ ExitCode prepare_resumed(const CampaignCommand& command, PreparedCampaign& campa
         say("brokersim: --seed and --seeds are ignored: a campaign goes on with its own\n");
     }
     take_options(command, campaign.manifest);
-    if (ExitCode const taken = take_known(campaign.manifest.known, campaign);
-        taken != ExitCode::ok) {
+    std::string const known =
+        command.known.empty() ? known_path_of(campaign.manifest) : command.known;
+    if (ExitCode const taken = take_known(known, campaign); taken != ExitCode::ok) {
         return taken;
     }
     if (ExitCode const chosen = choose_part(command, campaign); chosen != ExitCode::ok) {
@@ -176,9 +180,9 @@ ExitCode join(const CampaignCommand& command, PreparedCampaign& campaign) {
         return ExitCode::usage;
     }
     theirs->shard = campaign.manifest.shard;
-    theirs->known = command.known;
-    theirs->timeout_ns = command.timeout_ns;
-    theirs->memory_mib = command.memory_mib;
+    theirs->known = campaign.manifest.known;
+    theirs->timeout_ns = campaign.manifest.timeout_ns;
+    theirs->memory_mib = campaign.manifest.memory_mib;
     campaign.manifest = std::move(*theirs);
     std::vector<std::string> mutants;
     for (const reports::CampaignScenario& one : campaign.manifest.scenarios) {
@@ -277,6 +281,17 @@ ExitCode begin_folder(const CampaignCommand& command, PreparedCampaign& campaign
         files::create_directory_symlink(files::path{folder}.filename(), "runs/latest", error);
     }
     return ExitCode::ok;
+}
+
+void keep_options(const CampaignCommand& command, const std::string& folder) {
+    if (command.known.empty() && !command.timeout_ns && !command.memory_mib) {
+        return;
+    }
+    if (auto manifest = read_manifest(folder)) {
+        take_options(command, *manifest);
+        // A disk that is full ends the campaign at its first result.
+        (void)write_file(folder + "/manifest.json", reports::to_json(*manifest));
+    }
 }
 
 void show_plan(const PreparedCampaign& campaign) {

@@ -33,6 +33,9 @@ ExitCode prepare_campaign(const CampaignCommand& command, PreparedCampaign& camp
 /// faster, this one joins it. Prints the reason if the result is not ok.
 ExitCode begin_folder(const CampaignCommand& command, PreparedCampaign& campaign);
 
+/// Lets later attempts at a resumed campaign repeat the options of this one.
+void keep_options(const CampaignCommand& command, const std::string& folder);
+
 /// Prints what a campaign would run, a line per scenario.
 void show_plan(const PreparedCampaign& campaign);
 

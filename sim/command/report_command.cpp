@@ -41,7 +41,7 @@ ExitCode report_campaign(const ReportCommand& command) {
     }
     PublishOptions options;
     options.kept_in = command.subject;
-    auto known = read_known(files::exists(manifest->known) ? manifest->known : "");
+    auto known = read_known(known_path_of(*manifest));
     if (!known) {
         return known.error();
     }

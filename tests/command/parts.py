@@ -66,6 +66,14 @@ def test_options_are_remembered():
            json.loads((out / "manifest.json").read_text())["timeout_ns"] == 7e9)
     known.write_text("[]")
     expect("the list is read again", run("campaign", "--resume", "--out", out).returncode == 1)
+    known.unlink()
+    gone = run("campaign", "--resume", "--out", out)
+    expect("one that is gone does not stop it", gone.returncode == 1 and "no longer" in gone.stderr,
+           gone.stderr)
+    other = WORK / "other.json"
+    other.write_text('[{"signature": "L1/stuck.sent/crash.power", "until": "2999-01-01"}]')
+    run("campaign", "--resume", "--known", other, "--out", out)
+    expect("another list stays", run("campaign", "--resume", "--out", out).returncode == 0)
 
 
 def test_findings_of_parts():
