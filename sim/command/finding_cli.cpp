@@ -170,7 +170,10 @@ bool FindingCli::asked() const {
 }
 
 ExitCode FindingCli::run(const std::vector<std::string>& given) const {
-    std::vector<std::string> const arguments{given.begin(), std::ranges::find(given, "--hung")};
+    std::vector<std::string> arguments = given;
+    if (auto const option = std::ranges::find(arguments, "--hung"); arguments.end() - option >= 2) {
+        arguments.erase(option, option + 2);
+    }
     prepare_hang_of_subject(arguments);
     std::optional<RunPlace> const hung = parse_place(words_->hung);
     if (hung && !words_->replay_app.parsed()) {

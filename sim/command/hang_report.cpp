@@ -17,7 +17,8 @@ namespace {
 struct Prepared {
     std::string executable;
     std::vector<std::string> words;
-    std::vector<char*> arguments;  // of execv(): words, seed, place, nullptr
+    std::vector<char*> arguments;  // of execv()
+    std::size_t place = 0;         // of the argument that says where the run hangs
     std::array<char, 24> seed{};
 };
 
@@ -36,7 +37,10 @@ void prepare(const std::vector<std::string>& arguments, bool with_seed) {
     if (with_seed) {
         prepared.arguments.insert(prepared.arguments.end(), {seed_option, prepared.seed.data()});
     }
-    prepared.arguments.insert(prepared.arguments.end(), {hung_option, nullptr, nullptr});
+    auto const options_end = std::ranges::find(prepared.arguments, std::string_view{"--"});
+    prepared.place = static_cast<std::size_t>(options_end - prepared.arguments.begin()) + 1;
+    prepared.arguments.insert(options_end, {hung_option, nullptr});
+    prepared.arguments.push_back(nullptr);
 }
 
 }  // namespace
@@ -56,7 +60,7 @@ void hang_report_seed(std::uint64_t seed) {
 
 void report_hang(const RunPlace& place) {
     PlaceWord word{place};
-    prepared.arguments.end()[-2] = word.data();
+    prepared.arguments[prepared.place] = word.data();
     // The new process inherits the timer, and which signals are blocked or ignored.
     itimerval const none{};
     setitimer(ITIMER_PROF, &none, nullptr);

@@ -355,7 +355,8 @@ ExitCode replay_command(const ReplayCommand& given, const std::vector<std::strin
     if (command.hung) {
         return replay_hung(*subject, command);
     }
-    if (subject->is_unseen() && (command.inevitable || counts_from_failure(command.words))) {
+    if (subject->has_crashed() ||
+        (subject->is_unseen() && (command.inevitable || counts_from_failure(command.words)))) {
         return replay_unseen(*subject, command);
     }
     if (command.inevitable) {

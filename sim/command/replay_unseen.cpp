@@ -14,17 +14,24 @@
 namespace brokersim {
 namespace {
 
-void tell_unmet_options(const ReplayCommand& command) {
+void tell_unmet_options(const Subject& subject, const ReplayCommand& command) {
     const ReplayCommand::EventWords& words = command.words;
     if (command.log != LogKind::none || command.inevitable ||
         !(words.until + words.break_at + words.branch_at).empty()) {
         say("brokersim: this run does not reach its end; to look at it, use --log full --until N, "
             "--break-at N or --branch-at N, with the number of an earlier event and no --filter\n");
+        say(subject.has_crashed()
+                ? "  of a crash, name the scenario and its seed instead of the bundle\n"
+                : "");
     }
 }
 
-ExitCode compare_ends(const reports::Repro& then, const reports::SeedResult& now,
+ExitCode compare_ends(const Subject& subject, reports::SeedResult now,
                       const ReplayCommand& command) {
+    const reports::Repro& then = *subject.repro;
+    now.scenario = subject.scenario.name;
+    now.scenario_hash = fmt::format("{:016x}", subject.scenario.hash);
+    now.seed = subject.seed;
     if (command.json) {
         print_line(reports::to_json(now));
     }
@@ -33,13 +40,12 @@ ExitCode compare_ends(const reports::Repro& then, const reports::SeedResult& now
         say(fmt::format("{}: {}\n  {}\n", same ? "same failure" : "gone, another failure",
                         now.signature, now.summary));
         if (reports::is_unseen(now)) {
-            tell_unmet_options(command);
+            tell_unmet_options(subject, command);
         }
         return same || !command.bisect ? ExitCode::finding : ExitCode::cannot_judge;
     }
     // The limit of CPU time depends on the machine, a crash does not.
-    bool const crashed = !then.violated.empty() && then.violated.front() == "CRASH";
-    if (crashed && then.source == source_id().source) {
+    if (subject.has_crashed() && then.source == source_id().source) {
         say(
             fmt::format("not deterministic: same source, same seed, recorded: {}; now the run "
                         "ends: {}\n",
@@ -60,21 +66,21 @@ ExitCode replay_unseen(const Subject& subject, const ReplayCommand& command) {
         say(fmt::format("brokersim: {}\n", now.error()));
         return command.bisect ? ExitCode::cannot_judge : ExitCode::environment;
     }
-    return compare_ends(*subject.repro, *now, command);
+    return compare_ends(subject, *now, command);
 }
 
 ExitCode replay_hung(const Subject& subject, const ReplayCommand& command) {
     if (subject.repro) {
-        return compare_ends(*subject.repro, hung_seed(*command.hung), command);
+        return compare_ends(subject, hung_seed(*command.hung), command);
     }
     RunCommand run;
-    run.scenarios = {subject.name};
+    run.scenarios = {with_children(subject.name).front()};
     run.seed = subject.seed;
     run.json = command.json;
     run.hung = command.hung;
     run.as_replay = true;
     ExitCode const code = run_command(run, {});
-    tell_unmet_options(command);
+    tell_unmet_options(subject, command);
     return code;
 }
 

@@ -17,7 +17,7 @@
 namespace brokersim {
 namespace {
 
-constexpr int exit_code_of_hang = 1;
+constexpr int exit_code_of_hang = 2;  // sanitizers exit with 1
 
 struct Answer {
     std::array<char, 32> word;

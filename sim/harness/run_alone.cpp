@@ -27,7 +27,10 @@ reports::SeedResult unseen_end(const std::string& violated, const std::string& c
 }  // namespace
 
 reports::SeedResult hung_seed(const RunPlace& place) {
-    return unseen_end("L5", "hang.wall_limit", place.hang_text());
+    reports::SeedResult result = unseen_end("L5", "hang.wall_limit", place.hang_text());
+    result.events = place.event;
+    result.virtual_ns = place.time_ns;
+    return result;
 }
 
 tl::expected<reports::SeedResult, std::string> run_alone(const std::string& executable,

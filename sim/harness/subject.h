@@ -27,6 +27,9 @@ struct Subject {
     [[nodiscard]] bool is_unseen() const {
         return repro && repro->trace_hash == 0 && repro->verdict == "fail";
     }
+    [[nodiscard]] bool has_crashed() const {
+        return is_unseen() && !repro->violated.empty() && repro->violated.front() == "CRASH";
+    }
     [[nodiscard]] const std::vector<Element>* recorded_plan() const {
         return plan ? &*plan : nullptr;
     }

@@ -151,12 +151,16 @@ private:
     /// The largest significant rise between two points that are as few points apart as possible.
     void choose_rise() {
         const std::vector<FuturesAfter>& points = curve_.points;
+        // In futures of a whole point; a point may have fewer.
+        auto const failed = [&](const FuturesAfter& point) {
+            return point.runs == 0 ? 0 : point.failed * options_.runs / point.runs;
+        };
         std::uint64_t most = 0;
         for (std::size_t apart = 1; most == 0 && apart < points.size(); ++apart) {
             for (std::size_t i = 0; i + apart < points.size(); ++i) {
                 const FuturesAfter& after = points[i + apart];
-                if (reports::rises(points[i], after) && after.failed - points[i].failed > most) {
-                    most = after.failed - points[i].failed;
+                if (reports::rises(points[i], after) && failed(after) - failed(points[i]) > most) {
+                    most = failed(after) - failed(points[i]);
                     curve_.before = i;
                     curve_.step = i + apart;
                 }

@@ -52,7 +52,7 @@ def test_hang():
     expect("replay --json prints the seed's line",
            [line["violated"] for line in lines if line["type"] == "seed"] == [["L5"]],
            replayed.stdout)
-    shrunk = run("shrink", HANG, "--seed", seed, "--out", WORK / "hang.json")
+    shrunk = run("shrink", "--seed", seed, "--out", WORK / "hang.json", "--", HANG)
     expect("nothing to shrink, and why",
            shrunk.returncode == 77 and "does not end" in shrunk.stderr, shrunk.stderr)
     out = WORK / "hang"
