@@ -17,7 +17,7 @@ constexpr Duration longest_session = 1800_s;  // Kafka's group.max.session.timeo
 constexpr std::size_t name_max_bytes = 200;
 
 /// Ends between two characters, since clients decode ids as UTF-8.
-std::string_view shortened(std::string_view name) {
+std::string_view id_prefix_of(std::string_view name) {
     std::size_t length = std::min(name.size(), name_max_bytes);
     auto const continues = [&] {
         return (static_cast<unsigned char>(name[length]) & 0xc0U) == 0x80U;
@@ -84,7 +84,7 @@ void Coordinator::join(Time now, std::string_view group, JoinRequest request,
     }
     ++named_;
     std::string id =
-        fmt::format("{}-{:016x}", shortened(request.client), mix64(fold64(seed_, named_)));
+        fmt::format("{}-{:016x}", id_prefix_of(request.client), mix64(fold64(seed_, named_)));
     change(group, [&](Group& found) {
         found.join(now, std::move(request), std::move(id), caller, answers_);
     });

@@ -38,7 +38,7 @@ Member read_member(ByteReader& value, const std::string& protocol) {
     Member member;
     member.id = read_string(value);
     member.client = read_string(value);
-    read_string(value);
+    read_string(value);  // the host, which this broker does not keep
     member.rebalance_timeout = Duration{value.be<std::int32_t>() * nanoseconds_per_ms};
     member.session_timeout = Duration{value.be<std::int32_t>() * nanoseconds_per_ms};
     ByteSpan const subscription = read_field<std::int32_t>(value);

@@ -32,7 +32,8 @@ public:
     /// begins its term with one of them; else it is an older broker, whose groups have moved on
     /// without a record, so the table forgets them all.
     void load(partition::RecordBatchView batch, Term term);
-    /// Counts one group as changed, for the first batch of a term.
+    /// Counts one group as changed, so that load() does not take this term for that of an older
+    /// broker.
     void begin_term();
     /// By group; those that are malformed are left out.
     [[nodiscard]] std::map<std::string, Generation> generations() const;
