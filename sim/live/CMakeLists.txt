@@ -8,5 +8,5 @@ brokersim_library(brokersim_live brokersim::live NOT_IN_RUNS SIM_HEADERS
             foreign_topics.cpp kafka.cpp leader_watch.cpp live_clients.cpp live_cluster.cpp
             live_command.cpp live_machines.cpp live_processes.cpp live_run.cpp live_text.cpp
             live_topics.cpp local_brokers.cpp observations.cpp playable.cpp probe_gaps.cpp
-            proxies.cpp
+            proxies.cpp resend_bounds.cpp
     LINK brokersim::harness broker::daemon ${RDKAFKA_LIBRARY})

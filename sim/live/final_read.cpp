@@ -14,6 +14,7 @@ FinalRead::FinalRead(const Setting& setting, const std::string& brokers, std::ui
     : setting_{setting},
       client_{connect_kafka(RD_KAFKA_CONSUMER, brokers, name_of_client(client),
                             {{"check.crcs", "true"},
+                             {"auto.offset.reset", "error"},  // else deleted records look lost
                              {"enable.partition.eof", "true"},
                              {"fetch.wait.max.ms", "20"},
                              {"fetch.error.backoff.ms", "20"}})},
@@ -87,6 +88,11 @@ void FinalRead::take(const rd_kafka_message_t& message) {
     if (message.err == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
         // The last offsets may belong to control records, which no client receives.
         partition.complete = partition.complete || message.offset >= partition.end;
+    } else if (message.err == RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET && !partition.complete) {
+        // Retention has overtaken the read, which begins again at the new log start.
+        rd_kafka_consume_stop(message.rkt, message.partition);
+        partition = {};
+        ask(id->value());
     } else if (message.err == RD_KAFKA_RESP_ERR__BAD_MSG) {
         partition.corrupt.push_back(message.offset);
     } else if (message.err == RD_KAFKA_RESP_ERR_NO_ERROR && message.offset < partition.end) {

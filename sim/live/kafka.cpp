@@ -1,14 +1,13 @@
 // Opens and closes clients of librdkafka.
 #include "sim/live/kafka.h"
 
+#include "reports/flat_json.h"
 #include "sim/live/live_error.h"
 
 #include <fmt/core.h>
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <array>
-#include <string_view>
 
 namespace brokersim {
 namespace {
@@ -18,18 +17,27 @@ void on_delivery(rd_kafka_t* client, const rd_kafka_message_t* message, void* op
     static_cast<KafkaReports*>(opaque)->delivered(*message);
 }
 
-/// librdkafka reports the requests that it repeated only in its statistics.
+/// object: may be nullptr.
+const reports::JsonValue* member_of(const reports::JsonValue* object, const reports::JsonKey& key) {
+    return object != nullptr && object->is_object() ? object->find(key) : nullptr;
+}
+
+std::int64_t integer_or(const reports::JsonValue* value, std::int64_t otherwise) {
+    return value != nullptr && value->is_integer() ? value->integer() : otherwise;
+}
+
+/// `txretries` of the brokers would not do: it leaves out produce requests.
 int on_statistics(rd_kafka_t* client, char* text, std::size_t size, void* opaque) {
     (void)client;
-    nlohmann::json const all =
-        nlohmann::json::parse(std::string_view{text, size}, nullptr, /*allow_exceptions=*/false);
-    std::uint64_t repeated = 0;
-    if (auto const brokers = all.find("brokers"); brokers != all.end()) {
-        for (const nlohmann::json& broker : *brokers) {
-            repeated += broker.value("txretries", std::uint64_t{0});
-        }
+    reports::FlatJson document;
+    const reports::JsonValue* const all = document.parse({text, size});
+    if (std::int64_t const sent = integer_or(member_of(all, "txmsgs"), -1); sent >= 0) {
+        const reports::JsonValue* const idempotence = member_of(all, "eos");
+        static_cast<KafkaReports*>(opaque)->counted(
+            {.transmissions = static_cast<std::uint64_t>(sent),
+             .ids_assigned = integer_or(member_of(idempotence, "epoch_cnt"), 0),
+             .epoch = integer_or(member_of(idempotence, "producer_epoch"), -1)});
     }
-    static_cast<KafkaReports*>(opaque)->repeated(repeated);
     return 0;  // librdkafka frees the text
 }
 

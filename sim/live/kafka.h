@@ -1,6 +1,8 @@
 // The parts of librdkafka that live runs use, with owners.
 #pragma once
 
+#include "sim/live/resend_bounds.h"
+
 #include <cstdint>
 #include <librdkafka/rdkafka.h>
 #include <memory>
@@ -33,8 +35,8 @@ public:
     virtual ~KafkaReports() = default;
     /// The fate of a message that was sent.
     virtual void delivered(const rd_kafka_message_t& message) { (void)message; }
-    /// How many requests the client has repeated so far.
-    virtual void repeated(std::uint64_t requests) { (void)requests; }
+    /// Comes every `statistics.interval.ms`.
+    virtual void counted(const ProducerStatistics& statistics) { (void)statistics; }
     /// Why a connection failed; the client goes on by itself.
     virtual void troubled(const char* why) { (void)why; }
 };

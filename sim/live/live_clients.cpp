@@ -13,8 +13,6 @@
 
 namespace brokersim {
 
-using reports::OpType;
-
 namespace {
 
 constexpr int queue_max = 50'000;  // messages; librdkafka accepts twice as many
@@ -44,7 +42,7 @@ KafkaSettings settings_of(const ProducerConfig& config) {
             {"message.timeout.ms", milliseconds(delivery)},
             {"retry.backoff.ms", milliseconds(config.retry_backoff.nanoseconds())},
             {"message.send.max.retries", std::to_string(config.retry_attempts)},
-            {"statistics.interval.ms", config.idempotent ? "0" : "100"}};
+            {"statistics.interval.ms", "250"}};
 }
 
 ProducerConfig settling() {
@@ -53,6 +51,23 @@ ProducerConfig settling() {
     config.retry_backoff = Duration{50'000'000};
     config.delivery_timeout = Duration{3'600'000'000'000};
     return config;
+}
+
+DeliveryReport report_of(const rd_kafka_message_t& message) {
+    using Result = DeliveryReport::Result;
+    std::int64_t const latency_us = rd_kafka_message_latency(&message);
+    Duration const latency{latency_us < 0 ? INT64_MAX : latency_us * 1000};
+    if (message.err == RD_KAFKA_RESP_ERR_NO_ERROR) {
+        return {Result::acknowledged, latency};
+    }
+    if (rd_kafka_message_status(&message) != RD_KAFKA_MSG_STATUS_NOT_PERSISTED) {
+        return {Result::unknown, latency};
+    }
+    // Negative codes are the client's own, and hide the broker's last answer.
+    bool const is_definite = message.err > 0 &&
+                             message.err != RD_KAFKA_RESP_ERR_NOT_LEADER_FOR_PARTITION &&
+                             message.err != RD_KAFKA_RESP_ERR_KAFKA_STORAGE_ERROR;
+    return {is_definite ? Result::refused : Result::given_up, latency};
 }
 
 Time wall_clock() {
@@ -75,17 +90,19 @@ std::vector<KafkaTopic> topics_of(rd_kafka_t* client, const broker::Topics& topi
 
 LiveProducer::LiveProducer(const Setting& setting, std::uint32_t number,
                            const ProducerConfig& config, const Distribution& payload,
-                           const std::string& brokers, std::uint32_t client,
+                           const KafkaBrokers& brokers, std::uint32_t client,
                            Observations& observations)
     : setting_{setting},
       number_{number},
       config_{config},
+      broker_ids_{brokers.ids},
       payload_{payload},
       observations_{observations},
       payload_random_{setting.config.seed, "producer.payload", number + 1},
       age_random_{setting.config.seed, "producer.record_age", number + 1} {
     config_.idempotent = config_.idempotent && config_.acks == ProducerAcks::all;
-    client_ = connect_kafka(RD_KAFKA_PRODUCER, brokers, name_of_client(client),
+    observations_.add_producer(config_);
+    client_ = connect_kafka(RD_KAFKA_PRODUCER, brokers.addresses, name_of_client(client),
                             settings_of(config_), this);
     topics_ = topics_of(client_.get(), setting.topics);
 }
@@ -104,7 +121,8 @@ void LiveProducer::hand_over(std::uint32_t partition) {
     Duration const age{config_.record_age.draw(age_random_)};
     const broker::PartitionInfo& info = setting_.topics.partition(broker::PartitionId{partition});
     // Noted before librdkafka has it: its own threads may send it at once.
-    observations_.sent(setting_.now_ns(), number_, partition, next_sequence_);
+    Observations::Message const name{number_, partition, next_sequence_};
+    observations_.sent(setting_.now_ns(), name);
     std::array<rd_kafka_vu_t, 6> message{};
     message[0].vtype = RD_KAFKA_VTYPE_RKT;
     message[0].u.rkt = topics_[info.topic].get();
@@ -123,7 +141,7 @@ void LiveProducer::hand_over(std::uint32_t partition) {
         rd_kafka_produceva(client_.get(), message.data(), message.size());
     if (refused != nullptr) {
         rd_kafka_error_destroy(refused);
-        observations_.done(setting_.now_ns(), number_, partition, next_sequence_, OpType::fail, -1);
+        observations_.done(setting_.now_ns(), name, {DeliveryReport::Result::refused, Duration{}});
         ++answered_;
     }
     ++next_sequence_;
@@ -141,14 +159,18 @@ void LiveProducer::delivered(const rd_kafka_message_t& message) {
     ++answered_;
     expired_ += message.err == RD_KAFKA_RESP_ERR__MSG_TIMED_OUT ? 1U : 0U;
     auto const mark = reinterpret_cast<std::uint64_t>(message._private);
-    rd_kafka_msg_status_t const status = rd_kafka_message_status(&message);
-    OpType const type = message.err == RD_KAFKA_RESP_ERR_NO_ERROR     ? OpType::ok
-                        : status == RD_KAFKA_MSG_STATUS_NOT_PERSISTED ? OpType::fail
-                                                                      : OpType::info;
-    acknowledged_ += type == OpType::ok && config_.acks != ProducerAcks::none ? 1U : 0U;
-    observations_.done(setting_.now_ns(), number_, static_cast<std::uint32_t>(mark >> 32U),
-                       static_cast<std::uint32_t>(mark), type,
-                       type == OpType::ok ? message.offset : -1);
+    Observations::Message const name{number_, static_cast<std::uint32_t>(mark >> 32U),
+                                     static_cast<std::uint32_t>(mark)};
+    DeliveryReport const report = report_of(message);
+    if (report.result != DeliveryReport::Result::acknowledged) {
+        observations_.done(setting_.now_ns(), name, report);
+        return;
+    }
+    acknowledged_ += config_.acks != ProducerAcks::none ? 1U : 0U;
+    auto const id = std::ranges::find(broker_ids_, rd_kafka_message_broker_id(&message));
+    auto const node = static_cast<std::uint32_t>(id - broker_ids_.begin()) + 1;
+    observations_.done(setting_.now_ns(), name, report, message.offset,
+                       id == broker_ids_.end() ? std::nullopt : std::optional{node});
 }
 
 // -------------------------------------------------------------------------------------------------
@@ -160,6 +182,7 @@ LiveConsumer::LiveConsumer(const Setting& setting, const std::string& brokers, s
     client_ = connect_kafka(
         RD_KAFKA_CONSUMER, brokers, name_of_client(client),
         {{"check.crcs", "true"},
+         {"auto.offset.reset", "error"},  // else librdkafka skips records without a word
          {"fetch.wait.max.ms", "100"},
          {"fetch.error.backoff.ms", "50"},
          {"fetch.message.max.bytes", std::to_string(std::max(setting.config.fetch_bytes, 1))}});
@@ -184,25 +207,39 @@ void LiveConsumer::work() {
         if (message == nullptr) {
             return;
         }
-        bool const corrupt = message->err == RD_KAFKA_RESP_ERR__BAD_MSG;
-        if (message->rkt == nullptr || (message->err != RD_KAFKA_RESP_ERR_NO_ERROR && !corrupt)) {
-            continue;  // librdkafka tells about a connection, and goes on by itself
+        if (message->rkt != nullptr) {
+            take(*message);
         }
-        auto const partition =
-            setting_.topics.find(rd_kafka_topic_name(message->rkt), message->partition);
-        if (partition) {
-            broker::ByteSpan const value{static_cast<const std::byte*>(message->payload),
-                                         message->len};
-            observations_.read(setting_.now_ns(), client_number_, partition->value(),
-                               message->offset, corrupt ? nullptr : &value);
+    }
+}
+
+/// librdkafka goes on by itself after other errors than these.
+void LiveConsumer::take(const rd_kafka_message_t& message) {
+    auto const partition =
+        setting_.topics.find(rd_kafka_topic_name(message.rkt), message.partition);
+    if (!partition) {
+        return;
+    }
+    bool const corrupt = message.err == RD_KAFKA_RESP_ERR__BAD_MSG;
+    if (message.err == RD_KAFKA_RESP_ERR_NO_ERROR || corrupt) {
+        broker::ByteSpan const value{static_cast<const std::byte*>(message.payload), message.len};
+        observations_.read(setting_.now_ns(), client_number_, partition->value(), message.offset,
+                           corrupt ? nullptr : &value);
+    } else if (message.err == RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET) {
+        // Only retention may put a consumer's offset out of range. Else the judge sees the jump.
+        if (deletes_records(setting_.config)) {
+            observations_.sought(setting_.now_ns(), client_number_, partition->value());
         }
+        rd_kafka_consume_stop(message.rkt, message.partition);
+        rd_kafka_consume_start_queue(message.rkt, message.partition, RD_KAFKA_OFFSET_BEGINNING,
+                                     queue_.get());
     }
 }
 
 // -------------------------------------------------------------------------------------------------
 // All of them
 
-LiveClients::LiveClients(const Setting& setting, const std::string& brokers, Proxies* proxies,
+LiveClients::LiveClients(const Setting& setting, const KafkaBrokers& brokers, Proxies* proxies,
                          Announcements& announcements, Observations& observations)
     : setting_{setting}, proxies_{proxies}, announcements_{announcements} {
     const RunConfig& config = setting.config;
@@ -214,7 +251,7 @@ LiveClients::LiveClients(const Setting& setting, const std::string& brokers, Pro
     }
     for (std::uint32_t i = 0; i < config.consumers; ++i) {
         consumers_.push_back(
-            std::make_unique<LiveConsumer>(setting, brokers, client++, observations));
+            std::make_unique<LiveConsumer>(setting, brokers.addresses, client++, observations));
     }
     constexpr std::int64_t settling_bytes = 64;
     producers_.push_back(std::make_unique<LiveProducer>(setting, producers_count(), settling(),

@@ -22,11 +22,17 @@ namespace brokersim {
 class Announcements;
 class Proxies;
 
+/// How clients find and name the brokers of a cluster.
+struct KafkaBrokers {
+    std::string addresses;          // HOST:PORT, separated by commas
+    std::vector<std::int32_t> ids;  // that the cluster gives to n1, n2, ..
+};
+
 /// One producer, and the messages that its queue did not accept yet.
 class LiveProducer final : public KafkaReports {
 public:
     LiveProducer(const Setting& setting, std::uint32_t number, const ProducerConfig& config,
-                 const Distribution& payload, const std::string& brokers, std::uint32_t client,
+                 const Distribution& payload, const KafkaBrokers& brokers, std::uint32_t client,
                  Observations& observations);
 
     void send(std::uint32_t partition);
@@ -41,7 +47,9 @@ public:
 
     // KafkaReports
     void delivered(const rd_kafka_message_t& message) override;
-    void repeated(std::uint64_t requests) override { observations_.repeated(number_, requests); }
+    void counted(const ProducerStatistics& statistics) override {
+        observations_.counted(number_, statistics);
+    }
 
 private:
     void hand_over(std::uint32_t partition);
@@ -49,6 +57,7 @@ private:
     Setting setting_;
     std::uint32_t number_;  // 0-based
     ProducerConfig config_;
+    std::vector<std::int32_t> broker_ids_;
     Distribution payload_;
     Observations& observations_;
     broker::Random payload_random_;
@@ -63,7 +72,7 @@ private:
     std::uint64_t acknowledged_ = 0;
 };
 
-/// Reads every partition, from its beginning.
+/// Reads every partition from its beginning, and again when retention has overtaken it.
 class LiveConsumer {
 public:
     LiveConsumer(const Setting& setting, const std::string& brokers, std::uint32_t client,
@@ -74,6 +83,8 @@ public:
     void work();
 
 private:
+    void take(const rd_kafka_message_t& message);
+
     Setting setting_;
     std::uint32_t client_number_;
     Observations& observations_;
@@ -84,8 +95,8 @@ private:
 
 class LiveClients final : public Senders, public ClientControl {
 public:
-    /// brokers: HOST:PORT, separated by commas. proxies: nullptr if clients reach brokers directly.
-    LiveClients(const Setting& setting, const std::string& brokers, Proxies* proxies,
+    /// proxies: nullptr if clients reach brokers directly.
+    LiveClients(const Setting& setting, const KafkaBrokers& brokers, Proxies* proxies,
                 Announcements& announcements, Observations& observations);
 
     void work();

@@ -61,7 +61,7 @@ struct LiveParts {
                   config.latency, config.client_latency, scheduler},
           recorder{config.run_id, topics, clients_of(config)},
           setting{config, topics, phase, trace, scheduler, network, recorder},
-          observations{config, recorder},
+          observations{recorder},
           hosts(config.brokers),
           stage{
               round.build(setting, [this](std::uint32_t broker) { machines.on_arrival(broker); })},
@@ -69,7 +69,10 @@ struct LiveParts {
           cluster{setting, hosts, events, faults, [this] { return clients.has_unanswered(); }},
           processes{setting, *stage.brokers, hosts, events, faults, announcements},
           machines{setting, *stage.brokers, hosts, faults},
-          clients{setting, stage.brokers->addresses(), stage.proxies.get(), announcements,
+          clients{setting,
+                  {stage.brokers->addresses(), stage.ids},
+                  stage.proxies.get(),
+                  announcements,
                   observations},
           faults{config.plan, config.limits, config.seed,
                  FaultReach{cluster, processes, machines, no_disks, administrator, clients, network,
@@ -285,6 +288,10 @@ private:
         FinalRead last{parts_.setting, parts_.stage.brokers->addresses(),
                        clients_of(parts_.config) - 1};
         drained_ = wait_for(read_patience, [&last] { return last.work(); });
+        if (!wait_for(read_patience,
+                      [this] { return stuck_ || parts_.observations.is_current(); })) {
+            throw LiveError{ExitCode::environment, "librdkafka reports no statistics"};
+        }
         parts_.observations.record();
         last.record(parts_.recorder);
         leaders_.reset();

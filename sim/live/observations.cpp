@@ -8,51 +8,87 @@ namespace brokersim {
 
 using reports::OpType;
 
-void Observations::sent(std::int64_t time_ns, std::uint32_t producer, std::uint32_t partition,
-                        std::uint32_t sequence) {
-    seen_.push_back(Seen{Kind::sent, OpType::invoke, producer, partition, time_ns, reports::absent,
-                         recorder_.message(producer + 1, sequence)});
+void Observations::add_producer(const ProducerConfig& config) {
+    constexpr std::array words = {reports::Acks::zero, reports::Acks::one, reports::Acks::all};
+    producers_.push_back({words[static_cast<std::size_t>(config.acks)], config.idempotent,
+                          ResendBounds{config.retry_backoff}});
 }
 
-void Observations::done(std::int64_t time_ns, std::uint32_t producer, std::uint32_t partition,
-                        std::uint32_t sequence, OpType type, std::int64_t offset) {
-    acknowledged_ += type == OpType::ok ? 1U : 0U;
-    seen_.push_back(Seen{Kind::done, type, producer, partition, time_ns,
+void Observations::sent(std::int64_t time_ns, const Message& message) {
+    producers_[message.producer].bounds.on_send();
+    seen_.push_back(Seen{Kind::sent, message.producer, message.partition, time_ns, reports::absent,
+                         recorder_.message(message.producer + 1, message.sequence),
+                         message.sequence});
+}
+
+void Observations::done(std::int64_t time_ns, const Message& message, const DeliveryReport& report,
+                        std::int64_t offset, std::optional<std::uint32_t> node) {
+    Producer& producer = producers_[message.producer];
+    producer.bounds.on_delivery(message.sequence, report);
+    seen_.push_back(Seen{Kind::done, message.producer, message.partition, time_ns,
                          offset < 0 ? reports::absent : offset,
-                         recorder_.message(producer + 1, sequence)});
+                         recorder_.message(message.producer + 1, message.sequence),
+                         message.sequence});
+    if (node && producer.acks == reports::Acks::one) {
+        on_lone_ack(time_ns, message.partition, *node);
+    }
+}
+
+/// An isolated leader acknowledges with acks=1 until it notices its successor, and those messages
+/// are legally lost (T05). Clients cannot see it step down, but that follows its last ack.
+void Observations::on_lone_ack(std::int64_t time_ns, std::uint32_t partition, std::uint32_t node) {
+    Leadership& leadership = leaderships_[partition];
+    if (node == leadership.node) {
+        return;
+    }
+    if (auto const earlier = leadership.deposed.find(node); earlier != leadership.deposed.end()) {
+        seen_[earlier->second].kind = Kind::withdrawn;
+    }
+    leadership.deposed[node] = seen_.size();
+    seen_.push_back(Seen{Kind::leader, node, partition, time_ns});
+}
+
+void Observations::counted(std::uint32_t producer, const ProducerStatistics& statistics) {
+    producers_[producer].bounds.on_statistics(statistics);
 }
 
 void Observations::read(std::int64_t time_ns, std::uint32_t client, std::uint32_t partition,
                         std::int64_t offset, const broker::ByteSpan* value) {
-    seen_.push_back(Seen{value == nullptr ? Kind::corrupt : Kind::read, OpType::ok, client,
-                         partition, time_ns, offset,
+    seen_.push_back(Seen{value == nullptr ? Kind::corrupt : Kind::read, client, partition, time_ns,
+                         offset,
                          value == nullptr ? reports::no_value : recorder_.value_read(*value)});
 }
 
+void Observations::sought(std::int64_t time_ns, std::uint32_t client, std::uint32_t partition) {
+    seen_.push_back(Seen{Kind::sought, client, partition, time_ns});
+}
+
 void Observations::happened(const LiveEvent& event) {
-    constexpr std::array kinds = {Kind::crash, Kind::restart, Kind::leader};
-    seen_.push_back(Seen{kinds[static_cast<std::size_t>(event.kind)], OpType::info, event.node,
-                         event.partition, event.time_ns});
-}
-
-void Observations::repeated(std::uint32_t producer, std::uint64_t requests) {
-    repeated_.resize(std::max<std::size_t>(repeated_.size(), producer + 1));
-    repeated_[producer] = requests;
-}
-
-reports::SendFields Observations::fields_of(std::uint32_t producer) const {
-    reports::SendFields fields;
-    fields.acks = reports::Acks::all;
-    fields.idempotent = reports::Choice::yes;
-    if (producer < config_.producers.size()) {  // else the harness's own
-        const ProducerConfig& config = config_.producers[producer];
-        constexpr std::array words = {reports::Acks::zero, reports::Acks::one, reports::Acks::all};
-        fields.acks = words[static_cast<std::size_t>(config.acks)];
-        fields.idempotent = config.idempotent ? reports::Choice::yes : reports::Choice::no;
+    if (event.kind == LiveEvent::Kind::leader) {
+        Leadership& leadership = leaderships_[event.partition];
+        if (auto const early = leadership.deposed.find(event.node);
+            early != leadership.deposed.end()) {
+            seen_[early->second].kind = Kind::withdrawn;  // its acks came before the metadata
+        }
+        leadership = {event.node, {}};
     }
-    std::uint64_t const repeated = producer < repeated_.size() ? repeated_[producer] : 0;
-    constexpr std::uint64_t most = 1'000'000;
-    fields.attempts = static_cast<std::uint32_t>(std::min(repeated, most) + 1);
+    constexpr std::array kinds = {Kind::crash, Kind::restart, Kind::leader};
+    seen_.push_back(Seen{kinds[static_cast<std::size_t>(event.kind)], event.node, event.partition,
+                         event.time_ns});
+}
+
+bool Observations::is_current() const {
+    return std::ranges::all_of(producers_,
+                               [](const Producer& one) { return one.bounds.is_current(); });
+}
+
+reports::SendFields Observations::fields_of(const Seen& sent) const {
+    const Producer& producer = producers_[sent.client];
+    reports::SendFields fields;
+    fields.acks = producer.acks;
+    fields.idempotent = producer.idempotent ? reports::Choice::yes : reports::Choice::no;
+    fields.max_copies = producer.idempotent ? producer.bounds.epochs_max(sent.sequence)
+                                            : producer.bounds.attempts_max(sent.sequence);
     return fields;
 }
 
@@ -66,10 +102,10 @@ void Observations::record(const Seen& seen) const {
             reports::SendMop const mop{key, seen.value, seen.offset};
             if (seen.kind == Kind::sent) {
                 history.send_invoke(seen.time_ns, recorder_.process(seen.client), {&mop, 1},
-                                    fields_of(seen.client));
+                                    fields_of(seen));
             } else {
-                history.send_done(seen.time_ns, recorder_.process(seen.client), seen.type,
-                                  {&mop, 1});
+                history.send_done(seen.time_ns, recorder_.process(seen.client),
+                                  producers_[seen.client].bounds.outcome(seen.sequence), {&mop, 1});
             }
             return;
         }
@@ -86,6 +122,10 @@ void Observations::record(const Seen& seen) const {
                               OpType::ok, {&part, 1});
             return;
         }
+        case Kind::sought:
+            history.assign(seen.time_ns, recorder_.poller(seen.client, seen.partition), OpType::ok,
+                           {&key, 1}, reports::Choice::yes);
+            return;
         case Kind::crash:
             history.crash(seen.time_ns, seen.client, reports::Disk::kept);
             return;
@@ -94,6 +134,8 @@ void Observations::record(const Seen& seen) const {
             return;
         case Kind::leader:
             history.leader(seen.time_ns, key, seen.client, reports::absent);
+            return;
+        case Kind::withdrawn:
             return;
     }
 }

@@ -4,8 +4,12 @@
 #include "scenarios/run_config.h"
 #include "sim/clients/recorder.h"
 #include "sim/live/live_hosts.h"
+#include "sim/live/resend_bounds.h"
 
 #include <cstdint>
+#include <map>
+#include <optional>
+#include <utility>
 #include <vector>
 
 namespace brokersim {
@@ -14,45 +18,74 @@ namespace brokersim {
 /// message, which decides how many copies are legal.
 class Observations {
 public:
-    Observations(const RunConfig& config, Recorder& recorder)
-        : config_{config}, recorder_{recorder} {}
+    explicit Observations(Recorder& recorder) : recorder_{recorder} {}
 
-    void sent(std::int64_t time_ns, std::uint32_t producer, std::uint32_t partition,
-              std::uint32_t sequence);
-    /// type: ok, fail, or info if its fate is unknown. offset: of a stored message, if known.
-    void done(std::int64_t time_ns, std::uint32_t producer, std::uint32_t partition,
-              std::uint32_t sequence, reports::OpType type, std::int64_t offset);
+    /// Producers are numbered from 0, in the order of these calls.
+    void add_producer(const ProducerConfig& config);
+    /// A message, numbered from 0 among those of its producer.
+    struct Message {
+        std::uint32_t producer;
+        std::uint32_t partition;
+        std::uint32_t sequence;
+    };
+    void sent(std::int64_t time_ns, const Message& message);
+    /// offset: of a stored message, if known. node: that acknowledged it, from 1.
+    void done(std::int64_t time_ns, const Message& message, const DeliveryReport& report,
+              std::int64_t offset = -1, std::optional<std::uint32_t> node = {});
+    void counted(std::uint32_t producer, const ProducerStatistics& statistics);
     /// value: as the consumer received it; nullptr: its checksum was wrong.
     void read(std::int64_t time_ns, std::uint32_t client, std::uint32_t partition,
               std::int64_t offset, const broker::ByteSpan* value);
+    /// The consumer goes on at the log start.
+    void sought(std::int64_t time_ns, std::uint32_t client, std::uint32_t partition);
     void happened(const LiveEvent& event);
-    /// The producer's client has repeated so many requests so far.
-    void repeated(std::uint32_t producer, std::uint64_t requests);
 
-    [[nodiscard]] std::uint64_t acknowledged() const { return acknowledged_; }
-    /// Writes everything into the recorder's history.
+    /// Whether the statistics of all producers cover their deliveries.
+    [[nodiscard]] bool is_current() const;
+    /// Writes everything into the recorder's history. Before is_current(), legal copies may look
+    /// wrong.
     void record();
 
 private:
-    enum class Kind : std::uint8_t { sent, done, read, corrupt, crash, restart, leader };
+    enum class Kind : std::uint8_t {
+        sent,
+        done,
+        read,
+        corrupt,
+        sought,
+        crash,
+        restart,
+        leader,
+        withdrawn
+    };
     struct Seen {
         Kind kind;
-        reports::OpType type = reports::OpType::invoke;
         std::uint32_t client = 0;  // producer, consumer, or the node
         std::uint32_t partition = 0;
         std::int64_t time_ns = 0;
         std::int64_t offset = reports::absent;
         reports::ValueId value = reports::no_value;
+        std::uint32_t sequence = 0;  // of a producer's message
+    };
+    struct Producer {
+        reports::Acks acks;
+        bool idempotent;
+        ResendBounds bounds;
+    };
+    struct Leadership {
+        std::uint32_t node = 0;  // as the cluster's metadata says
+        /// By node: the place in `seen_` where another leader has stepped down.
+        std::map<std::uint32_t, std::size_t> deposed;
     };
 
+    void on_lone_ack(std::int64_t time_ns, std::uint32_t partition, std::uint32_t node);
     void record(const Seen& seen) const;
-    [[nodiscard]] reports::SendFields fields_of(std::uint32_t producer) const;
+    [[nodiscard]] reports::SendFields fields_of(const Seen& sent) const;
 
-    const RunConfig& config_;
     Recorder& recorder_;
     std::vector<Seen> seen_;
-    std::vector<std::uint64_t> repeated_;  // by producer
-    std::uint64_t acknowledged_ = 0;
+    std::vector<Producer> producers_;
+    std::map<std::uint32_t, Leadership> leaderships_;  // by partition
 };
 
 }  // namespace brokersim

@@ -61,6 +61,9 @@ class Live(unittest.TestCase):
         self.assertEqual(ended.returncode, code, ended.stdout + ended.stderr)
         return ended.stdout + ended.stderr
 
+    def kept(self, name):
+        return next(self.folder.glob(f"out/*/round-1/{name}")).read_text()
+
 
 class OwnBrokers(Live):
     def test_incident_clean(self):
@@ -113,6 +116,22 @@ class OwnBrokers(Live):
         script = [fault("half", "half_open", target="clients")]
         self.assertIn("0 lost  0 duplicated", self.live(scenario(faults={"script": script})))
 
+    def test_retries_are_legal(self):
+        """librdkafka resends what a reset left unanswered, and the copies are no finding."""
+        far = {"brokers": 1, "topics": [{"name": "orders"}], "network": {"client_latency": "60ms"}}
+        # Requests follow each other evenly, so that some answer is always on its way.
+        once_more = {"messages": 350, "rate": "100/s", "idempotent": False, "max_in_flight": 5,
+                     "batch_records": 50, "linger": "35ms"}
+        script = [{"id": f"reset-{at}", "at": f"{at}s", "do": "reset", "target": "clients"}
+                  for at in (1, 2, 3)]
+        self.live(scenario(cluster=far, workload=once_more, faults={"script": script}), "--keep")
+        self.assertIn("DUPLICATE_ALLOWED", self.kept("report.txt"))
+
+    def test_deposed_leader(self):
+        """It acknowledges with acks=1 after its successor was elected; that loss is legal."""
+        self.live("t05-leader-change-uncommitted", "--rounds", "2", "-j", "2", "--keep")
+        self.assertIn("LOST_EXCUSED", self.kept("report.txt"))
+
     def test_members_change(self):
         """Brokers leave a partition and join it while clients write."""
         partition = {"args": {"partition": "orders/0"}}
@@ -138,6 +157,24 @@ class OwnBrokers(Live):
         history = next(self.folder.glob("out/*/round-1/history.jsonl")).read_text()
         drains = [json.loads(line) for line in history.splitlines() if '"drain"' in line]
         self.assertTrue(all(drain["start"] > 0 for drain in drains if drain.get("f") == "drain"))
+
+    def test_retention_overtakes_consumer(self):
+        """The consumer goes on at the log start, and has skipped nothing."""
+        topic = {"name": "orders", "partitions": 1, "replication_factor": 3,
+                 "retention_bytes": "1KiB"}
+        cluster = {"brokers": 3, "topics": [topic], "network": {"client_latency": "10ms"}}
+        slow_reader = {"messages": 600, "rate": "300/s", "producers": 3, "max_in_flight": 5,
+                       "consumers": 1, "fetch_bytes": "64B"}
+        self.live(scenario(cluster=cluster, workload=slow_reader), "--keep")
+        self.assertIn('"f":"assign"', self.kept("history.jsonl"))
+
+    def test_retention_overtakes_final_read(self):
+        """Records that expire while the harness reads them are not lost."""
+        topic = {"name": "orders", "partitions": 1, "replication_factor": 3}
+        cluster = {"brokers": 3, "topics": [topic], "network": {"client_latency": "100ms"}}
+        self.live(scenario(cluster=cluster, tuning={"partition.retention_time": "2s"},
+                           workload={"messages": 300, "rate": "100/s", "max_in_flight": 5,
+                                     "batch_records": 20}))
 
     def test_no_round(self):
         """Where no round could be played, there is nothing to sum up."""

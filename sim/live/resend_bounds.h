@@ -1,0 +1,76 @@
+// ResendBounds: how often one producer of librdkafka can have sent each of its messages.
+//
+// librdkafka resends messages without reporting it. Its statistics count all transmissions of the
+// producer and name its epoch, and each delivery report has the message's latency. The bounds that
+// follow from these are never too low, so a copy beyond them is the cluster's fault.
+#pragma once
+
+#include "broker_core/base/time.h"
+#include "reports/history.h"
+
+#include <cstdint>
+#include <vector>
+
+namespace brokersim {
+
+/// Counts since the start of the producer.
+struct ProducerStatistics {
+    std::uint64_t transmissions = 0;  // messages in produce requests, resent ones included
+    std::int64_t ids_assigned = 0;    // producer ids
+    std::int64_t epoch = -1;          // under the latest of them; -1: it has none now
+};
+
+/// The end of a message according to librdkafka.
+struct DeliveryReport {
+    enum class Result : std::uint8_t {
+        acknowledged,
+        unknown,
+        /// It counts as not stored, but may have got NOT_LEADER_OR_FOLLOWER or KAFKA_STORAGE_ERROR,
+        /// which a broker also answers for batches that it has appended.
+        given_up,
+        refused,  // at once by the client, or by a broker that did not append the last attempt
+    };
+    Result result = Result::unknown;
+    broker::Duration latency;  // since the producer got the message
+};
+
+/// Messages are numbered from 0 in the order of on_send().
+class ResendBounds {
+public:
+    explicit ResendBounds(broker::Duration retry_backoff) : retry_backoff_{retry_backoff} {}
+
+    void on_send();
+    void on_delivery(std::uint32_t message, const DeliveryReport& delivery);
+    void on_statistics(const ProducerStatistics& statistics);
+
+    /// Whether the statistics cover every delivery so far. The bounds below require that.
+    [[nodiscard]] bool is_current() const { return changes_.size() >= reports_needed_; }
+    [[nodiscard]] std::uint32_t attempts_max(std::uint32_t message) const;
+    /// Under how many pairs of producer id and epoch the producer can have sent it. Brokers
+    /// recognise a retry only under the same pair (T18).
+    [[nodiscard]] std::uint32_t epochs_max(std::uint32_t message) const;
+    /// ok; fail if no attempt can have been appended; else info.
+    [[nodiscard]] reports::OpType outcome(std::uint32_t message) const;
+
+private:
+    struct Message {
+        DeliveryReport delivery{.latency = broker::Duration{INT64_MAX}};
+        // How many statistics had come at its send, and how many cover its delivery.
+        std::uint32_t reports_before = 0;
+        std::uint32_t reports_after = UINT32_MAX;
+    };
+
+    /// Transmissions besides the first one of each message that is known to have had one.
+    [[nodiscard]] std::uint64_t unexplained() const;
+    /// How often the producer had changed its id or epoch, according to so many statistics.
+    [[nodiscard]] std::int64_t changes_by(std::size_t reports) const;
+
+    broker::Duration retry_backoff_;
+    std::vector<Message> messages_;
+    std::vector<std::int64_t> changes_;  // changes_by() of each report
+    ProducerStatistics latest_;
+    std::size_t reports_needed_ = 0;
+    std::uint64_t acknowledged_ = 0;
+};
+
+}  // namespace brokersim
