@@ -25,7 +25,7 @@ enum class Outcome : std::uint8_t {
     timed_out,
     // Rejected before the batch reached the log.
     not_leader,  // or stopping
-    no_room,     // for the whole time that the request may wait
+    no_room,     // in a long request, or for the whole time that the request may wait
     unknown_partition,
     invalid_acks,
     transactional,

@@ -92,6 +92,10 @@ const char* name_of(BatchFault fault) {
             return "reserved_bits";
         case BatchFault::wrong_producer:
             return "wrong_producer";
+        case BatchFault::unknown_codec:
+            return "unknown_codec";
+        case BatchFault::wrong_records:
+            return "wrong_records";
         case BatchFault::wrong_position:
             return "wrong_position";
     }
@@ -115,7 +119,25 @@ BatchResult validate_produced(ByteSpan bytes, std::size_t size_max_bytes) {
         (batch->base_sequence() < Sequence{0} || batch->producer_epoch() < ProducerEpoch{0})) {
         return tl::unexpected{BatchFault::wrong_producer};
     }
+    if (batch->codec() > Codec::zstd) {
+        return tl::unexpected{BatchFault::unknown_codec};
+    }
     return batch;
+}
+
+tl::expected<std::int64_t, BatchFault> validate_records(RecordBatchView batch) {
+    if (batch.is_compressed()) {
+        return batch.max_timestamp_ms();
+    }
+    RecordReader reader{batch};
+    std::int64_t latest_ms = INT64_MIN;
+    for (Record record; reader.next(record);) {
+        latest_ms = std::max(latest_ms, record.timestamp_ms);
+    }
+    if (!reader.ok()) {
+        return tl::unexpected{BatchFault::wrong_records};
+    }
+    return latest_ms;
 }
 
 BatchResult validate_served(ByteSpan bytes, BatchPosition expected) {

@@ -169,6 +169,8 @@ enum class BatchFault : unsigned char {
     wrong_count,     // records count != last offset delta + 1, or < 1 (87)
     reserved_bits,   // control or transactional bit set by a producer (87)
     wrong_producer,  // a producer id without a usable epoch and base sequence (87)
+    unknown_codec,   // (87)
+    wrong_records,   // malformed, or not those that the header counts (87)
     wrong_position,  // served: base offset or leader epoch do not match the log
 };
 
@@ -178,9 +180,13 @@ const char* name_of(BatchFault fault);
 using BatchResult = tl::expected<RecordBatchView, BatchFault>;
 
 /// Checks the records that a producer sent for one partition: exactly one valid batch.
-/// size_max_bytes: limit on the whole batch. Records are not inspected: compressed ones are not
-/// decompressed, uncompressed ones not parsed. The returned view refers to `bytes`.
+/// size_max_bytes: limit on the whole batch. It leaves the records to validate_records().
+/// The returned view refers to `bytes`.
 [[nodiscard]] BatchResult validate_produced(ByteSpan bytes, std::size_t size_max_bytes);
+
+/// Reads the records of a produced batch, since a malformed one would stop every consumer. Returns
+/// the maximum timestamp that its header should state. Compressed records are taken on trust.
+[[nodiscard]] tl::expected<std::int64_t, BatchFault> validate_records(RecordBatchView batch);
 
 /// The position of a batch according to the log: stamped into it, and compared whenever it is
 /// served.

@@ -16,6 +16,7 @@ constexpr std::size_t partition_bytes = 8;
 
 /// What stands for a batch: base offset and length, the first two fields of its header.
 constexpr std::int32_t stand_in_bytes = 12;
+constexpr std::int64_t stand_in_offset = INT64_MIN;
 
 template <class T>
 T last_number(const Bytes& bytes) {
@@ -28,6 +29,14 @@ std::size_t size_of_text(std::int16_t length) {
 }
 
 }  // namespace
+
+bool is_crowded_out(ByteSpan records, std::size_t batch_max_bytes) {
+    return records.size() == stand_in_bytes &&
+           load_be<std::int64_t>(records.data()) == stand_in_offset &&
+           std::size_t{load_be<std::uint32_t>(records.data() + sizeof stand_in_offset)} +
+                   stand_in_bytes <=
+               batch_max_bytes;
+}
 
 LongRequest::LongRequest(std::size_t frame_bytes, std::size_t room_bytes)
     : left_bytes_{frame_bytes}, room_bytes_{room_bytes}, part_left_bytes_{header_bytes} {}
@@ -138,12 +147,13 @@ void LongRequest::begin_records(std::int32_t length) {
     auto const size_bytes = static_cast<std::size_t>(length);
     // The rest of the room is for names, and for what stands for further batches.
     if (kept_.size() + size_bytes <= room_bytes_ - room_bytes_ / 8) {
+        has_batch_ = true;
         begin_part(Part::records, size_bytes);
         return;
     }
     store_be(kept_.data() + kept_.size() - sizeof stand_in_bytes, stand_in_bytes);
-    append_be(kept_, std::int64_t{0});
-    append_be(kept_, INT32_MAX);
+    append_be(kept_, stand_in_offset);
+    append_be(kept_, has_batch_ ? length - stand_in_bytes : INT32_MAX);
     begin_part(Part::left_out, size_bytes);
 }
 

@@ -1,12 +1,14 @@
 // LongRequest: receives a request that is too long to be kept, so that it can still be answered.
 //
-// A produce request may be long because of one batch. The frame is read to its end, and a batch for
-// which there is no room is left out: only 12 bytes stand for it, which state a length beyond every
-// limit. What remains is a valid produce request, whose answer says which batches were too large.
-// The client keeps its connection, and the other batches are appended.
+// The frame of a produce request is read to its end, and a batch for which there is no room is left
+// out: only 12 bytes stand for it. What remains is a valid produce request, whose answer says which
+// batches were too large, and which the client should send again. The client keeps its connection,
+// and the other batches are appended.
 //
-//   frame     header, topics .. [length 20 MB, batch                ], [length 2 KB, batch]
-//   payload   header, topics .. [length 12, base offset, 2^31 - 1   ], [length 2 KB, batch]
+//   frame     header, topics .. [length 2 KB, batch], [length 20 MB, batch          ]
+//   payload   header, topics .. [length 2 KB, batch], [length 12, mark, length 20 MB]
+//
+// If no batch before it took the room, a batch would never fit, and its length reads 2^31 - 1.
 #pragma once
 
 #include "broker_core/base/bytes.h"
@@ -20,6 +22,10 @@ namespace broker::protocol {
 
 /// Longer frames are no requests of a sound client. As Kafka's socket.request.max.bytes.
 inline constexpr std::size_t long_request_max_bytes = 100 << 20;
+
+/// Whether the records stand for a batch of at most batch_max_bytes that other batches of its
+/// request left no room for.
+[[nodiscard]] bool is_crowded_out(ByteSpan records, std::size_t batch_max_bytes);
 
 class LongRequest {
 public:
@@ -63,6 +69,7 @@ private:
     Bytes kept_;
     Part part_ = Part::header;
     std::size_t part_left_bytes_;
+    bool has_batch_ = false;
     std::int16_t version_ = 0;
     std::int32_t topics_left_ = 0;
     std::int32_t partitions_left_ = 0;

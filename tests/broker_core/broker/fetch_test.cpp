@@ -271,7 +271,7 @@ TEST_CASE("list offsets: a time is found inside a compressed batch", "[broker]")
     CHECK(look_up(3001).offset == Offset{-1});
 }
 
-TEST_CASE("produce: a batch without a maximum timestamp gets that of its records", "[broker]") {
+TEST_CASE("produce: a batch with no or a wrong maximum timestamp gets the right one", "[broker]") {
     Tuning tuning = test::immediate_groups();
     tuning.broker.retention_time = 10_s;
     ClusterBench bench{1, tuning};
@@ -284,10 +284,12 @@ TEST_CASE("produce: a batch without a maximum timestamp gets that of its records
         {.value = as_bytes("two"), .timestamp_ms = has_times ? now_ms : -1}};
     Bytes batch;
     partition::encode_batch(batch, {}, records);
-    if (GENERATE(false, true)) {
+    bool const is_compressed = GENERATE(false, true);
+    if (is_compressed) {
         batch = test::compressed_batch(*std::begin(test::every_packing), batch);
     }
-    partition::set_max_timestamp(batch, -1);
+    std::int64_t const wrong_ms = now_ms + GENERATE(-15'000, 60'000);
+    partition::set_max_timestamp(batch, is_compressed || GENERATE(false, true) ? -1 : wrong_ms);
     bench.produce(batch);
     bench.settle();
     REQUIRE(bench.take_produced().offset == 0);

@@ -41,7 +41,8 @@ void set_field(Bytes& batch, std::size_t at, T value) {
 
 std::string reason(ByteSpan bytes, std::size_t limit = size_max_bytes) {
     BatchResult const result = validate_produced(bytes, limit);
-    return result ? "none" : name_of(result.error());
+    auto const latest_ms = result.and_then(validate_records);
+    return latest_ms ? "none" : name_of(latest_ms.error());
 }
 
 }  // namespace
@@ -129,6 +130,20 @@ TEST_CASE("record batch: each reason for rejecting a produced batch", "[partitio
         CHECK(reason(batch) == "wrong_count");
         set_field<std::int32_t>(batch, last_offset_delta_at, -1);
         CHECK(reason(batch) == "wrong_count");
+    }
+    SECTION("a codec that does not exist") {
+        set_field<std::uint16_t>(batch, attributes_at, 5);
+        CHECK(reason(batch) == "unknown_codec");
+    }
+    SECTION("more or fewer records than the header counts") {
+        std::int32_t const count = GENERATE(1, 3, INT32_MAX);
+        set_field<std::int32_t>(batch, records_count_at, count);
+        set_field<std::int32_t>(batch, last_offset_delta_at, count - 1);
+        CHECK(reason(batch) == "wrong_records");
+    }
+    SECTION("a record that is longer than the batch") {
+        set_field<std::uint8_t>(batch, records_at, 0x7e);
+        CHECK(reason(batch) == "wrong_records");
     }
     SECTION("control or transactional") {
         set_field<std::uint16_t>(batch, attributes_at, attribute_control);

@@ -74,6 +74,31 @@ TEST_CASE("long request: batches without room are left out, the others stay", "[
         partition::validate_produced(left->topics[0].partitions[1].records, limit_bytes);
     REQUIRE_FALSE(batch.has_value());
     CHECK(batch.error() == partition::BatchFault::too_large);
+    CHECK_FALSE(is_crowded_out(left->topics[0].partitions[1].records, limit_bytes));
+}
+
+TEST_CASE("long request: a batch may come again only if others took its room", "[protocol]") {
+    Bytes const never_fits = batch_of(700);
+    Bytes const fits = batch_of(400);
+    ProduceRequest request;
+    request.topics.push_back({.name = "a",
+                              .partitions = {{.index = 0, .records = never_fits},
+                                             {.index = 1, .records = fits},
+                                             {.index = 2, .records = fits}}});
+    Bytes const frame = frame_of(request, 7);
+    std::optional<LongRequest> const begun = LongRequest::begin(frame, room_bytes);
+    REQUIRE(begun.has_value());
+
+    Bytes const payload = received(*begun, frame, 100);
+
+    Result<ProduceRequest> const left =
+        decode_produce_request(decode_request_frame(payload).value().body, 7);
+    REQUIRE(left.has_value());
+    const auto& partitions = left->topics[0].partitions;
+    CHECK_FALSE(is_crowded_out(partitions[0].records, limit_bytes));
+    CHECK(partitions[1] == request.topics[0].partitions[1]);
+    CHECK(is_crowded_out(partitions[2].records, fits.size()));
+    CHECK_FALSE(is_crowded_out(partitions[2].records, fits.size() - 1));
 }
 
 TEST_CASE("long request: the next request on the connection is not touched", "[protocol]") {
