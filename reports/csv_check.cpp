@@ -252,8 +252,10 @@ private:
             line("            place of a missing message");
         }
         line("            To know it, read the whole topic, and add --complete:");
-        line("            kcat -b HOST:PORT -C -t TOPIC -o beginning -e -q -f '%p %o %s\\n' > {}",
-             check_.received == "-" ? "received.txt" : check_.received);
+        line(
+            "            kcat -b HOST:PORT -C -t TOPIC -o beginning -e -q -f '%p %o %s\\n' -X "
+            "auto.offset.reset=error > {}",
+            check_.received == "-" ? "received.txt" : check_.received);
     }
 
     void explain_copies() {

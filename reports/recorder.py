@@ -5,22 +5,34 @@ Uses kafka-python. To record a program of yours, call send() where it sends, and
 """
 import json
 import sys
+import threading
 import uuid
 
 from kafka import KafkaConsumer, KafkaProducer, TopicPartition  # type: ignore
+from kafka.errors import OffsetOutOfRangeError  # type: ignore
+
+OUTPUT = threading.Lock()  # acknowledgements come from another thread
+LOWEST_ACKED: dict[TopicPartition, int] = {}
 
 
 def write(**line: object) -> None:
-    sys.stdout.write(json.dumps(line) + "\n")  # one call: acknowledgements come from another thread
+    with OUTPUT:
+        sys.stdout.write(json.dumps(line) + "\n")
 
 
 def send(producer: KafkaProducer, topic: str, partition: int, value: str) -> None:
     def record(what: str, **offset: object) -> None:
         message = dict(f="send", key=f"{topic}/{partition}", value=value, **offset)
         write(process="producer", type=what, f="send", mops=[message])
+
+    def acknowledged(offset: int) -> None:
+        place = TopicPartition(topic, partition)
+        if offset >= 0:
+            LOWEST_ACKED[place] = min(offset, LOWEST_ACKED.get(place, offset))
+        record("ok", offset=offset)
     record("invoke")
     sent = producer.send(topic, value.encode(), partition=partition)
-    sent.add_callback(lambda stored: record("ok", offset=stored.offset))
+    sent.add_callback(lambda stored: acknowledged(stored.offset))
     sent.add_errback(lambda error: record("info"))  # after a timeout it may still be stored
 
 
@@ -30,23 +42,34 @@ def ends(brokers: str, topic: str) -> dict[TopicPartition, int]:
     return dict(reader.end_offsets([TopicPartition(topic, number) for number in numbers]))
 
 
+def drain_partition(reader: KafkaConsumer, place: TopicPartition, before: int) -> None:
+    reader.assign([place])
+    # A log that was lost meanwhile has begun again below `before`.
+    own = min(before, LOWEST_ACKED.get(place, before))
+    beginning, end = reader.beginning_offsets([place])[place], reader.end_offsets([place])[place]
+    start, records = max(beginning, min(own, end)), []
+    reader.seek(place, start)
+    while reader.position(place) < end:
+        for batch in reader.poll(timeout_ms=1000).values():
+            # Records without a value are not from send(): kafka-python 2.0 also returns the
+            # brokers' control records.
+            records += [[each.offset, each.value.decode(errors="replace")]
+                        for each in batch if each.value is not None]
+    write(process="drain", type="ok", f="drain", key=f"{place.topic}/{place.partition}",
+          start=start, hw=end, records=[each for each in records if each[0] < end])
+
+
 def drain(brokers: str, topic: str, before: dict[TopicPartition, int]) -> None:
     """before: the ends of the partitions before the first send(); older records are not read."""
-    reader = KafkaConsumer(bootstrap_servers=brokers, enable_auto_commit=False)
-    for number in sorted(reader.partitions_for_topic(topic)):
-        place, records = TopicPartition(topic, number), []
-        reader.assign([place])
-        start = max(reader.beginning_offsets([place])[place], before[place])
-        end = reader.end_offsets([place])[place]
-        reader.seek(place, start)
-        while reader.position(place) < end:
-            for batch in reader.poll(timeout_ms=1000).values():
-                # Records without a value are not from send(): kafka-python 2.0 also returns the
-                # brokers' control records.
-                records += [[each.offset, each.value.decode(errors="replace")]
-                            for each in batch if each.value is not None]
-        write(process="drain", type="ok", f="drain", key=f"{topic}/{number}", start=start, hw=end,
-              records=[each for each in records if each[0] < end])
+    reader = KafkaConsumer(bootstrap_servers=brokers, enable_auto_commit=False,
+                           auto_offset_reset="none")  # else it would jump to the end in silence
+    places = [TopicPartition(topic, each) for each in sorted(reader.partitions_for_topic(topic))]
+    while places:
+        try:
+            drain_partition(reader, places[0], before[places[0]])
+            del places[0]
+        except OffsetOutOfRangeError:
+            print("retention has overtaken the read, which begins again", file=sys.stderr)
 
 
 if __name__ == "__main__":

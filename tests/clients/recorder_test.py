@@ -6,10 +6,12 @@
 import json
 import os
 import pathlib
+import shutil
 import signal
 import subprocess
 import sys
 import tarfile
+import textwrap
 import threading
 import unittest
 
@@ -32,11 +34,12 @@ class Recorder(unittest.TestCase):
         self.history = self.cluster.folder / "history.jsonl"
 
     def record(self, count):
+        buffered = {**os.environ, "PYTHONUNBUFFERED": ""}  # as in an ordinary shell
         with open(self.history, "wb") as history:
             return subprocess.run(
                 [KAFKA_PYTHON.words[0], str(pathlib.Path(SOURCE, "reports/recorder.py")),
                  self.cluster.brokers, "orders", str(count)],
-                stdout=history, stderr=subprocess.PIPE, timeout=120, check=False)
+                stdout=history, stderr=subprocess.PIPE, timeout=120, check=False, env=buffered)
 
     def check(self, lines):
         done = subprocess.run([BROKERSIM, "check", "-"], input="\n".join(lines), text=True,
@@ -78,6 +81,71 @@ class Recorder(unittest.TestCase):
         self.assertTrue(all(each["hw"] > len(each["records"]) for each in drains), drains)
         code, said = self.check(lines)
         self.assertEqual(code, 0, said)
+
+    def start_script(self, flags, script):
+        """A program that uses the recorder with one broker, and waits wherever it calls pause()."""
+        self.cluster = Cluster(BROKERD, 1, ("--topic", "orders", *flags))
+        self.addCleanup(self.cluster.__exit__)
+        self.cluster.form()
+        prelude = f"""
+            import sys, time
+            from recorder import *
+            brokers = "{self.cluster.brokers}"
+            def pause():
+                print(file=sys.stderr, flush=True)
+                input()
+            def send_many(run, count):
+                client = KafkaProducer(bootstrap_servers=brokers, acks="all")
+                for i in range(count):
+                    send(client, "orders", 0, f"{{run}}/1/{{i}}")
+                client.close()
+            write(format="brokersim-history/1", config=dict(acks="all", idempotent=False))
+            """
+        with open(self.history, "wb") as history:
+            return self.enterContext(subprocess.Popen(
+                [KAFKA_PYTHON.words[0], "-Bc", textwrap.dedent(prelude) + textwrap.dedent(script)],
+                cwd=pathlib.Path(SOURCE, "reports"), text=True, stdin=subprocess.PIPE,
+                stdout=history, stderr=subprocess.PIPE))
+
+    def test_log_begins_again(self):
+        """The messages of a lost log lie below the end that the topic had before."""
+        program = self.start_script((), """
+            KafkaProducer(bootstrap_servers=brokers).send("orders", b"old").get()
+            before = ends(brokers, "orders")
+            pause()
+            send_many("new", 1)
+            pause()
+            drain(brokers, "orders", before)
+            """)
+        for _ in range(2):
+            program.stderr.readline()
+            self.cluster.end(1, signal.SIGKILL)
+            shutil.rmtree(self.cluster.folder / "1")
+            (self.cluster.folder / "1.log").unlink()
+            self.cluster.form()
+            print(file=program.stdin, flush=True)
+        self.assertEqual(program.wait(60), 0)
+        code, said = self.check(self.history.read_text().splitlines())
+        self.assertEqual((code, "LOST_ACKED 1\n" in said), (1, True), said)
+
+    def test_retention_overtakes_drain(self):
+        program = self.start_script(("--retention-time", "1s"), """
+            before = ends(brokers, "orders")
+            send_many("run", 10)
+            poll = KafkaConsumer.poll
+            def late(reader, **options):
+                KafkaConsumer.poll = poll
+                (place,) = before
+                while reader.beginning_offsets([place])[place] < 10:
+                    time.sleep(0.1)
+                return poll(reader, **options)
+            KafkaConsumer.poll = late
+            drain(brokers, "orders", before)
+            """)
+        self.assertEqual(program.wait(60), 0, program.stderr.read())
+        code, said = self.check(self.history.read_text().splitlines())
+        self.assertEqual(code, 0, said)
+        self.assertIn("below start 10 acknowledged", said)
 
     def test_killed_broker(self):
         """A broker dies and returns meanwhile: retries may double messages, but none is lost."""
