@@ -117,6 +117,35 @@ bool is_settled(const History& history, Code code) {
     return code == Code::poll_nonmonotonic ? seen.positions : seen.log_content;
 }
 
+/// Advice for findings that the clients' own settings may explain, and for what was not judged.
+std::string caveats(const History& history, const Judgement& judgement) {
+    const Config& config = history.config;
+    std::string text;
+    if (judgement.count(Code::lost_acked) > 0 && config.acks == Acks::one &&
+        !evidence_of(history).log_content) {
+        text +=
+            "LOST_ACKED: acks=1 promises nothing across a crash or a change of leader; a \"crash\" "
+            "or \"leader\" op excuses the sends before it\n";
+    }
+    if (judgement.count(Code::duplicate) > 0 && config.unknown.retries == Choice::yes &&
+        !config.idempotent) {
+        text +=
+            "DUPLICATE: a copy was appended after the acknowledgement. The broker has written it "
+            "again, "
+            "or the network has held back an earlier attempt; \"attempts\" of a send, or an "
+            "idempotent "
+            "producer, would decide it\n";
+    }
+    if (judgement.sums.below_start > 0 && !config.retention && !config.compacted &&
+        !evidence_of(history).log_content) {
+        text += fmt::format(
+            "below start {} acknowledged messages count as deleted by retention; "
+            "if the topic has none, they are lost\n",
+            judgement.sums.below_start);
+    }
+    return text;
+}
+
 /// The first two of these names that are alike.
 std::string similar(std::string_view what, std::uint32_t count,
                     const std::function<std::string(std::uint32_t)>& name) {
@@ -168,7 +197,7 @@ std::string doubt_text(const History& history, const Judgement& judgement) {
             text += std::string{code_name(advice.code)} + ": " + std::string{advice.text} + "\n";
         }
     }
-    return text;
+    return text + caveats(history, judgement);
 }
 
 }  // namespace brokersim::reports

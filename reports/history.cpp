@@ -3,6 +3,7 @@
 
 #include "reports/large_arrays.h"
 
+#include <algorithm>
 #include <optional>
 
 namespace brokersim::reports {
@@ -141,7 +142,8 @@ void History::drain(std::int64_t time, const Drain& drain) {
     Op& op = append(OpKind::drain, OpType::ok, time, Names::drain);
     op.key = drain.key;
     op.details = static_cast<std::uint32_t>(drains_.size());
-    drains_.push_back({.start = drain.start,
+    // Retention cannot have deleted offsets that the log has not reached.
+    drains_.push_back({.start = std::min(drain.start, drain.hw),
                        .hw = drain.hw,
                        .epoch = drain.epoch,
                        .records = store(drain.records),

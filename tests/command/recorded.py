@@ -72,6 +72,25 @@ class Histories(unittest.TestCase):
             code, said = check("-", text="\n".join(lines))
             self.assertEqual(code, 0, said)
 
+    def test_start_behind_end(self):
+        """Retention cannot have deleted what lies behind the end of the log."""
+        log = Log()
+        log.send("m1")
+        log.write("drain", "ok", "drain", key="t/0", start=1000, hw=0, records=[])
+        self.assertEqual(log.codes(), {"LOST_ACKED": 1})
+
+    def test_caveats(self):
+        """The report says where the clients' own settings may explain a finding."""
+        lone, late = Log(acks="1"), Log()
+        lone.send("m1", stored=False)
+        late.send("m1")
+        late.send("m2")
+        late.records.append("m1")
+        for log, words in ((lone, "acks=1 promises nothing"), (late, "held back an earlier")):
+            log.drain()
+            code, said = check("-", text="\n".join(map(json.dumps, log.lines)))
+            self.assertEqual((code, words in said), (1, True), said)
+
     def test_retries(self):
         log = Log()
         for i in range(30):
