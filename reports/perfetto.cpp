@@ -141,7 +141,7 @@ private:
                 open[{moment.node, process_track}] =
                     Slice{moment.time_ns, -1, "process",
                           fmt::format("runs, start {}", moment.incarnation), moment.event};
-            } else if (moment.change >= Change::crashed && moment.change <= Change::broke) {
+            } else if (ends_life(moment.change)) {
                 close_all(moment.node, moment.time_ns);
             } else if (moment.change == Change::became_leader) {
                 close(leadership, moment.time_ns);

@@ -62,11 +62,6 @@ std::string label(std::int64_t x, std::int64_t y, std::string_view text, const c
                        escape_xml(text));
 }
 
-bool ends_life(Change change) {
-    return change == Change::crashed || change == Change::lost_power || change == Change::stopped ||
-           change == Change::broke;
-}
-
 /// Whether a broker that never had a log still has none after the start in moments[start]: a new
 /// log is ready within milliseconds, unless the replica is added later.
 bool lacks_replicas(const Timeline& timeline, std::size_t start) {

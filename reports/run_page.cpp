@@ -40,24 +40,36 @@ ChartView close_up(const RunPage& page) {
                      std::max(std::min(to + around_ns, whole.to_ns), whole.from_ns + 1), message};
 }
 
-/// The log ends of each partition on each broker at an event.
+/// The log ends of each partition on each broker, at its last commit up to an event.
 std::string ends_at(const Timeline& timeline, std::uint64_t event) {
     std::map<std::pair<std::uint32_t, std::uint32_t>, const Moment*> last;
+    std::map<std::uint32_t, std::string> lives;  // by broker
     for (const Moment& moment : timeline.moments) {
-        if (moment.event <= event && moment.change == Change::committed && moment.node != 0) {
+        if (moment.event > event || moment.node == 0) {
+            continue;
+        }
+        if (moment.change == Change::committed) {
             last[{moment.partition, moment.node}] = &moment;
+        } else if (moment.change == Change::started || ends_life(moment.change)) {
+            lives[moment.node] =
+                fmt::format("{} since {}", ends_life(moment.change) ? "down" : "up",
+                            seconds_text(moment.time_ns));
         }
     }
     std::vector<std::vector<std::string>> rows;
     for (const auto& [where, moment] : last) {
         rows.push_back({timeline.partitions[where.first].label, fmt::format("n{}", where.second),
                         fmt::format("{}", moment->committed), fmt::format("{}", moment->synced),
-                        fmt::format("{}", moment->appended), seconds_text(moment->time_ns)});
+                        fmt::format("{}", moment->appended),
+                        fmt::format("event {}, {}", moment->event, seconds_text(moment->time_ns)),
+                        lives[where.second]});
     }
     if (rows.empty()) {
         return "<p>No broker had committed anything yet.</p>\n";
     }
-    return html_table({"partition", "broker", "committed", "synced", "appended", "since"}, rows);
+    return html_table(
+        {"partition", "broker", "committed", "synced", "appended", "as of", "at the failure"},
+        rows);
 }
 
 std::string faults_of(const Repro& repro) {
@@ -194,7 +206,8 @@ std::string run_page(const RunPage& page) {
         "violated rules. Point at anything to see what it is.</p>\n" +
             whole);
     if (failed) {
-        body += html_section("Logs at the failure", ends_at(page.timeline, page.diagnosis.event));
+        body += html_section("Logs at their last commit before the failure",
+                             ends_at(page.timeline, page.diagnosis.event));
     }
     body += html_section("Faults", faults_of(repro));
     body += html_section("Identity", identity(repro));

@@ -81,6 +81,11 @@ enum class Change : std::uint8_t {
     violation,      // a rule was violated: `text`
 };
 
+constexpr bool ends_life(Change change) {
+    return change == Change::crashed || change == Change::lost_power || change == Change::stopped ||
+           change == Change::broke;
+}
+
 struct Moment {
     Change change = Change::phase;
     std::uint64_t event = 0;
