@@ -152,7 +152,7 @@ ExitCode make_manifest(const CampaignCommand& command, reports::Manifest& manife
         }
     }
     if (manifest.scenarios.empty()) {
-        say(fmt::format("brokersim: no scenario has the tag {}\n",
+        say(fmt::format("brokersim: no selected scenario has the tag {}\n",
                         fmt::join(command.tags, " and ")));
         return ExitCode::nothing_ran;
     }

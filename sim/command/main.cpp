@@ -101,9 +101,10 @@ int run_main(int argc, char** argv) {
             ->check(CLI::Range(std::int64_t{0}, std::int64_t{1'000'000'000}));
     run_app->add_option("--tag", run.tags, "only scenarios with this tag; may be repeated")
         ->allow_extra_args(false);
-    run_app->add_flag("--until-fail", run.until_fail,
-                      "stop at the first seed that is not as expected; a single scenario without "
-                      "--seeds runs until then");
+    run_app->add_flag(
+        "--until-fail", run.until_fail,
+        "stop at the first seed after which the scenario is not as expected; a single "
+        "scenario without --seeds runs until then");
     run_app->add_flag("--dry-run", run.dry_run, "only print what would run");
     run_app->add_flag("--json", run.json, "one JSON object per line on stdout");
     run_app->add_flag("-v,--verbose", run.verbose, "the full report of every run");

@@ -16,6 +16,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <filesystem>
 
 namespace brokersim {
@@ -91,8 +92,9 @@ ExitCode report_command(const ReportCommand& command, const std::vector<std::str
     std::string const again = subject->as_typed();
     std::string out = command.out;
     if (subject->folder.empty()) {
-        out =
-            out.empty() ? fmt::format("{}-{:x}.html", subject->scenario.name, subject->seed) : out;
+        std::string usual = fmt::format("{}-{:x}.html", subject->scenario.name, subject->seed);
+        std::ranges::replace(usual, '/', '-');  // of a matrix over rates
+        out = out.empty() ? usual : out;
     } else if (out.empty()) {
         out = (files::path{subject->folder} / "report.html").string();
     }

@@ -65,11 +65,13 @@ constexpr std::size_t seeds_for_table = 50;
 /// Whether this is the only scenario; then there is room for tables.
 enum class Alone : std::uint8_t { no, yes };
 
-/// The seeds of one scenario. With --until-fail and no --seeds they are practically endless. A
-/// planted bug that few seeds show gets at least as many as its scenario file sets.
+/// The seeds of one scenario. With --until-fail and no --seeds they are practically endless,
+/// unless the file expects a share of so many seeds. A planted bug that few seeds show gets at
+/// least as many as its scenario file sets.
 Seeds seeds_for(const RunCommand& command, const Scenario& scenario, Alone alone) {
     constexpr std::uint64_t long_enough = 1'000'000;
-    bool const endless = command.until_fail && !command.seeds && alone == Alone::yes;
+    bool const endless = command.until_fail && !command.seeds && alone == Alone::yes &&
+                         scenario.expect.in_seeds_of == 0;
     Seeds seeds;
     seeds.all = seeds_of(scenario, command.seed, endless ? long_enough : command.seeds);
     seeds.asked = seeds.all.size();
@@ -172,9 +174,12 @@ ExitCode run_one(const RunCommand& command, const LoadedScenario& loaded,
             run_timed(scenario, seed, options, {.on_hang = &report_hang, .stop = &stop});
         return stop.asked() ? std::nullopt : std::optional{std::move(result)};
     };
-    ScenarioOutcome const outcome =
+    ScenarioOutcome outcome =
         run_seeds(scenario, seeds.all, play, options,
                   [&tally](const RunResult& result) { return tally.add(result); });
+    if (tally.has_missed_share()) {
+        outcome.code = ExitCode::finding;
+    }
     bool const enough = alone == Alone::yes && !command.quiet && outcome.runs >= seeds_for_table;
     if (enough || command.counters) {
         tally.print_counters(outcome);
@@ -232,7 +237,7 @@ ExitCode load_all(const RunCommand& command, std::vector<LoadedScenario>& scenar
         }
     }
     if (code == ExitCode::ok && scenarios.empty()) {
-        say(fmt::format("brokersim: no scenario has the tag {}\n",
+        say(fmt::format("brokersim: no selected scenario has the tag {}\n",
                         fmt::join(command.tags, " and ")));
         return ExitCode::nothing_ran;
     }

@@ -116,7 +116,21 @@ bool Tally::add(const RunResult& result) {
     }
     found_ = found_ || expected;
     bool const enough = ++done_ >= seeds_.asked && found_;
-    return !enough && (expected || !command_.until_fail) && !is_output_lost();
+    has_given_up_ = command_.until_fail && !expected && is_one_too_many(result);
+    return !enough && !has_given_up_ && !is_output_lost();
+}
+
+bool Tally::is_one_too_many(const RunResult& result) const {
+    const ExpectSpec& expect = loaded_.scenario.expect;
+    if (expect.kind == ExpectSpec::Kind::holds) {
+        return result.verdict == RunVerdict::fail ||
+               reports::prove_too_little(unexpected_.seeds(), done_);
+    }
+    if (expect.kind == ExpectSpec::Kind::voids) {
+        return true;
+    }
+    std::uint64_t const runs = seeds_.asked < expect.in_seeds_of ? seeds_.all.size() : seeds_.asked;
+    return unexpected_.seeds() + findings_needed(expect, seeds_.asked) > runs;
 }
 
 void Tally::print_counters(const ScenarioOutcome& outcome) const {
@@ -150,9 +164,12 @@ void Tally::print_findings(const ScenarioOutcome& outcome) const {
         return;
     }
     std::size_t const own_seeds = seeds_of(scenario, std::nullopt, std::nullopt).size();
-    say(fmt::format("expected to find {} ({}) in {} of {} runs; found in {}\n", scenario.plant,
-                    scenario.expect.violates, findings_needed(scenario.expect, outcome.runs),
-                    outcome.runs, outcome.found));
+    bool const is_cut_short = has_given_up_ && outcome.runs < scenario.expect.in_seeds_of;
+    std::uint64_t const planned = is_cut_short ? seeds_.asked : outcome.runs;
+    say(fmt::format("expected to find {} ({}) in {} of {} runs; found in {}{}\n", scenario.plant,
+                    scenario.expect.violates, findings_needed(scenario.expect, planned), planned,
+                    outcome.found,
+                    is_cut_short ? fmt::format(" of the first {}", outcome.runs) : ""));
     if (outcome.found > 0) {
         say("`expect.in_seeds.at_least` sets that share; by default every seed must find it\n");
     } else if (outcome.runs < own_seeds) {

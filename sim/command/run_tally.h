@@ -29,6 +29,7 @@ public:
     void add(const RunResult& result);
     /// Empty for a single seed: its own report is printed at the end.
     [[nodiscard]] std::string text() const;
+    [[nodiscard]] std::uint64_t seeds() const { return seeds_; }
 
 private:
     struct Kind {
@@ -57,8 +58,12 @@ public:
     void print_findings(const ScenarioOutcome& outcome) const;
     /// Whether a bundle could not be written.
     [[nodiscard]] bool is_bundle_lost() const { return is_bundle_lost_; }
+    /// Whether --until-fail has ended the scenario, because too few seeds showed its planted bug.
+    [[nodiscard]] bool has_missed_share() const { return expects_violation() && has_given_up_; }
 
 private:
+    /// Whether this unexpected run is one more than the scenario tolerates.
+    [[nodiscard]] bool is_one_too_many(const RunResult& result) const;
     [[nodiscard]] bool is_single() const { return seeds_.all.size() == 1; }
     [[nodiscard]] bool shows_findings() const { return !command_.json && !command_.quiet; }
     [[nodiscard]] bool expects_violation() const {
@@ -78,6 +83,7 @@ private:
     broker::Probes probes_;
     std::size_t done_ = 0;
     bool found_ = false;
+    bool has_given_up_ = false;
     bool is_bundle_lost_ = false;
 };
 

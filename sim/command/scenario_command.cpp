@@ -1,20 +1,16 @@
 // The subcommands of `scenario`: they print what scenarios/ knows, and write scenario files.
 #include "sim/command/scenario_command.h"
 
-#include "faults/mutant_table.h"
 #include "files/installation.h"
 #include "files/output.h"
 #include "files/text_input.h"
 #include "files/write_file.h"
-#include "scenarios/catalogue.h"
-#include "scenarios/doc.h"
 #include "scenarios/layout.h"
 #include "scenarios/library.h"
 #include "scenarios/origin.h"
 #include "scenarios/parser.h"
 #include "scenarios/run_config.h"
 #include "scenarios/schema.h"
-#include "scenarios/suggest.h"
 #include "scenarios/template.h"
 #include "sim/harness/preview.h"
 #include "sim/harness/scenario_files.h"
@@ -230,7 +226,7 @@ ExitCode list_scenarios_command(const ListScenarios& command) {
         }
     }
     if (listed == 0 && code == ExitCode::ok) {
-        say(fmt::format("brokersim: no scenario has the tag {}\n",
+        say(fmt::format("brokersim: no selected scenario has the tag {}\n",
                         fmt::join(command.tags, " and ")));
         return ExitCode::nothing_ran;
     }
@@ -239,7 +235,8 @@ ExitCode list_scenarios_command(const ListScenarios& command) {
 
 namespace {
 
-ExitCode print_diff(const std::vector<OriginRow>& own, const std::vector<OriginRow>& other) {
+ExitCode print_diff(const std::vector<OriginRow>& own, const std::vector<OriginRow>& other,
+                    bool json) {
     std::map<std::string, std::pair<std::string, std::string>> values;
     for (const OriginRow& row : own) {
         values[row.pointer].first = row.value;
@@ -248,7 +245,14 @@ ExitCode print_diff(const std::vector<OriginRow>& own, const std::vector<OriginR
         values[row.pointer].second = row.value;
     }
     for (const auto& [pointer, pair] : values) {
-        if (pair.first != pair.second) {
+        if (pair.first == pair.second) {
+            continue;
+        }
+        if (json) {
+            print_line(fmt::format(R"({{"v":1,"pointer":{},"value":{},"other":{}}})",
+                                   quote_json(pointer), pair.first.empty() ? "null" : pair.first,
+                                   pair.second.empty() ? "null" : pair.second));
+        } else {
             print_line(fmt::format("{}: {} | {}", pointer, pair.first.empty() ? "-" : pair.first,
                                    pair.second.empty() ? "-" : pair.second));
         }
@@ -282,7 +286,8 @@ ExitCode show_scenario(const ShowScenario& command) {
         std::optional<std::string> const second = find_one(command.diff);
         std::optional<Scenario> const other =
             second ? load_scenario(*second, command.json) : std::nullopt;
-        return other ? print_diff(origins_of(*path, *scenario), origins_of(*second, *other))
+        return other ? print_diff(origins_of(*path, *scenario), origins_of(*second, *other),
+                                  command.json)
                      : ExitCode::scenario;
     }
     if (command.seed) {
@@ -310,6 +315,13 @@ ExitCode new_scenario_command(const std::string& asked, const std::string& base,
     std::optional<Scenario> const extended = from ? load_scenario(*from, false) : std::nullopt;
     if (!extended) {
         return ExitCode::scenario;
+    }
+    if (!split_child(*from).suffix.empty()) {
+        say(fmt::format(
+            "brokersim: --from {}: a scenario extends a file, not one child of its matrix; "
+            "leave out the @ part, and set those values in the new file\n",
+            base));
+        return ExitCode::usage;
     }
     if (!find_scenario(name, library_roots()).paths.empty()) {
         say(fmt::format("brokersim: a scenario named {} already exists\n", name));
@@ -385,87 +397,6 @@ ExitCode format_scenarios(const std::vector<std::string>& names, bool check) {
     return code;
 }
 
-namespace {
-
-void print_coverage() {
-    std::map<std::string, std::string> covered;
-    for (const std::string& path : list_scenarios(library_roots())) {
-        ParseOutcome const outcome = parse_scenario(path);
-        if (!outcome.scenario) {
-            continue;
-        }
-        for (const std::string& id : outcome.scenario->covers) {
-            std::string& names = covered[id];
-            names += (names.empty() ? "" : " ") + fs::path{path}.stem().string();
-        }
-    }
-    auto const row = [&covered](const std::string& id, std::string_view text) {
-        auto const found = covered.find(id);
-        print_line(fmt::format("{:<46} {}\n    {}", id, text,
-                               found == covered.end() ? "-" : found->second));
-    };
-    for (const LegalityRow& legality : legality_table()) {
-        row(std::string{legality.id}, legality.text);
-    }
-    for (const FaultRow& fault : fault_rows()) {
-        row(std::string{fault.id}, fault.absent.empty()
-                                       ? std::string{fault.text}
-                                       : fmt::format("{} ({})", fault.text, fault.absent));
-    }
-    for (const TrapRow& trap : trap_table()) {
-        row(fmt::format("trap:{}", trap.name), trap.text);
-    }
-    for (const MutantRow& mutant : mutant_table()) {
-        row(std::string{mutant.id}, mutant.name);
-    }
-}
-
-/// Scenarios of the library with `word` in their names.
-std::string scenarios_about(const std::string& word) {
-    std::string text;
-    for (const std::string& path : find_scenario(library_folder(), library_roots()).paths) {
-        std::string const name = std::filesystem::path{path}.stem().string();
-        if (word.size() > 2 && name.find(word) != std::string::npos) {
-            text += fmt::format("    {}\n", path);
-        }
-    }
-    return text;
-}
-
-}  // namespace
-
-ExitCode doc_command(const DocCommand& command) {
-    if (command.schema) {
-        print_text(editor_schema());
-        return ExitCode::ok;
-    }
-    if (command.coverage) {
-        print_coverage();
-        return ExitCode::ok;
-    }
-    if (command.words.empty()) {
-        print_text(format_guide());
-        return ExitCode::ok;
-    }
-    for (const std::string& word : command.words) {
-        std::optional<std::string> const text = explain_word(word);
-        if (!text) {
-            std::string const mentions = mentions_of(word) + scenarios_about(word);
-            if (!mentions.empty()) {
-                print_text(
-                    fmt::format("{}: no word of scenarios, but named in\n{}", word, mentions));
-                continue;
-            }
-            std::optional<std::string> const near = nearest_topic(word);
-            say(fmt::format("brokersim: {} is not known{}\n", word,
-                            near ? fmt::format("; did you mean {}?", *near) : ""));
-            return ExitCode::usage;
-        }
-        print_text(*text);
-    }
-    return ExitCode::ok;
-}
-
 ExitCode preview_command(const std::string& name, std::uint64_t seeds, bool json,
                          const std::vector<std::string>& arguments) {
     std::optional<std::string> const path = find_one(name);
@@ -480,13 +411,17 @@ ExitCode preview_command(const std::string& name, std::uint64_t seeds, bool json
     if (std::optional<ExitCode> const handed = hand_over(*scenario, arguments)) {
         return *handed;
     }
-    Preview const preview = preview_scenario(*scenario, seeds_of(*scenario, std::nullopt, seeds));
-    if (json) {
-        print_line(preview_json(*scenario, preview));
-    } else {
-        print_text(preview_text(*scenario, preview));
+    ExitCode code = ExitCode::ok;
+    for (const std::string& child_path : with_children(*path)) {
+        std::optional<Scenario> const child = parse_scenario(child_path).scenario;
+        if (!child) {
+            return ExitCode::scenario;
+        }
+        Preview const preview = preview_scenario(*child, seeds_of(*child, std::nullopt, seeds));
+        print_text(json ? preview_json(*child, preview) + "\n" : preview_text(*child, preview));
+        code = preview.warnings.empty() ? code : ExitCode::inconclusive;
     }
-    return preview.warnings.empty() ? ExitCode::ok : ExitCode::inconclusive;
+    return code;
 }
 
 }  // namespace brokersim

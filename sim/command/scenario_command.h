@@ -48,7 +48,8 @@ struct DocCommand {
 };
 ExitCode doc_command(const DocCommand& command);
 
-/// Exits with 6 if it warns: a fault or probe that never happened tests nothing.
+/// Of a matrix, every child. Exits with 6 if it warns: a fault or probe that never happened tests
+/// nothing.
 ExitCode preview_command(const std::string& name, std::uint64_t seeds, bool json,
                          const std::vector<std::string>& arguments);
 

@@ -83,7 +83,7 @@ void tell_first_child(const std::string& path) {
 }
 
 std::vector<std::string> with_children(const std::string& path) {
-    if (path.find('@') != std::string::npos) {
+    if (split_child(path).path != path) {
         return {path};
     }
     std::vector<std::string> paths;

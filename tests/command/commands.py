@@ -143,6 +143,48 @@ def selection():
                "SCN010" in out, out + err)
 
 
+def until_fail():
+    """It stops only where the scenario as a whole is no longer as expected."""
+    with tempfile.TemporaryDirectory() as folder:
+        out = ("-q", "--until-fail", "--out", folder + "/found")
+        write_small(folder, "seldom-void", extends="base-three-brokers", workload={"messages": 20},
+                    faults={"script": [{"id": "kill", "when": {"event": "leader_elected"},
+                                        "do": "crash", "target": "n1", "for": "100ms"}]},
+                    run={"virtual_time": "500ms",
+                         "warm_up": {"choice": ["0s", "1s"], "weights": [300, 1]}})
+        code, _, err = run("run", folder + "/seldom-void.json", "--seeds", "200", *out)
+        expect("--until-fail passes a void seed that is tolerated",
+               code == 0 and " 200 runs " in err and " 1 void " in err, err)
+        code, _, err = run("run", "idle-epoch-forgotten", *out)
+        expect("and seeds that may miss a rare bug", code == 0 and " 20 runs " in err, err)
+        write_small(folder, "too-rare", extends="idle-epoch-forgotten", run={},
+                    expect={"in_seeds": {"at_least": 0.9, "of": 20}})
+        code, _, err = run("run", folder + "/too-rare.json", "--seed", "9", "--seeds", "20", *out)
+        expect("but not a share that is out of reach",
+               code == 1 and re.search(r"in 18 of 20 runs; found in \d+ of the first", err), err)
+
+
+def matrix_children():
+    """Their names have an @, as folders of Jenkins do, and may have a slash."""
+    with tempfile.TemporaryDirectory(suffix="@2") as folder:
+        write_small(folder, "two", workload={"messages": 20},
+                    matrix={"workload.rate": ["100/s", "200/s"], "run.max_events": [100_000, 150]})
+        path = folder + "/two.json"
+        code, out, err = run("run", path, "--seeds", "1", "--json", "--out", folder + "/found")
+        expect("all children run", code == 6 and out.count('"type":"seed"') == 4, out + err)
+        code, out, err = run("scenario", "preview", path, "--seeds", "1", "--json")
+        expect("and have a preview", code == 6 and len(out.splitlines()) == 4, out + err)
+        child = path + "@rate=200/s,max_events=100000"
+        code, out, err = run("scenario", "show", path, "--diff", child, "--json")
+        expect("a difference as JSON", {"v": 1, "pointer": "/workload/rate", "value": "100/s",
+                                        "other": "200/s"} in map(json.loads, out.splitlines()), err)
+        code, _, err = run("scenario", "new", "of-child", "--from", child, "--in", folder)
+        expect("a child is no base", code == 2 and "not one child" in err, err)
+        drawn = subprocess.run([brokersim, "report", child, "--seed", "1"], cwd=folder,
+                               capture_output=True, check=False)
+        expect("a page is named after it", list(pathlib.Path(folder).glob("two@*.html")), drawn)
+
+
 def another_folder():
     """From a folder without scenarios, those of the checkout are found by name."""
     with tempfile.TemporaryDirectory() as folder:
@@ -257,6 +299,8 @@ bad_input()
 json_lines()
 completion()
 selection()
+until_fail()
+matrix_children()
 another_folder()
 counters()
 colours()

@@ -1,0 +1,100 @@
+// `scenario doc`: the guide, single words, the schema, and which scenario covers what.
+#include "faults/mutant_table.h"
+#include "files/output.h"
+#include "scenarios/catalogue.h"
+#include "scenarios/doc.h"
+#include "scenarios/library.h"
+#include "scenarios/parser.h"
+#include "scenarios/schema.h"
+#include "sim/command/scenario_command.h"
+#include "sim/harness/scenario_files.h"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+#include <map>
+#include <optional>
+
+namespace brokersim {
+namespace {
+
+void print_coverage() {
+    std::map<std::string, std::string> covered;
+    for (const std::string& path : list_scenarios(library_roots())) {
+        ParseOutcome const outcome = parse_scenario(path);
+        if (!outcome.scenario) {
+            continue;
+        }
+        for (const std::string& id : outcome.scenario->covers) {
+            std::string& names = covered[id];
+            names += (names.empty() ? "" : " ") + std::filesystem::path{path}.stem().string();
+        }
+    }
+    auto const row = [&covered](const std::string& id, std::string_view text) {
+        auto const found = covered.find(id);
+        print_line(fmt::format("{:<46} {}\n    {}", id, text,
+                               found == covered.end() ? "-" : found->second));
+    };
+    for (const LegalityRow& legality : legality_table()) {
+        row(std::string{legality.id}, legality.text);
+    }
+    for (const FaultRow& fault : fault_rows()) {
+        row(std::string{fault.id}, fault.absent.empty()
+                                       ? std::string{fault.text}
+                                       : fmt::format("{} ({})", fault.text, fault.absent));
+    }
+    for (const TrapRow& trap : trap_table()) {
+        row(fmt::format("trap:{}", trap.name), trap.text);
+    }
+    for (const MutantRow& mutant : mutant_table()) {
+        row(std::string{mutant.id}, mutant.name);
+    }
+}
+
+/// Scenarios of the library with `word` in their names.
+std::string scenarios_about(const std::string& word) {
+    std::string text;
+    for (const std::string& path : find_scenario(library_folder(), library_roots()).paths) {
+        std::string const name = std::filesystem::path{path}.stem().string();
+        if (word.size() > 2 && name.find(word) != std::string::npos) {
+            text += fmt::format("    {}\n", path);
+        }
+    }
+    return text;
+}
+
+}  // namespace
+
+ExitCode doc_command(const DocCommand& command) {
+    if (command.schema) {
+        print_text(editor_schema());
+        return ExitCode::ok;
+    }
+    if (command.coverage) {
+        print_coverage();
+        return ExitCode::ok;
+    }
+    if (command.words.empty()) {
+        print_text(format_guide());
+        return ExitCode::ok;
+    }
+    for (const std::string& word : command.words) {
+        std::optional<std::string> const text = explain_word(word);
+        if (!text) {
+            std::string const mentions = mentions_of(word) + scenarios_about(word);
+            if (!mentions.empty()) {
+                print_text(
+                    fmt::format("{}: no word of scenarios, but named in\n{}", word, mentions));
+                continue;
+            }
+            std::optional<std::string> const near = nearest_topic(word);
+            say(fmt::format("brokersim: {} is not known{}\n", word,
+                            near ? fmt::format("; did you mean {}?", *near) : ""));
+            return ExitCode::usage;
+        }
+        print_text(*text);
+    }
+    return ExitCode::ok;
+}
+
+}  // namespace brokersim
