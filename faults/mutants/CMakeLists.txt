@@ -1,10 +1,10 @@
 # The planted bugs: one NAME.patch each, which changes functions of one source file of the broker.
 #
-# All bugs of a unit are compiled together (merge.py). brokersim-NAME is brokersim with that object,
-# and with the name that selects the bug. The object defines every symbol of the original unit, so
-# the linker never takes the original from its archive; all other objects are those of brokersim
-# itself. The target `mutants` builds them all; it is not part of `all`. tests/house checks the
-# headers of the patches.
+# All bugs of a unit are compiled together (merge.py). brokersim is linked once with that object,
+# and brokersim-NAME is a copy with the name that selects the bug. The object defines every symbol
+# of the original unit, so the linker never takes the original from its archive; all other objects
+# are those of brokersim itself. The target `mutants` builds them all; it is not part of `all`.
+# tests/house checks the headers of the patches.
 set(mutant_names
     ack-by-offset-only
     ack-counts-a-majority-only
@@ -170,8 +170,11 @@ set(mutant_names
     write-skipped-promise-kept)
 
 set(merge ${CMAKE_CURRENT_SOURCE_DIR}/merge.py)
+set(name_source ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp)
+set(name_bytes 256)  # of the array there
 
 # brokersim_planted_unit(SOURCE RESULT): the object library with all bugs of the unit of SOURCE.
+# RESULT_program is brokersim with that object.
 function(brokersim_planted_unit source result)
     get_property(unit GLOBAL PROPERTY "unit of ${source}")
     if(NOT unit)  # the source is gone, which fails only the build of its bugs
@@ -199,6 +202,13 @@ function(brokersim_planted_unit source result)
     target_compile_options(${target} PRIVATE -w ${brokersim_reports_code})
     target_link_libraries(${target} PRIVATE broker::node)
     target_precompile_headers(${target} REUSE_FROM broker_base)
+
+    add_executable(${target}_program EXCLUDE_FROM_ALL ${name_source} $<TARGET_OBJECTS:${target}>)
+    set_target_properties(${target}_program PROPERTIES UNITY_BUILD OFF)
+    target_link_libraries(${target}_program PRIVATE brokersim_main)
+    if(NOT BROKERSIM_LOCATE)  # without line tables it links in half the time
+        target_link_options(${target}_program PRIVATE -Wl,--strip-debug)
+    endif()
 endfunction()
 
 # brokersim_planted_program(TARGET NAME LIBRARY SOURCES...): a program with the bug NAME.
@@ -229,8 +239,7 @@ foreach(name IN LISTS mutant_names)
         COMMAND sh -c "! grep '^// ${name}.patch: ' ${unit}.cpp && touch ${name}.checked"
         DEPENDS ${CMAKE_CURRENT_BINARY_DIR}/${unit}.cpp
         VERBATIM)
-    add_library(name-${name} OBJECT EXCLUDE_FROM_ALL
-        ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp ${name}.checked)
+    add_library(name-${name} OBJECT EXCLUDE_FROM_ALL ${name_source} ${name}.checked)
     add_dependencies(name-${name} ${unit})
     set_target_properties(name-${name} PROPERTIES UNITY_BUILD OFF)
     target_compile_definitions(name-${name} PRIVATE BROKERSIM_MUTANT="${name}")
@@ -239,12 +248,15 @@ foreach(name IN LISTS mutant_names)
         $<TARGET_OBJECTS:name-${name}> $<TARGET_OBJECTS:${unit}>)
     set_property(GLOBAL PROPERTY brokersim_mutant_${id} ${name})
 
-    brokersim_planted_program(brokersim-${name} ${name} brokersim_main)
+    set(copy ${PROJECT_BINARY_DIR}/sim/mutants/brokersim-${name})
+    add_custom_command(OUTPUT ${copy}
+        COMMAND sh -c "printf ${name} > ${name}.name && truncate -s ${name_bytes} ${name}.name"
+        COMMAND ${CMAKE_OBJCOPY} --update-section .planted_name=${name}.name
+                $<TARGET_FILE:${unit}_program> ${copy}
+        DEPENDS ${unit}_program ${name}.checked
+        VERBATIM)
+    add_custom_target(brokersim-${name} DEPENDS ${copy})
     add_dependencies(mutants brokersim-${name})
-    # Without line tables they link in half the time.
-    if(NOT BROKERSIM_LOCATE)
-        target_link_options(brokersim-${name} PRIVATE -Wl,--strip-debug)
-    endif()
     # On request: the same with line tables, for `replay --break-at`; and one for `brokersim live`.
     brokersim_planted_program(debug-${name} ${name} brokersim_main)
     brokersim_planted_program(brokerd-${name} ${name} brokerd_main

@@ -1,4 +1,5 @@
-// The name of the bug planted in this executable. Each executable compiles this file anew.
+// The name of the bug planted in this executable. It has a section of its own, so that the build
+// can write another name into a copy of the executable (faults/mutants/CMakeLists.txt).
 #include "sim/harness/planted_name.h"
 
 #ifndef BROKERSIM_MUTANT
@@ -8,7 +9,8 @@
 namespace brokersim {
 
 const char* planted_name() {
-    return BROKERSIM_MUTANT;
+    [[gnu::section(".planted_name")]] static const char name[256] = BROKERSIM_MUTANT;
+    return name;
 }
 
 }  // namespace brokersim

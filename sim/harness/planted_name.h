@@ -1,6 +1,4 @@
-// The name of the planted bug, which each executable compiles anew (sim/command/planted.cpp).
-//
-// Without further headers, because that happens more than a hundred times in a build.
+// The name of the planted bug, which each executable defines for itself (sim/command/planted.cpp).
 #pragma once
 
 namespace brokersim {
