@@ -2,6 +2,7 @@
 #include "scenarios/suggest.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <tuple>
 
 namespace brokersim {
@@ -24,7 +25,9 @@ std::string plain(std::string_view word) {
     return made;
 }
 
-std::size_t distance_as_written(std::string_view a, std::string_view b) {
+/// May return any larger number once the distance exceeds `most`.
+std::size_t distance_as_written(std::string_view a, std::string_view b,
+                                std::size_t most = SIZE_MAX) {
     std::vector<std::size_t> before(b.size() + 1);
     std::vector<std::size_t> last(b.size() + 1);
     std::vector<std::size_t> row(b.size() + 1);
@@ -39,6 +42,9 @@ std::size_t distance_as_written(std::string_view a, std::string_view b) {
             if (i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1]) {
                 row[j] = std::min(row[j], before[j - 2] + 1);
             }
+        }
+        if (std::ranges::min(row) > most) {
+            return most + 1;  // no later row has a lower minimum
         }
         before.swap(last);
         last.swap(row);
@@ -70,7 +76,7 @@ std::optional<std::string> nearest(std::string_view word,
         if (other.size() + limit < length || length + limit < other.size()) {
             continue;  // an edit changes the length by at most one
         }
-        std::size_t const edits = distance_as_written(plain_word, other);
+        std::size_t const edits = distance_as_written(plain_word, other, limit);
         if (edits > limit || (is_number && candidate.word != word)) {
             continue;
         }

@@ -122,6 +122,8 @@ PLANTED_BUGS = {
 # The own scenarios of their planted bugs break another rule first.
 IN_SWARM = {"commit_by_append": "quick-swarm", "replaced_entry_counted": "quick-swarm",
             "segment_cut_short": "recovery-swarm"}
+# Where the search begins if the mechanism is rare. Other draws only make it longer.
+FIRST_SEED = {"segment_cut_short": 874}
 # A more specific mechanism explains each planted bug of this kind.
 GENERAL = {"read_back_breaks_down", "mistaken_for_duplicate", "wrong_answer_by_time"}
 
@@ -143,9 +145,10 @@ def scenario_of(bug, mechanism):
 def symptoms_of(bug, wanted):
     """Those of some runs, up to the first run with the wanted one."""
     scenario, seeds = scenario_of(bug, wanted)
+    first = ("--seed", str(FIRST_SEED[wanted])) if wanted in FIRST_SEED else ()
     found = set()
     with subprocess.Popen([MUTANTS / f"brokersim-{bug}", "run", scenario, "--seeds", str(seeds),
-                           "--json", "-q", "--out", WORK / bug], text=True,
+                           *first, "--json", "-q", "--out", WORK / bug], text=True,
                           stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as run:
         for line in run.stdout:
             seed = json.loads(line)

@@ -1,4 +1,12 @@
 # The same seed gives the same trace hash in other environments and from other compilers.
+# Builds without tests have this target, too.
+add_executable(trace_hashes EXCLUDE_FROM_ALL trace_hashes.cpp)
+target_link_libraries(trace_hashes PRIVATE brokersim::sim)
+target_precompile_headers(trace_hashes REUSE_FROM brokersim_oracle)
+if(NOT BROKERSIM_TESTS)
+    return()
+endif()
+
 add_test(NAME "determinism: one hash per seed in every environment"
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/determinism.sh environments $<TARGET_FILE:brokersim>)
 add_test(NAME "determinism: one hash per seed from every build"

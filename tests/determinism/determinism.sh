@@ -52,6 +52,20 @@ hashes() {
     done | sed -nE "s/.*$states.*/\\1 \\2 \\4 \\3/p" >>"$scratch/$name"
 }
 
+# hashes_by_library NAME PROGRAM: the same lines from the trace_hashes of another build.
+hashes_by_library() {
+    local scenario seeds
+    {
+        for scenario in "${scenarios[@]}"; do
+            read -r scenario seeds <<<"$scenario"
+            "$2" run "$library/$scenario.json" 2 $((seeds * times))
+        done
+        for scenario in "${enumerated[@]}"; do
+            "$2" enumerate "${scenario#* }.json" 1 "${scenario%% *}"
+        done
+    } >"$scratch/$1"
+}
+
 failed=0
 compared=0
 compare() {
@@ -90,11 +104,11 @@ compare_environments() {
 compare_builds() {
     local preset other
     for preset in release clang debug dev; do
-        other=$1/$preset/sim/brokersim
+        other=$1/$preset/tests/determinism/trace_hashes
         if [ ! -x "$other" ]; then
-            printf 'skipped preset %s: not built\n' "$preset"
-        elif [ "$(realpath -- "$other")" != "$brokersim" ]; then
-            hashes "preset_$preset" "$other"
+            printf 'skipped preset %s: its target trace_hashes is not built\n' "$preset"
+        else
+            hashes_by_library "preset_$preset" "$other"
             compare "preset_$preset"
         fi
     done
