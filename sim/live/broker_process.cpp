@@ -37,6 +37,13 @@ BrokerProcess::BrokerProcess(const std::vector<std::string>& command, const std:
                         fmt::format("{} cannot be written: {}", log, std::strerror(errno))};
     }
     pid_t const parent = ::getpid();
+    // The child inherits the mask, so a SIGTERM waits until brokerd reads it. Else this program's
+    // handler would swallow it, or it would kill the broker before its main().
+    sigset_t stop;
+    sigset_t before;
+    ::sigemptyset(&stop);
+    ::sigaddset(&stop, SIGTERM);
+    ::pthread_sigmask(SIG_BLOCK, &stop, &before);
     pid_ = ::fork();
     if (pid_ == 0) {
         // Only calls that are safe after a fork of a program with threads.
@@ -51,6 +58,7 @@ BrokerProcess::BrokerProcess(const std::vector<std::string>& command, const std:
         ::_exit(exit_not_started);
     }
     int const why = errno;
+    ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
     ::close(output);
     if (pid_ < 0) {
         throw LiveError{ExitCode::environment,

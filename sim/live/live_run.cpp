@@ -260,12 +260,30 @@ private:
             stuck_ = why_unsettled(patience);
             return;
         }
+        write_everywhere();
+    }
+
+    void write_everywhere() {
+        std::vector<broker::PartitionId> written;
         for (const broker::PartitionInfo& info : parts_.topics.partitions()) {
-            parts_.clients.settler().send(info.id.value());
+            if (!lacks_voters(info.id)) {
+                parts_.clients.settler().send(info.id.value());
+                written.push_back(info.id);
+            }
         }
-        if (!wait_for(settle_patience, [this] { return !parts_.clients.has_unanswered(); })) {
+        // A removal of voters may still have been under way.
+        if (!wait_for(settle_patience, [this] { return !parts_.clients.has_unanswered(); }) &&
+            std::ranges::none_of(written,
+                                 [this](broker::PartitionId id) { return lacks_voters(id); })) {
             stuck_ = Stuck{"L2", "a fresh acks=all message was not acknowledged within a minute"};
         }
+    }
+
+    /// Whether faults have removed so many that the leader has to refuse acks=all.
+    [[nodiscard]] bool lacks_voters(broker::PartitionId partition) const {
+        std::optional<PartitionView> const view = parts_.cluster.partition_view(partition.value());
+        return view &&
+               view->members.voters.size() < parts_.topics.topic_of(partition).min_insync_replicas;
     }
 
     [[nodiscard]] Stuck why_unsettled(Duration patience) const {

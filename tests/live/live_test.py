@@ -145,6 +145,22 @@ class OwnBrokers(Live):
                                   faults={"script": script}))
         self.assertIn("502 acknowledged  0 lost  0 duplicated", text)
 
+    def test_too_few_voters(self):
+        """A leader that has to refuse acks=all after a removal is not stuck."""
+        topic = {"name": "orders", "replication_factor": 3, "min_insync_replicas": 3}
+        script = [fault("leaves", "remove_voter", target="n3", args={"partition": "orders/0"})]
+        self.live(scenario(cluster={"brokers": 3, "topics": [topic]}, faults={"script": script},
+                           workload={"messages": 200, "rate": "100/s", "acks": "1",
+                                     "idempotent": False}))
+
+    def test_stop_at_start(self):
+        """A SIGTERM right after the start is neither lost nor fatal."""
+        script = [fault("kill", "crash", target="n2", **{"for": "100ms"}),
+                  {"id": "stop", "when": {"event": "node_up"}, "do": "shutdown", "target": "n2",
+                   "for": "100ms"}]
+        self.live(scenario(faults={"script": script}), "--keep")
+        self.assertIn("n2/2 ended: exit code 0", self.kept("timeline.txt"))
+
     def test_settings_of_topics(self):
         """Old records go, and an acknowledgement means as many copies as the topic demands."""
         topic = {"name": "orders", "partitions": 1, "replication_factor": 3,
