@@ -14,8 +14,9 @@ constexpr std::size_t version_at = key_at + 2;
 constexpr std::size_t parameters_bytes = 10;  // acks, timeout, count of topics
 constexpr std::size_t partition_bytes = 8;
 
-/// What stands for a batch: base offset and length, the first two fields of its header.
-constexpr std::int32_t stand_in_bytes = 12;
+/// What stands for a batch: its header, which begins with base offset and length.
+constexpr std::int32_t stand_in_bytes = 61;
+constexpr std::int32_t uncounted_bytes = 12;  // by that length
 constexpr std::int64_t stand_in_offset = INT64_MIN;
 
 template <class T>
@@ -34,7 +35,7 @@ bool is_crowded_out(ByteSpan records, std::size_t batch_max_bytes) {
     return records.size() == stand_in_bytes &&
            load_be<std::int64_t>(records.data()) == stand_in_offset &&
            std::size_t{load_be<std::uint32_t>(records.data() + sizeof stand_in_offset)} +
-                   stand_in_bytes <=
+                   uncounted_bytes <=
                batch_max_bytes;
 }
 
@@ -112,6 +113,9 @@ void LongRequest::end_part() {
         case Part::partition:
             begin_records(last_number<std::int32_t>(kept_));
             break;
+        case Part::stand_in:
+            end_stand_in();
+            break;
         case Part::records:
         case Part::left_out:
             begin_partition();
@@ -146,15 +150,22 @@ void LongRequest::begin_records(std::int32_t length) {
     }
     auto const size_bytes = static_cast<std::size_t>(length);
     // The rest of the room is for names, and for what stands for further batches.
-    if (kept_.size() + size_bytes <= room_bytes_ - room_bytes_ / 8) {
+    if (kept_.size() + size_bytes <= room_bytes_ - room_bytes_ / 8 || length <= stand_in_bytes) {
         has_batch_ = true;
         begin_part(Part::records, size_bytes);
         return;
     }
-    store_be(kept_.data() + kept_.size() - sizeof stand_in_bytes, stand_in_bytes);
-    append_be(kept_, stand_in_offset);
-    append_be(kept_, has_batch_ ? length - stand_in_bytes : INT32_MAX);
-    begin_part(Part::left_out, size_bytes);
+    store_be(kept_.data() + kept_.size() - sizeof length, stand_in_bytes);
+    left_out_length_ = length;
+    begin_part(Part::stand_in, stand_in_bytes);
+}
+
+void LongRequest::end_stand_in() {
+    std::byte* const header = kept_.data() + kept_.size() - stand_in_bytes;
+    store_be(header, stand_in_offset);
+    store_be(header + sizeof stand_in_offset,
+             has_batch_ ? left_out_length_ - uncounted_bytes : INT32_MAX);
+    begin_part(Part::left_out, static_cast<std::size_t>(left_out_length_ - stand_in_bytes));
 }
 
 }  // namespace broker::protocol

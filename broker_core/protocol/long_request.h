@@ -1,12 +1,12 @@
 // LongRequest: receives a request that is too long to be kept, so that it can still be answered.
 //
-// The frame of a produce request is read to its end, and a batch for which there is no room is left
-// out: only 12 bytes stand for it. What remains is a valid produce request, whose answer says which
-// batches were too large, and which the client should send again. The client keeps its connection,
-// and the other batches are appended.
+// The frame of a produce request is read to its end, and of a batch for which there is no room only
+// the header is kept, with a mark as its base offset. What remains is a valid produce request,
+// whose answer says which batches were too large, and which the client should send again. The
+// client keeps its connection, and the other batches are appended.
 //
-//   frame     header, topics .. [length 2 KB, batch], [length 20 MB, batch          ]
-//   payload   header, topics .. [length 2 KB, batch], [length 12, mark, length 20 MB]
+//   frame     header, topics .. [length 2 KB, batch], [length 20 MB, batch               ]
+//   payload   header, topics .. [length 2 KB, batch], [length 61, mark, length 20 MB, .. ]
 //
 // If no batch before it took the room, a batch would never fit, and its length reads 2^31 - 1.
 #pragma once
@@ -24,7 +24,7 @@ namespace broker::protocol {
 inline constexpr std::size_t long_request_max_bytes = 100 << 20;
 
 /// Whether the records stand for a batch of at most batch_max_bytes that other batches of its
-/// request left no room for.
+/// request left no room for. They are then its header.
 [[nodiscard]] bool is_crowded_out(ByteSpan records, std::size_t batch_max_bytes);
 
 class LongRequest {
@@ -53,7 +53,8 @@ private:
         topic,      // name, count of partitions
         partition,  // index, length of the records
         records,
-        left_out,  // records for which there is no room
+        stand_in,  // the header of a batch for which there is no room
+        left_out,  // its records
         rest,      // bytes that belong to no produce request
     };
 
@@ -63,6 +64,7 @@ private:
     void begin_topic();
     void begin_partition();
     void begin_records(std::int32_t length);
+    void end_stand_in();
 
     std::size_t left_bytes_;  // of the frame
     std::size_t room_bytes_;
@@ -71,6 +73,7 @@ private:
     std::size_t part_left_bytes_;
     bool has_batch_ = false;
     std::int16_t version_ = 0;
+    std::int32_t left_out_length_ = 0;  // of the whole batch
     std::int32_t topics_left_ = 0;
     std::int32_t partitions_left_ = 0;
 };

@@ -117,6 +117,13 @@ TEST_CASE("produce: an unknown producer may begin anywhere, but not behind a ref
         CHECK(answer_to(batch_of(2, 5, 0)) == KafkaError::none);
         CHECK(answer_to(batch_of(1, 5, 2)) == KafkaError::none);
     }
+    SECTION("a batch without room in a long request counts as refused") {
+        Bytes stand_in = batch_of(2, 7, 0);
+        stand_in.resize(partition::batch_header_size_bytes);
+        store_be(stand_in.data(), std::int64_t{INT64_MIN});
+        CHECK(answer_to(stand_in) == KafkaError::request_timed_out);
+        CHECK(answer_to(batch_of(1, 7, 2)) == KafkaError::out_of_order_sequence_number);
+    }
     SECTION("a refusal counts no longer than the state of a producer") {
         bench.pass(10_s);
         CHECK(answer_to(batch_of(1, 5, 2)) == KafkaError::none);
