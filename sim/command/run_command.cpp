@@ -66,14 +66,17 @@ constexpr std::size_t seeds_for_table = 50;
 enum class Alone : std::uint8_t { no, yes };
 
 /// The seeds of one scenario. With --until-fail and no --seeds they are practically endless,
-/// unless the file expects a share of so many seeds. A planted bug that few seeds show gets at
+/// unless the file expects a share of its seeds. A planted bug that few seeds show gets at
 /// least as many as its scenario file sets.
 Seeds seeds_for(const RunCommand& command, const Scenario& scenario, Alone alone) {
     constexpr std::uint64_t long_enough = 1'000'000;
-    bool const endless = command.until_fail && !command.seeds && alone == Alone::yes &&
-                         scenario.expect.in_seeds_of == 0;
+    bool const expects_share =
+        scenario.expect.in_seeds_of > 0 ||
+        scenario.expect.in_seeds_at_least_ppb < ExpectSpec{}.in_seeds_at_least_ppb;
     Seeds seeds;
-    seeds.all = seeds_of(scenario, command.seed, endless ? long_enough : command.seeds);
+    seeds.is_endless =
+        command.until_fail && !command.seeds && alone == Alone::yes && !expects_share;
+    seeds.all = seeds_of(scenario, command.seed, seeds.is_endless ? long_enough : command.seeds);
     seeds.asked = seeds.all.size();
     if (command.seeds && !command.seed && scenario.expect.kind == ExpectSpec::Kind::violates) {
         std::vector<std::uint64_t> own = seeds_of(scenario, std::nullopt, std::nullopt);

@@ -124,7 +124,8 @@ bool Tally::is_one_too_many(const RunResult& result) const {
     const ExpectSpec& expect = loaded_.scenario.expect;
     if (expect.kind == ExpectSpec::Kind::holds) {
         return result.verdict == RunVerdict::fail ||
-               reports::prove_too_little(unexpected_.seeds(), done_);
+               reports::prove_too_little(unexpected_.seeds(),
+                                         seeds_.is_endless ? done_ : seeds_.asked);
     }
     if (expect.kind == ExpectSpec::Kind::voids) {
         return true;
@@ -164,7 +165,7 @@ void Tally::print_findings(const ScenarioOutcome& outcome) const {
         return;
     }
     std::size_t const own_seeds = seeds_of(scenario, std::nullopt, std::nullopt).size();
-    bool const is_cut_short = has_given_up_ && outcome.runs < scenario.expect.in_seeds_of;
+    bool const is_cut_short = has_given_up_ && !seeds_.is_endless && outcome.runs < seeds_.asked;
     std::uint64_t const planned = is_cut_short ? seeds_.asked : outcome.runs;
     say(fmt::format("expected to find {} ({}) in {} of {} runs; found in {}{}\n", scenario.plant,
                     scenario.expect.violates, findings_needed(scenario.expect, planned), planned,

@@ -21,6 +21,7 @@ struct LoadedScenario {
 struct Seeds {
     std::vector<std::uint64_t> all;
     std::size_t asked = 0;  // requested; after these, the first expected finding ends it
+    bool is_endless = false;
 };
 
 /// Groups the seeds that were not as expected by signature or verdict, and names the first of each.

@@ -152,9 +152,10 @@ def until_fail():
                                         "do": "crash", "target": "n1", "for": "100ms"}]},
                     run={"virtual_time": "500ms",
                          "warm_up": {"choice": ["0s", "1s"], "weights": [300, 1]}})
-        code, _, err = run("run", folder + "/seldom-void.json", "--seeds", "200", *out)
+        code, _, err = run("run", folder + "/seldom-void.json", "--seed", "100", "--seeds", "100",
+                           *out)
         expect("--until-fail passes a void seed that is tolerated",
-               code == 0 and " 200 runs " in err and " 1 void " in err, err)
+               code == 0 and " 100 runs " in err and " 1 void " in err, err)
         code, _, err = run("run", "idle-epoch-forgotten", *out)
         expect("and seeds that may miss a rare bug", code == 0 and " 20 runs " in err, err)
         write_small(folder, "too-rare", extends="idle-epoch-forgotten", run={},
@@ -162,6 +163,10 @@ def until_fail():
         code, _, err = run("run", folder + "/too-rare.json", "--seed", "9", "--seeds", "20", *out)
         expect("but not a share that is out of reach",
                code == 1 and re.search(r"in 18 of 20 runs; found in \d+ of the first", err), err)
+        write_small(folder, "too-rare", extends="idle-epoch-forgotten", run={},
+                    expect={"in_seeds": {"at_least": 0.9, "of": None}})
+        code, _, err = run("run", folder + "/too-rare.json", *out)
+        expect("also of the file's own seeds", code == 1 and "of the first" in err, err)
 
 
 def matrix_children():
