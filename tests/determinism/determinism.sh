@@ -107,7 +107,7 @@ compare_builds() {
         other=$1/$preset/tests/determinism/trace_hashes
         if [ ! -x "$other" ]; then
             printf 'skipped preset %s: its target trace_hashes is not built\n' "$preset"
-        else
+        elif [ ! "$1/$preset/sim/brokersim" -ef "$brokersim" ]; then
             hashes_by_library "preset_$preset" "$other"
             compare "preset_$preset"
         fi
