@@ -18,7 +18,10 @@ LeaderWatch::LeaderWatch(const broker::Topics& topics, const std::string& addres
                          std::vector<std::int32_t> ids)
     : topics_{topics},
       ids_{std::move(ids)},
-      client_{connect_kafka(RD_KAFKA_PRODUCER, addresses, "brokersim-watch", {})},
+      client_{connect_kafka(
+          RD_KAFKA_PRODUCER, addresses, "brokersim-watch",
+          // Else a broker that stays silent blinds the watch for a minute.
+          {{"socket.timeout.ms", "2000"}, {"api.version.request.timeout.ms", "2000"}})},
       holders_(topics.partitions().size()),
       thread_{[this] { watch(); }} {}
 

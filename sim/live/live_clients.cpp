@@ -99,7 +99,8 @@ LiveProducer::LiveProducer(const Setting& setting, std::uint32_t number,
       payload_{payload},
       observations_{observations},
       payload_random_{setting.config.seed, "producer.payload", number + 1},
-      age_random_{setting.config.seed, "producer.record_age", number + 1} {
+      age_random_{setting.config.seed, "producer.record_age", number + 1},
+      open_(setting.topics.partitions().size()) {
     config_.idempotent = config_.idempotent && config_.acks == ProducerAcks::all;
     observations_.add_producer(config_);
     client_ = connect_kafka(RD_KAFKA_PRODUCER, brokers.addresses, name_of_client(client),
@@ -109,6 +110,7 @@ LiveProducer::LiveProducer(const Setting& setting, std::uint32_t number,
 
 void LiveProducer::send(std::uint32_t partition) {
     ++asked_;
+    ++open_[partition];
     waiting_.push_back(partition);
     work();
 }
@@ -143,6 +145,7 @@ void LiveProducer::hand_over(std::uint32_t partition) {
         rd_kafka_error_destroy(refused);
         observations_.done(setting_.now_ns(), name, {DeliveryReport::Result::refused, Duration{}});
         ++answered_;
+        --open_[partition];
     }
     ++next_sequence_;
 }
@@ -161,6 +164,7 @@ void LiveProducer::delivered(const rd_kafka_message_t& message) {
     auto const mark = reinterpret_cast<std::uint64_t>(message._private);
     Observations::Message const name{number_, static_cast<std::uint32_t>(mark >> 32U),
                                      static_cast<std::uint32_t>(mark)};
+    --open_[name.partition];
     DeliveryReport const report = report_of(message);
     if (report.result != DeliveryReport::Result::acknowledged) {
         observations_.done(setting_.now_ns(), name, report);

@@ -245,6 +245,9 @@ private:
         enter(Phase::settle, "heal");
         parts_.faults.end();
         parts_.network.lift_all();
+        if (parts_.stage.proxies != nullptr) {
+            parts_.stage.proxies->end_delays();
+        }
         Duration longest;
         for (const ProducerConfig& producer : parts_.config.producers) {
             longest = std::max(longest, producer.delivery_timeout);
@@ -264,17 +267,18 @@ private:
     }
 
     void write_everywhere() {
-        std::vector<broker::PartitionId> written;
+        LiveProducer& settler = parts_.clients.settler();
         for (const broker::PartitionInfo& info : parts_.topics.partitions()) {
             if (!lacks_voters(info.id)) {
-                parts_.clients.settler().send(info.id.value());
-                written.push_back(info.id);
+                settler.send(info.id.value());
             }
         }
-        // A removal of voters may still have been under way.
-        if (!wait_for(settle_patience, [this] { return !parts_.clients.has_unanswered(); }) &&
-            std::ranges::none_of(written,
-                                 [this](broker::PartitionId id) { return lacks_voters(id); })) {
+        auto const is_done = [&](const broker::PartitionInfo& info) {
+            return !settler.awaits(info.id.value()) ||
+                   lacks_voters(info.id);  // since a late removal
+        };
+        if (!wait_for(settle_patience,
+                      [&] { return std::ranges::all_of(parts_.topics.partitions(), is_done); })) {
             stuck_ = Stuck{"L2", "a fresh acks=all message was not acknowledged within a minute"};
         }
     }

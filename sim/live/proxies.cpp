@@ -11,6 +11,7 @@
 #include <arpa/inet.h>
 #include <array>
 #include <cerrno>
+#include <charconv>
 #include <cstring>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -172,9 +173,8 @@ void Proxies::identify(Passage& passage, std::string_view bytes) {
     std::uint32_t const own = clients_of(setting_.config) - 1;  // the harness's own
     std::uint32_t client = own;
     if (id->starts_with(client_prefix)) {
-        std::string const number{id->substr(client_prefix.size())};
-        client =
-            std::min(static_cast<std::uint32_t>(std::strtoul(number.c_str(), nullptr, 10)), own);
+        std::from_chars(id->data() + client_prefix.size(), id->data() + id->size(), client);
+        client = std::min(client, own);
     }
     std::uint32_t const member = setting_.network.links().client_member(client);
     passage.there.from = member;
@@ -352,6 +352,17 @@ void Proxies::work(Duration patience) {
     for (const Door& door : doors_) {
         if (polled[place++].revents != 0) {
             accept_at(door);
+        }
+    }
+}
+
+void Proxies::end_delays() {
+    for (Passage& passage : passages_) {
+        for (Flow* const flow : {&passage.there, &passage.back}) {
+            flow->lane_free = setting_.now();
+            for (Parcel& parcel : flow->parcels) {
+                parcel.due = setting_.now();
+            }
         }
     }
 }

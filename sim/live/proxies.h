@@ -45,6 +45,8 @@ public:
     /// Passes nothing on such connections any more, not even that one side closes; returns how
     /// many.
     std::uint32_t silence(std::uint32_t client);
+    /// Passes on all bytes that faults have delayed, since they hold up their whole connection.
+    void end_delays();
 
 private:
     struct Door {

@@ -153,6 +153,11 @@ class OwnBrokers(Live):
                            workload={"messages": 200, "rate": "100/s", "acks": "1",
                                      "idempotent": False}))
 
+    def test_heal_ends_delays(self):
+        """Bytes that a fault has delayed by minutes do not block their connection for so long."""
+        script = [fault("late", "delay", args={"by": "10m"}, **{"for": "500ms"})]
+        self.live(scenario(faults={"script": script}, run={"virtual_time": "3s"}))
+
     def test_stop_at_start(self):
         """A SIGTERM right after the start is neither lost nor fatal."""
         script = [fault("kill", "crash", target="n2", **{"for": "100ms"}),
