@@ -39,8 +39,9 @@ std::int64_t ResendBounds::changes_by(std::size_t reports) const {
 
 std::uint32_t ResendBounds::attempts_max(std::uint32_t message) const {
     constexpr std::uint64_t resends_max = 1'000'000;
-    // Since version 2.3, librdkafka shortens a backoff by up to a fifth.
-    std::int64_t const pause_ns = std::max<std::int64_t>(retry_backoff_.nanoseconds() / 5 * 4, 1);
+    // Newer versions of librdkafka limit a backoff to a second, and shorten it by up to a fifth.
+    std::int64_t const pause_ns =
+        std::clamp<std::int64_t>(retry_backoff_.nanoseconds() / 5 * 4, 1, 800'000'000);
     auto const pauses =
         static_cast<std::uint64_t>(messages_[message].delivery.latency.nanoseconds() / pause_ns);
     return static_cast<std::uint32_t>(1 + std::min({unexplained(), pauses, resends_max}));
