@@ -131,10 +131,8 @@ std::string caveats(const History& history, const Judgement& judgement) {
         !config.idempotent) {
         text +=
             "DUPLICATE: a copy was appended after the acknowledgement. The broker has written it "
-            "again, "
-            "or the network has held back an earlier attempt; \"attempts\" of a send, or an "
-            "idempotent "
-            "producer, would decide it\n";
+            "again, or the network has held back an earlier attempt; \"attempts\" of a send, or "
+            "an idempotent producer, would decide it\n";
     }
     if (judgement.sums.below_start > 0 && !config.retention && !config.compacted &&
         !evidence_of(history).log_content) {

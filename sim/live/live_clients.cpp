@@ -109,7 +109,6 @@ LiveProducer::LiveProducer(const Setting& setting, std::uint32_t number,
 }
 
 void LiveProducer::send(std::uint32_t partition) {
-    ++asked_;
     ++open_[partition];
     waiting_.push_back(partition);
     work();
@@ -144,10 +143,13 @@ void LiveProducer::hand_over(std::uint32_t partition) {
     if (refused != nullptr) {
         rd_kafka_error_destroy(refused);
         observations_.done(setting_.now_ns(), name, {DeliveryReport::Result::refused, Duration{}});
-        ++answered_;
         --open_[partition];
     }
     ++next_sequence_;
+}
+
+bool LiveProducer::has_unanswered() const {
+    return std::ranges::any_of(open_, [](std::uint64_t messages) { return messages > 0; });
 }
 
 void LiveProducer::work() {
@@ -159,7 +161,6 @@ void LiveProducer::work() {
 }
 
 void LiveProducer::delivered(const rd_kafka_message_t& message) {
-    ++answered_;
     expired_ += message.err == RD_KAFKA_RESP_ERR__MSG_TIMED_OUT ? 1U : 0U;
     auto const mark = reinterpret_cast<std::uint64_t>(message._private);
     Observations::Message const name{number_, static_cast<std::uint32_t>(mark >> 32U),

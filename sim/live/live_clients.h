@@ -37,7 +37,7 @@ public:
 
     void send(std::uint32_t partition);
     void work();
-    [[nodiscard]] bool has_unanswered() const { return answered_ < asked_; }
+    [[nodiscard]] bool has_unanswered() const;
     [[nodiscard]] bool awaits(std::uint32_t partition) const { return open_[partition] > 0; }
     /// Messages given up after their delivery timeout, since the last call.
     std::uint64_t take_expired() { return std::exchange(expired_, 0); }
@@ -67,8 +67,6 @@ private:
     std::deque<std::uint32_t> waiting_;  // partitions
     std::vector<std::uint64_t> open_;    // unanswered messages, by partition
     std::uint32_t next_sequence_ = 0;
-    std::uint64_t asked_ = 0;
-    std::uint64_t answered_ = 0;
     std::uint64_t expired_ = 0;
     std::uint64_t acknowledged_ = 0;
 };
