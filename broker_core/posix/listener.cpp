@@ -65,6 +65,14 @@ void Listener::close() {
     listening_ = false;
 }
 
+std::uint16_t Listener::port() const {
+    static_assert(offsetof(sockaddr_in, sin_port) == offsetof(sockaddr_in6, sin6_port));
+    sockaddr_in6 address{};
+    socklen_t size_bytes = sizeof address;
+    ::getsockname(descriptor_, reinterpret_cast<sockaddr*>(&address), &size_bytes);
+    return ntohs(address.sin6_port);
+}
+
 int Listener::accept() const {
     int const accepted = ::accept4(descriptor_, nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
     if (accepted >= 0) {

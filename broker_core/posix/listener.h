@@ -28,6 +28,8 @@ public:
     /// The next connection; -1: none is waiting.
     [[nodiscard]] int accept() const;
     [[nodiscard]] bool on_loopback() const { return on_loopback_; }
+    /// The bound port: the system chooses a free one for an address with port 0.
+    [[nodiscard]] std::uint16_t port() const;
 
 private:
     int descriptor_ = -1;

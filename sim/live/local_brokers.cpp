@@ -7,13 +7,8 @@
 
 #include <fmt/core.h>
 
-#include <arpa/inet.h>
 #include <csignal>
 #include <filesystem>
-#include <netinet/in.h>
-#include <random>
-#include <sys/socket.h>
-#include <unistd.h>
 #include <utility>
 
 namespace brokersim {
@@ -31,29 +26,6 @@ std::string last_words(const std::string& path) {
         last = line;
     }
     return last.empty() ? "" : fmt::format(", after \"{}\"", last);
-}
-
-/// A port that is free now, and that the system gives to no outgoing connection.
-std::uint16_t free_port(std::random_device& random) {
-    constexpr std::uint16_t lowest = 10'000;
-    constexpr std::uint16_t highest = 32'767;
-    std::uniform_int_distribution<std::uint16_t> ports{lowest, highest};
-    constexpr int tries = 1'000;
-    for (int i = 0; i < tries; ++i) {
-        std::uint16_t const port = ports(random);
-        sockaddr_in address{};
-        address.sin_family = AF_INET;
-        address.sin_port = htons(port);
-        address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-        int const socket = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-        bool const is_free =
-            ::bind(socket, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0;
-        ::close(socket);
-        if (is_free) {
-            return port;
-        }
-    }
-    throw LiveError{ExitCode::environment, "this machine has no free port for a broker"};
 }
 
 }  // namespace
@@ -89,11 +61,20 @@ LocalBrokers::LocalBrokers(const Setting& setting, Proxies& proxies, std::string
     }
 }
 
+/// A socket that is bound and does not listen refuses connections, lets a broker bind its port,
+/// and keeps the system from choosing that port for any other socket.
+std::uint16_t LocalBrokers::reserve_port() {
+    auto reservation = broker::posix::Listener::bind({"127.0.0.1", 0});
+    if (!reservation) {
+        throw LiveError{ExitCode::environment, "this machine has no free port for a broker"};
+    }
+    return reservations_.emplace_back(std::move(*reservation)).port();
+}
+
 void LocalBrokers::choose_ports(Proxies& proxies) {
-    std::random_device random;
     for (std::uint32_t i = 0; i < locals_.size(); ++i) {
-        locals_[i].port_for_clients = free_port(random);
-        locals_[i].port_for_brokers = free_port(random);
+        locals_[i].port_for_clients = reserve_port();
+        locals_[i].port_for_brokers = reserve_port();
         locals_[i].proxy = proxies.open(std::nullopt, i, locals_[i].port_for_clients);
     }
 }

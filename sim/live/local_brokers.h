@@ -2,6 +2,7 @@
 // proxies of the run.
 #pragma once
 
+#include "broker_core/posix/listener.h"
 #include "sim/live/broker_process.h"
 #include "sim/live/brokers.h"
 #include "sim/live/proxies.h"
@@ -44,10 +45,12 @@ private:
         std::uint32_t starts = 0;
         std::unique_ptr<BrokerProcess> process;  // the last one
     };
+    std::uint16_t reserve_port();
     void choose_ports(Proxies& proxies);
     [[nodiscard]] std::string path_of(std::uint32_t broker, const std::string& what) const;
 
     std::string folder_;
+    std::vector<broker::posix::Listener> reservations_;  // they outlast each broker's restarts
     std::vector<Local> locals_;
 };
 

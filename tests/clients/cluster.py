@@ -12,18 +12,16 @@ import threading
 import time
 
 PATIENCE = 60  # seconds; only a failing test waits that long
+RESERVATIONS = []
 
 
 def free_port():
-    """A port that was free a moment ago, and that Linux gives to no outgoing connection."""
-    while True:
-        port = random.randrange(10_000, 32_768)
-        with socket.socket() as probe:
-            try:
-                probe.bind(("127.0.0.1", port))
-                return port
-            except OSError:
-                pass  # in use
+    """A port that only a server of this test gets: it stays bound until the process ends."""
+    reservation = socket.socket()
+    reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    reservation.bind(("127.0.0.1", 0))
+    RESERVATIONS.append(reservation)
+    return reservation.getsockname()[1]
 
 
 def wait_for(what, condition, patience=PATIENCE):

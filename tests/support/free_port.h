@@ -1,37 +1,22 @@
 // A port for a test's own server.
 #pragma once
 
+#include "broker_core/posix/listener.h"
+
 #include <catch2/catch.hpp>
 
-#include <arpa/inet.h>
 #include <cstdint>
-#include <netinet/in.h>
-#include <random>
-#include <sys/socket.h>
-#include <unistd.h>
+#include <utility>
+#include <vector>
 
 namespace broker::test {
 
-/// A port of this machine that was free a moment ago, and that Linux gives to no outgoing
-/// connection.
+/// A port that only a server of this test gets: it stays bound until the process ends.
 inline std::uint16_t free_port() {
-    std::random_device device;
-    std::uniform_int_distribution<int> ports{10'000, 32'767};
-    for (int attempt = 0; attempt < 1'000; ++attempt) {
-        auto const port = static_cast<std::uint16_t>(ports(device));
-        int const descriptor = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-        sockaddr_in address{};
-        address.sin_family = AF_INET;
-        address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-        address.sin_port = htons(port);
-        int const bound = ::bind(descriptor, reinterpret_cast<sockaddr*>(&address), sizeof address);
-        ::close(descriptor);
-        if (bound == 0) {
-            return port;
-        }
-    }
-    FAIL("no port is free");
-    return 0;
+    static std::vector<posix::Listener> reservations;
+    Result<posix::Listener> reservation = posix::Listener::bind({"127.0.0.1", 0});
+    REQUIRE(reservation.has_value());
+    return reservations.emplace_back(std::move(*reservation)).port();
 }
 
 }  // namespace broker::test
