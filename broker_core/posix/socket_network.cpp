@@ -23,9 +23,28 @@ constexpr std::size_t client_bytes_max = 256 << 10;
 constexpr std::chrono::milliseconds reconnect_after{100};
 constexpr std::chrono::milliseconds accept_after{100};  // an error such as too many open files
 
+// TCP doubles its pause after each retransmission, up to two minutes, and gives up after fifteen.
+// A new connection ends a healed partition sooner, and finds a peer that has another address.
+constexpr std::chrono::milliseconds link_timeout{5'000};
+// A machine that lost power closes no connection. Keepalive frees those within two minutes.
+constexpr int keepalive_idle_s = 60;
+constexpr int keepalive_interval_s = 10;
+constexpr int keepalive_probes = 6;
+
 /// The first bytes from a broker. Read as the length of a Kafka frame they mean 1.6 GB.
 constexpr std::uint32_t greeting = 0x62726b31;  // "brk1"
 constexpr std::size_t greeting_bytes = 8;       // including its id
+
+void set_option(int socket, int level, int name, int value) {
+    ::setsockopt(socket, level, name, &value, sizeof value);
+}
+
+void enable_keepalive(int socket) {
+    set_option(socket, SOL_SOCKET, SO_KEEPALIVE, 1);
+    set_option(socket, IPPROTO_TCP, TCP_KEEPIDLE, keepalive_idle_s);
+    set_option(socket, IPPROTO_TCP, TCP_KEEPINTVL, keepalive_interval_s);
+    set_option(socket, IPPROTO_TCP, TCP_KEEPCNT, keepalive_probes);
+}
 
 void append_datagram(Stream& stream, ByteSpan datagram) {
     append_be(stream.out, static_cast<std::uint32_t>(datagram.size()));
@@ -140,8 +159,8 @@ void SocketNetwork::connect(Link& link) {
         link.host.forget();
         return;
     }
-    int const on = 1;
-    ::setsockopt(descriptor, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+    set_option(descriptor, IPPROTO_TCP, TCP_NODELAY, 1);
+    set_option(descriptor, IPPROTO_TCP, TCP_USER_TIMEOUT, static_cast<int>(link_timeout.count()));
     link.stream.descriptor = descriptor;
     append_be(link.stream.out, greeting);
     append_be(link.stream.out, self_.value());
@@ -275,6 +294,7 @@ void SocketNetwork::accept_all() {
                 connections_.size() >= connections_max_ + connections_of_broker * links_.size();
             int const accepted = is_full ? -1 : door.listener.accept();
             if (accepted >= 0) {
+                enable_keepalive(accepted);
                 ++last_connection_;
                 Connection& connection = connections_[last_connection_];
                 connection.stream.descriptor = accepted;

@@ -5,8 +5,8 @@
 // broker that is not able to answer clients yet, but needs its peers to become so, turns clients
 // away although both use one port: they try another broker at once, instead of waiting here. Each
 // pair of brokers uses one connection per direction. It is opened when there is something to send,
-// and reopened after a pause when it broke; datagrams in it are then lost, as env/network.h
-// permits.
+// and reopened after a pause when it broke or its peer acknowledged nothing for seconds; datagrams
+// in it are then lost, as env/network.h permits.
 //
 // All work happens in wait(), which sends and receives bytes, and next(), which returns the
 // received frames. So the owner of the event loop decides where it blocks, and no call from a node
