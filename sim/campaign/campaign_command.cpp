@@ -217,10 +217,6 @@ ExitCode campaign_command(const CampaignCommand& command) {
 }
 
 ExitCode merge_command(const MergeCommand& command) {
-    auto const known = read_known(command.known);
-    if (!known) {
-        return known.error();
-    }
     reports::Merge merge;
     std::optional<reports::Manifest> manifest;
     for (const std::string& folder : command.folders) {
@@ -246,11 +242,17 @@ ExitCode merge_command(const MergeCommand& command) {
             return ExitCode::environment;
         }
     }
+    std::string const known_path = command.known.empty() ? known_path_of(*manifest) : command.known;
+    auto const known = read_known(known_path);
+    if (!known) {
+        return known.error();
+    }
     std::string const out = command.out.empty() ? command.folders.front() : command.out;
     std::error_code error;
     files::create_directories(out, error);
     PublishOptions options;
     options.known = *known;
+    options.known_path = known_path;
     options.ci = command.ci;
     options.kept_in = command.folders.front();
     options.parts = command.folders;

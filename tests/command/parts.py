@@ -64,6 +64,8 @@ def test_options_are_remembered():
     expect("other --seeds are not silently ignored", "are ignored" in again.stderr, again.stderr)
     expect("the manifest has the limit",
            json.loads((out / "manifest.json").read_text())["timeout_ns"] == 7e9)
+    merged = run("merge", out, "--out", WORK / "remembers-merged")
+    expect("and after merge", merged.returncode == 0, merged.stderr)
     known.write_text("[]")
     expect("the list is read again", run("campaign", "--resume", "--out", out).returncode == 1)
     known.unlink()
