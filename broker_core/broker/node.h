@@ -59,7 +59,7 @@ struct NodeConfig {
     Tuning tuning;
     std::uint64_t seed = 0;          // of every random choice of this incarnation
     std::vector<Address> brokers{};  // by id - 1; missing ones are named n1, n2, ..
-    /// For look-ups by time inside compressed batches; nullptr: they find the start of the batch.
+    /// nullptr: compressed records are not validated, and look-ups by time find their whole batch.
     partition::Decompressor decompressor = nullptr;
 };
 

@@ -125,11 +125,24 @@ BatchResult validate_produced(ByteSpan bytes, std::size_t size_max_bytes) {
     return batch;
 }
 
-tl::expected<std::int64_t, BatchFault> validate_records(RecordBatchView batch) {
+tl::expected<std::int64_t, BatchFault> validate_records(RecordBatchView batch,
+                                                        Decompressor decompressor) {
+    Bytes plain;
     if (batch.is_compressed()) {
-        return batch.max_timestamp_ms();
+        if (decompressor == nullptr) {
+            return batch.max_timestamp_ms();
+        }
+        Result<Bytes> decompressed =
+            decompressor(batch.codec(), batch.records(), validated_max_bytes);
+        if (!decompressed && decompressed.error().code == ErrorCode::limit) {
+            return batch.max_timestamp_ms();
+        }
+        if (!decompressed) {
+            return tl::unexpected{BatchFault::wrong_records};
+        }
+        plain = std::move(*decompressed);
     }
-    RecordReader reader{batch};
+    RecordReader reader{batch, batch.is_compressed() ? ByteSpan{plain} : batch.records()};
     std::int64_t latest_ms = INT64_MIN;
     for (Record record; reader.next(record);) {
         latest_ms = std::max(latest_ms, record.timestamp_ms);

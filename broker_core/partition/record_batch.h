@@ -184,9 +184,14 @@ using BatchResult = tl::expected<RecordBatchView, BatchFault>;
 /// The returned view refers to `bytes`.
 [[nodiscard]] BatchResult validate_produced(ByteSpan bytes, std::size_t size_max_bytes);
 
+/// A broker decompresses at most so much of each batch that arrives.
+inline constexpr std::size_t validated_max_bytes = 4 << 20;
+
 /// Reads the records of a produced batch, since a malformed one would stop every consumer. Returns
-/// the maximum timestamp that its header should state. Compressed records are taken on trust.
-[[nodiscard]] tl::expected<std::int64_t, BatchFault> validate_records(RecordBatchView batch);
+/// the maximum timestamp that its header should state. Compressed records are taken on trust if
+/// there is no decompressor, or if they take more than validated_max_bytes.
+[[nodiscard]] tl::expected<std::int64_t, BatchFault> validate_records(RecordBatchView batch,
+                                                                      Decompressor decompressor);
 
 /// The position of a batch according to the log: stamped into it, and compared whenever it is
 /// served.

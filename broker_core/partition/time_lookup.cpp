@@ -21,9 +21,8 @@ ByteSpan plain_records(RecordBatchView batch, Decompressor decompressor, std::si
 }  // namespace
 
 Bytes with_max_timestamp(RecordBatchView batch, std::int64_t now_ms, Decompressor decompressor) {
-    constexpr std::size_t max_bytes = 4 << 20;  // every batch of such a client comes here
     Bytes buffer;
-    RecordReader reader{batch, plain_records(batch, decompressor, max_bytes, buffer)};
+    RecordReader reader{batch, plain_records(batch, decompressor, validated_max_bytes, buffer)};
     std::int64_t latest_ms = batch.base_timestamp_ms();
     for (Record record; reader.next(record);) {
         latest_ms = std::max(latest_ms, record.timestamp_ms);

@@ -289,7 +289,7 @@ TEST_CASE("produce: a batch with no or a wrong maximum timestamp gets the right 
         batch = test::compressed_batch(*std::begin(test::every_packing), batch);
     }
     std::int64_t const wrong_ms = now_ms + GENERATE(-15'000, 60'000);
-    partition::set_max_timestamp(batch, is_compressed || GENERATE(false, true) ? -1 : wrong_ms);
+    partition::set_max_timestamp(batch, GENERATE(false, true) ? -1 : wrong_ms);
     bench.produce(batch);
     bench.settle();
     REQUIRE(bench.take_produced().offset == 0);

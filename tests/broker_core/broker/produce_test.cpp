@@ -1,5 +1,6 @@
 // Tests of producing: when an answer may leave, and what it says.
 #include "tests/broker_core/broker/leading_bench.h"
+#include "tests/support/compressed_batch.h"
 
 namespace broker {
 namespace {
@@ -440,6 +441,33 @@ TEST_CASE("produce: a waiting ack is not sent after a disk error", "[broker]") {
     CHECK(answer.error == KafkaError::kafka_storage_error);
     CHECK(bench.take().frame.empty());  // the connection was closed
     CHECK(bench.node().admitted_bytes() == 0);
+}
+
+TEST_CASE("produce: compressed records are validated like others", "[broker]") {
+    test::Packing const packing = GENERATE(from_range(test::every_packing));
+    auto const codec = static_cast<std::uint16_t>(test::codec_of(packing));
+    Bytes const five = batch_of(5);
+    Bytes const payload =
+        test::packed(packing, ByteSpan{five}.subspan(partition::batch_header_size_bytes));
+    SingleLeader bench{test::immediate_groups()};
+    auto const answer = [&](ByteSpan header, ByteSpan records) {
+        bench.produce(test::with_records(header, codec, records));
+        bench.settle();
+        return bench.take_produced().error;
+    };
+
+    CHECK(answer(batch_of(2), payload) == KafkaError::invalid_record);
+    CHECK(answer(batch_of(6), payload) == KafkaError::invalid_record);
+    CHECK(answer(five, as_bytes("no frame of any codec")) == KafkaError::invalid_record);
+    CHECK(answer(five, payload) == KafkaError::none);
+    CHECK(bench.replica().offsets().log_end() == Offset{5});
+
+    Bytes const zeros(partition::validated_max_bytes + 1);
+    Bytes large;
+    partition::encode_batch(large, {}, std::array{partition::Record{.value = ByteSpan{zeros}}});
+    bench.produce(test::compressed_batch(packing, large));
+    bench.settle();
+    CHECK(bench.take_produced().error == KafkaError::none);
 }
 
 }  // namespace broker

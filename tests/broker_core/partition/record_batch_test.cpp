@@ -41,7 +41,8 @@ void set_field(Bytes& batch, std::size_t at, T value) {
 
 std::string reason(ByteSpan bytes, std::size_t limit = size_max_bytes) {
     BatchResult const result = validate_produced(bytes, limit);
-    auto const latest_ms = result.and_then(validate_records);
+    auto const latest_ms =
+        result.and_then([](RecordBatchView batch) { return validate_records(batch, nullptr); });
     return latest_ms ? "none" : name_of(latest_ms.error());
 }
 
