@@ -41,7 +41,8 @@ std::optional<ChangeMembers> Node::wanted_members(Time now, const Replica& repli
         }
         // A learner that does not answer cannot catch up. The change would wait for it, and keep
         // out the other members that it adds.
-        Member const present_one{member.id, heard->second.disk};
+        Member const present_one =
+            heard->second.disk.member(member.id, replica.partition(), topics_);
         bool const is_cut_off =
             raft::is_among(present.learners, present_one) && !raft.hears(present_one);
         return is_cut_off ? member : present_one;

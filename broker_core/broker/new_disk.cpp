@@ -27,23 +27,24 @@ void Node::maybe_send_disk_notice(Time now) {
         return;
     }
     next_disk_notice_ = now + config_.tuning.raft.election_timeout * notice_every;
-    Bytes const notice = encode_disk_notice(config_.identity.cluster, config_.identity.disk);
+    Bytes const notice = encode_disk_notice(config_.identity.cluster, env_.present_disk);
     send_to_others(notice);
     // As a leader, it may itself find a disk among the members that it lost even earlier.
     on_disk_notice(now, DatagramReceived{config_.identity.node, notice});
 }
 
 void Node::on_disk_notice(Time now, const DatagramReceived& event) {
-    if (state_ != NodeState::running) {
+    if (state_ != NodeState::running || event.from.value() > topics_.brokers()) {
         return;
     }
-    Member const present{event.from, decode_disk_notice(event.bytes)};
+    PresentDisk const disk = decode_disk_notice(event.bytes);
     Time const until = now + config_.tuning.raft.election_timeout * notice_counts_for;
-    heard_disks_.insert_or_assign(present.id, HeardDisk{present.disk, until});
+    heard_disks_.insert_or_assign(event.from, HeardDisk{disk, until});
     for (const std::unique_ptr<Replica>& replica : replicas_) {
         if (!replica || !replica->leads()) {
             continue;
         }
+        Member const present = disk.member(event.from, replica->partition(), topics_);
         bool const replaces = names_former_disk(replica->raft().configuration().voters, present);
         if (pursue_members(now, *replica) && replaces) {
             probes_.reached(Probe::disk_replaced);

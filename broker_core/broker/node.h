@@ -61,6 +61,7 @@ struct NodeConfig {
     std::vector<Address> brokers{};  // by id - 1; missing ones are named n1, n2, ..
     /// nullptr: compressed records are not validated, and look-ups by time find their whole batch.
     partition::Decompressor decompressor = nullptr;
+    PartitionId first_fresh = none_fresh;  // of a disk that replaced a lost one: present_disk.h
 };
 
 /// The states of a graceful stop, in order; shutdown.cpp describes each.
@@ -442,11 +443,7 @@ private:
     HeardLeaders heard_leaders_;
     Time next_notice_;  // not before
     SyncNotices sync_notices_;
-    Time next_disk_notice_ = Time::never();  // never: the cluster was formed with this disk
-    struct HeardDisk {
-        DiskUuid disk;
-        Time until;  // counts before this time
-    };
+    Time next_disk_notice_ = Time::never();      // never: the cluster was formed with this disk
     std::map<BrokerId, HeardDisk> heard_disks_;  // of brokers that are not on their first one
     Reassignments reassignments_;
     Time next_reassignment_notice_;  // not before

@@ -9,6 +9,7 @@
 #include "broker_core/broker/fact.h"
 #include "broker_core/broker/hand_back.h"
 #include "broker_core/broker/partition_state.h"
+#include "broker_core/broker/present_disk.h"
 #include "broker_core/broker/topics.h"
 #include "broker_core/env/disk.h"
 #include "broker_core/env/event.h"
@@ -35,6 +36,7 @@ struct ReplicaEnv {
     wal::DiskIdentity identity;
     const Topics& topics;
     std::uint64_t seed = 0;
+    PresentDisk present_disk;
 };
 
 /// An acks=all batch that waits for its commit. Identified by (index, term), never by index alone.

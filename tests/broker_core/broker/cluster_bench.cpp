@@ -38,17 +38,17 @@ ClusterBench::ClusterBench(std::uint32_t brokers, Tuning const& tuning,
       addresses_{std::move(addresses)} {
     for (std::uint32_t number = 1; number <= brokers; ++number) {
         machines_.push_back(std::make_unique<Machine>());
-        machine(number).uuid = DiskUuid{number};
+        machine(number).present = {DiskUuid{number}};
         boot(number);
     }
 }
 
 void ClusterBench::begin_boot(std::uint32_t number) {
     Machine& host = machine(number);
-    wal::DiskIdentity const identity{ClusterId{9}, BrokerId{number}, host.uuid};
-    host.node = std::make_unique<Node>(
-        NodeConfig{identity, &topics_, tuning_, 1, addresses_, &partition::decompress}, host.disk,
-        host.network);
+    wal::DiskIdentity const identity{ClusterId{9}, BrokerId{number}, host.present.uuid};
+    host.node = std::make_unique<Node>(NodeConfig{identity, &topics_, tuning_, 1, addresses_,
+                                                  &partition::decompress, host.present.first_fresh},
+                                       host.disk, host.network);
     REQUIRE(host.node->boot().has_value());
 }
 
@@ -65,9 +65,9 @@ void ClusterBench::kill(std::uint32_t number) {
     machine(number).network.datagrams.clear();
 }
 
-void ClusterBench::replace_disk(std::uint32_t number, DiskUuid disk) {
+void ClusterBench::replace_disk(std::uint32_t number, DiskUuid disk, PartitionId first_fresh) {
     machines_[number - 1] = std::make_unique<Machine>();
-    machine(number).uuid = disk;
+    machine(number).present = {disk, first_fresh};
     boot(number);
 }
 

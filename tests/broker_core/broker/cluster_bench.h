@@ -116,7 +116,7 @@ public:
     /// The process dies; what completed on its disk stays.
     void kill(std::uint32_t number);
     /// The process dies with its disk, and starts on an empty one with this identity.
-    void replace_disk(std::uint32_t number, DiskUuid disk);
+    void replace_disk(std::uint32_t number, DiskUuid disk, PartitionId first_fresh = none_fresh);
     /// Time passes in small steps, after each of which everything settles.
     void pass(Duration duration);
 
@@ -162,7 +162,7 @@ private:
         ScriptedDisk disk;
         RecordingNetwork network;
         std::unique_ptr<Node> node;
-        DiskUuid uuid;
+        PresentDisk present;
     };
 
     Machine& machine(std::uint32_t number) { return *machines_[number - 1]; }

@@ -71,7 +71,8 @@ TEST_CASE("new disk: another leader completes what the first one began", "[broke
     bench.cut(3);
     bench.pass(2_s);
     // The leader hears of the new disk, and loses its leadership before that knows the log.
-    bench.step(1, DatagramReceived{BrokerId{3}, encode_disk_notice(ClusterId{9}, new_third.disk)});
+    bench.step(1,
+               DatagramReceived{BrokerId{3}, encode_disk_notice(ClusterId{9}, {new_third.disk})});
     REQUIRE(bench.learners() == std::vector{new_third});
     bench.settle();
     bench.step(1, AdminRequested{1, PartitionId{0}, TransferLeadership{BrokerId{2}}});
@@ -87,8 +88,8 @@ TEST_CASE("new disk: another leader completes what the first one began", "[broke
 
 TEST_CASE("new disk: a disk that still answers is not replaced", "[broker]") {
     WithRecord bench;
-    Bytes const notice = encode_disk_notice(ClusterId{9}, new_third.disk);
-    Bytes const foreign = encode_disk_notice(ClusterId{8}, new_third.disk);
+    Bytes const notice = encode_disk_notice(ClusterId{9}, {new_third.disk});
+    Bytes const foreign = encode_disk_notice(ClusterId{8}, {new_third.disk});
 
     bench.step(1, DatagramReceived{BrokerId{3}, notice});
     CHECK(bench.learners().empty());
@@ -103,6 +104,43 @@ TEST_CASE("new disk: a disk that still answers is not replaced", "[broker]") {
     bench.step(1, DatagramReceived{BrokerId{3}, notice});
     CHECK(bench.learners() == std::vector{new_third});
     CHECK(bench.voters() == formed());  // until it holds the log
+}
+
+TEST_CASE("new disk: it is a founding member of fresh partitions only", "[broker]") {
+    PartitionId const old{0};
+    PartitionId const fresh{2};
+    ClusterBench bench{3, test::immediate_groups(), {}, 0, false, {TopicConfig{"later", 1, 3}}};
+    bench.replace_disk(2, DiskUuid{20}, fresh);
+    bench.replace_disk(3, new_third.disk, fresh);
+
+    bench.pass(3_s);
+
+    CHECK(bench.node().leader_of(old, bench.now()) == BrokerId{});
+    REQUIRE(bench.node().leader_of(fresh, bench.now()) != BrokerId{});
+    CHECK(bench.node().replica(fresh)->raft().configuration().members() == formed());
+
+    // Its next disk has forgotten that partition, too.
+    bench.replace_disk(3, DiskUuid{31});
+    bench.pass(3_s);
+    CHECK(bench.node().replica(fresh)->raft().configuration().members() == formed(31));
+}
+
+TEST_CASE("new disk: a learner that turns out to be a founding member is dropped", "[broker]") {
+    WithRecord bench;
+    bench.kill(3);
+    bench.pass(2_s);
+    bench.step(1,
+               DatagramReceived{BrokerId{3}, encode_disk_notice(ClusterId{9}, {new_third.disk})});
+    bench.pass(2_s);  // a new member counts as heard until a quorum check has missed it
+    REQUIRE(bench.learners() == std::vector{new_third});
+
+    bench.step(
+        1, DatagramReceived{BrokerId{3},
+                            encode_disk_notice(ClusterId{9}, {new_third.disk, PartitionId{0}})});
+    bench.settle();
+
+    CHECK(bench.learners().empty());
+    CHECK(bench.voters() == formed());
 }
 
 TEST_CASE("new disk: a member that joined later comes back, too", "[broker]") {
@@ -147,7 +185,7 @@ TEST_CASE("new disk: a broker that receives nothing does not keep another one ou
     bench.replace_disk(4, new_fourth.disk);
     bench.replace_disk(5, new_fifth.disk);
     bench.cut(4);
-    Bytes const notice = encode_disk_notice(ClusterId{9}, new_fourth.disk);
+    Bytes const notice = encode_disk_notice(ClusterId{9}, {new_fourth.disk});
 
     for (int i = 0; i < 10; ++i) {
         bench.step(1, DatagramReceived{BrokerId{4}, notice});  // its messages get through
