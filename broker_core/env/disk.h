@@ -129,6 +129,9 @@ public:
     /// limited, and a removed file keeps its space while it is open. By default the file stays open
     /// until the incarnation ends.
     virtual void close(FileHandle file) { (void)file; }
+    /// Tells that the broker needs this file to start or to free space. A disk that keeps space in
+    /// reserve spends it on such files. By default it does nothing.
+    virtual void mark_essential(FileHandle file) { (void)file; }
     /// Writes `data` at `offset` bytes and extends the file if needed (a gap reads as zeros).
     virtual void write(OpId op, FileHandle file, std::uint64_t offset, ByteSpan data) = 0;
     /// Sets the size in bytes. New bytes read as zeros until the machine loses power.

@@ -81,6 +81,7 @@ void BaseFiles::write(const Base& base) {
         Job{base.index, FreshFile{base_name(partition_, base.index), disk_, ops_}, OpId{}});
     FreshFile& file = jobs_.back().file;
     file.begin();
+    file.mark_essential();  // segments are removed only behind a durable base
     file.write(0, encode_base(base, identity_, partition_));
     file.seal();
 }

@@ -23,6 +23,11 @@ void FreshFile::begin_with(std::string old) {
     add(std::move(part));
 }
 
+void FreshFile::mark_essential() {
+    essential_ = true;
+    disk_->mark_essential(file_.handle());
+}
+
 void FreshFile::write(std::uint64_t offset, ByteSpan data) {
     Part part;
     part.kind = Kind::write;
@@ -60,6 +65,9 @@ void FreshFile::submit(Part& part) {
     switch (part.kind) {
         case Kind::create:
             file_ = OpenFile{*disk_, disk_->create(part.op, temporary_name())};
+            if (essential_) {
+                mark_essential();
+            }
             break;
         case Kind::reuse:
             disk_->rename(part.op, old_name_, temporary_name());

@@ -28,6 +28,8 @@ public:
     /// The same, but reuses the existing file `old` under the new name. Its content remains until
     /// it is overwritten.
     void begin_with(std::string old);
+    /// See Disk::mark_essential(). Requires begin().
+    void mark_essential();
     void write(std::uint64_t offset, ByteSpan data);
     void allocate(std::uint64_t size);
     /// Frees the memory of completed writes. Afterwards rejected operations cannot be retried.
@@ -94,6 +96,7 @@ private:
     Phase phase_ = Phase::idle;
     std::vector<Part> parts_;  // the create first
     OpId op_;                  // the sync or rename in flight; 0: none
+    bool essential_ = false;
     bool sealed_ = false;
     bool failed_ = false;
     bool wants_space_ = false;
