@@ -1,11 +1,11 @@
 # The broker on a real machine. No other folder of broker_core may include these files.
 brokersim_library(broker_posix broker::posix
-    SOURCES open_files.cpp posix_disk.cpp posix_page_file.cpp
+    SOURCES open_files.cpp posix_disk.cpp posix_page_file.cpp space_reserve.cpp
     LINK broker::env)
 brokersim_library(broker_daemon broker::daemon
     SOURCES accept_loss.cpp amount.cpp cluster_layout.cpp daemon.cpp damage.cpp descriptors.cpp
-            disk_label.cpp health.cpp held_partitions.cpp host_lookup.cpp list_file.cpp
-            listener.cpp log.cpp
+            disk_label.cpp event_loop.cpp health.cpp held_partitions.cpp host_lookup.cpp
+            inherited_topics.cpp list_file.cpp listener.cpp log.cpp
             machine_tuning.cpp socket_network.cpp sole_replicas.cpp stop_signals.cpp stream.cpp
             topic_flag.cpp topic_names.cpp watch_file.cpp whole_file.cpp
     LINK broker::posix broker::node broker::compression)

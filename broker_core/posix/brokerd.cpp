@@ -1,6 +1,7 @@
 // brokerd: the simulated broker as a real process for real clients.
 #include "broker_core/posix/command_line.h"
 
+#include <csignal>
 #include <cstdio>
 #include <exception>
 #ifdef __GLIBC__
@@ -24,6 +25,7 @@ void keep_freed_memory() {
 
 int main(int argc, char** argv) {
     keep_freed_memory();
+    (void)std::signal(SIGXFSZ, SIG_IGN);  // a limit on the size of files then acts as a full disk
     try {
         int exit_code = 0;
         auto const config = broker::posix::parse_command_line(argc, argv, exit_code);

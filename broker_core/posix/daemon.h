@@ -1,4 +1,4 @@
-// The event loop of a broker process: connects sockets and files to one node.
+// A broker process: its settings, and the function that runs it.
 #pragma once
 
 #include "broker_core/posix/disk_label.h"

@@ -61,6 +61,11 @@ Result<std::uint32_t> recorded_size(PosixDisk& disk) {
                                                         : tl::unexpected{content.error()};
 }
 
+bool has_hard_state(PosixDisk& disk) {
+    return std::ranges::any_of(disk.list(),
+                               [](const std::string& name) { return name.ends_with(".state"); });
+}
+
 DiskUuid drawn_identity() {
     std::random_device device;
     std::uint64_t const high = device();
@@ -117,6 +122,10 @@ Result<DiskLabel> label_disk(PosixDisk& disk, ClusterId cluster, BrokerId broker
     } else if (new_disk == NewDisk::refuse) {
         return fail(ErrorCode::not_found, "disk: has no label");
     } else if (new_disk == NewDisk::replaces) {
+        if (has_hard_state(disk)) {
+            return fail(ErrorCode::damaged,
+                        "disk: has logs but no label; restore that file, or empty the directory");
+        }
         label.identity.disk = drawn_identity();
     }
     // The label comes last: with it, the directory counts as formed.

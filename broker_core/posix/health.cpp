@@ -47,8 +47,8 @@ void Health::look_at(Time now, const Replica& replica, BrokerId leader,
         partition.leaderless = true;
         log_.say(
             "{} has no leader, so no client can write or read it: too few of its brokers run, "
-            "reach each other and have a sound log",
-            name);
+            "reach each other and have a sound log{}",
+            name, replica.raft().is_voter() ? "" : "; this broker, on this disk, is no voter");
     }
     bool const silent = !replica.raft().can_vote();
     if (partition.silenced && !silent) {

@@ -20,6 +20,7 @@ public:
         std::string private_name = {};  // until it has its own name
         std::uint32_t pending = 0;      // operations submitted on it but not completed
         bool closing = false;
+        bool essential = false;  // see Disk::mark_essential()
     };
 
     /// directory: a descriptor, which must stay open for as long as this object exists.
@@ -38,6 +39,7 @@ public:
     void end_operation(FileHandle handle);
     /// Closes the file, once every operation that was submitted on it has completed.
     void close(FileHandle handle);
+    [[nodiscard]] std::size_t count() const { return files_.size() - free_.size(); }
 
 private:
     void close_if_done(FileHandle handle);

@@ -37,11 +37,15 @@ int error_of(int result) {
     return result < 0 ? errno : 0;
 }
 
+bool lacks_space(int error) {
+    return error == ENOSPC || error == EDQUOT || error == EFBIG;
+}
+
 DiskOutcome outcome_of(int error) {
     if (error == 0) {
         return DiskOutcome::ok;
     }
-    return error == ENOSPC || error == EDQUOT ? DiskOutcome::no_space : DiskOutcome::io_error;
+    return lacks_space(error) ? DiskOutcome::no_space : DiskOutcome::io_error;
 }
 
 /// Whether this is a valid name in env/disk.h: [a-z0-9.-]{1,64}, except "." and "..".
@@ -226,11 +230,14 @@ FileHandle PosixDisk::create(OpId op, std::string_view name) {
     // before the create does.
     ++created_;
     file.private_name = fmt::format("{}{}", private_prefix, created_);
-    file.descriptor = uninterrupted([&] {
-        return ::openat(directory_descriptor_, file.private_name.c_str(),
-                        O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, file_mode);
-    });
-    file.error = error_of(file.descriptor);
+    unsigned attempt = 0;
+    do {
+        file.descriptor = uninterrupted([&] {
+            return ::openat(directory_descriptor_, file.private_name.c_str(),
+                            O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, file_mode);
+        });
+        file.error = error_of(file.descriptor);
+    } while (lacks_space(file.error) && reserve_.release(attempt++));
     FileHandle const handle = files_.add(std::move(file));
     submit(Op{op, Kind::create, handle, 0, {}, std::string{name}, {}});
     return handle;
@@ -298,11 +305,27 @@ DiskDone PosixDisk::complete(std::size_t place) {
     if (op.kind == Kind::create || op.kind == Kind::rename || op.kind == Kind::remove) {
         listed_.reset();
     }
-    DiskDone const done{op.id, outcome_of(perform(op))};
+    DiskDone const done{op.id, outcome_of(perform_with_reserve(op))};
     if (op.file != FileHandle{}) {
         files_.end_operation(op.file);
     }
     return done;
+}
+
+int PosixDisk::perform_with_reserve(const Op& op) {
+    bool const is_essential = op.kind == Kind::create || op.kind == Kind::rename ||
+                              (op.file != FileHandle{} && files_.at(op.file).essential);
+    if (op.kind == Kind::allocate && !is_essential) {
+        reserve_.fill();  // before records get space
+    }
+    int error = perform(op);
+    unsigned attempt = 0;
+    // A sync is never repeated. Its caller writes the file again, and finds the released space.
+    while (is_essential && lacks_space(error) && reserve_.release(attempt++) &&
+           op.kind != Kind::sync) {
+        error = perform(op);
+    }
+    return error;
 }
 
 int PosixDisk::perform(const Op& op) {

@@ -18,6 +18,7 @@
 #include "broker_core/env/disk.h"
 #include "broker_core/posix/open_files.h"
 #include "broker_core/posix/posix_page_file.h"
+#include "broker_core/posix/space_reserve.h"
 
 #include <deque>
 #include <memory>
@@ -47,6 +48,7 @@ public:
     FileHandle create(OpId op, std::string_view name) override;
     FileHandle reopen(std::string_view name) override;
     void close(FileHandle file) override { files_.close(file); }
+    void mark_essential(FileHandle file) override { files_.at(file).essential = true; }
     void write(OpId op, FileHandle file, std::uint64_t offset, ByteSpan data) override;
     void truncate(OpId op, FileHandle file, std::uint64_t size) override;
     void allocate(OpId op, FileHandle file, std::uint64_t size) override;
@@ -55,6 +57,9 @@ public:
     void remove(OpId op, std::string_view name) override;
     void sync_dir(OpId op) override;
 
+    /// From now on, holds so much space for essential files and for new names.
+    void keep_reserve(std::uint64_t bytes) { reserve_.open(directory_descriptor_, bytes); }
+    [[nodiscard]] std::size_t open_files() const { return files_.count(); }
     /// The number of operations submitted but not completed.
     [[nodiscard]] std::size_t pending() const { return pending_.size(); }
     /// Performs the pending operation at `place`, counted from the oldest, and blocks until it is
@@ -103,6 +108,7 @@ private:
     /// For an operation on an open file.
     void submit(Op op);
     /// Returns 0 or errno.
+    int perform_with_reserve(const Op& op);
     int perform(const Op& op);
     int perform_on_file(const Op& op);
     static int write_all(int descriptor, const Op& op);
@@ -114,6 +120,7 @@ private:
     std::uint64_t created_ = 0;  // files so far, for their private names
     OpenFiles files_{directory_descriptor_};
     PosixPageFile page_file_{directory_descriptor_, private_page_file};
+    SpaceReserve reserve_;
     std::deque<Op> pending_;
     std::optional<std::vector<std::string>> listed_;
 };

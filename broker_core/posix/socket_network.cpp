@@ -11,6 +11,7 @@
 #include <netinet/tcp.h>
 #include <poll.h>
 #include <unistd.h>
+#include <utility>
 
 namespace broker::posix {
 namespace {
@@ -112,6 +113,19 @@ Result<void> SocketNetwork::admit(Admits whom) {
     return {};
 }
 
+void SocketNetwork::limit_connections(std::size_t most) {
+    connections_max_ = most;
+    std::size_t clients = 0;
+    for (auto& [id, connection] : connections_) {
+        bool const is_client = connection.port != Port::brokers && connection.peer == BrokerId{};
+        if (is_client && connection.stream.descriptor >= 0 && ++clients > most) {
+            // The buffers stay, as the node may be reading a frame. next() reports the end.
+            ::close(std::exchange(connection.stream.descriptor, -1));
+            connection.stream.ended = true;
+        }
+    }
+}
+
 bool SocketNetwork::on_loopback() const {
     return std::all_of(doors_.begin(), doors_.end(),
                        [](const Door& door) { return door.listener.on_loopback(); });
@@ -139,6 +153,13 @@ void SocketNetwork::send(BrokerId to, Bytes datagram) {
     append_datagram(link.stream, datagram);
 }
 
+void SocketNetwork::connect_back(BrokerId peer) {
+    Link& link = links_[peer.value() - 1];
+    if (link.stream.descriptor < 0 && peer != self_) {
+        connect(link);
+    }
+}
+
 void SocketNetwork::connect(Link& link) {
     if (Clock::now() < link.not_before) {
         return;
@@ -161,6 +182,7 @@ void SocketNetwork::connect(Link& link) {
     }
     set_option(descriptor, IPPROTO_TCP, TCP_NODELAY, 1);
     set_option(descriptor, IPPROTO_TCP, TCP_USER_TIMEOUT, static_cast<int>(link_timeout.count()));
+    enable_keepalive(descriptor);
     link.stream.descriptor = descriptor;
     append_be(link.stream.out, greeting);
     append_be(link.stream.out, self_.value());
@@ -372,6 +394,7 @@ std::optional<Event> SocketNetwork::next_of(std::map<std::uint64_t, Connection>:
     if (known && frame && *frame) {
         given_ = protocol::frame_length_size_bytes + (*frame)->size();
         if (connection.peer != BrokerId{}) {
+            connect_back(connection.peer);
             return DatagramReceived{connection.peer, **frame};
         }
         return RequestReceived{id, **frame};

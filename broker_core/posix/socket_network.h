@@ -4,9 +4,9 @@
 // A broker that connects first identifies itself, with bytes that cannot start a Kafka frame. So a
 // broker that is not able to answer clients yet, but needs its peers to become so, turns clients
 // away although both use one port: they try another broker at once, instead of waiting here. Each
-// pair of brokers uses one connection per direction. It is opened when there is something to send,
-// and reopened after a pause when it broke or its peer acknowledged nothing for seconds; datagrams
-// in it are then lost, as env/network.h permits.
+// pair of brokers uses one connection per direction. It is opened when there is something to send
+// or the peer has sent something, and reopened after a pause when it broke or the peer acknowledged
+// nothing for seconds; datagrams in it are then lost, as env/network.h permits.
 //
 // All work happens in wait(), which sends and receives bytes, and next(), which returns the
 // received frames. So the owner of the event loop decides where it blocks, and no call from a node
@@ -71,8 +71,9 @@ public:
     /// Existing connections stay. Errors: busy, io_error: another process took a port meanwhile.
     /// After `none` the ports are given up.
     Result<void> admit(Admits whom);
-    /// With more connections than these, new clients are turned away and brokers are not.
-    void limit_connections(std::size_t most) { connections_max_ = most; }
+    /// With more connections than these, new clients are turned away and brokers are not. Clients
+    /// beyond a lower limit lose their descriptors at once, the newest first.
+    void limit_connections(std::size_t most);
     /// Whether all ports are reachable from this machine only.
     [[nodiscard]] bool on_loopback() const;
     /// The brokers whose host names have no address at present.
@@ -113,6 +114,8 @@ private:
     SocketNetwork(BrokerId self, const std::vector<Address>& brokers);
 
     void accept_all();
+    /// So that a peer gets the introduction although the node has nothing to send to it.
+    void connect_back(BrokerId peer);
     void connect(Link& link);
     static void drop(Link& link);
     /// Sends what the sockets accept, and closes connections that are finished. Returns whether a

@@ -43,6 +43,7 @@ Result<void> replace_file(PosixDisk& disk, const std::string& name, ByteSpan con
     CHECK(disk.pending() == 0);
     std::string const written = name + ".new";
     FileHandle const file = disk.create(OpId{}, written);
+    disk.mark_essential(file);
     disk.write(OpId{}, file, 0, content);
     disk.sync(OpId{}, file);
     disk.close(file);

@@ -20,6 +20,11 @@ add_test(NAME "clients: brokerd answers them as Kafka does, within its budgets"
             $<TARGET_FILE:brokerd> ${producer} ${PROJECT_SOURCE_DIR}/build/clients)
 set_tests_properties("clients: brokerd answers them as Kafka does, within its budgets"
     PROPERTIES TIMEOUT 1800 COST 40)
+add_test(NAME "clients: brokerd serves them when disks, space or descriptors run short"
+    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/shortage_test.py
+            $<TARGET_FILE:brokerd> ${producer} ${PROJECT_SOURCE_DIR}/build/clients)
+set_tests_properties("clients: brokerd serves them when disks, space or descriptors run short"
+    PROPERTIES TIMEOUT 1800 COST 60)
 add_test(NAME "clients: what the recorder writes of brokerd is judged"
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/recorder_test.py
             $<TARGET_FILE:brokerd> $<TARGET_FILE:brokersim> ${PROJECT_SOURCE_DIR})

@@ -7,7 +7,7 @@
 //   kafkajs_client.js offsets BROKERS TOPIC               PARTITION EARLIEST END, by partition
 //   kafkajs_client.js stamped BROKERS TOPIC TIME ..       a compressed batch of records with these
 //                                                         timestamps, each with the value "stamped"
-//   kafkajs_client.js move BROKERS TOPIC PARTITION IDS    to these brokers; prints its replicas
+//   kafkajs_client.js move BROKERS TOPIC PARTITIONS IDS   to these brokers; prints their replicas
 //   kafkajs_client.js settings BROKERS TOPIC              NAME=VALUE, by setting
 //   kafkajs_client.js create|delete|grow BROKERS TOPIC    with one partition; not at all; with two
 'use strict';
@@ -92,20 +92,21 @@ async function offsets(kafka, topic) {
   await admin.disconnect();
 }
 
-async function move(kafka, topic, partition, ids) {
+async function move(kafka, topic, partitions, ids) {
   const admin = kafka.admin();
   await admin.connect();
   const replicas = ids.split(',').map(Number);
-  await admin.alterPartitionReassignments({
-    topics: [{ topic, partitionAssignment: [{ partition, replicas }] }],
-  });
-  const asked = { topics: [{ topic, partitions: [partition] }] };
+  const partitionAssignment = partitions.map((partition) => ({ partition, replicas }));
+  await admin.alterPartitionReassignments({ topics: [{ topic, partitionAssignment }] });
+  const asked = { topics: [{ topic, partitions }] };
   while ((await admin.listPartitionReassignments(asked)).topics.length > 0) {
     await new Promise((resolve) => { setTimeout(resolve, 100); });
   }
   const { topics } = await admin.fetchTopicMetadata({ topics: [topic] });
-  const found = topics[0].partitions.find((each) => each.partitionId === partition);
-  console.log(found.replicas.join(','));
+  for (const partition of partitions) {
+    const found = topics[0].partitions.find((each) => each.partitionId === partition);
+    console.log(found.replicas.join(','));
+  }
   await admin.disconnect();
 }
 
@@ -163,7 +164,7 @@ async function main([command, brokers, topic, ...more]) {
   } else if (['create', 'delete', 'grow'].includes(command)) {
     await administrate(kafka, command, topic);
   } else if (command === 'move') {
-    await move(kafka, topic, Number(first), count);
+    await move(kafka, topic, first.split(',').map(Number), count);
   } else {
     throw new Error(`unknown command ${command}`);
   }

@@ -1,0 +1,146 @@
+"""brokerd when its machine runs short: of disks, of space, of descriptors.
+
+  shortage_test.py BROKERD PRODUCER MODULES [CASE ..]     setting.py says what these are
+"""
+
+import contextlib
+import errno
+import pathlib
+import shutil
+import signal
+import socket
+import subprocess
+import unittest
+
+import programs
+from cluster import Cluster, wait_for
+from setting import BROKERD, client, numbers, run_cases
+
+
+class LostDisks(unittest.TestCase):
+    def cluster(self, *flags):
+        return self.enterContext(Cluster(BROKERD, 3, flags)).form()
+
+    def replace_disk(self, cluster, broker):
+        cluster.end(broker, signal.SIGKILL)
+        shutil.rmtree(cluster.folder / str(broker))
+        cluster.start(broker, "--new-disk")
+        cluster.hear(broker, "a/0 has caught up")
+        cluster.hear(broker, "has heard all brokers")
+
+    def restart(self, cluster, broker):
+        cluster.end(broker)
+        cluster.start(broker)
+
+    def test_appended_topics(self):
+        """They get leaders, also where the new disks are the majority, or alone."""
+        kcat = client("kcat")
+        cluster = self.cluster("--topic", "a")
+        self.replace_disk(cluster, 3)
+        self.replace_disk(cluster, 2)
+        cluster.flags += ["--topic", "one:3:1", "--topic", "three:1:3"]
+        for broker in (1, 2, 3):
+            self.restart(cluster, broker)
+        for broker in (1, 2, 3):
+            cluster.hear(broker, "accepts clients", times=cluster.said(broker).count("stopped") + 1)
+
+        for topic in ("one", "three"):
+            kcat.produce(cluster.brokers, topic, 0, 100)
+            self.assertEqual(sorted(kcat.consume(cluster.brokers, topic), key=int), numbers(100))
+
+    def test_forgotten_topic(self):
+        """A topic that the operator left out at --new-disk is no new one: the disk learns it."""
+        cluster = self.cluster("--topic", "a", "--topic", "b")
+        client("kcat").produce(cluster.brokers, "b", 0, 100)
+        whole, cluster.flags = cluster.flags, ["--topic", "a", *Cluster.SMALL_FILES]
+        self.replace_disk(cluster, 3)
+        cluster.flags = whole
+        self.restart(cluster, 3)
+
+        cluster.hear(3, "b/0 has caught up")
+        self.assertEqual((cluster.folder / "3" / "inherited-topics").read_text(), "2\n")
+
+    def test_lost_label(self):
+        """--new-disk must not give the logs of one disk the identity of another."""
+        with Cluster(BROKERD, 1, ("--topic", "a")) as cluster:
+            cluster.form().end(1)
+            (cluster.folder / "1" / "label").unlink()
+            cluster.start(1, "--new-disk")
+            self.assertEqual(cluster.processes[1].wait(30), 75)
+            self.assertIn("has logs but no label", cluster.said(1))
+            self.assertFalse((cluster.folder / "1" / "label").exists())
+
+
+class NoSpace(unittest.TestCase):
+    """Another program takes the last byte of the disk."""
+
+    def cluster(self, *flags):
+        """One broker on a small file system, with five log files of records."""
+        cluster = Cluster(BROKERD, 1, ("--topic", "orders", "--segment-bytes", "2MiB", *flags))
+        holder = subprocess.Popen(
+            ["unshare", "--map-root-user", "--mount", "sh", "-c",
+             'mount -t tmpfs -o size=24m none "$0" && echo mounted && read -r _', cluster.folder],
+            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        self.enterContext(holder)
+        self.enterContext(cluster)
+        if holder.stdout.readline() != "mounted\n":
+            self.skipTest("this machine permits no mount namespaces")
+        self.disk = pathlib.Path(f"/proc/{holder.pid}/root{cluster.folder}")
+        (self.disk / "data").mkdir()
+        (cluster.folder / "1").symlink_to(self.disk / "data")
+        producer = programs.SteadyProducer(client("librdkafka"), cluster.form().brokers, "orders",
+                                           1, 10_000, 10_000, 1000)
+        self.assertEqual(producer.end(), 0, producer.summary)
+        return cluster
+
+    def fill(self):
+        with open(self.disk / "other", "ab", buffering=0) as other:
+            with self.assertRaises(OSError) as refused:
+                while True:
+                    other.write(bytes(4096))
+        self.assertEqual(refused.exception.errno, errno.ENOSPC)
+
+    def test_start(self):
+        """The broker serves its records again, and a lower retention frees space."""
+        kcat = client("kcat")
+        cluster = self.cluster()
+        for starts, ending in enumerate((signal.SIGKILL, signal.SIGTERM), start=2):
+            cluster.end(1, ending)
+            self.fill()
+            cluster.start(1)
+            cluster.hear(1, "accepts clients", times=starts)
+            self.assertEqual(len(kcat.consume(cluster.brokers, "orders")), 10_000)
+
+        cluster.end(1)
+        self.fill()
+        cluster.start(1, "--retention-bytes", "2MiB")
+        cluster.hear(1, "accepts clients", times=4)
+        kcat.produce(cluster.brokers, "orders", 0, 100)
+        wait_for("free space", lambda: shutil.disk_usage(self.disk).free > 1 << 20)
+
+    def test_retention(self):
+        cluster = self.cluster("--retention-time", "4s")
+        self.fill()
+        wait_for("free space", lambda: shutil.disk_usage(self.disk).free > 4 << 20)
+        client("kcat").produce(cluster.brokers, "orders", 0, 100)
+
+
+class NoDescriptors(unittest.TestCase):
+    def test_partitions_move_here(self):
+        """Clients lose the descriptors that the files of these partitions need."""
+        flags = ("--topic", "orders:70:1")
+        with Cluster(BROKERD, 2, flags) as cluster, contextlib.ExitStack() as stack:
+            cluster.launcher = ["prlimit", "--nofile=256"]
+            host, port = cluster.form().addresses[1].split(":")
+            for _ in range(140):
+                stack.enter_context(socket.create_connection((host, int(port))))
+            cluster.hear(2, "new clients cannot connect")
+            moved = programs.run([*client("kafkajs").words, "move", cluster.addresses[0],
+                                  "orders", ",".join(numbers(70)), "1,2"])
+
+            self.assertEqual([sorted(ids.split(",")) for ids in moved.split()], [["1", "2"]] * 70)
+            self.assertEqual(cluster.end(2), 0)
+
+
+if __name__ == "__main__":
+    run_cases()
