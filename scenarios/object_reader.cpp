@@ -249,10 +249,16 @@ bool ObjectReader::one_of(const std::vector<std::string_view>& keys, bool none) 
         bool const inherited = span(present[1]).file != span(present[0]).file;
         std::string_view const own = second_inherited ? present[0] : present[1];
         std::string_view const other = second_inherited ? present[1] : present[0];
+        std::string help = "remove one of them";
+        if (inherited && span(own).file == 0) {
+            help = fmt::format("\"{0}\" is inherited: write \"{0}\": null", other);
+        } else if (inherited) {  // a null in one base does not remove the key of another
+            help = fmt::format("\"{}\" comes from {}: set one of them to null in {}", other,
+                               findings_->files[span(other).file].path, findings_->files[0].path);
+        }
         error(own, "SCN015",
               fmt::format("\"{}\" and \"{}\" cannot be combined", present[0], present[1]),
-              inherited ? fmt::format("\"{0}\" is inherited: write \"{0}\": null", other)
-                        : "remove one of them");
+              std::move(help));
         return false;
     }
     // A misspelled key was reported as unknown, so it is not also reported as missing.

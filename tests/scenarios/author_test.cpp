@@ -164,6 +164,23 @@ TEST_CASE("extends: a conflict with an inherited key explains how to remove it",
     CHECK(outcome.diagnostics[0].help == R"("holds" is inherited: write "holds": null)");
 }
 
+TEST_CASE("extends: a conflict of two bases names the file that can resolve it", "[scenarios]") {
+    Folder folder;
+    folder.write("one.json", head("one") + R"(, "expect": {"holds": ["safety"]}})");
+    std::string const two = folder.write(
+        "two.json", head("two") + R"(, "plant": ["M59a"], "expect": {"violates": "safety"}})");
+    std::string const own = head("own") + R"(, "extends": ["one.json", "two.json"])";
+    std::string const path = folder.write("own.json", own + "}");
+
+    ParseOutcome const outcome = parse_scenario(path);
+
+    REQUIRE(outcome.diagnostics.size() == 1);
+    CHECK(outcome.diagnostics[0].help ==
+          "\"violates\" comes from " + two + ": set one of them to null in " + path);
+    CHECK(
+        parse_scenario(folder.write("own.json", own + R"(, "expect": {"holds": null}})")).scenario);
+}
+
 TEST_CASE("regressions: are not inherited, and do not count in the hash", "[scenarios]") {
     Folder folder;
     folder.write("base.json", head("base") + R"(, "expect": {"holds": ["safety"]},
