@@ -21,6 +21,7 @@ Log::Log(std::vector<Entry> entries, Snapshot snapshot, EntryHeads heads)
         shed_ = shed_.previous();
     }
     last_ = shed_;
+    last_term_ = term_at(last_);
     for (auto entry = complete.rbegin(); entry != complete.rend(); ++entry) {
         append(std::move(*entry));
     }
@@ -82,6 +83,7 @@ void Log::truncate(LogIndex first) {
         shed_ = first.previous();
         last_ = shed_;
     }
+    last_term_ = term_at(last_);
 }
 
 void Log::compact(Snapshot snapshot) {
@@ -100,6 +102,7 @@ void Log::reset(Snapshot snapshot) {
     entries_.clear();
     shed_ = snapshot.index;
     last_ = shed_;
+    last_term_ = snapshot.term;
     whole_bytes_ = 0;
     snapshot_bytes_ = encode_snapshot(snapshot);
     snapshot_ = std::move(snapshot);

@@ -57,7 +57,7 @@ public:
     [[nodiscard]] LogIndex start() const { return snapshot_.index; }
     [[nodiscard]] LogIndex first_index() const { return start().next(); }
     [[nodiscard]] LogIndex last_index() const { return last_; }
-    [[nodiscard]] Term last_term() const { return term_at(last_index()); }
+    [[nodiscard]] Term last_term() const { return last_term_; }
     /// The term of the entry at `index`, start() included; 0 for any other index.
     [[nodiscard]] Term term_at(LogIndex index) const {
         if (index == start()) {
@@ -111,6 +111,7 @@ public:
 
     void append(Entry entry) {
         whole_bytes_ += entry.payload.size();
+        last_term_ = entry.term;
         entries_.push_back(std::move(entry));
         ++last_;
     }
@@ -139,6 +140,7 @@ private:
     BlockQueue<Entry> entries_;      // index shed_ + 1 + i is at position i
     LogIndex shed_;                  // Invariant: start() <= shed_ <= last_index().
     LogIndex last_;                  // Invariant: shed_ + entries_.size().
+    Term last_term_;                 // Invariant: term_at(last_).
     std::uint64_t whole_bytes_ = 0;  // Invariant: payload bytes of entries_.
     mutable Entry unpacked_;         // what at() returns of an entry that is not whole
 };

@@ -263,7 +263,13 @@ public:
     [[nodiscard]] bool accepts_proposals() const;
     [[nodiscard]] bool transferring() const;
     /// The leader of this term, if this node knows it; else 0.
-    [[nodiscard]] BrokerId leader() const;
+    [[nodiscard]] BrokerId leader() const {
+        if (is_leader()) {
+            return config_.self.id;
+        }
+        const auto* follower = std::get_if<Follower>(&role_);
+        return follower != nullptr ? follower->leader : BrokerId{};
+    }
     [[nodiscard]] const Role& role() const { return role_; }
     [[nodiscard]] const Log& log() const { return log_; }
     [[nodiscard]] LogIndex commit() const { return commit_; }

@@ -126,6 +126,16 @@ TEST_CASE("log: what was shed can be truncated, compacted and restored", "[raft]
     CHECK(restored.at(LogIndex{2}).control);
 }
 
+TEST_CASE("log: the last term follows a truncation, also into shed entries", "[raft]") {
+    Log log = log_of({1, 2, 3, 4});
+    log.shed(LogIndex{2}, {.whole_bytes = 0});
+
+    for (std::uint64_t first = 4; first > 0; --first) {
+        log.truncate(LogIndex{first});
+        CHECK(log.last_term() == Term{first - 1});
+    }
+}
+
 TEST_CASE("log: a later last term is more up to date than a longer log", "[raft]") {
     Log const log = log_of({1, 1, 3});
 
