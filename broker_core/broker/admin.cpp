@@ -65,6 +65,9 @@ void Node::on_metadata(Time now, ConnectionId connection, const protocol::Reques
             protocol::MetadataPartition& partition = topic.partitions.add();
             partition.index = info.index;
             Leadership leadership = leadership_of(id, now);
+            for (BrokerId const voter : in_sync_replicas(id, leadership, now)) {
+                partition.isr_nodes.push_back(static_cast<std::int32_t>(voter.value()));
+            }
             // As in Kafka, the preferred replica comes first.
             std::vector<BrokerId>& replicas = leadership.voters;
             if (!replicas.empty()) {
@@ -75,9 +78,6 @@ void Node::on_metadata(Time now, ConnectionId connection, const protocol::Reques
             for (BrokerId const voter : replicas) {
                 partition.replica_nodes.push_back(static_cast<std::int32_t>(voter.value()));
             }
-            for (BrokerId const voter : in_sync_replicas(id, now)) {
-                partition.isr_nodes.push_back(static_cast<std::int32_t>(voter.value()));
-            }
             if (leadership.leader == BrokerId{}) {
                 partition.error = KafkaError::leader_not_available;
             } else {
@@ -87,6 +87,7 @@ void Node::on_metadata(Time now, ConnectionId connection, const protocol::Reques
     };
     bool const lists_all =
         !metadata->topics || (request.header.api_version == 0 && metadata->topics->empty());
+    response.topics.reserve(lists_all ? topics_.topics().size() : metadata->topics->size());
     if (lists_all) {
         for (const TopicConfig& topic : topics_.topics()) {
             if (const TopicConfig* const known = existing_topic(topic.name, now)) {

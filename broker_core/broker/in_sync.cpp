@@ -38,9 +38,9 @@ std::vector<SyncNotices::Told> Node::out_of_sync(const Replica& led, Time now) c
     return out;
 }
 
-std::vector<BrokerId> Node::in_sync_replicas(PartitionId partition, Time now) const {
-    Leadership leadership = leadership_of(partition, now);
-    std::vector<BrokerId>& voters = leadership.voters;
+std::vector<BrokerId> Node::in_sync_replicas(PartitionId partition, const Leadership& leadership,
+                                             Time now) const {
+    std::vector<BrokerId> voters = leadership.voters;
     const Replica* const replica = replicas_[partition.value()].get();
     BrokerId const self = config_.identity.node;
     if (leadership.leader == BrokerId{}) {

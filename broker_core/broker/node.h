@@ -184,7 +184,11 @@ private:
     void finish_replicas(Instant now);
     void deliver(Replica& replica);
     /// Records that the replica takes part in this step, so that finish_replicas() ends its step.
-    Replica& touch(PartitionId partition);
+    Replica& touch(PartitionId partition) {
+        touched_.insert(partition);
+        stepped_.insert(partition);
+        return *replicas_[partition.value()];
+    }
     void fail_stop();
 
     // produce.cpp
@@ -279,7 +283,9 @@ private:
     [[nodiscard]] Leadership leadership_of(PartitionId partition, Time now) const;
     // in_sync.cpp
     /// The voters that a client may count on, as far as this broker can vouch for them.
-    [[nodiscard]] std::vector<BrokerId> in_sync_replicas(PartitionId partition, Time now) const;
+    [[nodiscard]] std::vector<BrokerId> in_sync_replicas(PartitionId partition,
+                                                         const Leadership& leadership,
+                                                         Time now) const;
     /// The voters that are out of sync with a replica that leads.
     [[nodiscard]] std::vector<SyncNotices::Told> out_of_sync(const Replica& led, Time now) const;
     void maybe_send_sync_notices(Time now);
@@ -380,6 +386,7 @@ private:
     // existence.cpp
     /// The partition of that topic and index; nullopt if this broker does not know that it exists.
     [[nodiscard]] std::optional<PartitionId> find(std::string_view topic, std::int32_t index) const;
+    [[nodiscard]] bool exists(PartitionId partition) const;  // as far as this broker knows
     /// The topic, if this broker knows any partition of it, be it from the notice of a leader; else
     /// nullptr.
     [[nodiscard]] const TopicConfig* existing_topic(std::string_view name, Time now) const;
@@ -393,7 +400,10 @@ private:
     /// hold the partition or it was deleted; and those of Replica::boot().
     Result<void> create(PartitionId partition);
     /// Whether this broker knows that the partition was deleted.
-    [[nodiscard]] bool is_deleted(PartitionId partition) const;
+    [[nodiscard]] bool is_deleted(PartitionId partition) const {
+        return !tombstones_.empty() && has_tombstone(partition);
+    }
+    [[nodiscard]] bool has_tombstone(PartitionId partition) const;
     /// Writes the deletion mark of a deleted partition; its replica ends when the mark is durable.
     void mark_deleted(PartitionId partition);
     void on_deletion_notice(PartitionId partition);

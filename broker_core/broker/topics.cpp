@@ -2,14 +2,19 @@
 #include "broker_core/broker/topics.h"
 
 #include "broker_core/base/check.h"
+#include "broker_core/base/hash.h"
 
 #include <algorithm>
+#include <bit>
 
 namespace broker {
 
 Topics::Topics(std::vector<TopicConfig> topics, std::uint32_t brokers, std::vector<DiskUuid> disks,
                bool movable)
-    : topics_{std::move(topics)}, brokers_{brokers}, disks_{std::move(disks)} {
+    : topics_{std::move(topics)},
+      brokers_{brokers},
+      disks_{std::move(disks)},
+      by_name_(std::bit_ceil(topics_.size())) {
     for (std::uint64_t disk = disks_.size() + 1; disk <= brokers; ++disk) {
         disks_.emplace_back(disk);
     }
@@ -18,6 +23,7 @@ Topics::Topics(std::vector<TopicConfig> topics, std::uint32_t brokers, std::vect
         CHECK(config.partitions >= 1);
         CHECK(config.replication_factor >= 1);
         CHECK(config.replication_factor <= brokers);
+        by_name_[bucket_of(config.name)].push_back(topic);
         first_.push_back(static_cast<std::uint32_t>(partitions_.size()));
         for (std::uint32_t index = 0; index < config.partitions; ++index) {
             auto const id = static_cast<std::uint32_t>(partitions_.size());
@@ -38,8 +44,12 @@ Topics::Topics(std::vector<TopicConfig> topics, std::uint32_t brokers, std::vect
     }
 }
 
+std::size_t Topics::bucket_of(std::string_view name) const {
+    return by_name_.size() == 1 ? 0 : hash_text(name) & (by_name_.size() - 1);
+}
+
 std::optional<PartitionId> Topics::find(std::string_view topic, std::int32_t index) const {
-    for (std::size_t i = 0; i < topics_.size(); ++i) {
+    for (std::uint32_t const i : by_name_[bucket_of(topic)]) {
         if (topics_[i].name != topic) {
             continue;
         }

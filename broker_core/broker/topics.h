@@ -71,11 +71,14 @@ public:
     }
 
 private:
+    [[nodiscard]] std::size_t bucket_of(std::string_view name) const;
+
     std::vector<TopicConfig> topics_;
     std::vector<PartitionInfo> partitions_;
     std::vector<std::uint32_t> first_;  // first partition id of each topic
     std::uint32_t brokers_;
-    std::vector<DiskUuid> disks_;  // by broker - 1
+    std::vector<DiskUuid> disks_;                      // by broker - 1
+    std::vector<std::vector<std::uint32_t>> by_name_;  // hash table of indexes into topics_
 };
 
 }  // namespace broker

@@ -38,6 +38,12 @@ public:
         return add_to_many();
     }
     void push_back(T element) { add() = std::move(element); }
+    /// Saves moving the elements while the list grows to `count`.
+    void reserve(std::size_t count) {
+        if (count > first_capacity) [[unlikely]] {
+            many_.reserve(count);
+        }
+    }
     void clear() {
         first_ = {};
         many_.clear();
@@ -60,10 +66,11 @@ public:
 
 private:
     static constexpr std::size_t inline_max = std::is_integral_v<T> ? 6 : 1;
+    static constexpr std::size_t first_capacity = 4 * inline_max;  // of many_
     [[nodiscard]] bool is_inline() const { return many_.empty(); }
     [[gnu::noinline]] T& add_to_many() {
         if (is_inline()) {
-            many_.reserve(4 * inline_max);
+            many_.reserve(first_capacity);
             std::move(first_.begin(), first_.end(), std::back_inserter(many_));
             first_ = {};
             inline_count_ = 0;

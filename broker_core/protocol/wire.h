@@ -206,6 +206,8 @@ private:
         if (count < 0) {
             reader_.fail();
         }
+        constexpr std::size_t reserved_max = 64;
+        list.reserve(std::min(static_cast<std::size_t>(count), reserved_max));
         for (std::int64_t i = 0; i < count && reader_.ok(); ++i) {
             if (reader_.remaining() == 0) {
                 reader_.fail();
