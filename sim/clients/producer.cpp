@@ -91,13 +91,17 @@ void Producer::work() {
         return;
     }
     for (std::uint32_t partition = 0; partition < partitions_.size(); ++partition) {
-        expire(partition);
+        if (!partitions_[partition].is_idle()) {
+            expire(partition);
+        }
     }
     if (producer_.idempotent && pid_ < 0) {
         ask_producer_id();
     }
     for (std::uint32_t partition = 0; partition < partitions_.size(); ++partition) {
-        work_on(partition);
+        if (!partitions_[partition].is_idle()) {
+            work_on(partition);
+        }
     }
 }
 
@@ -199,10 +203,6 @@ bool Producer::form_batch(std::uint32_t partition, Linger linger) {
 }
 
 void Producer::work_on(std::uint32_t partition) {
-    const Partition& state = partitions_[partition];
-    if (state.queued.empty() && state.batches.empty()) {
-        return;
-    }
     std::optional<std::uint32_t> const broker = cluster_.leader(partition);
     if (!broker || !reach(*broker)) {
         return;

@@ -111,6 +111,8 @@ private:
         std::uint32_t next_ordinal = 0;
         bool raises_epoch = false;  // with its next batch
         bool is_known = false;      // the log has a batch of this id
+
+        [[nodiscard]] bool is_idle() const { return queued.empty() && batches.empty(); }
     };
 
     void work() override;

@@ -35,6 +35,8 @@ std::uint32_t Connections::open(std::uint32_t client, std::uint32_t broker) {
     connection.broker = broker;
     connections_.push_back(std::move(connection));
     live_.push_back(id);
+    live_by_client_.resize(std::max<std::size_t>(live_by_client_.size(), client + 1));
+    live_by_client_[client].push_back(id);
     std::uint32_t const member = links_.client_member(client);
     links_.count_wanted(member, broker);
     links_.count_wanted(broker, member);
@@ -136,6 +138,7 @@ void Connections::close_by_client(std::uint32_t id) {
     }
     connection.closed_by_client = true;
     std::erase(live_, id);
+    std::erase(live_by_client_[connection.client], id);
     if (connection.dead || connection.answers_lost || connection.closed_by_broker ||
         !connection.connected) {
         return;

@@ -13,6 +13,7 @@
 #include "sim/engine/scheduler.h"
 
 #include <cstdint>
+#include <span>
 #include <vector>
 
 namespace brokersim {
@@ -54,6 +55,10 @@ public:
     [[nodiscard]] const Connection& at(std::uint32_t id) const { return connections_[id]; }
     /// Ids of connections that their client has not closed, ascending.
     [[nodiscard]] const std::vector<std::uint32_t>& live() const { return live_; }
+    [[nodiscard]] std::span<const std::uint32_t> live_of(std::uint32_t client) const {
+        return client < live_by_client_.size() ? live_by_client_[client]
+                                               : std::span<const std::uint32_t>{};
+    }
 
 private:
     Scheduler& scheduler_;
@@ -62,6 +67,7 @@ private:
     Pool<FrameInFlight> frames_;
     std::vector<Connection> connections_;  // by id
     std::vector<std::uint32_t> live_;
+    std::vector<std::vector<std::uint32_t>> live_by_client_;
     std::uint64_t requests_ = 0;
 };
 

@@ -128,6 +128,9 @@ broker::UnwrittenEnd DiskFiles::zeros_at_end(std::string_view name) const {
     }
     const DiskFile& file = contents_.at(*inode);
     bool const has_faults = faults_.errors.any() || faults_.damage.any();
+    if (has_faults && file.size <= unwritten_bytes_max) {
+        return {};  // faults may strike all of it
+    }
     std::uint64_t const begin =
         broker::wal::sector_end(has_faults ? std::max(file.content_end() + unwritten_bytes_max,
                                                       faults_.damage.end_in(*inode))

@@ -2,6 +2,7 @@
 #include "sim/faults/target_finder.h"
 
 #include <algorithm>
+#include <numeric>
 
 namespace brokersim {
 
@@ -40,7 +41,9 @@ std::vector<std::uint32_t> TargetFinder::followers(const Target& target) const {
     if (!leader) {
         return hosts;
     }
-    for (broker::BrokerId const replica : cluster_.replicas_of(target.partition)) {
+    const std::vector<broker::BrokerId>& replicas = cluster_.replicas_of(target.partition);
+    hosts.reserve(replicas.size());
+    for (broker::BrokerId const replica : replicas) {
         if (replica.value() - 1 != *leader) {
             hosts.push_back(replica.value() - 1);
         }
@@ -132,9 +135,8 @@ std::vector<std::uint32_t> TargetFinder::hosts(const Target& target) const {
 std::vector<std::uint32_t> TargetFinder::members(const Target& target) const {
     std::vector<std::uint32_t> members;
     if (target.kind == TargetKind::clients) {
-        for (std::uint32_t client = 0; client < clients_.count(); ++client) {
-            members.push_back(cluster_.brokers() + client);
-        }
+        members.resize(clients_.count());
+        std::iota(members.begin(), members.end(), cluster_.brokers());
         return members;
     }
     if (target.kind == TargetKind::client) {

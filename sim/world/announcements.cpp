@@ -49,15 +49,6 @@ void Announcements::tell(std::string_view event, std::uint32_t host, std::uint64
     workload_.on_event(event, host, times, of, partition);
 }
 
-void Announcements::on_step(const Host& host) {
-    if (!probes_.empty()) {
-        begin(host);
-    }
-    if (awaits_facts_) {
-        tell_facts(host);
-    }
-}
-
 void Announcements::begin(const Host& host) {
     look(host.index(), host.incarnation, host.node()->probes());
 }

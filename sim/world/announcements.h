@@ -26,7 +26,14 @@ public:
     /// Tells how often an incarnation of a host (0-based) hit awaited probes since the last look.
     void look(std::uint32_t host, std::uint32_t incarnation, const broker::Probes& probes);
     /// The host made a step: tells the awaited probes that it hit, and the awaited facts.
-    void on_step(const Host& host);
+    void on_step(const Host& host) {
+        if (!probes_.empty()) {
+            begin(host);
+        }
+        if (awaits_facts_) {
+            tell_facts(host);
+        }
+    }
     /// Probes hit so far trigger nothing.
     void begin(const Host& host);
 

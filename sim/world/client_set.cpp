@@ -281,9 +281,9 @@ void ClientSet::happened(std::string_view event, std::uint32_t broker) {
 std::uint32_t ClientSet::break_connections(std::uint32_t client, std::optional<ResetPoint> point,
                                            broker::Random& random) {
     std::uint32_t broken = 0;
-    for (std::uint32_t const id : setting_.network.connections().live()) {
+    for (std::uint32_t const id : setting_.network.connections().live_of(client)) {
         Connection& connection = setting_.network.connections().at(id);
-        if (connection.client != client || connection.expected.empty()) {
+        if (connection.expected.empty()) {
             continue;
         }
         if (!point) {

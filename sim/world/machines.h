@@ -20,7 +20,7 @@ public:
         : setting_{setting}, cluster_{cluster}, faults_{faults}, handler_{handler} {}
 
     /// Keeps the event if the host cannot handle it now. Returns whether it did.
-    bool defers(Host& host, const Work& work) {
+    [[gnu::always_inline]] bool defers(Host& host, const Work& work) {
         if (host.inbox.pauses.any()) {
             hold_during_pause(host, work);
             return true;

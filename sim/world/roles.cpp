@@ -54,7 +54,8 @@ std::vector<std::uint32_t> Cluster::hosts_in_role(TargetKind role, std::uint32_t
         }
         return hosts;
     }
-    std::optional<PartitionView> const view = partition_view(partition);
+    std::optional<PartitionView> const view =
+        role == TargetKind::candidate ? std::nullopt : partition_view(partition);
     std::optional<broker::LogIndex> furthest_behind;
     for (const Host& host : hosts_) {
         const broker::Replica* const replica = host.serving(broker::PartitionId{partition});

@@ -42,7 +42,7 @@ Standstill::Standstill(const Setting& setting, const Cluster& cluster, const Los
     }
 }
 
-std::string Standstill::damage_of(const Host& host) const {
+std::string Standstill::faults_of(const Host& host) const {
     std::string names;
     for (std::size_t const i : damaging_) {
         const ElementState& state = faults_.elements()[i];
@@ -57,6 +57,12 @@ std::string Standstill::damage_of(const Host& host) const {
             names.append(names.empty() ? "" : " ").append(state.element.id);
         }
     }
+    return names;
+}
+
+std::string Standstill::damage_of(const Host& host) const {
+    auto const known = final_faults_.find({host.number, host.disks});
+    std::string const names = known != final_faults_.end() ? known->second : faults_of(host);
     if (names.empty() && host.state == HostState::refuses && losses_.silently_exceeded()) {
         return "its broker stopped after other disks had silently lost entries";
     }
@@ -160,6 +166,11 @@ void Standstill::update() {
     });
     if (!damaged && !demanding) {
         return;
+    }
+    for (const Host& host : hosts) {
+        if (!faults_.active() && !final_faults_.contains({host.number, host.disks})) {
+            final_faults_[{host.number, host.disks}] = faults_of(host);
+        }
     }
     for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
         excuses_[info.id.value()] = lives_.exists(info.id) ? excuse_for(info.id) : "";

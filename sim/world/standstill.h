@@ -9,6 +9,7 @@
 #include "sim/world/host.h"
 #include "sim/world/setting.h"
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -41,6 +42,8 @@ public:
 
 private:
     /// The faults that damaged this host's disk, by id; empty: none did.
+    [[nodiscard]] std::string faults_of(const Host& host) const;
+    /// Those, or another cause of damage that is not the broker's.
     [[nodiscard]] std::string damage_of(const Host& host) const;
 
     Setting setting_;
@@ -52,6 +55,8 @@ private:
     std::vector<std::string> excuses_;    // by partition
     std::vector<std::string> deadlocks_;  // by partition
     std::vector<std::size_t> damaging_;   // the elements of the plan that may damage a disk
+    /// faults_of() once all faults have ended, by the number of the host and of its disk.
+    std::map<std::pair<std::uint32_t, std::uint32_t>, std::string> final_faults_;
 };
 
 }  // namespace brokersim

@@ -85,8 +85,8 @@ void TopicLives::on_step(const Host& host) {
             !partition.deleted) {
             on_deleted(fact.partition);
         }
-        bool const late = setting_.topics.topic_of(fact.partition).created_later;
-        if (fact.kind == broker::FactKind::serving && late && !partition.deleted) {
+        if (fact.kind == broker::FactKind::serving &&
+            setting_.topics.topic_of(fact.partition).created_later && !partition.deleted) {
             progress_.disturb(fact.partition);  // another broker that can take part
             on_created(fact.partition);
         }
