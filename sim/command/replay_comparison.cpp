@@ -81,6 +81,7 @@ Marked run_marked(const Subject& subject) {
     RunOptions options;
     options.observer = &events;
     options.keep_states = true;
+    options.states_max = EventLog::states_max;
     options.full_report = true;
     options.plan = subject.recorded_plan();
     Marked marked{run_subject(subject, options), {}};

@@ -37,13 +37,14 @@ public:
 
     /// nullptr: the run has no observer.
     [[nodiscard]] RunObserver* observer() const { return observer_; }
-    /// Keeps the state after every event, for finding the first one that differs.
-    void keep_states() { keep_states_ = true; }
+    /// Keeps the first `count` states, for finding the first one that differs.
+    void keep_states(std::size_t count) { states_left_ = count; }
     /// By number of the event: the state after it; [0] before the first one. Empty unless kept.
     [[nodiscard]] const std::vector<std::uint64_t>& states() const { return states_; }
     /// The run is over: keeps the last state.
     void finish() {
-        if (keep_states_) {
+        if (states_left_ > 0) {
+            --states_left_;
             states_.push_back(state_);
         }
     }
@@ -80,7 +81,7 @@ private:
 
     TraceSink* sink_;
     RunObserver* observer_;
-    bool keep_states_ = false;
+    std::size_t states_left_ = 0;
     std::vector<std::uint64_t> states_;
     std::uint64_t state_ = 0x62726f6b65727369ULL;  // "brokersi": any constant would do
     std::uint64_t event_ = 0;

@@ -159,6 +159,7 @@ BundleFiles files_of(const BundleOf& of, const RunResult& result, const reports:
     options.watch = &around;
     options.judge = false;
     options.keep_states = true;
+    options.states_max = EventLog::states_max;
     options.diagnose = false;
     options.plan = of.plan;
     RunResult const marked = run_once(of.scenario, of.seed, options);

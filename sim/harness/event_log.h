@@ -45,6 +45,8 @@ public:
     void on_event(std::uint64_t number, Time time, const Work& work) override;
     void on_step(std::uint32_t node, std::uint32_t incarnation, const broker::Node& state) override;
 
+    /// How many states with_states() reads: one before the first event, and one for each mark.
+    static constexpr std::size_t states_max = reports::event_marks_max + 1;
     /// Kind, target and time by number - 1; states are added by with_states().
     [[nodiscard]] std::vector<reports::EventMark> with_states(
         const std::vector<std::uint64_t>& states) const;

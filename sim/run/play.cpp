@@ -83,7 +83,7 @@ RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& o
     }
     Trace trace{options.sink, observer};
     if (options.keep_states) {
-        trace.keep_states();
+        trace.keep_states(options.states_max);
     }
     Spilling const spilling{spill_file_for(options), options.spilling.bytes_min};
     World world{config, options.checks, trace,

@@ -132,6 +132,7 @@ struct RunOptions {
     Spilling spilling;                         // without a file: as spill_runs_with() says
     std::optional<ExcerptOptions> excerpt;     // of `timeline`
     std::size_t history_bytes_max = SIZE_MAX;  // `history_json` stays empty if it would be longer
+    std::size_t states_max = SIZE_MAX;         // `keep_states` keeps only so many
 };
 
 /// From now on each run gets a spill file of `make`, such as a TemporaryFile. Without this call,

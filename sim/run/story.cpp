@@ -102,7 +102,7 @@ void Story::on_request_sent(std::uint32_t connection, const Connection& to, cons
     for_each_part(tag, [&](const RequestTag& of, std::size_t) {
         const protocol::ProducePartition* const part = part_about(produce, *topics_, of.partition);
         MessageIds const messages =
-            part == nullptr ? MessageIds{} : messages_.of_request(part->records, of.partition);
+            part == nullptr ? MessageIds{} : messages_.of_batch(part->records, of.partition);
         for (std::uint32_t const message : messages_.ids(messages)) {
             rung(Step::sent, {&message, 1},
                  reports::Rung{.partition = of.partition,
@@ -177,7 +177,7 @@ void Story::take_log(std::uint32_t node, std::uint32_t incarnation, const broker
         const broker::raft::Entry& entry = state.raft().log().at(broker::LogIndex{index});
         Entry one{entry.term.value(), {}};
         if (!entry.control) {
-            one.messages = messages_.of_entry(entry.payload, partition);
+            one.messages = messages_.of_batch(entry.payload, partition);
         }
         mine.log.push_back(one);
     }
@@ -192,7 +192,7 @@ MessageIds Story::admitted_messages(std::uint32_t node, const broker::Replica& s
     std::uint32_t const partition = state.partition().value();
     const broker::raft::Log& log = state.raft().log();
     if (index > log.start() && index <= log.last_index() && !log.at(index).control) {
-        return messages_.of_entry(log.at(index).payload, partition);
+        return messages_.of_batch(log.at(index).payload, partition);
     }
     for (const auto& [of, messages] : received_[node - 1]) {
         if (of == partition) {

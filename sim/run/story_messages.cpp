@@ -1,4 +1,4 @@
-// Reads the identities of messages from their payloads, once for each batch that is sent.
+// Reads the identities of messages from their payloads.
 #include "sim/run/story_messages.h"
 
 #include "broker_core/base/hash.h"
@@ -8,6 +8,8 @@
 #include "sim/engine/content_hash.h"
 
 #include <fmt/core.h>
+
+#include <algorithm>
 
 namespace brokersim {
 namespace {
@@ -32,15 +34,13 @@ std::uint32_t StoryMessages::id_of(const reports::TracedMessage& message) {
         id = static_cast<std::uint32_t>(outline_.messages.size());
         outline_.messages.push_back(message);
         attempts_.push_back(0);
+        begun_by_.emplace_back();
     }
     return id;
 }
 
 MessageIds StoryMessages::read(ByteSpan batch, std::uint32_t partition) {
     MessageIds messages{static_cast<std::uint32_t>(batches_.size()), 0};
-    if (batch.size() < broker::partition::batch_header_size_bytes) {
-        return messages;
-    }
     BatchRecords reader{broker::partition::RecordBatchView{batch}};
     for (broker::partition::Record record; reader.next(record);) {
         std::optional<MessageIdentity> const identity =
@@ -54,23 +54,29 @@ MessageIds StoryMessages::read(ByteSpan batch, std::uint32_t partition) {
         batches_.push_back(id_of({identity->client, identity->sequence, partition}));
         ++messages.count;
     }
-    return messages;
+    if (messages.count == 0) {
+        return messages;
+    }
+    // Retries, followers and restarts bring the same batch again.
+    MessageIds& latest = begun_by_[batches_[messages.first]];
+    if (std::ranges::equal(ids(latest), ids(messages))) {
+        batches_.resize(messages.first);
+    } else {
+        latest = messages;
+    }
+    return latest;
 }
 
-MessageIds StoryMessages::of_entry(ByteSpan batch, std::uint32_t partition) {
+MessageIds StoryMessages::of_batch(ByteSpan batch, std::uint32_t partition) {
     if (batch.size() < broker::partition::batch_header_size_bytes) {
         return {};
     }
-    auto const known = by_records_.find(key_of(batch, partition));
-    return known != by_records_.end() ? known->second : read(batch, partition);
-}
-
-MessageIds StoryMessages::of_request(ByteSpan batch, std::uint32_t partition) {
-    MessageIds const messages = read(batch, partition);
-    if (messages.count > 0) {
-        by_records_[key_of(batch, partition)] = messages;
+    std::uint64_t const key = key_of(batch, partition);
+    Recent& recent = recent_[key % recent_.size()];
+    if (recent.key != key || recent.messages.count == 0) {
+        recent = {key, read(batch, partition)};
     }
-    return messages;
+    return recent.messages;
 }
 
 }  // namespace brokersim

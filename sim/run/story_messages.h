@@ -4,6 +4,7 @@
 #include "broker_core/base/bytes.h"
 #include "reports/timeline.h"
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <span>
@@ -22,10 +23,8 @@ public:
     /// outline: gets the messages and the name of the run; must outlive this object.
     explicit StoryMessages(reports::Timeline& outline) : outline_{outline} {}
 
-    /// Of a batch that a producer sends.
-    MessageIds of_request(broker::ByteSpan batch, std::uint32_t partition);
-    /// Of a batch in the log of a broker.
-    MessageIds of_entry(broker::ByteSpan batch, std::uint32_t partition);
+    /// Of a batch in a request or in the log of a broker.
+    MessageIds of_batch(broker::ByteSpan batch, std::uint32_t partition);
     /// Indexes into Timeline::messages; valid until the next batch is read.
     [[nodiscard]] std::span<const std::uint32_t> ids(MessageIds messages) const {
         return std::span{batches_}.subspan(messages.first, messages.count);
@@ -34,6 +33,11 @@ public:
     std::uint32_t next_attempt(std::uint32_t message) { return ++attempts_[message]; }
 
 private:
+    struct Recent {
+        std::uint64_t key = 0;
+        MessageIds messages;
+    };
+
     MessageIds read(broker::ByteSpan batch, std::uint32_t partition);
     /// Finds or adds a message.
     std::uint32_t id_of(const reports::TracedMessage& message);
@@ -42,7 +46,8 @@ private:
     std::map<std::uint32_t, std::vector<std::uint32_t>> ids_;  // by producer, then sequence
     std::vector<std::uint32_t> batches_;                       // messages
     std::vector<std::uint32_t> attempts_;                      // by message
-    std::map<std::uint64_t, MessageIds> by_records_;           // by their hash
+    std::vector<MessageIds> begun_by_;  // by message: the latest batch with it in front
+    std::array<Recent, 1024> recent_;   // by key: saves decompressing a batch on each replica
 };
 
 }  // namespace brokersim

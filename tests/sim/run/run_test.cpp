@@ -89,6 +89,19 @@ TEST_CASE("run: other seeds give other runs", "[sim]") {
     CHECK(std::adjacent_find(hashes.begin(), hashes.end()) == hashes.end());
 }
 
+TEST_CASE("run: it keeps only the first states if their number is limited", "[sim]") {
+    Scenario const scenario = test::library_scenario(scenarios[0]);
+    RunOptions options;
+    options.keep_states = true;
+    RunResult whole = run_once(scenario, 7, options);
+    REQUIRE(whole.states.size() == whole.events + 1);
+
+    options.states_max = 100;
+    whole.states.resize(100);
+
+    CHECK(run_once(scenario, 7, options).states == whole.states);
+}
+
 TEST_CASE("run: a branch keeps the events before it and changes later ones", "[sim]") {
     Scenario const scenario = test::library_scenario(scenarios[0]);
     RunOptions options;
