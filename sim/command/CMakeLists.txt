@@ -16,7 +16,7 @@ brokersim_compile_fast(brokersim_main)
 set_target_properties(brokersim_main PROPERTIES UNITY_BUILD_BATCH_SIZE 20)  # CLI11 is a long header
 target_precompile_headers(brokersim_main REUSE_FROM brokersim_oracle)
 if(NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
-    target_sources(brokersim_main PRIVATE block_cache.cpp)
-    set_source_files_properties(block_cache.cpp PROPERTIES COMPILE_OPTIONS -O2
+    target_sources(brokersim_main PRIVATE allocation.cpp)
+    set_source_files_properties(allocation.cpp PROPERTIES COMPILE_OPTIONS -O2
         SKIP_PRECOMPILE_HEADERS ON SKIP_UNITY_BUILD_INCLUSION ON)
 endif()

@@ -48,7 +48,8 @@ LONG_RUNS = {
 PARTS = (("broker_core/", "broker"), ("sim/devices/", "devices"), ("sim/engine/", "devices"),
          ("sim/oracle/", "invariants"), ("sim/world/", "world"), ("sim/faults/", "world"),
          ("sim/clients/", "clients"), ("reports/", "judge"), ("malloc", "allocation"),
-         ("block_cache", "allocation"), ("/c++/", "C++ library"), ("string/", "copying"))
+         ("command/allocation", "allocation"), ("slab_arena", "allocation"),
+         ("/c++/", "C++ library"), ("string/", "copying"))
 
 
 def part_of(path):
@@ -177,7 +178,7 @@ def long_runs_fit(brokersim):
     """The whole memory of a run, by its messages. One that fails also writes its bundle."""
     fits = True
     for verdict, messages, settle, limit in (("pass", 1_000_000, "auto", 500),
-                                             ("fail", 300_000, "1ms", 1200)):
+                                             ("fail", 300_000, "1ms", 850)):
         with sized_scenario(seconds=messages // 200, messages=messages, partitions=2,
                             more={"run": {"settle": settle, "max_events": 50_000_000}}) as path:
             size, line = resident(brokersim, path, "7", "--out", path.with_name("bundles"))

@@ -58,6 +58,7 @@ def main():
             sources.check_first_line(path, text, report)
             sources.check_determinism(path, text, report)
             sources.check_streams(path, text, report)
+            sources.check_threads(path, text, report)
     sources.check_probes(report)
     check_includes(report)
     check_classes(report)

@@ -54,6 +54,11 @@ class DeterminismRules(unittest.TestCase):
                      "std::hash<int>{}(1);", "std::map<Node*, int> nodes;", "double ratio = 0;"):
             self.assertTrue(breaches(sources.check_determinism, "sim/a.cpp", line), line)
 
+    def test_only_other_programs_start_threads(self):
+        line = "std::jthread worker{work};"
+        self.assertTrue(breaches(sources.check_threads, "sim/command/a.cpp", line))
+        self.assertFalse(breaches(sources.check_threads, "sim/live/a.cpp", line))
+
     def test_comments_reports_and_the_command_are_free(self):
         for path, line in (("sim/a.cpp", "int a = 0;  // not a double"),
                            ("reports/a.cpp", "double shown = 0;"),

@@ -19,6 +19,7 @@ BANNED_HEADERS = {
     "thread", "mutex", "shared_mutex", "condition_variable", "atomic", "future", "random",
     "chrono", "ctime", "time.h", "sys/time.h", "filesystem", "fstream", "unordered_map",
     "unordered_set", "locale", "regex"}
+NEW_THREAD = re.compile(r"std::(?:j?thread|async)\b|pthread_create")
 BANNED_NAMES = (
     (re.compile(r"(?<![\w.>])(?:std::)?time\s*\((?:nullptr|NULL|0|&)"), "time()"),
     (re.compile(r"(?<![\w.>])(?:std::)?s?rand\s*\("), "rand()"),
@@ -131,6 +132,13 @@ def check_determinism(path, text, report):
     if path not in FLOATS_ALLOWED:
         for number in lines_with(FLOAT, code):
             report(f"{path}:{number}", "no floating point inside a run")
+
+
+def check_threads(path, text, report):
+    """The allocator of the brokersim program takes no lock."""
+    if not path.startswith(("broker_core/posix/", "sim/live/", "tests/")):
+        for number in lines_with(NEW_THREAD, without_comments(text)):
+            report(f"{path}:{number}", "brokersim has one thread: see sim/command/allocation.cpp")
 
 
 def check_probes(report):
