@@ -203,7 +203,7 @@ private:
     /// Returns why the batch is rejected; nullopt: it is in the log, and the log will answer.
     std::optional<Outcome> produce_part(Instant now, PartitionId partition, ByteSpan records,
                                         Replica::Acks acks, const wal::ProducePart& part,
-                                        Time deadline);
+                                        Time deadline, partition::DecompressionBudget& budget);
     void note_refused(Time now, RefusedBatches::Key key, ByteSpan records);
     /// The first readable record of a partition that is led here; -1: not known yet.
     [[nodiscard]] Offset known_log_start(PartitionId partition) const;

@@ -126,14 +126,16 @@ BatchResult validate_produced(ByteSpan bytes, std::size_t size_max_bytes) {
 }
 
 tl::expected<std::int64_t, BatchFault> validate_records(RecordBatchView batch,
-                                                        Decompressor decompressor) {
+                                                        DecompressionBudget& budget) {
     Bytes plain;
     if (batch.is_compressed()) {
+        Decompressor const decompressor = budget.decompressor();
         if (decompressor == nullptr) {
             return batch.max_timestamp_ms();
         }
         Result<Bytes> decompressed =
             decompressor(batch.codec(), batch.records(), validated_max_bytes);
+        budget.spend(decompressed ? decompressed->size() : validated_max_bytes);
         if (!decompressed && decompressed.error().code == ErrorCode::limit) {
             return batch.max_timestamp_ms();
         }

@@ -187,11 +187,29 @@ using BatchResult = tl::expected<RecordBatchView, BatchFault>;
 /// A broker decompresses at most so much of each batch that arrives.
 inline constexpr std::size_t validated_max_bytes = 4 << 20;
 
+/// Bounds the decompression for one request: a few MB may hold GBs, and the broker has one thread.
+class DecompressionBudget {
+public:
+    static constexpr std::size_t total_bytes = 4 * validated_max_bytes;
+
+    explicit DecompressionBudget(Decompressor decompressor) : decompressor_{decompressor} {}
+
+    /// nullptr once the budget is spent.
+    [[nodiscard]] Decompressor decompressor() const {
+        return spent_bytes_ < total_bytes ? decompressor_ : nullptr;
+    }
+    void spend(std::size_t bytes) { spent_bytes_ += bytes; }
+
+private:
+    Decompressor decompressor_;
+    std::size_t spent_bytes_ = 0;
+};
+
 /// Reads the records of a produced batch, since a malformed one would stop every consumer. Returns
 /// the maximum timestamp that its header should state. Compressed records are taken on trust if
-/// there is no decompressor, or if they take more than validated_max_bytes.
+/// the budget has no decompressor, or if they take more than validated_max_bytes.
 [[nodiscard]] tl::expected<std::int64_t, BatchFault> validate_records(RecordBatchView batch,
-                                                                      Decompressor decompressor);
+                                                                      DecompressionBudget& budget);
 
 /// The position of a batch according to the log: stamped into it, and compared whenever it is
 /// served.

@@ -470,4 +470,25 @@ TEST_CASE("produce: compressed records are validated like others", "[broker]") {
     CHECK(bench.take_produced().error == KafkaError::none);
 }
 
+TEST_CASE("produce: each request has a budget for decompression", "[broker]") {
+    test::Packing const packing = *std::begin(test::every_packing);
+    // Zeros are no records, which only their decompression shows.
+    Bytes const batch =
+        test::with_records(batch_of(1), static_cast<std::uint16_t>(test::codec_of(packing)),
+                           test::packed(packing, Bytes(partition::validated_max_bytes)));
+    protocol::ProduceRequest request{.acks = 1, .timeout_ms = 1000};
+    protocol::ProduceTopic& topic = request.topics.add();
+    topic.name = "orders";
+    for (int i = 0; i < 5; ++i) {
+        topic.partitions.push_back({0, batch});
+    }
+    SingleLeader bench{test::immediate_groups()};
+
+    for (std::int32_t requests = 1; requests <= 2; ++requests) {
+        bench.request(1, 1, request, 7, requests);
+        bench.settle();
+        CHECK(bench.replica().offsets().log_end() == Offset{requests});  // the fifth batch
+    }
+}
+
 }  // namespace broker

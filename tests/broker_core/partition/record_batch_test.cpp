@@ -41,8 +41,9 @@ void set_field(Bytes& batch, std::size_t at, T value) {
 
 std::string reason(ByteSpan bytes, std::size_t limit = size_max_bytes) {
     BatchResult const result = validate_produced(bytes, limit);
+    DecompressionBudget budget{nullptr};
     auto const latest_ms =
-        result.and_then([](RecordBatchView batch) { return validate_records(batch, nullptr); });
+        result.and_then([&](RecordBatchView batch) { return validate_records(batch, budget); });
     return latest_ms ? "none" : name_of(latest_ms.error());
 }
 
