@@ -191,7 +191,9 @@ void Replica::maybe_compact(Time now) {
     }
     LogIndex const first_needed = offsets_.index_of(anchored_start_);
     bool const all = is_idle_and_empty(now);
-    std::uint64_t const keep = all ? 1 : env_.tuning.raft.trailing + 1;
+    // A full disk accepts no further entries, so waiting for them would free no space.
+    bool const at_once = all || wal_.short_of_space();
+    std::uint64_t const keep = at_once ? 1 : env_.tuning.raft.trailing + 1;
     if (first_needed.value() <= log.start().value() + keep || wal_.compacting()) {
         return;
     }
@@ -203,10 +205,10 @@ void Replica::maybe_compact(Time now) {
     LogIndex const permanent = wal_.short_of_space() ? raft_->anchor() : raft_->compactable();
     LogIndex const target =
         std::min({first_needed - keep, permanent, raft_->stable(), wal_.flushed()});
-    if (target < log.start() + (all ? 1 : env_.tuning.raft.snapshot_threshold)) {
+    if (target < log.start() + (at_once ? 1 : env_.tuning.raft.snapshot_threshold)) {
         return;
     }
-    if (!all && !wal_.short_of_space() &&
+    if (!at_once &&
         deleted_bytes_ < log.snapshot_bytes().size() * env_.tuning.raft.snapshot_ratio) {
         return;
     }
