@@ -59,12 +59,15 @@ bool is_complete(const std::vector<PartitionId>& missing, const DaemonConfig& co
     return missing.empty();
 }
 
-/// For each partition its hard state, a small segment and a base; and the newest batches of one,
-/// which a start copies.
-std::uint64_t reserve_bytes(const DaemonConfig& config, const HeldPartitions& held) {
+/// For each partition its hard state, a small segment and a base; and for a few busy ones their
+/// newest batches, which a start copies.
+ReserveSize reserve_size(const DaemonConfig& config, const HeldPartitions& held) {
     constexpr std::uint64_t of_partition = 64 << 10;
-    return std::max(partitions_formed(config), held.count()) * of_partition +
-           std::uint64_t{2} * config.tuning.broker.message_max_bytes;
+    constexpr std::uint64_t busy_max = 16;
+    std::uint64_t const partitions = std::max(partitions_formed(config), held.count());
+    return {.bytes = partitions * of_partition +
+                     std::uint64_t{2} * config.tuning.broker.message_max_bytes,
+            .writes = std::min(partitions, busy_max)};
 }
 
 }  // namespace
@@ -87,6 +90,7 @@ int serve(const DaemonConfig& config) {
             "no longer needs --new-cluster; remove it, or after the loss of this disk an empty "
             "directory would pass for it");
     }
+    (*disk)->keep_reserve();  // an appended topic changes the label
     Result<DiskLabel> const label =
         label_disk(**disk, ClusterId{hash_text(config.cluster)}, BrokerId{config.id}, brokers,
                    labels_of(config.topics), config.new_disk);
@@ -132,7 +136,7 @@ int serve(const DaemonConfig& config) {
     if (!inherited) {
         return refuse(log, config.directory, inherited.error());
     }
-    (*disk)->keep_reserve(reserve_bytes(config, *held));
+    (*disk)->keep_reserve(reserve_size(config, *held));
     NodeConfig const node{label->identity,
                           &topics,
                           fitted_tuning(config),

@@ -33,9 +33,10 @@ Result<InheritedTopics> InheritedTopics::read(PosixDisk& disk, const Topics& top
 }
 
 bool InheritedTopics::hear(BrokerId peer, std::size_t topics) {
-    if (unheard_.erase(peer) == 0) {
+    if (unheard_.empty()) {
         return false;
     }
+    unheard_.erase(peer);
     count_ = std::max(count_, topics);
     if (unheard_.empty()) {
         file_.mark_stale();

@@ -4,7 +4,8 @@
 // operator may have left a topic out. But topics are only appended, and a lost disk can have voted
 // or stored for a peer only in a topic that this peer still lists. So the longest list of all
 // brokers, at any time after the loss, is an upper bound. The broker records the first one that it
-// learns.
+// learns. It misses a topic only if each broker that listed it has lost its disk and was then
+// started without that topic.
 #pragma once
 
 #include "broker_core/broker/present_disk.h"

@@ -38,7 +38,7 @@ int error_of(int result) {
 }
 
 bool lacks_space(int error) {
-    return error == ENOSPC || error == EDQUOT || error == EFBIG;
+    return error == ENOSPC || error == EDQUOT;
 }
 
 DiskOutcome outcome_of(int error) {
@@ -317,6 +317,9 @@ int PosixDisk::perform_with_reserve(const Op& op) {
                               (op.file != FileHandle{} && files_.at(op.file).essential);
     if (op.kind == Kind::allocate && !is_essential) {
         reserve_.fill();  // before records get space
+    }
+    if (op.kind == Kind::write && !is_essential) {
+        reserve_.note_write(op.data.size());
     }
     int error = perform(op);
     unsigned attempt = 0;

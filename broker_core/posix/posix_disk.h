@@ -57,8 +57,9 @@ public:
     void remove(OpId op, std::string_view name) override;
     void sync_dir(OpId op) override;
 
-    /// From now on, holds so much space for essential files and for new names.
-    void keep_reserve(std::uint64_t bytes) { reserve_.open(directory_descriptor_, bytes); }
+    /// From now on, holds so much space for essential files and for new names. By default only the
+    /// space that an earlier start has left.
+    void keep_reserve(ReserveSize size = {}) { reserve_.open(directory_descriptor_, size); }
     [[nodiscard]] std::size_t open_files() const { return files_.count(); }
     /// The number of operations submitted but not completed.
     [[nodiscard]] std::size_t pending() const { return pending_.size(); }

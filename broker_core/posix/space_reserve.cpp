@@ -18,13 +18,16 @@ SpaceReserve::~SpaceReserve() {
     }
 }
 
-void SpaceReserve::open(int directory, std::uint64_t wanted_bytes) {
+void SpaceReserve::open(int directory, ReserveSize wanted) {
     constexpr mode_t mode = 0644;
-    descriptor_ = ::openat(directory, "reserve", O_RDWR | O_CREAT | O_CLOEXEC, mode);
+    if (descriptor_ < 0) {
+        int const creation = wanted.bytes > 0 ? O_CREAT : 0;
+        descriptor_ = ::openat(directory, "reserve", O_RDWR | O_CLOEXEC | creation, mode);
+    }
     if (descriptor_ < 0) {
         return;
     }
-    wanted_bytes_ = wanted_bytes;
+    wanted_ = wanted;
     auto const found =
         static_cast<std::uint64_t>(std::max<off_t>(::lseek(descriptor_, 0, SEEK_END), 0));
     // The file of a copied directory may be sparse.
@@ -33,9 +36,17 @@ void SpaceReserve::open(int directory, std::uint64_t wanted_bytes) {
     fill();
 }
 
+void SpaceReserve::note_write(std::uint64_t bytes) {
+    if (bytes > largest_write_bytes_) {
+        largest_write_bytes_ = bytes;
+        fill();
+    }
+}
+
 void SpaceReserve::fill() {
-    std::uint64_t more = wanted_bytes_ - std::min(size_bytes_, wanted_bytes_);
-    while (more >= step_bytes && size_bytes_ < wanted_bytes_) {
+    std::uint64_t const wanted_bytes = wanted_.bytes + wanted_.writes * largest_write_bytes_;
+    std::uint64_t more = wanted_bytes - std::min(size_bytes_, wanted_bytes);
+    while (more >= step_bytes && size_bytes_ < wanted_bytes) {
         if (::fallocate(descriptor_, 0, static_cast<off_t>(size_bytes_),
                         static_cast<off_t>(more)) == 0) {
             size_bytes_ += more;

@@ -9,6 +9,13 @@
 
 namespace broker::posix {
 
+struct ReserveSize {
+    std::uint64_t bytes = 0;
+    /// In addition, space for so many of the largest write so far: a start copies the last one of
+    /// each log.
+    std::uint64_t writes = 0;
+};
+
 class SpaceReserve {
 public:
     SpaceReserve() = default;
@@ -16,8 +23,10 @@ public:
     SpaceReserve& operator=(const SpaceReserve&) = delete;
     ~SpaceReserve();
 
-    /// directory: a descriptor. Takes over the file of an earlier start, and fills it.
-    void open(int directory, std::uint64_t wanted_bytes);
+    /// directory: a descriptor. Takes over the file of an earlier start, and fills it. Creates none
+    /// for 0 bytes. A later call may want more.
+    void open(int directory, ReserveSize wanted);
+    void note_write(std::uint64_t bytes);
     /// Allocates as much of what is missing as the disk has.
     void fill();
     /// Gives a part back to the file system, twice as much with each attempt of one operation.
@@ -26,7 +35,8 @@ public:
 
 private:
     int descriptor_ = -1;
-    std::uint64_t wanted_bytes_ = 0;
+    ReserveSize wanted_;
+    std::uint64_t largest_write_bytes_ = 0;
     std::uint64_t size_bytes_ = 0;
 };
 

@@ -74,12 +74,12 @@ class LostDisks(unittest.TestCase):
 class NoSpace(unittest.TestCase):
     """Another program takes the last byte of the disk."""
 
-    def cluster(self, *flags):
-        """One broker on a small file system, with five log files of records."""
-        cluster = Cluster(BROKERD, 1, ("--topic", "orders", "--segment-bytes", "2MiB", *flags))
+    def small_disk(self, topic, *flags):
+        """One broker on a small file system."""
+        cluster = Cluster(BROKERD, 1, ("--topic", topic, "--segment-bytes", "2MiB", *flags))
         holder = subprocess.Popen(
             ["unshare", "--map-root-user", "--mount", "sh", "-c",
-             'mount -t tmpfs -o size=24m none "$0" && echo mounted && read -r _', cluster.folder],
+             'mount -t tmpfs -o size=64m none "$0" && echo mounted && read -r _', cluster.folder],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         self.enterContext(holder)
         self.enterContext(cluster)
@@ -88,7 +88,12 @@ class NoSpace(unittest.TestCase):
         self.disk = pathlib.Path(f"/proc/{holder.pid}/root{cluster.folder}")
         (self.disk / "data").mkdir()
         (cluster.folder / "1").symlink_to(self.disk / "data")
-        producer = programs.SteadyProducer(client("librdkafka"), cluster.form().brokers, "orders",
+        return cluster.form()
+
+    def cluster(self, *flags):
+        """The same with five log files of records."""
+        cluster = self.small_disk("orders", *flags)
+        producer = programs.SteadyProducer(client("librdkafka"), cluster.brokers, "orders",
                                            1, 10_000, 10_000, 1000)
         self.assertEqual(producer.end(), 0, producer.summary)
         return cluster
@@ -117,6 +122,43 @@ class NoSpace(unittest.TestCase):
         cluster.hear(1, "accepts clients", times=4)
         kcat.produce(cluster.brokers, "orders", 0, 100)
         wait_for("free space", lambda: shutil.disk_usage(self.disk).free > 1 << 20)
+
+    def send_large(self, cluster, partition, count):
+        subprocess.run(["kcat", "-P", "-b", cluster.brokers, "-t", "orders", "-p", str(partition)],
+                       input=(b"x" * 900_000 + b"\n") * count, check=True, timeout=60)
+
+    def test_busy_partitions(self):
+        """A start copies the last batch of each."""
+        kcat = client("kcat")
+        cluster = self.small_disk("orders:8")
+        for partition in range(8):
+            self.send_large(cluster, partition, 1)
+        self.fill()
+        for partition in range(8):
+            self.send_large(cluster, partition, 1)  # into space that is allocated already
+        cluster.end(1, signal.SIGKILL)
+        self.fill()
+        cluster.start(1)
+        cluster.hear(1, "accepts clients", times=2)
+        self.assertEqual(len(kcat.consume(cluster.brokers, "orders")), 16)
+
+    def test_few_large_batches(self):
+        """Retention frees their files, although a snapshot usually waits for more entries."""
+        kcat = client("kcat")
+        cluster = self.small_disk("orders")
+        self.send_large(cluster, 0, 11)
+        cluster.end(1)
+        self.fill()
+        cluster.start(1, "--retention-bytes", "2MiB")
+        wait_for("free space", lambda: shutil.disk_usage(self.disk).free > 2 << 20)
+        kcat.produce(cluster.brokers, "orders", 0, 100)
+
+    def test_appended_topic(self):
+        cluster = self.small_disk("orders")
+        cluster.end(1)
+        self.fill()
+        cluster.start(1, "--topic", "later")
+        cluster.hear(1, "accepts clients", times=2)
 
     def test_retention(self):
         cluster = self.cluster("--retention-time", "4s")
