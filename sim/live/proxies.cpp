@@ -368,7 +368,11 @@ void Proxies::end_delays() {
 }
 
 bool Proxies::is_asked_by(std::uint32_t client, const Passage& passage) const {
-    return passage.known && passage.awaits && !passage.silent &&
+    // An answer that has reached the proxy may not have reached the client, and with pipelining
+    // further requests may be in flight behind it.
+    bool const in_flight =
+        passage.awaits || !passage.there.parcels.empty() || !passage.back.parcels.empty();
+    return passage.known && in_flight && !passage.silent &&
            passage.there.from == setting_.network.links().client_member(client);
 }
 
