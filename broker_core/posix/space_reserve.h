@@ -27,7 +27,7 @@ public:
     /// for 0 bytes. A later call may want more.
     void open(int directory, ReserveSize wanted);
     void note_write(std::uint64_t bytes);
-    /// Allocates as much of what is missing as the disk has.
+    /// Grows the file to its wanted size, as far as free space allows.
     void fill();
     /// Gives a part back to the file system, twice as much with each attempt of one operation.
     /// Returns false if the reserve is empty.
