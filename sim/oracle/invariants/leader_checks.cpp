@@ -63,6 +63,7 @@ void LeaderChecks::on_facts(std::uint32_t node, const broker::Node& state,
             messages_.on_leader(node, *replica, members.named(fact.partition, self));
         } else if (fact.kind == broker::FactKind::appended) {
             in_sync_.on_appended(node, *replica, now);
+            transfers_.on_appended(*replica);
         } else if (fact.kind == broker::FactKind::compacted) {
             transfers_.on_compacted(node, *replica, now);
         }

@@ -106,6 +106,20 @@ SnapshotTransfers::CatchUp* SnapshotTransfers::follow(const broker::Replica& lea
     return &record;
 }
 
+void SnapshotTransfers::on_appended(const broker::Replica& leader) {
+    auto const forget_removed = [&](auto& records) {
+        Term const term = leader.raft().term();
+        auto const end = records.lower_bound({leader.partition(), term.next(), {}});
+        for (auto at = records.lower_bound({leader.partition(), term, {}}); at != end;) {
+            const auto& member = std::get<broker::Member>(at->first);
+            at = leader.raft().configuration().contains(member) ? std::next(at) : records.erase(at);
+        }
+    };
+    forget_removed(advances_);
+    forget_removed(catch_ups_);
+    forget_removed(rewinds_);
+}
+
 void SnapshotTransfers::on_compacted(std::uint32_t node, const broker::Replica& leader, Time now) {
     if (leader.wal().short_of_space()) {
         return;
