@@ -5,6 +5,10 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#ifdef __GLIBC__
+#include <malloc.h>
+#endif
+
 namespace brokersim::reports {
 
 void prefer_huge_pages(void* block, std::size_t size_bytes) {
@@ -20,6 +24,12 @@ void release_pages(void* block, std::size_t size_bytes) {
     if (std::align(page_bytes, page_bytes, block, size_bytes) != nullptr) {
         ::madvise(block, size_bytes - size_bytes % page_bytes, MADV_DONTNEED);
     }
+}
+
+void release_free_heap() {
+#ifdef __GLIBC__
+    ::malloc_trim(0);
+#endif
 }
 
 }  // namespace brokersim::reports

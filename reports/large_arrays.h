@@ -19,6 +19,10 @@ void prefer_huge_pages(void* block, std::size_t size_bytes);
 /// Returns the whole pages inside a block to the kernel. The block's content is lost.
 void release_pages(void* block, std::size_t size_bytes);
 
+/// Returns the pages of all freed blocks to the kernel. Large arrays get new pages, so the holes
+/// that small blocks left in the heap would add to the peak.
+void release_free_heap();
+
 /// In a walk over an array: begins to load what comes later, since the processor's own prefetching
 /// stops at the end of each page. The address may be behind the array.
 [[gnu::always_inline]] inline void prefetch_behind(const void* element) {

@@ -1,4 +1,4 @@
-// SpillingList: a list that only grows, and moves its old items to a spill file by itself.
+// SpillingList: a list that grows at its end, and moves its old items to a spill file by itself.
 #pragma once
 
 #include "sim/engine/spillable.h"
@@ -31,7 +31,7 @@ public:
         }
         open_.push_back(item);
     }
-    /// Requires position < size(). Valid until the next push_back().
+    /// Requires position < size(). Valid until the next push_back() or truncate().
     [[nodiscard]] T& operator[](std::size_t position) {
         std::size_t const block = position / block_items;
         if (block == closed_.size()) {
@@ -41,6 +41,17 @@ public:
             loaded_.push_back(block);
         }
         return closed_[block].edit()[position % block_items];
+    }
+
+    /// Keeps the first `count` items. Requires count <= size().
+    void truncate(std::size_t count) {
+        std::size_t const blocks = count / block_items;
+        if (blocks < closed_.size()) {
+            open_ = std::move(closed_[blocks].edit());
+            closed_.resize(blocks);
+            std::erase_if(loaded_, [=](std::size_t block) { return block >= blocks; });
+        }
+        open_.resize(count - closed_.size() * block_items);
     }
 
     /// Calls `visit` with each item in order, and leaves spilled blocks in the file.

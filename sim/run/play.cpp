@@ -2,6 +2,7 @@
 #include "sim/run/play.h"
 
 #include "reports/history_json.h"
+#include "reports/large_arrays.h"
 #include "sim/run/verdict.h"
 #include "sim/world/world.h"
 
@@ -13,6 +14,8 @@
 
 namespace brokersim {
 namespace {
+
+constexpr std::size_t long_history_ops = 500'000;  // after a shorter run, the next reuses the heap
 
 MakeSpillFile make_spill_file = nullptr;
 
@@ -110,6 +113,9 @@ RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& o
 
     reports::History& history = world.recorder().history();
     complete_header(scenario, seed, config, history);
+    if (history.ops().size() >= long_history_ops) {
+        reports::release_free_heap();
+    }
     bool const balanced = judge_history(history, options, result);
     if (options.history_json != nullptr) {
         *options.history_json = reports::history_text_within(history, options.history_bytes_max);

@@ -14,7 +14,7 @@ namespace protocol = broker::protocol;
 using reports::Change;
 using reports::Step;
 
-std::uint64_t Story::Replica::shared_with(const FoldedLog& disk) const {
+std::uint64_t Story::Replica::shared_with(const FoldedLog& disk) {
     std::uint64_t index = std::min(last(), disk.last_index().value());
     while (index > start && at(index)->term != disk.at(broker::LogIndex{index})->term.value()) {
         --index;
@@ -30,7 +30,8 @@ void Story::begin(const broker::Topics& topics, const DiskTruth& truth) {
             topics.label(info.id), static_cast<std::uint32_t>(info.replicas.size())});
     }
     record_.outline.brokers = topics.brokers();
-    replicas_.resize(std::size_t{record_.outline.brokers} * record_.outline.partitions.size());
+    replicas_.resize(std::size_t{record_.outline.brokers} * record_.outline.partitions.size(),
+                     Replica{file_});
     received_.resize(record_.outline.brokers);
     probes_.resize(record_.outline.brokers);
     traffic_.begin(record_.outline.brokers, file_);
@@ -45,6 +46,10 @@ void Story::on_event(std::uint64_t number, Time time, const Work& /*work*/) {
 
 void Story::on_phase(std::string_view name) {
     moment(Change::phase, 0, 0, 0, 0, std::string{name});
+    if (name == "done") {  // the judge runs next, and needs the memory
+        replicas_.clear();
+        messages_.reset();
+    }
 }
 
 void Story::moment(Change change, std::uint32_t node, std::uint32_t incarnation,
@@ -73,11 +78,11 @@ void Story::rung(Step step, std::span<const std::uint32_t> messages, const repor
 
 void Story::rungs(Step step, std::uint32_t node, std::uint32_t incarnation, std::uint32_t partition,
                   std::uint64_t first, std::uint64_t last) {
-    const Replica& state = replica(node, partition);
+    Replica& state = replica(node, partition);
     for (std::uint64_t index = first; index <= last; ++index) {
         const Entry* const entry = state.at(index);
         if (entry != nullptr) {
-            rung(step, messages_.ids(entry->messages),
+            rung(step, messages_->ids(entry->messages),
                  reports::Rung{.node = node,
                                .incarnation = incarnation,
                                .partition = partition,
@@ -102,11 +107,11 @@ void Story::on_request_sent(std::uint32_t connection, const Connection& to, cons
     for_each_part(tag, [&](const RequestTag& of, std::size_t) {
         const protocol::ProducePartition* const part = part_about(produce, *topics_, of.partition);
         MessageIds const messages =
-            part == nullptr ? MessageIds{} : messages_.of_batch(part->records, of.partition);
-        for (std::uint32_t const message : messages_.ids(messages)) {
+            part == nullptr ? MessageIds{} : messages_->of_batch(part->records, of.partition);
+        for (std::uint32_t const message : messages_->ids(messages)) {
             rung(Step::sent, {&message, 1},
                  reports::Rung{.partition = of.partition,
-                               .attempt = messages_.next_attempt(message),
+                               .attempt = messages_->next_attempt(message),
                                .to_broker = asked.broker});
         }
         asked.messages.push_back(messages);
@@ -132,7 +137,7 @@ void Story::on_request_received(std::uint32_t node, std::uint32_t incarnation,
     for_each_part(asked->second.tag, [&](const RequestTag& of, std::size_t place) {
         MessageIds const messages = asked->second.messages[place];
         received_[node - 1].emplace_back(of.partition, messages);
-        rung(Step::received, messages_.ids(messages),
+        rung(Step::received, messages_->ids(messages),
              reports::Rung{.node = node, .incarnation = incarnation, .partition = of.partition});
     });
 }
@@ -171,13 +176,13 @@ void Story::take_log(std::uint32_t node, std::uint32_t incarnation, const broker
     Replica& mine = replica(node, partition);
     if (first != mine.last() + 1) {
         mine.start = first - 1;
-        mine.log.clear();
+        mine.log.truncate(0);
     }
     for (std::uint64_t index = first; index <= last; ++index) {
         const broker::raft::Entry& entry = state.raft().log().at(broker::LogIndex{index});
         Entry one{entry.term.value(), {}};
         if (!entry.control) {
-            one.messages = messages_.of_batch(entry.payload, partition);
+            one.messages = messages_->of_batch(entry.payload, partition);
         }
         mine.log.push_back(one);
     }
@@ -192,7 +197,7 @@ MessageIds Story::admitted_messages(std::uint32_t node, const broker::Replica& s
     std::uint32_t const partition = state.partition().value();
     const broker::raft::Log& log = state.raft().log();
     if (index > log.start() && index <= log.last_index() && !log.at(index).control) {
-        return messages_.of_batch(log.at(index).payload, partition);
+        return messages_->of_batch(log.at(index).payload, partition);
     }
     for (const auto& [of, messages] : received_[node - 1]) {
         if (of == partition) {
@@ -214,7 +219,7 @@ void Story::on_recovered(std::uint32_t node, std::uint32_t incarnation,
         --kept;
     }
     rungs(Step::lost, node, incarnation, partition, std::max(kept, mine.start) + 1, mine.last());
-    mine.log.clear();
+    mine.log.truncate(0);
     mine.start = log.start().value();
     take_log(node, incarnation, state, mine.start + 1, last, true);
     mine.committed = mine.start;
@@ -227,7 +232,7 @@ void Story::on_deleted(std::uint32_t node, std::uint32_t incarnation, std::uint3
     if (mine.leads_in != 0) {
         moment(Change::stepped_down, node, incarnation, partition, mine.leads_in);
     }
-    mine = Replica{};
+    mine = Replica{file_};
 }
 
 void Story::on_fact(std::uint32_t node, std::uint32_t incarnation, const broker::Replica& state,
@@ -244,14 +249,14 @@ void Story::on_fact(std::uint32_t node, std::uint32_t incarnation, const broker:
             moment(Change::stepped_down, node, incarnation, partition, fact.term.value());
             break;
         case broker::FactKind::accepted:
-            rung(Step::admitted, messages_.ids(admitted_messages(node, state, fact.index)),
+            rung(Step::admitted, messages_->ids(admitted_messages(node, state, fact.index)),
                  reports::Rung{.node = node, .incarnation = incarnation, .partition = partition});
             break;
         case broker::FactKind::truncated: {
             std::uint64_t const first = std::max(fact.index.value(), mine.start + 1);
             rungs(Step::truncated, node, incarnation, partition, first, mine.last());
             if (first <= mine.last()) {
-                mine.log.resize(first - mine.start - 1);
+                mine.log.truncate(first - mine.start - 1);
             }
             mine.written = std::min(mine.written, first - 1);
             mine.synced = std::min(mine.synced, first - 1);
@@ -274,7 +279,7 @@ void Story::on_fact(std::uint32_t node, std::uint32_t incarnation, const broker:
             moment(Change::serving, node, incarnation, partition, fact.term.value());
             break;
         case broker::FactKind::installed:
-            mine.log.clear();
+            mine.log.truncate(0);
             mine.start = state.raft().log().start().value();
             break;
         case broker::FactKind::compacted:
@@ -331,7 +336,7 @@ void Story::on_answer(const Asked& asked, ByteSpan payload, reports::Rung facts,
         }
         facts.partition = of.partition;
         facts.offset = has_offset ? part->base_offset.value() : -1;
-        for (std::uint32_t const message : messages_.ids(asked.messages[place])) {
+        for (std::uint32_t const message : messages_->ids(asked.messages[place])) {
             rung(step, {&message, 1}, facts);
             facts.offset += has_offset ? 1 : 0;
         }
@@ -387,7 +392,7 @@ void Story::on_node(std::uint32_t node, std::uint32_t incarnation, NodeChange ch
         rungs(Step::lost, node, incarnation, partition, std::max(left, mine.start) + 1,
               mine.last());
         if (left < mine.last()) {
-            mine.log.resize(left > mine.start ? left - mine.start : 0);
+            mine.log.truncate(left > mine.start ? left - mine.start : 0);
         }
         mine.leads_in = 0;
         mine.written = left;

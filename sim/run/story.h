@@ -13,6 +13,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <span>
 #include <utility>
 #include <vector>
@@ -61,18 +62,20 @@ private:
     };
     /// A partition on a node. The log begins behind `start`; ends are indexes of last entries.
     struct Replica {
+        explicit Replica(std::shared_ptr<SpillFile> file) : log{std::move(file)} {}
+
         std::uint64_t start = 0;
-        std::vector<Entry> log;
+        SpillingList<Entry> log;
         std::uint64_t written = 0;
         std::uint64_t synced = 0;
         std::uint64_t committed = 0;
         std::uint64_t leads_in = 0;  // the term; 0: it does not lead
         [[nodiscard]] std::uint64_t last() const { return start + log.size(); }
-        [[nodiscard]] const Entry* at(std::uint64_t index) const {
+        [[nodiscard]] const Entry* at(std::uint64_t index) {
             return index > start && index <= last() ? &log[index - start - 1] : nullptr;
         }
         /// The last entry that the disk has too; it may still hold a suffix that was truncated.
-        [[nodiscard]] std::uint64_t shared_with(const FoldedLog& disk) const;
+        [[nodiscard]] std::uint64_t shared_with(const FoldedLog& disk);
     };
     /// A produce request in flight, and the messages for each of its partitions.
     struct Asked {
@@ -109,7 +112,7 @@ private:
     std::shared_ptr<SpillFile> file_;
     StoryRecord record_;
     Traffic traffic_;
-    StoryMessages messages_{record_.outline};
+    std::optional<StoryMessages> messages_{record_.outline};  // until the run is done
     const broker::Topics* topics_ = nullptr;
     const DiskTruth* truth_ = nullptr;
     std::vector<Replica> replicas_;                                  // by node - 1, then partition

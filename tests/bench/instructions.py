@@ -177,8 +177,8 @@ def memory(brokersim):
 def long_runs_fit(brokersim):
     """The whole memory of a run, by its messages. One that fails also writes its bundle."""
     fits = True
-    for verdict, messages, settle, limit in (("pass", 1_000_000, "auto", 500),
-                                             ("fail", 300_000, "1ms", 850)):
+    messages, limit = 1_000_000, 500
+    for verdict, settle in (("pass", "auto"), ("fail", "1ms")):
         with sized_scenario(seconds=messages // 200, messages=messages, partitions=2,
                             more={"run": {"settle": settle, "max_events": 50_000_000}}) as path:
             size, line = resident(brokersim, path, "7", "--out", path.with_name("bundles"))

@@ -35,4 +35,26 @@ TEST_CASE("spilling list: it keeps its items and their changes", "[sim]") {
     CHECK(file->writes > 0);
 }
 
+TEST_CASE("spilling list: it grows again after a truncation in any block", "[sim]") {
+    using List = SpillingList<std::uint64_t>;
+    constexpr std::size_t block = List::block_items;
+    constexpr std::size_t full = (List::loaded_max + 4) * block;
+    std::size_t const kept =
+        GENERATE_COPY(as<std::size_t>{}, 0, 1, block, block + 1, full - block - 1, full - 1, full);
+    List list{std::make_shared<test::MemorySpillFile>()};
+    std::vector<std::uint64_t> model;
+    for (std::uint64_t i = 0; i < 2 * full; ++i) {
+        if (i == full) {
+            list.truncate(kept);
+            model.resize(kept);
+        }
+        list.push_back(i);
+        model.push_back(i);
+    }
+
+    std::vector<std::uint64_t> items;
+    list.for_each([&](std::uint64_t item) { items.push_back(item); });
+    CHECK((items == model));
+}
+
 }  // namespace brokersim
