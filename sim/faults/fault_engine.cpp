@@ -27,8 +27,12 @@ StepWatcher armed_watcher(std::uint32_t number, const Element& element) {
     if (!counts_operations(element.trigger)) {
         watcher.waits_for = bit_of(element.trigger.on);
     }
-    if (element.target.kind == TargetKind::leader) {
+    TargetKind const role = element.target.kind;
+    if (role == TargetKind::leader) {
         watcher.leads = element.target.partition;
+    } else if (role == TargetKind::follower || role == TargetKind::followers ||
+               role == TargetKind::learner || role == TargetKind::lagging) {
+        watcher.needs_leader = element.target.partition;
     }
     return watcher;
 }

@@ -13,6 +13,8 @@
 
 #include <algorithm>
 #include <span>
+#include <tuple>
+#include <utility>
 
 namespace brokersim {
 namespace {
@@ -188,6 +190,7 @@ public:
             return;
         }
         before_ = {};  // whole disks, of which a long run would keep dozens
+        changed_ = std::vector<Spot>{};
     }
 
 private:
@@ -216,20 +219,30 @@ private:
         bytes.resize(spot.length);
         return bytes;
     }
-    /// Sectors that have changed since and are followed by a proven frame outside of them: the
-    /// proof of that frame covers all frames before it.
-    [[nodiscard]] std::vector<Spot> stale_spots(FaultScene& scene, std::uint32_t host) const {
-        std::vector<Spot> spots;
+    /// The proven frames that may have changed. Most attempts find the disk as the last one did.
+    std::span<const Spot> changed_frames(const FaultScene& scene, std::uint32_t host) {
+        DiskVersion const version{host, scene.disks.truth().changes(host + 1),
+                                  scene.cluster.disk_completions(host)};
+        if (std::exchange(changed_in_, version) == version) {
+            return changed_;
+        }
         const DiskFiles& files = scene.disks.disk(host).files();
         // Logs mostly grow: then only frames from the former last sector on have changed.
-        std::vector<Spot> const all = proven_spots(scene, host, [&](std::uint32_t inode) {
+        changed_ = proven_spots(scene, host, [&](std::uint32_t inode) {
             ByteSpan const now = files.durable_bytes(inode);
             ByteSpan const then = file_before(scene, host, inode);
             bool const has_grown =
                 then.size() <= now.size() && is_equal(now.first(then.size()), then);
             return has_grown ? sectors_of({inode, then.size(), 0}).offset : 0;
         });
-        for (std::span<const Spot> left = all; !left.empty();) {
+        return changed_;
+    }
+    /// Sectors that have changed since and are followed by a proven frame outside of them: the
+    /// proof of that frame covers all frames before it.
+    [[nodiscard]] std::vector<Spot> stale_spots(FaultScene& scene, std::uint32_t host) {
+        std::vector<Spot> spots;
+        const DiskFiles& files = scene.disks.disk(host).files();
+        for (std::span<const Spot> left = changed_frames(scene, host); !left.empty();) {
             std::span<const Spot> const frames = first_file_of(left);
             left = left.subspan(frames.size());
             ByteSpan const now = files.durable_bytes(frames[0].inode);
@@ -249,6 +262,9 @@ private:
     }
 
     std::vector<std::vector<SharedBytes>> before_;  // by host of the scene, then by file
+    using DiskVersion = std::tuple<std::uint32_t, std::uint64_t, std::uint64_t>;
+    std::optional<DiskVersion> changed_in_;
+    std::vector<Spot> changed_;
     std::uint32_t tried_ = 0;
     bool struck_ = false;
 };

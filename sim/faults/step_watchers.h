@@ -21,9 +21,10 @@ constexpr std::uint32_t bit_of(ArmOn work) {
 
 struct StepWatcher {
     std::uint32_t element = 0;
-    bool is_active = false;              // a fault that watches steps; else an armed element
-    std::uint32_t waits_for = 0;         // bit_of() some work in flight; 0: it needs none
-    std::optional<std::uint32_t> leads;  // the partition, if its leader is the target
+    bool is_active = false;                     // a fault that watches steps; else an armed element
+    std::uint32_t waits_for = 0;                // bit_of() some work in flight; 0: it needs none
+    std::optional<std::uint32_t> leads;         // the partition, if its leader is the target
+    std::optional<std::uint32_t> needs_leader;  // the partition, if the target is a follower in it
 };
 
 class StepWatchers {
@@ -49,7 +50,10 @@ public:
         auto at = watchers_.cbegin();
         while ((at = std::find_if(at, watchers_.cend(), has_work)) != watchers_.cend()) {
             StepWatcher const watcher = *at++;
-            if ((!watcher.leads || cluster.leader_of(*watcher.leads) == host) && acts(watcher)) {
+            bool const may_have_role =
+                (!watcher.leads || cluster.leader_of(*watcher.leads) == host) &&
+                (!watcher.needs_leader || cluster.leader_of(*watcher.needs_leader));
+            if (may_have_role && acts(watcher)) {
                 idle = idle_work(cluster, host);
                 at = behind(watcher.element);
             }
