@@ -5,7 +5,7 @@
 #include "broker_core/protocol/init_producer_id.h"
 #include "broker_core/protocol/metadata.h"
 
-#include <fmt/core.h>
+#include <fmt/compile.h>
 
 #include <algorithm>
 
@@ -44,7 +44,8 @@ void Node::on_metadata(Time now, ConnectionId connection, const protocol::Reques
         entry.host = config_.brokers[broker - 1].host;
         entry.port = config_.brokers[broker - 1].port;
     }
-    std::string const cluster = fmt::format("{:016x}", config_.identity.cluster.value());
+    std::string const cluster =
+        fmt::format(FMT_COMPILE("{:016x}"), config_.identity.cluster.value());
     response.cluster_id = cluster;
     // Clients send administrative requests to the controller, and every broker carries those out.
     // This one is alive; of another one, that would be known an election timeout late.

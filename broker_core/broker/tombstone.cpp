@@ -3,7 +3,7 @@
 
 #include "broker_core/base/check.h"
 
-#include <fmt/core.h>
+#include <fmt/compile.h>
 
 #include <algorithm>
 #include <charconv>
@@ -16,7 +16,7 @@ constexpr Duration space_interval = 100_ms;
 }  // namespace
 
 std::string deletion_mark_name(PartitionId partition) {
-    return fmt::format("p{}.deleted", partition.value());
+    return fmt::format(FMT_COMPILE("p{}.deleted"), partition.value());
 }
 
 std::optional<PartitionId> owner_of(std::string_view name) {

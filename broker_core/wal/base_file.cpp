@@ -5,7 +5,7 @@
 #include "broker_core/base/crc32c.h"
 #include "broker_core/wal/base_layout.h"
 
-#include <fmt/core.h>
+#include <fmt/compile.h>
 
 #include <algorithm>
 
@@ -19,7 +19,7 @@ constexpr std::size_t crc_bytes = 4;
 }  // namespace
 
 std::string base_name(PartitionId partition, LogIndex index) {
-    return fmt::format("p{}-{:016x}.base", partition.value(), index.value());
+    return fmt::format(FMT_COMPILE("p{}-{:016x}.base"), partition.value(), index.value());
 }
 
 Bytes encode_base(const Base& base, const DiskIdentity& identity, PartitionId partition) {

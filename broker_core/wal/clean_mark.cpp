@@ -4,7 +4,7 @@
 #include "broker_core/base/check.h"
 #include "broker_core/wal/small_mark.h"
 
-#include <fmt/format.h>
+#include <fmt/compile.h>
 
 namespace broker::wal {
 namespace {
@@ -34,7 +34,7 @@ std::optional<CleanMark> decode_clean_mark(ByteSpan bytes) {
 }
 
 std::string clean_mark_name(PartitionId partition) {
-    return fmt::format("p{}.clean", partition.value());
+    return fmt::format(FMT_COMPILE("p{}.clean"), partition.value());
 }
 
 void CleanMarkFile::begin(const CleanMark& mark) {

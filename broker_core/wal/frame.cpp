@@ -4,7 +4,7 @@
 #include "broker_core/base/check.h"
 #include "broker_core/base/crc32c.h"
 
-#include <fmt/core.h>
+#include <fmt/compile.h>
 
 #include <charconv>
 
@@ -155,11 +155,11 @@ std::optional<SegmentHeader> decode_segment_header(ByteSpan bytes) {
 }
 
 std::string segment_name(PartitionId partition, SegmentId segment) {
-    return fmt::format("p{}-{:016x}.log", partition.value(), segment.value());
+    return fmt::format(FMT_COMPILE("p{}-{:016x}.log"), partition.value(), segment.value());
 }
 
 std::string hard_state_name(PartitionId partition) {
-    return fmt::format("p{}.state", partition.value());
+    return fmt::format(FMT_COMPILE("p{}.state"), partition.value());
 }
 
 std::optional<ParsedName> parse_name(std::string_view name) {

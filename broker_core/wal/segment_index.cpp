@@ -4,7 +4,7 @@
 #include "broker_core/base/crc32c.h"
 #include "broker_core/wal/small_mark.h"
 
-#include <fmt/format.h>
+#include <fmt/compile.h>
 
 #include <algorithm>
 #include <charconv>
@@ -24,18 +24,18 @@ constexpr std::size_t checked_bytes = 64 * 1024;  // of an index, held in memory
 }  // namespace
 
 std::string index_name(PartitionId partition, SegmentId segment) {
-    return fmt::format("p{}-{:016x}.index", partition.value(), segment.value());
+    return fmt::format(FMT_COMPILE("p{}-{:016x}.index"), partition.value(), segment.value());
 }
 
 std::string read_mark_name(PartitionId partition) {
-    return fmt::format("p{}.read", partition.value());
+    return fmt::format(FMT_COMPILE("p{}.read"), partition.value());
 }
 
 std::optional<SegmentId> parse_index_name(std::string_view name, PartitionId partition) {
     if (!name.ends_with(".index")) {
         return std::nullopt;
     }
-    std::string const prefix = fmt::format("p{}-", partition.value());
+    std::string const prefix = fmt::format(FMT_COMPILE("p{}-"), partition.value());
     constexpr std::size_t digits = 16;
     if (!name.starts_with(prefix) || name.substr(prefix.size()).size() <= digits ||
         name.substr(prefix.size() + digits) != ".index") {

@@ -39,8 +39,9 @@ bool MetadataCache::read(ByteSpan body, std::int16_t version) {
     }
     for (const protocol::MetadataTopic& topic : response->topics) {
         for (const protocol::MetadataPartition& partition : topic.partitions) {
-            std::optional<broker::PartitionId> const id = topics_.find(topic.name, partition.index);
-            if (id && !leaders_[id->value()] && partition.leader_id >= 1) {
+            std::optional<broker::PartitionId> const id =
+                partition.leader_id >= 1 ? topics_.find(topic.name, partition.index) : std::nullopt;
+            if (id && !leaders_[id->value()]) {
                 leaders_[id->value()] = static_cast<std::uint32_t>(partition.leader_id - 1);
             }
         }
