@@ -8,6 +8,7 @@
 #include "reports/escape.h"
 #include "scenarios/parser.h"
 #include "sim/harness/mutant.h"
+#include "sim/harness/mutant_build.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/subject.h"
 #include "sim/harness/worker_process.h"
@@ -122,6 +123,16 @@ struct Outcome {
     const char* words = "";
 };
 
+/// Empty if the planted bug cannot be built from the present sources. An executable of earlier
+/// sources would show only that their checks found it.
+std::string executable_for(const std::string& mutant) {
+    if (mutant.empty()) {
+        return own_executable();
+    }
+    build_mutants({mutant});
+    return current_mutant(mutant);
+}
+
 /// Replays the pin at `path` with `replay --bisect`. If that cannot judge (125), replays it again
 /// without --bisect for the exact exit code.
 int replay_pin(const std::string& executable, const std::string& path) {
@@ -198,9 +209,7 @@ ExitCode regress_command(const RegressCommand& command) {
             continue;
         }
         int status = static_cast<int>(ExitCode::unsupported);
-        const std::string& mutant = subject->repro->mutant;
-        std::string const executable =
-            mutant.empty() ? own_executable() : mutant_executable(mutant);
+        std::string const executable = executable_for(subject->repro->mutant);
         if (!executable.empty()) {
             status = replay_pin(executable, path);
         }

@@ -198,6 +198,18 @@ def test_built_on_demand():
            and "building the planted bug" in result.stderr
            and lines_of(result)[0]["detected"], result.stderr)
 
+    bundles = WORK / "to-pin"
+    subprocess.run([EXE, "run", NAME, "--seed", "1", "--out", bundles], cwd=ROOT,
+                   capture_output=True, check=False)
+    stale = folder / "sim/mutants" / built.name
+    stale.write_text("#!/bin/sh\necho of-earlier-sources\nexit 1\n")
+    (folder / ".ninja_log").unlink()
+    result = subprocess.run([folder / "sim/brokersim", "regress", "--pins", bundles], cwd=ROOT,
+                            capture_output=True, text=True, check=False)
+    expect("regress rebuilds a planted bug of earlier sources", result.returncode == 0
+           and "building the planted bug" in result.stderr and "as planted" in result.stderr,
+           result.stderr)
+
 
 def test_outside():
     """Bugs from outside: one that is found, one that changes nothing, one that does not apply."""
