@@ -9,6 +9,7 @@ option(BROKERSIM_FUZZ "Build the fuzz targets (clang)" OFF)
 option(BROKERSIM_PLANTS "Build so that planted bugs can replace single sources of the broker"
     ${PROJECT_IS_TOP_LEVEL})
 option(BROKERSIM_LOCATE "Let the broker report which of its code runs (sim/locate)" OFF)
+set(BROKERSIM_PROFILE "" CACHE FILEPATH "Profile of the training preset, for the campaign preset")
 set(brokersim_reports_code "")
 if(BROKERSIM_LOCATE)
     set(brokersim_reports_code -fsanitize-coverage=trace-pc)
@@ -107,8 +108,15 @@ endif()
 # With link-time optimisation it misses symbols of libgcc, and it warns about those of sanitizers.
 find_program(BROKERSIM_GOLD ld.gold)
 if(BROKERSIM_GOLD AND NOT CMAKE_INTERPROCEDURAL_OPTIMIZATION
-        AND NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize=")
+        AND NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize="
+        AND NOT CMAKE_EXE_LINKER_FLAGS MATCHES "-fuse-ld=")
     target_link_options(brokersim_flags INTERFACE $<BUILD_INTERFACE:-fuse-ld=gold>)
+endif()
+if(BROKERSIM_PROFILE)
+    # Functions that have changed since the recording are compiled without a profile.
+    add_compile_options(-fprofile-use=${BROKERSIM_PROFILE} -Wno-backend-plugin)
+    # A run's code is larger than the instruction cache, so cold blocks move out of hot functions.
+    add_link_options(-fsplit-machine-functions LINKER:-z,keep-text-section-prefix)
 endif()
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)

@@ -25,7 +25,7 @@ jobs:
         env:
           PART: ${{ matrix.part }}
         run: >-
-          ./dev run campaign --budget 4h --all-canaries --seed "$GITHUB_RUN_ID"
+          ./dev fast campaign --budget 4h --all-canaries --seed "$GITHUB_RUN_ID"
           --shard "$PART/4" --out "runs/part-$PART"
       - uses: actions/upload-artifact@v4
         if: always()

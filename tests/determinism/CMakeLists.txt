@@ -18,3 +18,9 @@ set_tests_properties("determinism: one hash per seed in every environment"
     "determinism: one hash per seed from every build"
     "determinism: no result depends on uninitialised memory"
     PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 1800 COST 30)
+
+add_test(NAME "determinism: a program that plays other runs is refused"
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/determinism.sh program $<TARGET_FILE:brokersim>
+            ${CMAKE_CURRENT_SOURCE_DIR}/other_hashes.sh)
+set_tests_properties("determinism: a program that plays other runs is refused" PROPERTIES
+    ENVIRONMENT PROGRAM=$<TARGET_FILE:brokersim> PASS_REGULAR_EXPRESSION "DIFFERS program")

@@ -3,6 +3,7 @@
 # trace hash of each seed. A difference means that something outside scenario and seed got in.
 # Usage: determinism.sh environments BROKERSIM
 #        determinism.sh builds BROKERSIM BUILD_FOLDER    exit 77: there is no other build
+#        determinism.sh program BROKERSIM OTHER_BROKERSIM
 #        determinism.sh memory BROKERSIM                 exit 77: there is no valgrind
 # The last one looks for the commonest cause: a decision on uninitialized memory, which may well
 # have the same result a thousand times.
@@ -146,6 +147,9 @@ if [ "$runs" -ne "$expected" ]; then
 fi
 if [ "$what" = environments ]; then
     compare_environments
+elif [ "$what" = program ]; then
+    hashes program "$3"
+    compare program
 else
     compare_builds "$(realpath -- "$3")"
 fi

@@ -9,7 +9,7 @@ campaign:
     - if: $CI_PIPELINE_SOURCE == "schedule"
   script:
     - >-
-      ./dev run campaign --budget 4h --all-canaries --seed "$CI_PIPELINE_ID"
+      ./dev fast campaign --budget 4h --all-canaries --seed "$CI_PIPELINE_ID"
       --out "runs/part-$CI_NODE_INDEX"
   artifacts:
     when: always
