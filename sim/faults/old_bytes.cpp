@@ -13,7 +13,6 @@
 
 #include <algorithm>
 #include <span>
-#include <tuple>
 #include <utility>
 
 namespace brokersim {
@@ -167,6 +166,17 @@ private:
     std::unique_ptr<ActiveFault> fault_;
 };
 
+/// A disk changes when an operation completes, its process ends, or it reverts.
+struct DiskVersion {
+    std::uint32_t host;
+    std::uint32_t incarnation;
+    bool is_running;
+    std::uint64_t completions;
+    std::uint64_t setbacks;
+
+    friend bool operator==(const DiskVersion&, const DiskVersion&) = default;
+};
+
 /// Remembers the content of a disk. A while later, one read of a run of sectors returns that old
 /// content.
 class StaleRead final : public WithRestart {
@@ -221,8 +231,9 @@ private:
     }
     /// The proven frames that may have changed. Most attempts find the disk as the last one did.
     std::span<const Spot> changed_frames(const FaultScene& scene, std::uint32_t host) {
-        DiskVersion const version{host, scene.disks.truth().changes(host + 1),
-                                  scene.cluster.disk_completions(host)};
+        DiskVersion const version{
+            host, scene.cluster.incarnation(host), scene.cluster.is_running(host),
+            scene.cluster.disk_completions(host), scene.disks.truth().setbacks(host + 1)};
         if (std::exchange(changed_in_, version) == version) {
             return changed_;
         }
@@ -262,7 +273,6 @@ private:
     }
 
     std::vector<std::vector<SharedBytes>> before_;  // by host of the scene, then by file
-    using DiskVersion = std::tuple<std::uint32_t, std::uint64_t, std::uint64_t>;
     std::optional<DiskVersion> changed_in_;
     std::vector<Spot> changed_;
     std::uint32_t tried_ = 0;

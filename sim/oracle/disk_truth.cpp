@@ -50,7 +50,6 @@ DiskTruth::DiskTruth(std::uint32_t nodes, std::uint32_t partitions, CommittedLin
 
 DiskTruth::File& DiskTruth::file(std::uint32_t node, std::uint32_t inode) {
     std::vector<File>& files = nodes_[node - 1].files;
-    ++nodes_[node - 1].changes;
     if (files.size() <= inode) {
         files.resize(inode + 1);
     }
@@ -231,7 +230,6 @@ void DiskTruth::linked(std::uint32_t node, std::uint32_t inode, std::string_view
 }
 
 void DiskTruth::unlinked(std::uint32_t node, std::string_view name, bool durably) {
-    ++nodes_[node - 1].changes;
     std::optional<wal::ParsedName> const parsed = wal::parse_name(name);
     if (!parsed) {
         return;
@@ -287,7 +285,6 @@ void DiskTruth::forget_unwritten(std::uint32_t node) {
 
 void DiskTruth::power_lost(std::uint32_t node) {
     forget_unwritten(node);
-    ++nodes_[node - 1].changes;
     ++nodes_[node - 1].setbacks;
     losses_->reverting(node, Setback::power_loss);
     for (Replica& replica : nodes_[node - 1].replicas) {

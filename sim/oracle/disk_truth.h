@@ -101,10 +101,6 @@ public:
     [[nodiscard]] std::uint64_t setbacks(std::uint32_t node) const {
         return nodes_[node - 1].setbacks;
     }
-    /// Grows with each report about a file of the node.
-    [[nodiscard]] std::uint64_t changes(std::uint32_t node) const {
-        return nodes_[node - 1].changes;
-    }
     void spill(SpillFile& file) const;
 
 private:
@@ -137,7 +133,6 @@ private:
         std::vector<Replica> replicas;
         broker::DiskUuid disk;
         std::uint64_t setbacks = 0;
-        std::uint64_t changes = 0;
     };
 
     [[nodiscard]] const Replica& replica(std::uint32_t node, PartitionId partition) const {
