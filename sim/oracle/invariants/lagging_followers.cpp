@@ -27,8 +27,9 @@ void LaggingFollowers::on_reply(const broker::Replica& leader, const Message& re
         return each.member == broker::Member{reply.from, reply.from_disk};
     });
     Follower& lagging = follower(reply.to.value(), leader.partition(), reply.from);
-    if (peer == peers.end() || lagging.term != reply.term || logs_.has_ended(leader.partition())) {
-        lagging = Follower{reply.term};
+    if (peer == peers.end() || lagging.term != reply.term || lagging.disk != reply.from_disk ||
+        logs_.has_ended(leader.partition())) {
+        lagging = Follower{reply.term, reply.from_disk};
     } else if (reply.kind == MessageKind::heartbeat_reply) {
         on_heartbeat_reply(leader, reply, peer->progress, lagging);
     } else if (reply.kind == MessageKind::append_reply && reply.reject) {
@@ -39,6 +40,15 @@ void LaggingFollowers::on_reply(const broker::Replica& leader, const Message& re
         }
     } else if (reply.kind == MessageKind::append_reply) {
         on_confirmation(leader, reply, peer->progress, lagging);
+    }
+}
+
+void LaggingFollowers::on_reconfigured(std::uint32_t node, const broker::Replica& leader) {
+    for (broker::BrokerId id{1}; id.value() <= topics_.brokers(); id = id.next()) {
+        Follower& lagging = follower(node, leader.partition(), id);
+        if (!leader.raft().configuration().contains({id, lagging.disk})) {
+            lagging = Follower{};
+        }
     }
 }
 

@@ -24,6 +24,8 @@ public:
 
     /// The leader has handled a reply of its own term. The messages of that step have not left yet.
     void on_reply(const broker::Replica& leader, const broker::raft::Message& reply, Time now);
+    /// The leader forgets the progress of the members that a new configuration removes.
+    void on_reconfigured(std::uint32_t node, const broker::Replica& leader);
     /// An append or a chunk of a snapshot leaves.
     void on_served(std::uint32_t node, PartitionId partition, broker::BrokerId to) {
         Follower& lagging = follower(node, partition, to);
@@ -44,6 +46,7 @@ public:
 private:
     struct Follower {
         Term term;
+        broker::DiskUuid disk;                     // of its last reply
         std::optional<std::uint64_t> first_round;  // of the heartbeats since the leader served it
         std::uint32_t idle_replies = 0;            // to those heartbeats
         bool was_full = false;                     // its window, at one of these

@@ -63,7 +63,10 @@ void LeaderChecks::on_facts(std::uint32_t node, const broker::Node& state,
             messages_.on_leader(node, *replica, members.named(fact.partition, self));
         } else if (fact.kind == broker::FactKind::appended) {
             in_sync_.on_appended(node, *replica, now);
-            transfers_.on_appended(*replica);
+            if (logs_.memory(node, fact.partition).configuration_index(fact.last) >= fact.index) {
+                transfers_.on_reconfigured(*replica);
+                lagging_.on_reconfigured(node, *replica);
+            }
         } else if (fact.kind == broker::FactKind::compacted) {
             transfers_.on_compacted(node, *replica, now);
         }

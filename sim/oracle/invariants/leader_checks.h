@@ -32,6 +32,7 @@ public:
     LeaderChecks(const Evidence& evidence, const broker::Tuning& tuning)
         : topics_{evidence.topics},
           truth_{evidence.truth},
+          logs_{evidence.logs},
           confirmations_{evidence, tuning},
           contact_{evidence},
           heartbeats_{evidence, tuning},
@@ -88,6 +89,7 @@ private:
 
     const broker::Topics& topics_;
     const DiskTruth& truth_;
+    ClusterLog& logs_;
     Confirmations confirmations_;
     QuorumContact contact_;
     Heartbeats heartbeats_;

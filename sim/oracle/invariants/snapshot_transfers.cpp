@@ -106,7 +106,7 @@ SnapshotTransfers::CatchUp* SnapshotTransfers::follow(const broker::Replica& lea
     return &record;
 }
 
-void SnapshotTransfers::on_appended(const broker::Replica& leader) {
+void SnapshotTransfers::on_reconfigured(const broker::Replica& leader) {
     auto const forget_removed = [&](auto& records) {
         Term const term = leader.raft().term();
         auto const end = records.lower_bound({leader.partition(), term.next(), {}});

@@ -32,7 +32,7 @@ public:
     void on_reply(const broker::Replica& leader, const broker::raft::Message& reply, Time now);
     /// A new configuration may have removed members. The leader forgets their progress, so one
     /// that joins again in the same term is not catching up after a snapshot.
-    void on_appended(const broker::Replica& leader);
+    void on_reconfigured(const broker::Replica& leader);
     void on_compacted(std::uint32_t node, const broker::Replica& leader, Time now);
 
 private:
