@@ -23,4 +23,5 @@ add_test(NAME "determinism: a program that plays other runs is refused"
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/determinism.sh program $<TARGET_FILE:brokersim>
             ${CMAKE_CURRENT_SOURCE_DIR}/other_hashes.sh)
 set_tests_properties("determinism: a program that plays other runs is refused" PROPERTIES
-    ENVIRONMENT PROGRAM=$<TARGET_FILE:brokersim> PASS_REGULAR_EXPRESSION "DIFFERS program")
+    ENVIRONMENT "PROGRAM=$<TARGET_FILE:brokersim>;BROKERSIM_TAG=pr"
+    PASS_REGULAR_EXPRESSION "DIFFERS program")

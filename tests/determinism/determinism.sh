@@ -7,7 +7,7 @@
 #        determinism.sh memory BROKERSIM                 exit 77: there is no valgrind
 # The last one looks for the commonest cause: a decision on uninitialized memory, which may well
 # have the same result a thousand times.
-# BROKERSIM_DETERMINISM_SEEDS: a factor for the number of seeds.
+# BROKERSIM_DETERMINISM_SEEDS: a factor for the number of seeds. Exit 4: a hash differs.
 set -euo pipefail
 
 what=$1
@@ -17,6 +17,8 @@ library=$(realpath -- "$here/../../scenarios/library")
 times=${BROKERSIM_DETERMINISM_SEEDS:-1}
 scratch=$(mktemp -d)
 trap 'rm -rf -- "$scratch"' EXIT
+trap 'exit 130' INT
+unset "${!BROKERSIM_@}"  # they are options of `run`
 
 # Scenarios, each with its number of seeds; logs, each behind the recoveries that crash too. A build
 # without optimisation and with sanitizers takes sixty times as long.
@@ -77,7 +79,7 @@ compare() {
     else
         printf 'DIFFERS %s (scenario seed hash events verdict; first run <, this one >)\n' "$name"
         head -n 20 "$scratch/difference"
-        failed=1
+        failed=4
     fi
 }
 
