@@ -84,6 +84,9 @@ public:
             return false;
         }
         if (mode_ == Mode::replicating) {
+            if (next_ == match_.next()) {
+                return false;  // nothing is in flight: it answers an append before the last probe
+            }
             if (!gap_ || *gap_ != retry) {
                 gap_ = retry;
                 gap_since_ = now;

@@ -33,7 +33,9 @@ void LaggingFollowers::on_reply(const broker::Replica& leader, const Message& re
     } else if (reply.kind == MessageKind::heartbeat_reply) {
         on_heartbeat_reply(leader, reply, peer->progress, lagging);
     } else if (reply.kind == MessageKind::append_reply && reply.reject) {
-        if (peer->progress.replicating() && reply.index > peer->progress.match()) {
+        const broker::raft::Progress& progress = peer->progress;
+        bool const has_unconfirmed = progress.next() > progress.match().next();
+        if (progress.replicating() && has_unconfirmed && reply.index > progress.match()) {
             on_rejection(leader, reply, now, lagging);
         } else {
             lagging.gap_since = Time::never();

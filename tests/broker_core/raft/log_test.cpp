@@ -244,6 +244,15 @@ TEST_CASE("progress: while replicating, only a lasting gap is a loss", "[raft]")
     CHECK(progress.next() == LogIndex{5});
 }
 
+TEST_CASE("progress: a rejection while nothing is in flight opens no gap", "[raft]") {
+    Progress progress = replicating(4);
+    CHECK_FALSE(progress.rejected(LogIndex{9}, LogIndex{6}, Time{}, patience));
+    progress.sent(LogIndex{10}, 10);
+
+    CHECK_FALSE(progress.rejected(LogIndex{8}, LogIndex{6}, Time{} + 1_s, patience));
+    CHECK(progress.rejected(LogIndex{8}, LogIndex{6}, Time{} + 1_s + patience, patience));
+}
+
 TEST_CASE("progress: a rejection below the matched index is stale", "[raft]") {
     Progress progress = replicating(9);
 
