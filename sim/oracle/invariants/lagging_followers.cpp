@@ -101,8 +101,10 @@ void LaggingFollowers::on_heartbeat_reply(const broker::Replica& leader, const M
 
 void LaggingFollowers::on_rejection(const broker::Replica& leader, const Message& reply, Time now,
                                     Follower& lagging) {
-    if (lagging.gap != reply.hint || lagging.gap_since == Time::never()) {
+    if (lagging.gap != reply.hint || lagging.gap_term != reply.log_term ||
+        lagging.gap_since == Time::never()) {
         lagging.gap = reply.hint;
+        lagging.gap_term = reply.log_term;
         lagging.gap_since = now;
     }
     // An append that was overtaken may still close the gap, but not for so long.

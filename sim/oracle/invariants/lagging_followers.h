@@ -52,6 +52,7 @@ private:
         bool was_full = false;                     // its window, at one of these
         std::uint32_t idle_confirmations = 0;      // in a row, after which nothing was in flight
         LogIndex gap;                              // the hint of its last rejection
+        Term gap_term;  // of its entry there, which a conflicting append replaces
         Time gap_since = Time::never();
     };
 

@@ -127,12 +127,10 @@ void RepeatedAppends::on_snapshot(PartitionId partition, const Message& snapshot
 void RepeatedAppends::on_reply(PartitionId partition, const Message& reply, Time now) {
     Link& link = link_of(partition, reply, Member{reply.to, reply.to_disk},
                          Member{reply.from, reply.from_disk});
-    if (link.end == LogIndex{}) {
-        return;  // the leader has sent nothing since the change of members
-    }
+    bool const has_sent = link.end != LogIndex{};  // since the change of members
     if (reply.reject) {
         link.refused_since = link.refused_since.value_or(now);
-    } else if (!link.is_steady && reply.index >= link.steady_at) {
+    } else if (has_sent && !link.is_steady && reply.index >= link.steady_at) {
         link.is_steady = true;
         link.has_late_reply = false;
     }
