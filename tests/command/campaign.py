@@ -55,10 +55,12 @@ def test_truncated_results():
     cut.mkdir()
     shutil.copy(undisturbed / "manifest.json", cut)
     known = set(merged(undisturbed).split("\n"))
-    for at in sorted(random.Random(2).sample(range(len(text)), 12)):
+    newline = len(text) - 1  # without it alone, every line is whole
+    for at in [*sorted(random.Random(2).sample(range(newline), 12)), newline - 1, newline]:
         (cut / source.name).write_bytes(text[:at])
         result = run("merge", cut)
-        expect(f"cut at byte {at}", result.returncode in (5, 7), result.stderr)
+        expect(f"cut at byte {at}", result.returncode in ((0,) if at == newline else (5, 7)),
+               result.stderr)
         expect(f"cut at byte {at} invents nothing", set(merged(cut).split("\n")) <= known)
 
 
