@@ -180,6 +180,10 @@ TEST_CASE("raft: a follower rejects a repeated probe again", "[raft]") {
     run_story("lost_rejection.txt");
 }
 
+TEST_CASE("raft: a delayed rejection of a confirmed entry costs no snapshot", "[raft]") {
+    run_story("late_rejection.txt");
+}
+
 TEST_CASE("raft: a snapshot transfer ends with the term of its leader", "[raft]") {
     run_story("snapshot_leader_change.txt");
 }
