@@ -37,9 +37,8 @@ void release(void* block) {
     }
 }
 
-}  // namespace
-
-void* operator new(std::size_t bytes) {
+/// Not inlined, so that operator new needs no stack frame.
+[[gnu::noinline]] void* allocate_slowly(std::size_t bytes) {
     if (void* const block = arena.allocate(bytes)) {
         return block;
     }
@@ -48,6 +47,13 @@ void* operator new(std::size_t bytes) {
         throw std::bad_alloc{};
     }
     return block;
+}
+
+}  // namespace
+
+[[gnu::flatten]] void* operator new(std::size_t bytes) {
+    void* const block = arena.allocate_in_used_slab(bytes);
+    return block != nullptr ? block : allocate_slowly(bytes);
 }
 
 [[gnu::flatten]] void operator delete(void* block) noexcept {

@@ -23,9 +23,15 @@ public:
 
     /// Aligned as by operator new. nullptr: the size is 0 or too large, or the arena is full.
     [[nodiscard]] void* allocate(std::size_t bytes) {
-        std::size_t const size_class = (bytes - 1) / alignment;  // 0 wraps around
-        if (size_class >= size_classes ||
-            (with_room_[size_class] == nullptr && !add_slab(size_class))) [[unlikely]] {
+        std::size_t const size_class = class_of(bytes);
+        bool const has_room = size_class < size_classes &&
+                              (with_room_[size_class] != nullptr || add_slab(size_class));
+        return has_room ? allocate_in_used_slab(bytes) : nullptr;
+    }
+    /// The same, but also nullptr if the block needs a new slab. Calls no other function.
+    [[nodiscard]] void* allocate_in_used_slab(std::size_t bytes) {
+        std::size_t const size_class = class_of(bytes);
+        if (size_class >= size_classes || with_room_[size_class] == nullptr) [[unlikely]] {
             return nullptr;
         }
         Slab& slab = *with_room_[size_class];
@@ -70,6 +76,8 @@ private:
         Slab* next;
     };
 
+    /// A size of 0 wraps around to no class.
+    static std::size_t class_of(std::size_t bytes) { return (bytes - 1) / alignment; }
     [[nodiscard]] std::size_t offset_of(const void* block) const {
         return reinterpret_cast<std::uintptr_t>(block) -
                reinterpret_cast<std::uintptr_t>(memory_.data());
