@@ -86,8 +86,7 @@ void Delivery::on_disk_done(const Work& work) {
         host.process.held_ops.push_back(HeldOperation{work.payload, Duration{}});
         return;
     }
-    broker::DiskDone const done = complete(host, work.payload);
-    steps_.step(host, done);
+    steps_.step(host, complete(host, work.payload));
 }
 
 [[gnu::always_inline]] inline broker::DiskDone Delivery::complete(Host& host, std::uint32_t slot) {
