@@ -12,6 +12,8 @@
 #include "sim/world/space_rule.h"
 #include "sim/world/usual_events.h"
 
+#include <algorithm>
+
 namespace brokersim {
 namespace {
 
@@ -68,18 +70,16 @@ void World::run() {
             }
             ended_by_watch_ = watch_->ends_run();
         }
-        std::uint64_t const events = scheduler_.events();
-        if (scheduler_.empty() || events >= config_.max_events || ended_by_watch_ ||
-            (events % livelock_check_every == 0 &&
-             is_livelocked(cluster_events(), usual_events(setting_, parts_.workload.turns())))) {
+        bool const is_check_due = scheduler_.events() >= next_check_;
+        if (scheduler_.empty() || ended_by_watch_ || (is_check_due && has_too_many_events())) {
             cut_off_ = !scheduler_.empty() &&
                        cluster_events() <= usual_events(setting_, parts_.workload.turns());
             hung_ = !cut_off_;
             finish();
             break;
         }
-        if (events % spill_check_every == 0) {
-            spiller_.spill_if_due();
+        if (is_check_due) {
+            spill_and_branch();
         }
         next_event();
         if (!parts_.processes.start_failure().empty() && phase_ != Phase::done) {
@@ -103,12 +103,29 @@ void World::begin() {
     parts_.clients.begin();
 }
 
-[[gnu::always_inline]] inline void World::next_event() {
-    if (scheduler_.events() == branch_.event) {
+bool World::has_too_many_events() const {
+    return scheduler_.events() >= config_.max_events ||
+           (scheduler_.events() % livelock_check_every == 0 &&
+            is_livelocked(cluster_events(), usual_events(setting_, parts_.workload.turns())));
+}
+
+void World::spill_and_branch() {
+    std::uint64_t const events = scheduler_.events();
+    if (events % spill_check_every == 0) {
+        spiller_.spill_if_due();
+    }
+    if (events == branch_.event) {
         scheduler_.take_other_ties(branch_.seed);
         network_.take_other_times(branch_.seed);
         parts_.faults.withdraw_random(branch_.withdrawn);
     }
+    static_assert(livelock_check_every % spill_check_every == 0);
+    next_check_ =
+        std::min({events - events % spill_check_every + spill_check_every, config_.max_events,
+                  events < branch_.event ? branch_.event : UINT64_MAX});
+}
+
+[[gnu::always_inline]] inline void World::next_event() {
     Work const work = scheduler_.pop();
     Time const now = scheduler_.now();
     trace_.event(scheduler_.events(), now,

@@ -41,6 +41,9 @@ public:
 
 private:
     void begin();
+    [[nodiscard]] bool has_too_many_events() const;
+    /// Does what is due before this event, and sets next_check_.
+    void spill_and_branch();
     void next_event();
     void handle(const Work& work) override;
     void on_phase_event(const Work& work);
@@ -75,6 +78,7 @@ private:
     MetricsSampler metrics_;
     Time drain_deadline_;
     std::uint64_t fault_events_ = 0;
+    std::uint64_t next_check_ = 0;  // no limit, spill or branch is due before this event
     bool hung_ = false;
     bool cut_off_ = false;
     bool ended_by_watch_ = false;
