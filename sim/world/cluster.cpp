@@ -8,6 +8,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <bit>
 
 namespace brokersim {
 
@@ -90,7 +91,8 @@ Cluster::Cluster(const Setting& setting, RunChecks& checks, FaultEngine& faults)
 std::optional<std::uint32_t> Cluster::leader_of(std::uint32_t partition) const {
     std::optional<std::uint32_t> leader;
     broker::Term term;
-    for (const Host& host : hosts_) {
+    for (std::uint32_t left = past_roles_[partition].may_lead; left != 0; left &= left - 1) {
+        const Host& host = hosts_[static_cast<std::size_t>(std::countr_zero(left))];
         const broker::Replica* const replica = host.replica(PartitionId{partition});
         if (replica != nullptr && replica->leads() && replica->raft().term() > term) {
             term = replica->raft().term();

@@ -84,6 +84,8 @@ public:
     /// Looks whether the host's last step made it leader, or committed an entry, and which broker's
     /// answer did that.
     void note_roles(const Host& host, const broker::Event& event);
+    /// The process of the host has ended.
+    void note_down(const Host& host);
 
 private:
     /// The running replica with the most advanced log; nullptr if no replica serves.
@@ -97,6 +99,8 @@ private:
         std::optional<std::uint32_t> tiebreaker;  // its message, or disk, completed the last commit
         std::optional<std::uint32_t> last_leader;
         std::optional<std::uint32_t> former_leader;  // before that one
+        std::uint32_t may_lead =
+            0;  // a bit for each host that was elected and has not stepped down
     };
     std::vector<PastRoles> past_roles_;                              // by partition
     std::vector<broker::raft::Configuration> first_configurations_;  // by partition

@@ -69,7 +69,7 @@ private:
     void charge_boot(Host& host, std::uint64_t reads) const;
     void tell_memory(Host& host);
     /// Ends the process object, and keeps its probes and counters.
-    static void release(Host& host);
+    void release(Host& host);
     /// The process is gone: keeps its counters, and handles the events that waited for it.
     void tear_down(Host& host, HostState state);
     /// Tells rules, faults and scripts that the process is gone.

@@ -30,16 +30,26 @@ bool any_peer(const Raft& raft, Holds holds) {
 void Cluster::note_roles(const Host& host, const broker::Event& event) {
     for (const broker::Fact& fact : host.node()->facts()) {
         PastRoles& past = past_roles_[fact.partition.value()];
-        if (fact.kind == broker::FactKind::became_leader && past.last_leader != host.index()) {
-            past.former_leader = std::exchange(past.last_leader, host.index());
+        if (fact.kind == broker::FactKind::became_leader) {
+            past.may_lead |= 1U << host.index();
+            if (past.last_leader != host.index()) {
+                past.former_leader = std::exchange(past.last_leader, host.index());
+            }
+        } else if (fact.kind == broker::FactKind::stepped_down) {
+            past.may_lead &= ~(1U << host.index());
+        } else if (fact.kind == broker::FactKind::committed) {
+            const broker::Replica* const replica = host.node()->replica(fact.partition);
+            if (replica != nullptr && replica->raft().is_leader()) {
+                const auto* const from = std::get_if<broker::DatagramReceived>(&event);
+                past.tiebreaker = (from == nullptr ? host.number : from->from.value()) - 1;
+            }
         }
-        const broker::Replica* const replica = host.node()->replica(fact.partition);
-        if (fact.kind != broker::FactKind::committed || replica == nullptr ||
-            !replica->raft().is_leader()) {
-            continue;
-        }
-        const auto* const from = std::get_if<broker::DatagramReceived>(&event);
-        past.tiebreaker = (from == nullptr ? host.number : from->from.value()) - 1;
+    }
+}
+
+void Cluster::note_down(const Host& host) {
+    for (PastRoles& past : past_roles_) {
+        past.may_lead &= ~(1U << host.index());
     }
 }
 

@@ -156,6 +156,7 @@ void Steps::credit_memory(Host& host) {
     std::uint32_t const incarnation = host.incarnation;
     if (!node.facts().empty()) {
         trace_facts(host);
+        cluster_.note_roles(host, done.event);
     }
     if (setting_.trace.observer() != nullptr) {
         setting_.trace.observer()->on_step(host.number, incarnation, node);
@@ -168,7 +169,6 @@ void Steps::credit_memory(Host& host) {
         }
         lives_.on_step(host);
         record_leaders(host);
-        cluster_.note_roles(host, done.event);
     }
     bool const has_effects =
         !host.network.effects.empty() || host.disk->operations().submitted() != done.submitted;
