@@ -93,14 +93,22 @@ void check_threats(Meaning& m) {
     }
 }
 
+/// Whether a fault may change the members of a partition.
+bool may_change_members(const FaultSpec& faults) {
+    return faults.swarm || std::ranges::any_of(faults.script, may_move_replicas, &Element::kind) ||
+           std::ranges::any_of(faults.random, [](const RandomFault& fault) {
+               return is_on(fault) && may_move_replicas(fault.kind);
+           });
+}
+
 /// Returns why a target can never match a broker, or "".
 std::string nobody(Meaning& m, const Target& target) {
     std::int64_t const most = m.most_brokers();
     const auto& topics = m.scenario.cluster.topics;
-    bool const single =
-        most == 1 || std::all_of(topics.begin(), topics.end(), [](const TopicSpec& topic) {
-            return topic.replication_factor && topic.replication_factor->largest() == 1;
-        });
+    bool const begins_single = std::ranges::all_of(topics, [](const TopicSpec& topic) {
+        return topic.replication_factor && topic.replication_factor->largest() == 1;
+    });
+    bool const single = most == 1 || (begins_single && !may_change_members(m.scenario.faults));
     bool const follows = target.kind == TargetKind::follower ||
                          target.kind == TargetKind::followers ||
                          target.kind == TargetKind::lagging || target.kind == TargetKind::learner ||
