@@ -146,9 +146,9 @@ enum class TargetKind : std::uint8_t {
     majority,        // a random quorum
     all,             // every broker
     leader,          // of a partition
-    follower,        // a random follower of a partition
-    followers,       // all followers of a partition
-    voters,          // all voters of a partition
+    follower,        // a random one of `followers`
+    followers,       // the voters of a partition, except its leader
+    voters,          // the present voters of a partition
     candidate,       // a candidate or pre-candidate; a random one if there are several
     learner,         // a random learner
     lagging,         // the serving follower whose log is furthest behind

@@ -57,8 +57,12 @@ public:
     [[nodiscard]] virtual std::uint32_t partitions() const = 0;
     /// The broker that leads with the highest term.
     [[nodiscard]] virtual std::optional<std::uint32_t> leader_of(std::uint32_t partition) const = 0;
+    /// The voters at the creation of the partition.
     [[nodiscard]] virtual const std::vector<broker::BrokerId>& replicas_of(
         std::uint32_t partition) const = 0;
+    /// The present voters, ascending; in a joint configuration those of both sets. They are those
+    /// of the leader, or without one the newest that are known.
+    [[nodiscard]] virtual std::vector<std::uint32_t> voters_of(std::uint32_t partition) const = 0;
     /// Candidates, learners, the lagging voter, the tiebreaker or the former leader of a partition,
     /// ascending.
     [[nodiscard]] virtual std::vector<std::uint32_t> hosts_in_role(

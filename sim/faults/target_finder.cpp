@@ -36,18 +36,12 @@ std::vector<std::uint32_t> TargetFinder::draw_order() const {
 }
 
 std::vector<std::uint32_t> TargetFinder::followers(const Target& target) const {
-    std::vector<std::uint32_t> hosts;
     std::optional<std::uint32_t> const leader = cluster_.leader_of(target.partition);
     if (!leader) {
-        return hosts;
+        return {};
     }
-    const std::vector<broker::BrokerId>& replicas = cluster_.replicas_of(target.partition);
-    hosts.reserve(replicas.size());
-    for (broker::BrokerId const replica : replicas) {
-        if (replica.value() - 1 != *leader) {
-            hosts.push_back(replica.value() - 1);
-        }
-    }
+    std::vector<std::uint32_t> hosts = cluster_.voters_of(target.partition);
+    std::erase(hosts, *leader);
     return hosts;
 }
 
@@ -112,9 +106,7 @@ std::vector<std::uint32_t> TargetFinder::hosts(const Target& target) const {
             hosts = followers(target);
             break;
         case TargetKind::voters:
-            for (broker::BrokerId const replica : cluster_.replicas_of(target.partition)) {
-                hosts.push_back(replica.value() - 1);
-            }
+            hosts = cluster_.voters_of(target.partition);
             break;
         case TargetKind::same:
             hosts = resolved_(target.id);

@@ -37,7 +37,10 @@ void LiveCluster::look(const LeaderWatch& watch) {
             });
             faults_.on_leader(*leader, partition);
         }
-        holders_[partition] = std::move(now[partition]);
+        holders_[partition].leader = leader;
+        if (!now[partition].replicas.empty()) {  // a partition without a leader names none
+            holders_[partition].replicas = std::move(now[partition].replicas);
+        }
     }
 }
 
@@ -67,6 +70,17 @@ bool LiveCluster::all_down() const {
 
 const std::vector<broker::BrokerId>& LiveCluster::replicas_of(std::uint32_t partition) const {
     return setting_.topics.partition(broker::PartitionId{partition}).replicas;
+}
+
+std::vector<std::uint32_t> LiveCluster::voters_of(std::uint32_t partition) const {
+    std::vector<std::uint32_t> voters = holders_[partition].replicas;
+    if (voters.empty()) {  // the cluster has not named any yet
+        for (broker::BrokerId const replica : replicas_of(partition)) {
+            voters.push_back(replica.value() - 1);
+        }
+    }
+    std::ranges::sort(voters);
+    return voters;
 }
 
 std::optional<PartitionView> LiveCluster::partition_view(std::uint32_t partition) const {

@@ -55,6 +55,7 @@ public:
         return static_cast<std::uint32_t>(holders_.size());
     }
     [[nodiscard]] std::optional<std::uint32_t> leader_of(std::uint32_t partition) const override;
+    [[nodiscard]] std::vector<std::uint32_t> voters_of(std::uint32_t partition) const override;
     [[nodiscard]] const std::vector<broker::BrokerId>& replicas_of(
         std::uint32_t partition) const override;
     [[nodiscard]] std::vector<std::uint32_t> hosts_in_role(TargetKind role,

@@ -155,20 +155,45 @@ std::vector<const broker::raft::Configuration*> Cluster::configurations_of(Parti
     return all;
 }
 
-std::optional<broker::raft::Configuration> Cluster::newest_members(std::uint32_t partition) const {
-    const broker::raft::Raft* const newest = furthest(PartitionId{partition});
-    if (newest == nullptr) {
-        return std::nullopt;
-    }
+const broker::raft::Configuration& Cluster::newest_configuration(PartitionId partition) const {
+    const broker::raft::Raft* const newest = furthest(partition);
     // A replica that fell behind may still use a configuration that was replaced.
-    const InfoLog& committed = checks_.logs().committed(PartitionId{partition});
+    const InfoLog& committed = checks_.logs().committed(partition);
     const EntryInfo* const last = committed.at(committed.last_index());
-    if (last == nullptr || place_of(*newest) >= std::pair{last->term, committed.last_index()}) {
+    if (newest != nullptr &&
+        (last == nullptr || place_of(*newest) >= std::pair{last->term, committed.last_index()})) {
         return newest->configuration();
     }
     const broker::raft::Configuration* const changed =
         committed.configuration_at(committed.last_index());
-    return changed != nullptr ? *changed : first_configurations_[partition];
+    return changed != nullptr ? *changed : first_configurations_[partition.value()];
+}
+
+std::optional<broker::raft::Configuration> Cluster::newest_members(std::uint32_t partition) const {
+    if (furthest(PartitionId{partition}) == nullptr) {
+        return std::nullopt;
+    }
+    return newest_configuration(PartitionId{partition});
+}
+
+std::vector<std::uint32_t> Cluster::voters_of(std::uint32_t partition) const {
+    PartitionId const id{partition};
+    std::optional<std::uint32_t> const leader = leader_of(partition);
+    const broker::raft::Configuration& members =
+        leader ? hosts_[*leader].replica(id)->raft().configuration() : newest_configuration(id);
+    std::vector<std::uint32_t> voters;
+    voters.reserve(hosts_.size());
+    for (const Host& host : hosts_) {
+        // By its id: the broker of a voter whose disk was replaced counts until it is removed.
+        auto const is_host = [&](const broker::Member& voter) {
+            return voter.id.value() == host.number;
+        };
+        if (std::ranges::any_of(members.voters, is_host) ||
+            std::ranges::any_of(members.outgoing, is_host)) {
+            voters.push_back(host.index());
+        }
+    }
+    return voters;
 }
 
 bool Cluster::withholds_vote(const Host& host, PartitionId partition) const {

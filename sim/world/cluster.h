@@ -56,6 +56,7 @@ public:
         std::uint32_t partition) const override {
         return setting_.topics.partition(broker::PartitionId{partition}).replicas;
     }
+    [[nodiscard]] std::vector<std::uint32_t> voters_of(std::uint32_t partition) const override;
     [[nodiscard]] std::vector<std::uint32_t> hosts_in_role(TargetKind role,
                                                            std::uint32_t partition) const override;
     [[nodiscard]] std::optional<PartitionView> partition_view(
@@ -90,6 +91,9 @@ public:
 private:
     /// The running replica with the most advanced log; nullptr if no replica serves.
     [[nodiscard]] const broker::raft::Raft* furthest(broker::PartitionId partition) const;
+    /// That of the furthest replica, or that of the committed log if it is newer.
+    [[nodiscard]] const broker::raft::Configuration& newest_configuration(
+        broker::PartitionId partition) const;
 
     Setting setting_;
     RunChecks& checks_;

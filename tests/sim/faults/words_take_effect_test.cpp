@@ -6,6 +6,7 @@
 #include <catch2/catch.hpp>
 
 #include <algorithm>
+#include <set>
 #include <string>
 
 namespace brokersim {
@@ -179,6 +180,34 @@ TEST_CASE("words: source is the broker on which the event happened", "[sim]") {
         CHECK(line_of_it(run).fate == ElementFate::effective);
         CHECK(line_of_it(run).target == broker);
     }
+}
+
+TEST_CASE("words: followers and voters are the members after a change", "[sim]") {
+    std::string const change = R"j(
+        {"id": "in", "at": "1s", "do": "add_voter", "target": "n4",
+         "args": {"partition": "orders/0"}},
+        {"id": "out", "at": "2s", "do": "remove_voter", "target": "n2",
+         "args": {"partition": "orders/0"}},
+        {"id": "learn", "at": "3s", "do": "add_learner", "target": "n5",
+         "args": {"partition": "orders/0"}},)j";
+    auto const struck = [](const std::string& before, const std::string& it, std::uint64_t seed) {
+        Word const word{"role", it.c_str(), before.c_str(), "", 5};
+        return line_of_it(run_once(scenario_of(word), seed)).target;
+    };
+    auto const pause = [](const std::string& role) {
+        return R"("at": "5s", "do": "pause", "for": "100ms", "target": ")" + role + "(orders/0)\"";
+    };
+
+    CHECK(struck(change, pause("voters"), 1) == "n1,n3,n4");
+    std::set<std::string> followers;
+    for (std::uint64_t seed = 1; seed <= 8; ++seed) {
+        followers.insert(struck(change, pause("follower"), seed));
+    }
+    followers.erase("n1");  // it usually leads
+    CHECK(followers == std::set<std::string>{"n3", "n4"});
+    std::string const night = R"({"id": "night", "at": "4s", "do": "all_down", "for": "3s"},)";
+    std::string const restart = R"j("at": "5s", "do": "restart", "target": "voters(orders/0)")j";
+    CHECK(struck(change + night, restart, 1) == "n1,n3,n4");
 }
 
 TEST_CASE("words: a fault of no broker is no source", "[sim]") {
