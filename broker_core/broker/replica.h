@@ -148,6 +148,7 @@ public:
         std::vector<raft::ReadReady> reads;       // leadership confirmed or lost
         std::vector<wal::EntriesRead> read;       // from the files
         bool watermark_moved = false;  // or leadership changed: serve parked fetches again
+        bool stepped_down = false;     // implies watermark_moved
 
         [[nodiscard]] bool empty() const {
             return opened.empty() && unknown.empty() && timed_out.empty() && reads.empty() &&

@@ -40,6 +40,20 @@ struct Leader : ClusterBench {
     }
 };
 
+void ask_time(ClusterBench& bench, std::int64_t timestamp_ms) {
+    protocol::ListOffsetsRequest message;
+    protocol::ListOffsetsTopic& topic = message.topics.add();
+    topic.name = "orders";
+    topic.partitions.push_back({0, timestamp_ms});
+    bench.request(1, 1, message, 2);
+}
+
+protocol::ListOffsetsPartitionResponse take_time(ClusterBench& bench) {
+    test::Sent const sent = bench.take();
+    auto const frame = protocol::decode_response_frame(ByteSpan{sent.frame}.subspan(4));
+    return protocol::decode_list_offsets_response(frame->body, 2)->topics[0].partitions[0];
+}
+
 }  // namespace
 
 TEST_CASE("fetch from disk: memory and files answer byte for byte the same", "[broker]") {
@@ -186,24 +200,42 @@ TEST_CASE("fetch from disk: records that were truncated after the read are not s
         bench.complete(1, Kind::read);
     }
 
+    CHECK(bench.take_fetched().error == KafkaError::not_leader_or_follower);
+    CHECK(bench.answers() == 0);
     // The no-op of node 2 has that offset now.
+    bench.fetch(Offset{0});
+    bench.complete_disk(1);
     auto const fetched = bench.take_fetched();
     CHECK(fetched.error == KafkaError::none);
     CHECK(fetched.offsets.empty());
 }
 
-TEST_CASE("fetch from disk: a leader that stepped down meanwhile does not serve what it read",
-          "[broker]") {
+TEST_CASE("fetch from disk: a leader that steps down answers without its disk", "[broker]") {
     Leader bench{0, 3};
     bench.fetch(Offset{0});
+    REQUIRE(bench.answers() == 0);
+
     bench.cut(1);
     bench.advance(1_s);
+
     REQUIRE_FALSE(bench.replica().leads());
-    CHECK(bench.answers() == 0);
-
-    bench.complete(1, Kind::read);
-
     CHECK(bench.take_fetched().error == KafkaError::not_leader_or_follower);
+    bench.complete(1, Kind::read);
+    CHECK(bench.answers() == 0);
+}
+
+TEST_CASE("fetch from disk: a look-up by time ends when the leader steps down", "[broker]") {
+    Leader bench{0, 3};
+    ask_time(bench, 1000);
+    bench.deliver_from(1);  // the leadership proof
+    bench.deliver_from(2);
+    REQUIRE(bench.disk().count(Kind::read) == 1);
+    REQUIRE(bench.answers() == 0);
+
+    bench.cut(1);
+    bench.advance(1_s);
+
+    CHECK(take_time(bench).error == KafkaError::not_leader_or_follower);
 }
 
 TEST_CASE("fetch from disk: a wait for the disk has no deadline", "[broker]") {
@@ -219,27 +251,15 @@ TEST_CASE("fetch from disk: a wait for the disk has no deadline", "[broker]") {
 
 TEST_CASE("fetch from disk: a time is looked up in the one batch that has it", "[broker]") {
     Leader bench{0};
-    auto const ask = [&](std::int64_t timestamp_ms) {
-        protocol::ListOffsetsRequest message;
-        protocol::ListOffsetsTopic& topic = message.topics.add();
-        topic.name = "orders";
-        topic.partitions.push_back({0, timestamp_ms});
-        bench.request(1, 1, message, 2);
-    };
-    auto const take = [&] {
-        test::Sent const sent = bench.take();
-        auto const frame = protocol::decode_response_frame(ByteSpan{sent.frame}.subspan(4));
-        return protocol::decode_list_offsets_response(frame->body, 2)->topics[0].partitions[0];
-    };
 
-    ask(1001);  // later than every batch, as their headers show
-    CHECK(take().offset == Offset{-1});
-    ask(1000);
+    ask_time(bench, 1001);  // later than every batch, as their headers show
+    CHECK(take_time(bench).offset == Offset{-1});
+    ask_time(bench, 1000);
     CHECK(bench.answers() == 0);
     CHECK(bench.disk().count(Kind::read) == 1);
     bench.complete(1, Kind::read);
 
-    protocol::ListOffsetsPartitionResponse const found = take();
+    protocol::ListOffsetsPartitionResponse const found = take_time(bench);
     CHECK(found.offset == Offset{0});
     CHECK(found.timestamp_ms == 1000);
     CHECK(bench.disk().count(Kind::read) == 0);
