@@ -234,7 +234,7 @@ private:
                                                            Replica& replica, LogIndex first,
                                                            std::uint64_t max_bytes);
     void on_entries_read(PartitionId partition, std::vector<wal::EntriesRead>& finished);
-    /// Requests stop waiting for the files of a partition that this node no longer leads.
+    /// Requests stop waiting for the files of a partition that this node has lost or deleted.
     void abandon_disk_reads(PartitionId partition);
     void on_fetch_proof(const raft::ReadReady& ready);
     /// The result for the fetch position of a partition; nullopt: a proof of leadership is pending.

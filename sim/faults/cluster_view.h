@@ -60,8 +60,8 @@ public:
     /// The voters at the creation of the partition.
     [[nodiscard]] virtual const std::vector<broker::BrokerId>& replicas_of(
         std::uint32_t partition) const = 0;
-    /// The present voters, ascending; in a joint configuration those of both sets. They are those
-    /// of the leader, or without one the newest that are known.
+    /// The present voters, ascending: those of the leader, or without one the newest that are
+    /// known. Includes the outgoing voters of a joint configuration, except in a live run.
     [[nodiscard]] virtual std::vector<std::uint32_t> voters_of(std::uint32_t partition) const = 0;
     /// Candidates, learners, the lagging voter, the tiebreaker or the former leader of a partition,
     /// ascending.

@@ -103,8 +103,8 @@ private:
         std::optional<std::uint32_t> tiebreaker;  // its message, or disk, completed the last commit
         std::optional<std::uint32_t> last_leader;
         std::optional<std::uint32_t> former_leader;  // before that one
-        std::uint32_t may_lead =
-            0;  // a bit for each host that was elected and has not stepped down
+        /// A bit for each host that was elected and has not stepped down.
+        std::uint32_t may_lead = 0;
     };
     std::vector<PastRoles> past_roles_;                              // by partition
     std::vector<broker::raft::Configuration> first_configurations_;  // by partition

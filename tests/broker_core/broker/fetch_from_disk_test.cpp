@@ -136,7 +136,7 @@ TEST_CASE("fetch from disk: no poll waits for more at the end of a segment", "[b
     CHECK_FALSE(bench.take_fetched().offsets.empty());
 }
 
-TEST_CASE("fetch from disk: records that were truncated after the read are not served",
+TEST_CASE("fetch from disk: a read from an earlier term does not serve truncated records",
           "[broker]") {
     Tuning tuning = with_buffer(0);
     tuning.wal.durability = Durability::write_cache;
