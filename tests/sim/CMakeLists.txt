@@ -33,9 +33,7 @@ brokersim_test(test_sim SIM_HEADERS
     LINK brokersim::command broker::compression)
 target_compile_definitions(test_sim PRIVATE
     BROKERSIM_LIBRARY_DIR="scenarios/library")
-# The broker's CHECK must be defined before that of Catch2, which then replaces it.
-set_target_properties(test_sim PROPERTIES UNITY_BUILD_BATCH_SIZE 20
-    UNITY_BUILD_CODE_BEFORE_INCLUDE "#include \"broker_core/base/check.h\"")
+set_target_properties(test_sim PROPERTIES UNITY_BUILD_BATCH_SIZE 20)
 
 # The calls that the compiler adds for `locate`, in a program of its own.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
