@@ -75,15 +75,6 @@ std::vector<std::string> VirtualDisk::list() {
     return names;
 }
 
-std::vector<std::string> VirtualDisk::list_with_prefix(std::string_view prefix) {
-    std::vector<std::string> names;
-    for (auto at = files_.names().lower_bound(prefix);
-         at != files_.names().end() && at->first.starts_with(prefix); ++at) {
-        names.push_back(at->first);
-    }
-    return names;
-}
-
 broker::UnwrittenEnd VirtualDisk::unwritten_end(std::string_view name) {
     broker::UnwrittenEnd const zeros = files_.zeros_at_end(name);
     if (zeros.size_bytes > 0) {

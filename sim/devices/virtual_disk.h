@@ -40,7 +40,6 @@ public:
 
     // broker::Disk
     std::vector<std::string> list() override;
-    std::vector<std::string> list_with_prefix(std::string_view prefix) override;
     broker::Result<Bytes> read(std::string_view name, std::uint64_t offset) override;
     void read(OpId op, std::string_view name, std::uint64_t offset, std::uint64_t length) override;
     [[nodiscard]] broker::UnwrittenEnd unwritten_end(std::string_view name) override;
