@@ -64,6 +64,34 @@ std::pair<broker::Term, LogIndex> place_of(const broker::raft::Raft& raft) {
     return {raft.log().last_term(), raft.log().last_index()};
 }
 
+/// The running replica with the most advanced log; nullptr if no replica serves.
+const broker::raft::Raft* furthest_replica(const Hosts& hosts, PartitionId partition) {
+    const broker::raft::Raft* newest = nullptr;
+    for (const Host& host : hosts) {
+        const broker::Replica* const replica = host.serving(partition);
+        if (replica != nullptr &&
+            (newest == nullptr || place_of(*newest) < place_of(replica->raft()))) {
+            newest = &replica->raft();
+        }
+    }
+    return newest;
+}
+
+/// That of the furthest replica, if any, or that of the committed log if it is newer: a replica
+/// that fell behind may still use a configuration that was replaced.
+const broker::raft::Configuration& newest_configuration(const broker::raft::Raft* furthest,
+                                                        const InfoLog& committed,
+                                                        const broker::raft::Configuration& first) {
+    const EntryInfo* const last = committed.at(committed.last_index());
+    if (furthest != nullptr &&
+        (last == nullptr || place_of(*furthest) >= std::pair{last->term, committed.last_index()})) {
+        return furthest->configuration();
+    }
+    const broker::raft::Configuration* const changed =
+        committed.configuration_at(committed.last_index());
+    return changed != nullptr ? *changed : first;
+}
+
 }  // namespace
 
 Cluster::Cluster(const Setting& setting, RunChecks& checks, FaultEngine& faults)
@@ -91,7 +119,7 @@ Cluster::Cluster(const Setting& setting, RunChecks& checks, FaultEngine& faults)
 std::optional<std::uint32_t> Cluster::leader_of(std::uint32_t partition) const {
     std::optional<std::uint32_t> leader;
     broker::Term term;
-    for (std::uint32_t left = past_roles_[partition].may_lead; left != 0; left &= left - 1) {
+    for (std::uint32_t left = past_roles_.of(partition).may_lead; left != 0; left &= left - 1) {
         const Host& host = hosts_[static_cast<std::size_t>(std::countr_zero(left))];
         const broker::Replica* const replica = host.replica(PartitionId{partition});
         if (replica != nullptr && replica->leads() && replica->raft().term() > term) {
@@ -126,18 +154,6 @@ Duration Cluster::largest_election_timeout() const {
            setting_.config.tuning.raft.election_jitter;
 }
 
-const broker::raft::Raft* Cluster::furthest(PartitionId partition) const {
-    const broker::raft::Raft* newest = nullptr;
-    for (const Host& host : hosts_) {
-        const broker::Replica* const replica = host.serving(partition);
-        if (replica != nullptr &&
-            (newest == nullptr || place_of(*newest) < place_of(replica->raft()))) {
-            newest = &replica->raft();
-        }
-    }
-    return newest;
-}
-
 std::vector<const broker::raft::Configuration*> Cluster::configurations_of(PartitionId partition,
                                                                            bool former) const {
     const InfoLog& committed = checks_.logs().committed(partition);
@@ -148,39 +164,30 @@ std::vector<const broker::raft::Configuration*> Cluster::configurations_of(Parti
                                                 all.push_back(&configuration);
                                                 return false;
                                             });
-    const broker::raft::Raft* const newest = furthest(partition);
+    const broker::raft::Raft* const newest = furthest_replica(hosts_, partition);
     if (newest != nullptr && newest->configuration() != *all.back()) {
         all.push_back(&newest->configuration());
     }
     return all;
 }
 
-const broker::raft::Configuration& Cluster::newest_configuration(PartitionId partition) const {
-    const broker::raft::Raft* const newest = furthest(partition);
-    // A replica that fell behind may still use a configuration that was replaced.
-    const InfoLog& committed = checks_.logs().committed(partition);
-    const EntryInfo* const last = committed.at(committed.last_index());
-    if (newest != nullptr &&
-        (last == nullptr || place_of(*newest) >= std::pair{last->term, committed.last_index()})) {
-        return newest->configuration();
-    }
-    const broker::raft::Configuration* const changed =
-        committed.configuration_at(committed.last_index());
-    return changed != nullptr ? *changed : first_configurations_[partition.value()];
-}
-
 std::optional<broker::raft::Configuration> Cluster::newest_members(std::uint32_t partition) const {
-    if (furthest(PartitionId{partition}) == nullptr) {
+    PartitionId const id{partition};
+    const broker::raft::Raft* const furthest = furthest_replica(hosts_, id);
+    if (furthest == nullptr) {
         return std::nullopt;
     }
-    return newest_configuration(PartitionId{partition});
+    return newest_configuration(furthest, checks_.logs().committed(id),
+                                first_configurations_[partition]);
 }
 
 std::vector<std::uint32_t> Cluster::voters_of(std::uint32_t partition) const {
     PartitionId const id{partition};
     std::optional<std::uint32_t> const leader = leader_of(partition);
     const broker::raft::Configuration& members =
-        leader ? hosts_[*leader].replica(id)->raft().configuration() : newest_configuration(id);
+        leader ? hosts_[*leader].replica(id)->raft().configuration()
+               : newest_configuration(furthest_replica(hosts_, id), checks_.logs().committed(id),
+                                      first_configurations_[partition]);
     std::vector<std::uint32_t> voters;
     voters.reserve(hosts_.size());
     for (const Host& host : hosts_) {

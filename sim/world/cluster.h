@@ -3,6 +3,7 @@
 
 #include "sim/faults/cluster_view.h"
 #include "sim/world/host.h"
+#include "sim/world/past_roles.h"
 #include "sim/world/run_checks.h"
 #include "sim/world/setting.h"
 
@@ -82,31 +83,13 @@ public:
     [[nodiscard]] bool withholds_vote(const Host& host, broker::PartitionId partition) const;
     /// The same of any partition.
     [[nodiscard]] bool withholds_vote(const Host& host) const;
-    /// Looks whether the host's last step made it leader, or committed an entry, and which broker's
-    /// answer did that.
-    void note_roles(const Host& host, const broker::Event& event);
-    /// The process of the host has ended.
-    void note_down(const Host& host);
+    [[nodiscard]] PastRoles& past_roles() { return past_roles_; }
 
 private:
-    /// The running replica with the most advanced log; nullptr if no replica serves.
-    [[nodiscard]] const broker::raft::Raft* furthest(broker::PartitionId partition) const;
-    /// That of the furthest replica, or that of the committed log if it is newer.
-    [[nodiscard]] const broker::raft::Configuration& newest_configuration(
-        broker::PartitionId partition) const;
-
     Setting setting_;
     RunChecks& checks_;
     Hosts hosts_;
-    /// Roles that hosts had in a partition.
-    struct PastRoles {
-        std::optional<std::uint32_t> tiebreaker;  // its message, or disk, completed the last commit
-        std::optional<std::uint32_t> last_leader;
-        std::optional<std::uint32_t> former_leader;  // before that one
-        /// A bit for each host that was elected and has not stepped down.
-        std::uint32_t may_lead = 0;
-    };
-    std::vector<PastRoles> past_roles_;                              // by partition
+    PastRoles past_roles_;
     std::vector<broker::raft::Configuration> first_configurations_;  // by partition
 };
 

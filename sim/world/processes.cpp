@@ -213,7 +213,7 @@ void Processes::release(Host& host) {
     host.ended.push_back(NodeLife{host.number, host.incarnation, host.node()->probes()});
     host.ended_counters.add_counters(host.node()->metrics());
     host.process = Process{};
-    cluster_.note_down(host);
+    cluster_.past_roles().on_down(host);
 }
 
 void Processes::tear_down(Host& host, HostState state) {

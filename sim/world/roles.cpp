@@ -3,7 +3,6 @@
 #include "sim/world/cluster.h"
 
 #include <algorithm>
-#include <utility>
 
 namespace brokersim {
 namespace {
@@ -27,36 +26,10 @@ bool any_peer(const Raft& raft, Holds holds) {
 
 }  // namespace
 
-void Cluster::note_roles(const Host& host, const broker::Event& event) {
-    for (const broker::Fact& fact : host.node()->facts()) {
-        PastRoles& past = past_roles_[fact.partition.value()];
-        if (fact.kind == broker::FactKind::became_leader) {
-            past.may_lead |= 1U << host.index();
-            if (past.last_leader != host.index()) {
-                past.former_leader = std::exchange(past.last_leader, host.index());
-            }
-        } else if (fact.kind == broker::FactKind::stepped_down) {
-            past.may_lead &= ~(1U << host.index());
-        } else if (fact.kind == broker::FactKind::committed) {
-            const broker::Replica* const replica = host.node()->replica(fact.partition);
-            if (replica != nullptr && replica->raft().is_leader()) {
-                const auto* const from = std::get_if<broker::DatagramReceived>(&event);
-                past.tiebreaker = (from == nullptr ? host.number : from->from.value()) - 1;
-            }
-        }
-    }
-}
-
-void Cluster::note_down(const Host& host) {
-    for (PastRoles& past : past_roles_) {
-        past.may_lead &= ~(1U << host.index());
-    }
-}
-
 std::vector<std::uint32_t> Cluster::hosts_in_role(TargetKind role, std::uint32_t partition) const {
     std::vector<std::uint32_t> hosts;
     if (role == TargetKind::tiebreaker || role == TargetKind::former_leader) {
-        const PastRoles& past = past_roles_[partition];
+        const PastRoles::OfPartition& past = past_roles_.of(partition);
         std::optional<std::uint32_t> const host =
             role == TargetKind::tiebreaker ? past.tiebreaker : past.former_leader;
         if (host) {

@@ -156,7 +156,7 @@ void Steps::credit_memory(Host& host) {
     std::uint32_t const incarnation = host.incarnation;
     if (!node.facts().empty()) {
         trace_facts(host);
-        cluster_.note_roles(host, done.event);
+        cluster_.past_roles().on_step(host, done.event);
     }
     if (setting_.trace.observer() != nullptr) {
         setting_.trace.observer()->on_step(host.number, incarnation, node);
