@@ -44,6 +44,9 @@ bool IdleTails::has_removable_tail(std::uint32_t node, const broker::Replica& re
         replica.offsets().end_of(raft.log().start()).value() == entry->end_offset) {
         return false;
     }
+    if (logs_.has_ended(replica.partition())) {
+        return false;  // the replica missed the deletion, and may have replaced that entry since
+    }
     // A snapshot replaces only durable, committed entries that no follower is about to need.
     return std::min({raft.compactable(), raft.stable(), replica.wal().flushed()}) == last &&
            !replica.wal().compacting();

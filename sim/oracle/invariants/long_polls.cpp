@@ -98,7 +98,8 @@ std::int64_t LongPolls::available(std::uint32_t node, const broker::Node& broker
     for_each_part(tag, [&](const RequestTag& part, std::size_t) {
         PartitionId const partition{part.partition};
         const broker::Replica* const replica = broker.replica(partition);
-        if (replica == nullptr || !replica->leads() || !replica->watermark_known()) {
+        if (replica == nullptr || !replica->leads() || !replica->watermark_known() ||
+            logs_.has_ended(partition)) {
             return;
         }
         const InfoLog& memory = logs_.memory(node, partition);
@@ -120,12 +121,14 @@ void LongPolls::on_records(std::uint32_t node, const broker::Node& broker, const
                            std::uint64_t bytes, Time clock) {
     // A broker that stops answers what waits. One that lost a leadership in this step may have
     // counted records which it does not have to tell any more.
-    bool leads = broker.state() == broker::NodeState::running;
+    bool can_count = broker.state() == broker::NodeState::running;
     for_each_part(tag, [&](const RequestTag& part, std::size_t) {
-        const broker::Replica* const replica = broker.replica(PartitionId{part.partition});
-        leads = leads && replica != nullptr && replica->leads();
+        PartitionId const partition{part.partition};
+        const broker::Replica* const replica = broker.replica(partition);
+        can_count =
+            can_count && replica != nullptr && replica->leads() && !logs_.has_ended(partition);
     });
-    if (tag.min_bytes <= 1 || clock >= tag.wait_ends || !leads) {
+    if (tag.min_bytes <= 1 || clock >= tag.wait_ends || !can_count) {
         return;
     }
     constexpr std::int64_t largest_control = 256;

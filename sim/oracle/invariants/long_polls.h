@@ -11,7 +11,9 @@
 //   B18.few     an answer before the time was over, although fewer bytes were there than it wants
 //
 // The rule judges only the oldest request of a connection, as answers keep their order. It skips
-// fetches for which the broker read files of the log or confirmed its leadership.
+// fetches for which the broker read files of the log or confirmed its leadership. A leader that
+// missed the deletion of its partition may still serve it; the oracle no longer follows that log,
+// and so checks only the times of such fetches.
 #pragma once
 
 #include "sim/devices/virtual_network.h"

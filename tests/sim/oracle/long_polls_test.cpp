@@ -119,6 +119,23 @@ TEST_CASE("B18: a fetch that waits for many bytes", "[sim]") {
     }
 }
 
+TEST_CASE("B18: a leader that missed the deletion of its partition serves a fetch", "[sim]") {
+    Polled bench{1};  // offset 1 is committed, as far as the oracle followed the log
+    Time const now = Time{} + Duration{1'000'000'000};
+    bench.logs.end(PartitionId{0});
+
+    SECTION("its records are not counted") {
+        bench.step_over(now);
+        bench.tag.min_bytes = 4096;
+        bench.polls.on_records(1, bench.node(1), bench.tag, 1000, now);
+        CHECK(bench.fired_all().empty());
+    }
+    SECTION("its time is still checked") {
+        bench.step_over(bench.tag.wait_ends);
+        CHECK(bench.fired_all() == "B18");
+    }
+}
+
 TEST_CASE("B13: each partition of a request has its own part in the answer", "[sim]") {
     using protocol::KafkaError;
     for (KafkaError const second : {KafkaError::unknown_topic_or_partition, KafkaError::none}) {
