@@ -9,6 +9,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <utility>
 
 namespace brokersim {
 
@@ -218,8 +219,23 @@ bool TopicLives::force_members(std::uint32_t index, std::uint32_t partition,
     bool const accepted = ask(host, broker::AdminRequested{element, id, left});
     if (!accepted) {
         checks_.losses().take_back(host.number, id, std::move(before));
+    } else if (was_deleted(id)) {
+        note_revival(host, id);
     }
     return accepted;
+}
+
+// The damage budget counts only partitions that exist, so the disks that a forced reconfiguration
+// replaces need not exceed it. Yet the remaining voters reuse offsets of the deleted log.
+void TopicLives::note_revival(const Host& host, PartitionId partition) {
+    std::string const reason =
+        fmt::format("a forced reconfiguration of n{} may revive {}, which was deleted", host.number,
+                    setting_.topics.label(partition));
+    if (!std::exchange(partitions_[partition.value()].revived, true)) {
+        checks_.losses().note_excess({setting_.now(), reason}, false);
+    }
+    setting_.recorder.history().budget_exceeded(setting_.now_ns(),
+                                                setting_.recorder.key(partition.value()), reason);
 }
 
 void TopicLives::repeat_requests() {

@@ -72,9 +72,11 @@ private:
     bool ask_any(const broker::AdminRequested& request);
     void on_created(broker::PartitionId partition);
     void on_deleted(broker::PartitionId partition);
+    void note_revival(const Host& host, broker::PartitionId partition);
 
     struct Partition {
         bool deleted = false;
+        bool revived = false;  // a forced reconfiguration came after its deletion
         bool deletion_accepted = false;
     };
 
