@@ -283,6 +283,8 @@ public:
     [[nodiscard]] const Configuration& configuration() const {
         return forced_ ? *forced_ : configurations_.back().configuration;
     }
+    /// Whether configuration() is a forced one, so that an election needs all of its voters.
+    [[nodiscard]] bool is_forced() const { return forced_.has_value(); }
     /// The configuration as of the entry `index`, which must be in the log or be its start.
     [[nodiscard]] const Configuration& configuration_at(LogIndex index) const;
     [[nodiscard]] bool is_voter() const { return configuration().is_voter(config_.self); }

@@ -119,9 +119,13 @@ bool HealedCore::can_elect(PartitionId partition) const {
             return other.disk_uuid == voter.disk && raft != nullptr &&
                    !cluster_.withholds_vote(other, partition) && place(*raft) <= place(*candidate);
         };
-        return candidate != nullptr &&
-               candidate->configuration().is_voter(cluster_.member(host.index())) &&
-               has_quorum(candidate->configuration(), grants);
+        if (candidate == nullptr ||
+            !candidate->configuration().is_voter(cluster_.member(host.index()))) {
+            return false;
+        }
+        const broker::raft::Configuration& members = candidate->configuration();
+        return candidate->is_forced() ? std::ranges::all_of(members.voters, grants)
+                                      : has_quorum(members, grants);
     });
 }
 

@@ -40,7 +40,7 @@ public:
     /// Whether the core still has a quorum of every partition, whatever configuration is current.
     [[nodiscard]] bool is_enough() const { return is_enough(members()); }
     /// Whether each partition has a voter in the core to which a quorum would grant its vote: their
-    /// logs are not more up-to-date (Raft paper, 5.4.1).
+    /// logs are not more up-to-date (Raft paper, 5.4.1). A forced configuration needs all votes.
     [[nodiscard]] bool can_elect() const;
     [[nodiscard]] bool can_elect(broker::PartitionId partition) const;
 

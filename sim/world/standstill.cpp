@@ -71,21 +71,27 @@ std::string Standstill::damage_of(const Host& host) const {
     return !names.empty() || !by_nature ? names : "the kind of its disk";
 }
 
-// Where records count as stored before they are synced, a power loss can bring back a former voter
-// whose disk was damaged meanwhile. Others then need its vote, which it withholds, and only an
-// administrator can resolve that.
+// Two kinds of deadlocks need an administrator. Where records count as stored before they are
+// synced, a power loss can bring back a former voter whose disk was damaged meanwhile; others then
+// need its vote, which it withholds. And a forced configuration needs the votes of all its voters,
+// even of one that has lost its disk since.
+bool Standstill::may_be_deadlocked(PartitionId partition) const {
+    bool const is_synced = setting_.config.tuning.wal.durability == broker::Durability::fsync;
+    auto const is_forced = [partition](const Host& host) {
+        const broker::Replica* const replica = host.serving(partition);
+        return replica != nullptr && replica->raft().is_forced();
+    };
+    return losses_.silently_exceeded() || (!is_synced && losses_.lost_any(partition)) ||
+           std::ranges::any_of(cluster_.hosts(), is_forced);
+}
+
 bool Standstill::excuse_deadlocks() {
-    if (setting_.config.tuning.wal.durability == broker::Durability::fsync &&
-        !losses_.silently_exceeded()) {
-        return false;
-    }
     bool found = false;
     for (std::uint32_t const partition : lives_.existing_partitions()) {
         PartitionId const id{partition};
         std::string& deadlock = deadlocks_[partition];
-        bool const reverted = losses_.silently_exceeded() || losses_.lost_any(id);
-        if (!reverted || !deadlock.empty() || is_excused(id) || cluster_.leader_of(partition) ||
-            core_.can_elect(id)) {
+        if (!may_be_deadlocked(id) || !deadlock.empty() || is_excused(id) ||
+            cluster_.leader_of(partition) || core_.can_elect(id)) {
             continue;
         }
         for (const Host& candidate : cluster_.hosts()) {

@@ -41,6 +41,7 @@ public:
     bool excuse_deadlocks();
 
 private:
+    [[nodiscard]] bool may_be_deadlocked(broker::PartitionId partition) const;
     /// The faults that damaged this host's disk, by id; empty: none did.
     [[nodiscard]] std::string faults_of(const Host& host) const;
     /// Those, or another cause of damage that is not the broker's.
