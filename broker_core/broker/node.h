@@ -14,6 +14,7 @@
 #include "broker_core/broker/leader_notice.h"
 #include "broker_core/broker/metrics.h"
 #include "broker_core/broker/outcome.h"
+#include "broker_core/broker/parked_requests.h"
 #include "broker_core/broker/partition_set.h"
 #include "broker_core/broker/reassignment.h"
 #include "broker_core/broker/refused_batches.h"
@@ -119,62 +120,6 @@ public:
     [[nodiscard]] NodeMetrics metrics() const;
 
 private:
-    /// Entries that a request reads from the files: one read for each position it names.
-    struct DiskRead {
-        PartitionId partition;
-        LogIndex first;
-        std::uint64_t number = 0;  // of Replica::read()
-        bool done = false;
-        std::vector<wal::RecoveredEntry> entries;
-    };
-    /// A proof that this node still leads, requested by a fetch.
-    struct FetchProof {
-        PartitionId partition;
-        Term term;
-        std::uint64_t number = 0;  // of Replica::confirm_leadership()
-        bool done = false;
-    };
-    /// A fetch that waits: for new records until its deadline, or for disk reads and leadership
-    /// proofs, which always complete or fail.
-    struct ParkedFetch {
-        ConnectionId connection;
-        std::uint64_t slot = 0;
-        Bytes request;  // the body, decoded again for each attempt
-        std::int16_t version = 0;
-        Time deadline;
-        std::vector<DiskRead> reads;
-        std::vector<FetchProof> proofs;
-
-        [[nodiscard]] bool waits() const {
-            auto const open = [](const auto& each) { return !each.done; };
-            return std::ranges::any_of(reads, open) || std::ranges::any_of(proofs, open);
-        }
-    };
-
-    /// A produce request that exceeded a limit. Its connection is not read meanwhile.
-    struct WaitingProduce {
-        ConnectionId connection;
-        Bytes frame;
-        Time deadline;
-    };
-    /// A ListOffsets or OffsetFetch request that waits for leadership proofs or for the disk.
-    struct ParkedRead {
-        protocol::ApiKey api = protocol::ApiKey::list_offsets;
-        ConnectionId connection;
-        std::uint64_t slot = 0;
-        Bytes request;  // the body, decoded again for each attempt
-        std::int16_t version = 0;
-        std::vector<std::uint64_t> waits_for;  // numbers of confirmations
-        bool lost = false;                     // a confirmation failed
-        std::vector<DiskRead> reads;
-
-        [[nodiscard]] bool waits() const {
-            return !waits_for.empty() ||
-                   std::any_of(reads.begin(), reads.end(),
-                               [](const DiskRead& read) { return !read.done; });
-        }
-    };
-
     void on_datagram(Time now, const DatagramReceived& event);
     void on_request(Instant now, const RequestReceived& event);
     void on_disk_done(Time now, const DiskDone& done);
