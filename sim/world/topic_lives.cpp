@@ -231,7 +231,7 @@ void TopicLives::note_revival(const Host& host, PartitionId partition) {
     std::string const reason =
         fmt::format("a forced reconfiguration of n{} may revive {}, which was deleted", host.number,
                     setting_.topics.label(partition));
-    if (!std::exchange(partitions_[partition.value()].revived, true)) {
+    if (!std::exchange(partitions_[partition.value()].was_forced, true)) {
         checks_.losses().note_excess({setting_.now(), reason}, false);
     }
     setting_.recorder.history().budget_exceeded(setting_.now_ns(),

@@ -76,7 +76,7 @@ private:
 
     struct Partition {
         bool deleted = false;
-        bool revived = false;  // a forced reconfiguration came after its deletion
+        bool was_forced = false;  // a forced reconfiguration came after its deletion
         bool deletion_accepted = false;
     };
 
