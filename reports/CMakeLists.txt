@@ -1,6 +1,7 @@
 # The history of clients, its reader and its judge: all of them must be fast.
 brokersim_library(brokersim_judge brokersim::judge
-    SOURCES names.cpp history.cpp large_arrays.cpp finding.cpp pairing.cpp judge.cpp
+    SOURCES names.cpp history.cpp large_arrays.cpp finding.cpp packed_findings.cpp
+            pairing.cpp judge.cpp
             judge_tables.cpp judge_brackets.cpp judge_messages.cpp judge_offsets.cpp judge_order.cpp
             judge_producers.cpp judge_nodes.cpp judge_replicas.cpp judge_notes.cpp
             judge_accounting.cpp judge_unknown.cpp judge_clean.cpp judge_clean_sends.cpp

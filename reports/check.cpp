@@ -57,14 +57,15 @@ int check(const std::string& path, TextInput& in, CheckOutput output, std::ostre
         err << name << ": " << similar << "; if they are one, write them alike\n";
     }
     doubt(*history);
-    auto const judgement = judge(*history);
+    auto const judgement = judge_packed(*history);
     if (!judgement) {
         err << name << ": " << judgement.error().text << '\n';
         return judgement.error().kind == JudgeError::Kind::malformed ? exit_cannot_judge
                                                                      : exit_internal;
     }
     if (output == CheckOutput::json) {
-        out << to_json(*judgement) << '\n';
+        write_json(out, *judgement);
+        out << '\n';
     } else {
         out << report_text(*judgement, assess_trust(*history, *judgement)) << equal_text(equal)
             << doubt_text(*history, *judgement);

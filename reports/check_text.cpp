@@ -85,39 +85,38 @@ std::string field_text(const Field& field) {
 
 constexpr std::size_t examples_max = 10;
 
-/// Whether this is a PHANTOM that the block about other runs already counts.
-bool of_other_run(const Finding& finding, const Trust& trust) {
-    if (finding.code != Code::phantom) {
-        return false;
-    }
-    const std::string& value = finding.field("value")->values.front().text;
+/// Whether the block about other runs already counts this PHANTOM.
+bool of_other_run(const Finding& phantom, const Trust& trust) {
+    const std::string& value = phantom.field("value")->values.front().text;
     return std::any_of(trust.foreign_runs.begin(), trust.foreign_runs.end(),
                        [&](const ForeignRun& run) { return value.starts_with(run.run + "/"); });
 }
 
-void append_findings(std::string& out, const std::vector<Finding>& findings, const Trust& trust) {
-    for (auto first = findings.begin(); first != findings.end();) {
-        auto const last = std::find_if(first, findings.end(), [&](const Finding& finding) {
-            return finding.code != first->code;
-        });
-        std::vector<Finding const*> told;
-        for (auto finding = first; finding != last; ++finding) {
-            if (!of_other_run(*finding, trust)) {
-                told.push_back(&*finding);
+void append_findings(std::string& out, const Judgement& judgement, Code code, const Trust& trust) {
+    bool const is_filtered = code == Code::phantom && !trust.foreign_runs.empty();
+    std::size_t count = judgement.count(code);
+    std::vector<std::string> examples;
+    judgement.for_each(
+        code,
+        [&](const Finding& finding) {
+            if (is_filtered && of_other_run(finding, trust)) {
+                --count;
+            } else if (examples.size() < examples_max) {
+                examples.push_back(in_words(finding));
             }
-        }
-        if (!told.empty()) {
-            bool const doubted = first->code == Code::lost_acked && !trust.trustworthy();
-            broker::append_text(out, "{} {}{}\n", code_name(first->code), told.size(),
-                                doubted ? "   (not trustworthy)" : "");
-        }
-        for (std::size_t i = 0; i < std::min(told.size(), examples_max); ++i) {
-            broker::append_text(out, "  {}\n", in_words(*told[i]));
-        }
-        if (told.size() > examples_max) {
-            broker::append_text(out, "  and {} more\n", told.size() - examples_max);
-        }
-        first = last;
+        },
+        is_filtered ? SIZE_MAX : examples_max);
+    if (count == 0) {
+        return;
+    }
+    bool const doubted = code == Code::lost_acked && !trust.trustworthy();
+    broker::append_text(out, "{} {}{}\n", code_name(code), count,
+                        doubted ? "   (not trustworthy)" : "");
+    for (const std::string& example : examples) {
+        broker::append_text(out, "  {}\n", example);
+    }
+    if (count > examples.size()) {
+        broker::append_text(out, "  and {} more\n", count - examples.size());
     }
 }
 
@@ -184,8 +183,9 @@ std::string trust_text(const Judgement& judgement, const Trust& trust) {
 
 std::string report_text(const Judgement& judgement, const Trust& trust) {
     std::string out = fmt::format("{}\n", verdict_name(judgement.verdict));
-    append_findings(out, judgement.anomalies, trust);
-    append_findings(out, judgement.notes, trust);
+    for (Code const code : all_codes) {
+        append_findings(out, judgement, code, trust);
+    }
     out += trust_text(judgement, trust);
     const Sums& s = judgement.sums;
     broker::append_text(out,

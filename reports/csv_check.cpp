@@ -136,8 +136,7 @@ private:
               Words{Code::received_again, "received more than once"},
               Words{Code::recovered, "received, although not acknowledged"},
               Words{Code::removed, "not received: compaction may have removed them"}}) {
-            const auto& list =
-                words.code < Code::duplicate_allowed ? judgement_.anomalies : judgement_.notes;
+            const auto& list = is_anomaly(words.code) ? judgement_.anomalies : judgement_.notes;
             if (count(words.code) > 0) {
                 line("{} {}\n  {}: {}", code_name(words.code), count(words.code), words.text,
                      named(list, words.code));

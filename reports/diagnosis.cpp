@@ -328,14 +328,24 @@ bool concerns(const Failure& failure, const Rung& rung) {
 }
 
 std::vector<std::uint32_t> judged_messages(const Timeline& timeline, const Judgement& judgement) {
-    std::vector<std::string_view> names;
-    for (const Finding& finding : judgement.anomalies) {
-        const Field* const value = finding.field("value");
-        if (value != nullptr && !value->values.empty()) {
-            names.emplace_back(value->values.front().text);
-        }
+    std::vector<std::uint32_t> messages;
+    if (judgement.anomalies.empty()) {
+        return messages;
     }
-    return timeline.find_all(names);
+    MessageIndex const index{timeline};
+    std::vector<bool> is_named(timeline.messages.size(), false);
+    for (Code const code : anomaly_codes) {
+        judgement.for_each(code, [&](const Finding& finding) {
+            const Field* const value = finding.field("value");
+            std::optional<std::uint32_t> const message =
+                value == nullptr ? std::nullopt : index.find(value->values.front().text);
+            if (message && !is_named[*message]) {
+                is_named[*message] = true;
+                messages.push_back(*message);
+            }
+        });
+    }
+    return messages;
 }
 
 Diagnosis diagnose(const Timeline& timeline, const Failure& failure, const Judgement& judgement) {

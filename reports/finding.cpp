@@ -3,10 +3,13 @@
 
 #include "broker_core/base/append_text.h"
 #include "files/encoding.h"
+#include "reports/packed_findings.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ostream>
+#include <sstream>
 
 namespace brokersim::reports {
 
@@ -75,15 +78,17 @@ void append_finding(std::string& out, const Finding& finding) {
     out += '}';
 }
 
-void append_list(std::string& out, const std::vector<Finding>& findings) {
-    out += '[';
-    bool first = true;
-    for (const Finding& finding : findings) {
-        out += first ? "" : ",";
-        first = false;
-        append_finding(out, finding);
+void write_list(std::ostream& out, const Judgement& judgement, std::span<const Code> codes) {
+    out << '[';
+    std::string piece;
+    for (Code const code : codes) {
+        judgement.for_each(code, [&](const Finding& finding) {
+            piece = piece.empty() ? "" : ",";
+            append_finding(piece, finding);
+            out << piece;
+        });
     }
-    out += ']';
+    out << ']';
 }
 
 }  // namespace
@@ -139,9 +144,39 @@ const Field* Finding::field(std::string_view name) const {
 }
 
 std::size_t Judgement::count(Code code) const {
-    auto const has_code = [code](const Finding& finding) { return finding.code == code; };
-    return static_cast<std::size_t>(std::count_if(anomalies.begin(), anomalies.end(), has_code) +
-                                    std::count_if(notes.begin(), notes.end(), has_code));
+    return packed ? packed->count(code)
+                  : static_cast<std::size_t>(std::ranges::count(
+                        is_anomaly(code) ? anomalies : notes, code, &Finding::code));
+}
+
+void Judgement::for_each(Code code, const std::function<void(const Finding&)>& visit,
+                         std::size_t most) const {
+    if (packed) {
+        for (std::size_t i = 0; i < std::min(packed->count(code), most); ++i) {
+            visit(packed->at(code, i));
+        }
+        return;
+    }
+    for (const Finding& finding : is_anomaly(code) ? anomalies : notes) {
+        if (finding.code == code && most > 0) {
+            visit(finding);
+            --most;
+        }
+    }
+}
+
+void Judgement::unpack() {
+    if (!packed) {
+        return;
+    }
+    anomalies.clear();
+    notes.clear();
+    for (Code const code : all_codes) {
+        for (std::size_t i = 0; i < packed->count(code); ++i) {
+            (is_anomaly(code) ? anomalies : notes).push_back(packed->at(code, i));
+        }
+    }
+    packed.reset();
 }
 
 std::string json_quoted(std::string_view text) {
@@ -171,20 +206,23 @@ std::string to_json(const Finding& finding) {
     return out;
 }
 
-std::string to_json(const Judgement& judgement) {
-    std::string out =
-        fmt::format(R"({{"v":1,"verdict":"{}","anomalies":)", verdict_name(judgement.verdict));
-    append_list(out, judgement.anomalies);
-    out += R"(,"notes":)";
-    append_list(out, judgement.notes);
-    out += R"(,"accounting":{)";
-    bool first = true;
+void write_json(std::ostream& out, const Judgement& judgement) {
+    out << R"({"v":1,"verdict":")" << verdict_name(judgement.verdict) << R"(","anomalies":)";
+    write_list(out, judgement, anomaly_codes);
+    out << R"(,"notes":)";
+    write_list(out, judgement, note_codes);
+    std::string sums;
     for (const NamedSum& sum : sum_names) {
-        broker::append_text(out, R"({}"{}":{})", first ? "" : ",", sum.name,
+        broker::append_text(sums, R"({}"{}":{})", sums.empty() ? "" : ",", sum.name,
                             judgement.sums.*sum.member);
-        first = false;
     }
-    return out += "}}";
+    out << R"(,"accounting":{)" << sums << "}}";
+}
+
+std::string to_json(const Judgement& judgement) {
+    std::ostringstream out;
+    write_json(out, judgement);
+    return std::move(out).str();
 }
 
 }  // namespace brokersim::reports

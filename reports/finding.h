@@ -4,6 +4,10 @@
 #include <array>
 #include <compare>
 #include <cstdint>
+#include <functional>
+#include <iosfwd>
+#include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -48,6 +52,19 @@ enum class Code : std::uint8_t {
 };
 inline constexpr std::size_t code_count = 32;
 inline constexpr std::size_t anomaly_count = 23;
+
+constexpr bool is_anomaly(Code code) {
+    return static_cast<std::size_t>(code) < anomaly_count;
+}
+inline constexpr std::array<Code, code_count> all_codes = [] {
+    std::array<Code, code_count> codes{};
+    for (std::size_t i = 0; i < code_count; ++i) {
+        codes[i] = static_cast<Code>(i);
+    }
+    return codes;
+}();
+inline constexpr std::span<const Code> anomaly_codes{all_codes.data(), anomaly_count};
+inline constexpr std::span<const Code> note_codes = std::span{all_codes}.subspan(anomaly_count);
 
 /// The name that reports and JSON use, such as LOST_ACKED.
 std::string_view code_name(Code code);
@@ -135,6 +152,8 @@ constexpr bool prove_too_little(std::uint64_t proved_nothing, std::uint64_t runs
     return proved_nothing * 100 > runs;
 }
 
+class PackedFindings;
+
 /// The judge's answer. `anomalies` and `notes` are sorted.
 struct Judgement {
     Verdict verdict = Verdict::pass;
@@ -144,13 +163,23 @@ struct Judgement {
     /// By anomaly code: how many messages, records, offsets, watermarks or dumps its rule checked.
     /// 0 means that the history had nothing to check, which proves nothing.
     std::array<std::uint64_t, anomaly_count> looked_at{};
+    /// Of judge_packed(): all findings, while `anomalies` and `notes` list only the first of each
+    /// code. nullptr: the lists are complete.
+    std::shared_ptr<const PackedFindings> packed{};
 
     /// The number of findings with that code; probes such as `judge.lost_excused` use it.
     [[nodiscard]] std::size_t count(Code code) const;
+    /// Visits the first `most` findings with that code in order, packed or not.
+    void for_each(Code code, const std::function<void(const Finding&)>& visit,
+                  std::size_t most = SIZE_MAX) const;
+    /// Completes the lists, which takes about 500 bytes for each finding.
+    void unpack();
 };
 
 /// The object of `check --json`, on one line without a line end. Equal histories give equal bytes.
 std::string to_json(const Judgement& judgement);
+/// The same, written piece by piece.
+void write_json(std::ostream& out, const Judgement& judgement);
 /// One finding as a JSON object.
 std::string to_json(const Finding& finding);
 /// Quotes and escapes `text` for JSON.

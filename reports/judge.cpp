@@ -71,21 +71,26 @@ Field Findings::process(ProcessId process) const {
                                              : text("process", names_.process_text(process));
 }
 
-Judgement conclude(Findings anomalies, Findings noted, const Sums& sums) {
-    bool const conclusive =
-        std::none_of(noted.list.begin(), noted.list.end(), [](const Finding& finding) {
-            return finding.code == Code::unseen || finding.code == Code::vacuous;
-        });
+bool Findings::has_anomaly() const {
+    return std::ranges::any_of(anomaly_codes, [&](Code code) { return found.count(code) > 0; });
+}
+
+Judgement conclude(Findings findings, const Sums& sums) {
+    PackedFindings& found = findings.found;
+    bool const conclusive = found.count(Code::unseen) + found.count(Code::vacuous) == 0;
     Judgement judgement;
     judgement.sums = sums;
-    std::sort(anomalies.list.begin(), anomalies.list.end());
-    std::sort(noted.list.begin(), noted.list.end());
-    judgement.verdict = !anomalies.list.empty() ? Verdict::fail
-                        : conclusive            ? Verdict::pass
-                                                : Verdict::inconclusive;
-    std::copy_n(anomalies.looked_at.begin(), anomaly_count, judgement.looked_at.begin());
-    judgement.anomalies = std::move(anomalies.list);
-    judgement.notes = std::move(noted.list);
+    judgement.verdict = findings.has_anomaly() ? Verdict::fail
+                        : conclusive           ? Verdict::pass
+                                               : Verdict::inconclusive;
+    std::copy_n(findings.looked_at.begin(), anomaly_count, judgement.looked_at.begin());
+    found.sort();
+    for (Code const code : all_codes) {
+        if (found.count(code) > 0) {
+            (is_anomaly(code) ? judgement.anomalies : judgement.notes).push_back(found.at(code, 0));
+        }
+    }
+    judgement.packed = std::make_shared<const PackedFindings>(std::move(found));
     return judgement;
 }
 
@@ -95,30 +100,37 @@ tl::expected<Judgement, JudgeError> judge_by_rules(const History& history) {
         return tl::unexpected{
             JudgeError{JudgeError::Kind::malformed, flaw->op, std::move(flaw->text)}};
     }
-    Findings anomalies{history.names};
+    Findings findings{history.names};
     for (auto const rule : rules) {
-        rule(tables, anomalies);
+        rule(tables, findings);
     }
-    Findings noted{history.names};
     for (auto const note : notes) {
-        note(tables, noted);
+        note(tables, findings);
     }
-    if (anomalies.list.empty()) {
-        vacuous(tables, noted);
+    if (!findings.has_anomaly()) {
+        vacuous(tables, findings);
     }
     Sums sums;
     if (auto imbalance = account(tables, sums)) {
         return tl::unexpected{
             JudgeError{JudgeError::Kind::broken_accounting, none, std::move(*imbalance)}};
     }
-    return conclude(std::move(anomalies), std::move(noted), sums);
+    return conclude(std::move(findings), sums);
 }
 
-tl::expected<Judgement, JudgeError> judge(const History& history) {
+tl::expected<Judgement, JudgeError> judge_packed(const History& history) {
     if (std::optional<Judgement> clean = judge_clean(history)) {
         return std::move(*clean);
     }
     return judge_by_rules(history);
+}
+
+tl::expected<Judgement, JudgeError> judge(const History& history) {
+    tl::expected<Judgement, JudgeError> judgement = judge_packed(history);
+    if (judgement) {
+        judgement->unpack();
+    }
+    return judgement;
 }
 
 }  // namespace brokersim::reports

@@ -118,4 +118,7 @@ struct JudgeError {
 /// bytes, and the numbering of ids does not matter.
 [[nodiscard]] tl::expected<Judgement, JudgeError> judge(const History& history);
 
+/// The same with packed findings (Judgement::packed), for histories that may have millions.
+[[nodiscard]] tl::expected<Judgement, JudgeError> judge_packed(const History& history);
+
 }  // namespace brokersim::reports

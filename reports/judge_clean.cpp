@@ -42,8 +42,7 @@ public:
           open_sends_(history.names.process_count()),
           positions_{history.names.process_count()},
           brokers_{history.names.key_count()},
-          anomalies_{history.names},
-          notes_{history.names} {
+          findings_{history.names} {
         assign_large(fates_, history.names.value_count(), Fate{});
     }
 
@@ -52,8 +51,8 @@ public:
             !check_sends()) {
             return std::nullopt;
         }
-        judge_brokers(history_, brokers_, acks_, anomalies_);
-        return conclude(std::move(anomalies_), std::move(notes_), sums_);
+        judge_brokers(history_, brokers_, acks_, findings_);
+        return conclude(std::move(findings_), sums_);
     }
 
 private:
@@ -193,7 +192,7 @@ private:
                 return false;
             }
             if (part.hw != absent) {
-                anomalies_.look(Code::read_above_hw, part.records.count);
+                findings_.look(Code::read_above_hw, part.records.count);
                 brokers_.on_watermark(part.key, part.hw);
             }
         }
@@ -249,7 +248,7 @@ private:
             }
         }
         key.mentions += std::uint64_t{drain.records.count} + drain.control.count;
-        anomalies_.look(Code::read_above_hw, drain.records.count);
+        findings_.look(Code::read_above_hw, drain.records.count);
         if (drain.source != DrainSource::oracle) {
             brokers_.on_watermark(op.key, drain.hw);
         }
@@ -310,8 +309,8 @@ private:
                 }
             }
         }
-        anomalies_.look(Code::poll_nonmonotonic, steps_);
-        anomalies_.look(Code::poll_skip, steps_);
+        findings_.look(Code::poll_nonmonotonic, steps_);
+        findings_.look(Code::poll_skip, steps_);
         return true;
     }
 
@@ -326,8 +325,8 @@ private:
                 extent.widen(key.taken.highest());
             }
             std::uint64_t const slots = extent.is_dense() ? extent.width() : key.taken.count();
-            anomalies_.look(Code::corrupt_record, slots);
-            anomalies_.look(Code::inconsistent_offset, slots);
+            findings_.look(Code::corrupt_record, slots);
+            findings_.look(Code::inconsistent_offset, slots);
             sums_.keys += key.named ? 1 : 0;
             sums_.drained += key.drain != nullptr ? 1 : 0;
             starts_.push_back(key.drain != nullptr ? key.drain->start : absent);
@@ -346,7 +345,7 @@ private:
         if (!history_.config.contiguous || drain.source == DrainSource::oracle) {
             return true;
         }
-        anomalies_.look(Code::offset_gap, history_.config.unknown.control == Choice::yes ? 0 : 1);
+        findings_.look(Code::offset_gap, history_.config.unknown.control == Choice::yes ? 0 : 1);
         return drain.start + drain.records.count + drain.control.count == drain.hw;
     }
 
@@ -390,7 +389,8 @@ private:
         }
         if (fate.is(start == absent ? Fate::polled : Fate::drained)) {
             if (!fate.is(Fate::acked)) {
-                notes_.add(Code::recovered, {notes_.key(fate.key), notes_.value("value", value)});
+                findings_.add(Code::recovered,
+                              {findings_.key(fate.key), findings_.value("value", value)});
             }
             return true;
         }
@@ -404,7 +404,7 @@ private:
         bool const acked = fate.is(Fate::acked);
         bool const visible = fate.is(Fate::visible);
         auto const look = [&](Code code, bool looks) {
-            anomalies_.look(code, looks ? messages : 0);
+            findings_.look(code, looks ? messages : 0);
         };
         look(Code::lost_acked, acked);
         look(Code::duplicate, visible);
@@ -429,7 +429,7 @@ private:
     }
 
     bool check_sends() {
-        return !has_ordered_sends_ || are_sends_in_order(history_, fates_, starts_, anomalies_);
+        return !has_ordered_sends_ || are_sends_in_order(history_, fates_, starts_, findings_);
     }
 
     const History& history_;
@@ -443,8 +443,7 @@ private:
     std::vector<QuorumAck> acks_;
     std::uint64_t steps_ = 0;  // records that follow a position: the looks of rules 12 and 13
     bool has_ordered_sends_ = false;  // rule 11 or 22 may look at a send
-    Findings anomalies_;
-    Findings notes_;
+    Findings findings_;
     Sums sums_;
 };
 

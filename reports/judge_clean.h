@@ -28,10 +28,10 @@
 
 namespace brokersim::reports {
 
-/// The result of judge() if the history is clean; nullopt proves nothing.
+/// The result of judge_packed() if the history is clean; nullopt proves nothing.
 [[nodiscard]] std::optional<Judgement> judge_clean(const History& history);
 
-/// The result of judge() without the fast path.
+/// The result of judge_packed() without the fast path.
 [[nodiscard]] tl::expected<Judgement, JudgeError> judge_by_rules(const History& history);
 
 /// What the walk knows about the message with one value.

@@ -115,7 +115,7 @@ void wrong_partition(const Tables& tables, Findings& findings) {
         if (sent != no_key) {
             auto fields = where_read(tables, findings, message);
             fields.insert(fields.begin() + 1, findings.sent_key(sent));
-            findings.add(Code::wrong_partition, std::move(fields));
+            findings.add(Code::wrong_partition, fields);
         }
     }
 }

@@ -26,7 +26,7 @@ void duplicate_allowed(const Tables& tables, Findings& findings) {
         if (offsets.size() > 1 && offsets.size() <= tables.copies_allowed(message)) {
             auto fields = named(findings, message);
             fields.push_back(Findings::numbers("offsets", offsets));
-            findings.add(Code::duplicate_allowed, std::move(fields));
+            findings.add(Code::duplicate_allowed, fields);
         }
     }
 }
@@ -73,7 +73,7 @@ void unseen(const Tables& tables, Findings& findings) {
         if (never_drained || is_unplaced) {
             auto fields = named(findings, message);
             fields.push_back(Findings::number("offset", message.acked));
-            findings.add(Code::unseen, std::move(fields));
+            findings.add(Code::unseen, fields);
         }
     }
 }

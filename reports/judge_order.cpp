@@ -351,7 +351,7 @@ void rewind_allowed(const Tables& tables, Findings& findings) {
     PollWalk walk{tables, others};
     walk_polls(tables, walk);
     for (std::vector<Field>& fields : walk.rewinds) {
-        findings.add(Code::rewind_allowed, std::move(fields));
+        findings.add(Code::rewind_allowed, fields);
     }
 }
 

@@ -3,6 +3,7 @@
 
 #include "reports/finding.h"
 #include "reports/judge_tables.h"
+#include "reports/packed_findings.h"
 
 #include <array>
 #include <initializer_list>
@@ -17,16 +18,17 @@ class Findings {
 public:
     explicit Findings(const Names& names) : names_{names} {}
 
-    std::vector<Finding> list;
+    PackedFindings found;
     std::array<std::uint64_t, code_count> looked_at{};
 
     /// Counts that the rule of this code compared something, whatever the result.
     void look(Code code, std::uint64_t times = 1) {
         looked_at[static_cast<std::size_t>(code)] += times;
     }
-    [[gnu::noinline]] void add(Code code, std::vector<Field> fields) {
-        list.push_back({code, std::move(fields)});
+    [[gnu::noinline]] void add(Code code, const std::vector<Field>& fields) {
+        found.add(code, fields);
     }
+    [[nodiscard]] bool has_anomaly() const;
 
     [[nodiscard]] Field key(KeyId key) const { return text("key", names_.key_text(key)); }
     [[nodiscard]] Field sent_key(KeyId key) const { return text("sent_key", names_.key_text(key)); }
@@ -51,8 +53,8 @@ private:
     const Names& names_;
 };
 
-/// Sorts the findings and sets the verdict.
-[[nodiscard]] Judgement conclude(Findings anomalies, Findings noted, const Sums& sums);
+/// Sorts the findings and sets the verdict. The judgement is packed.
+[[nodiscard]] Judgement conclude(Findings findings, const Sums& sums);
 
 // judge_messages.cpp: what happened to each message.
 void lost_acked(const Tables& tables, Findings& findings);

@@ -73,24 +73,22 @@ std::optional<std::uint32_t> Timeline::find(std::string_view name) const {
     return identity ? find(identity->first, identity->second) : std::nullopt;
 }
 
-std::vector<std::uint32_t> Timeline::find_all(std::span<const std::string_view> names) const {
-    std::vector<std::pair<Identity, std::uint32_t>> index;
-    for (std::uint32_t i = 0; i < messages.size() && !names.empty(); ++i) {
-        index.push_back({{messages[i].producer, messages[i].sequence}, i});
+MessageIndex::MessageIndex(const Timeline& timeline) : run_{timeline.run} {
+    messages_.reserve(timeline.messages.size());
+    for (const TracedMessage& message : timeline.messages) {
+        messages_.emplace_back(Identity{message.producer, message.sequence}, messages_.size());
     }
-    std::ranges::sort(index);
-    std::vector<std::uint32_t> found;
-    std::vector<bool> is_found(messages.size(), false);
-    for (std::string_view const name : names) {
-        std::optional<Identity> const identity = identity_of(name, run);
-        auto const at =
-            identity ? std::ranges::lower_bound(index, std::pair{*identity, 0U}) : index.end();
-        if (at != index.end() && at->first == identity && !is_found[at->second]) {
-            is_found[at->second] = true;
-            found.push_back(at->second);
-        }
+    std::ranges::sort(messages_);
+}
+
+std::optional<std::uint32_t> MessageIndex::find(std::string_view name) const {
+    std::optional<Identity> const identity = identity_of(name, run_);
+    if (!identity) {
+        return std::nullopt;
     }
-    return found;
+    auto const at = std::ranges::lower_bound(messages_, std::pair{*identity, 0U});
+    return at != messages_.end() && at->first == *identity ? std::optional{at->second}
+                                                           : std::nullopt;
 }
 
 std::string Timeline::message_text(std::uint32_t message) const {

@@ -6,9 +6,9 @@
 
 #include <cstdint>
 #include <optional>
-#include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace brokersim::reports {
@@ -206,14 +206,22 @@ struct Timeline {
     /// Finds the message with the name "PRODUCER/SEQUENCE" or "RUN/PRODUCER/SEQUENCE" (RUN must be
     /// this run).
     [[nodiscard]] std::optional<std::uint32_t> find(std::string_view name) const;
-    /// The same for many names in one pass: the messages that exist, each once, in the order of
-    /// their first names.
-    [[nodiscard]] std::vector<std::uint32_t> find_all(
-        std::span<const std::string_view> names) const;
     /// "orders/0 #42 of producer-1".
     [[nodiscard]] std::string message_text(std::uint32_t message) const;
     /// "1/42", as --message takes it.
     [[nodiscard]] std::string message_id(std::uint32_t message) const;
+};
+
+/// Timeline::find() for many names.
+class MessageIndex {
+public:
+    explicit MessageIndex(const Timeline& timeline);
+    [[nodiscard]] std::optional<std::uint32_t> find(std::string_view name) const;
+
+private:
+    std::string run_;
+    /// Producer and sequence, then the message; ascending.
+    std::vector<std::pair<std::pair<std::uint32_t, std::uint32_t>, std::uint32_t>> messages_;
 };
 
 /// "6.004 s" with microseconds: "6.004183 s".

@@ -117,6 +117,9 @@ RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& o
         reports::release_free_heap();
     }
     bool const balanced = judge_history(history, options, result);
+    if (!spilling.file) {
+        result.judgement.unpack();
+    }
     if (options.history_json != nullptr) {
         *options.history_json = reports::history_text_within(history, options.history_bytes_max);
     }

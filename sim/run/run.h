@@ -136,7 +136,8 @@ struct RunOptions {
 };
 
 /// From now on each run gets a spill file of `make`, such as a TemporaryFile. Without this call,
-/// long runs take three times the memory. Call it before any other thread starts a run.
+/// long runs take three times the memory. Call it before any other thread starts a run. A run with
+/// a spill file leaves its findings packed (reports::Judgement::packed).
 using MakeSpillFile = std::shared_ptr<SpillFile> (*)();
 void spill_runs_with(MakeSpillFile make);
 

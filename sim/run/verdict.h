@@ -25,7 +25,7 @@ struct Ending {
 /// What the judge and people must know about the recorder.
 void complete_header(const Scenario& scenario, std::uint64_t seed, const RunConfig& config,
                      reports::History& history);
-/// Returns whether the judge's own sums balanced.
+/// Returns whether the judge's own sums balanced. The judgement is packed.
 bool judge_history(const reports::History& history, const RunOptions& options, RunResult& result);
 /// A scripted fault without an effect makes the run void.
 void collect_faults(const std::vector<ElementState>& elements, RunResult& result);

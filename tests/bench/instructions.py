@@ -3,9 +3,10 @@
   instructions.py BROKERSIM [--accept] [--growth]
 
 Prints a JSON line each for the memory of a message, for `check` and for a standard run. Fails if
-one takes more than accepted, or if a heavy seed of a swarm takes too much memory. --accept stores
-the figures. --growth also counts runs that are larger in one dimension, and fails if one of them
-grows faster than its limit, or if a long run takes too much memory for each message.
+one takes more than accepted, or if a heavy seed of a swarm or the findings of `check` take too much
+memory. --accept stores the figures. --growth also counts runs that are larger in one dimension, and
+fails if one of them grows faster than its limit, or if a long run takes too much memory for each
+message.
 """
 
 import collections
@@ -102,22 +103,27 @@ def standard_run(brokersim):
                       for part in sorted(many)}}
 
 
-def history(messages):
-    """Each message is sent, acknowledged and drained, as a recorder in Python writes it."""
-    records = [[offset, f"0f3a91bc/1/{offset}"] for offset in range(messages)]
-    lines = [{"format": "brokersim-history/1", "config": {"acks": "all", "idempotent": False}}]
-    for offset, value in records:
+def history(messages, drained):
+    """The lines of acknowledged messages and a drain of the first, as a recorder in Python writes
+    them."""
+    def line(**members):
+        return json.dumps(members) + "\n"
+
+    def value(offset):
+        return f"0f3a91bc/1/{offset}"
+
+    yield line(format="brokersim-history/1", config={"acks": "all", "idempotent": False})
+    for offset in range(messages):
         for kind, more in (("invoke", {}), ("ok", {"offset": offset})):
-            lines.append({"process": 1, "type": kind, "f": "send",
-                          "mops": [{"f": "send", "key": "t/0", "value": value, **more}]})
-    lines.append({"process": "drain", "type": "ok", "f": "drain", "key": "t/0", "start": 0,
-                  "hw": messages, "records": records})
-    return "".join(json.dumps(line) + "\n" for line in lines)
+            yield line(process=1, type=kind, f="send",
+                       mops=[{"f": "send", "key": "t/0", "value": value(offset), **more}])
+    yield line(process="drain", type="ok", f="drain", key="t/0", start=0, hw=drained,
+               records=[[offset, value(offset)] for offset in range(drained)])
 
 
 def checked_history(brokersim):
     messages = 20_000
-    few, many = (measure(brokersim, "check", "-", text=history(count))[0].total()
+    few, many = (measure(brokersim, "check", "-", text="".join(history(count, count)))[0].total()
                  for count in (1, 1 + messages))
     return {"name": "check", "instructions_per_message": round((many - few) / messages)}
 
@@ -188,6 +194,21 @@ def long_runs_fit(brokersim):
     return fits
 
 
+def findings_fit(brokersim):
+    """The whole memory of `check`, by the messages of a history that loses all of them."""
+    messages, limit = 200_000, 500
+    with tempfile.NamedTemporaryFile("w") as file:
+        file.writelines(history(messages, drained=0))
+        file.flush()
+        child = subprocess.Popen([brokersim, "check", file.name], stdout=subprocess.PIPE,
+                                 stderr=subprocess.DEVNULL, text=True)
+        report = child.stdout.read()
+        size = os.wait4(child.pid, 0)[2].ru_maxrss * 1024
+    print(json.dumps({"name": f"memory of check with {messages} lost messages",
+                      "bytes_per_message": size // messages, "limit": limit}))
+    return f"LOST_ACKED {messages}\n" in report and size <= limit * messages
+
+
 def heavy_seeds_fit(brokersim):
     sizes = {name: resident(brokersim, swarm, seed)[0] >> 20
              for name, (swarm, seed) in HEAVY_SEEDS.items()}
@@ -222,6 +243,9 @@ def main():
         passed = False
     if not heavy_seeds_fit(brokersim):
         print(f"a seed of a swarm takes more than {SEED_MIB_MAX} MiB", file=sys.stderr)
+        passed = False
+    if not findings_fit(brokersim):
+        print("check takes too much memory for its findings, or misses some", file=sys.stderr)
         passed = False
     for key, limit, figures in (("bytes_per_message", MEMORY_LIMIT, memory(brokersim)),
                                 ("instructions_per_message", LIMIT, checked_history(brokersim)),

@@ -15,6 +15,9 @@ inline tl::expected<reports::Judgement, reports::JudgeError> judge_both_ways(
         return tl::unexpected{reports::JudgeError{.kind = reports::JudgeError::Kind::malformed,
                                                   .text = "the fast path of the judge differs"}};
     }
+    if (expected) {
+        expected->unpack();
+    }
     return expected;
 }
 

@@ -2,6 +2,7 @@
 // asks for more of them than the suite has time for.
 #include "history_generator.h"
 #include "reference_judge.h"
+#include "reports/check.h"
 #include "reports/history_json.h"
 #include "reports/judge.h"
 #include "tests/reports/both_ways.h"
@@ -9,6 +10,7 @@
 #include <catch2/catch.hpp>
 #include <rapidcheck.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <sstream>
 
@@ -84,6 +86,25 @@ TEST_CASE("history: writing and reading back preserves ops and bytes", "[history
         RC_ASSERT(reports::history_text(*second) == once);
         RC_ASSERT(reports::to_json(*reports::judge(*history)) ==
                   reports::to_json(*reports::judge(*second)));
+    });
+}
+
+TEST_CASE("judge: a packed judgement gives the same reports", "[judge][property]") {
+    for_seeds(1000, [](std::uint64_t seed) {
+        std::istringstream in{wild_history(seed)};
+        auto const history = reports::read_history(in, "wild");
+        if (!history) {
+            return;
+        }
+        reports::Judgement const listed = reports::judge(*history).value();
+        reports::Judgement const packed = reports::judge_packed(*history).value();
+        reports::Trust const trust = reports::assess_trust(*history, listed);
+        RC_ASSERT(listed.packed == nullptr);
+        RC_ASSERT(std::is_sorted(listed.anomalies.begin(), listed.anomalies.end()));
+        RC_ASSERT(reports::to_json(packed) == reports::to_json(listed));
+        RC_ASSERT(reports::report_text(packed, trust) == reports::report_text(listed, trust));
+        RC_ASSERT(reports::closing_block(packed, "wild", 0) ==
+                  reports::closing_block(listed, "wild", 0));
     });
 }
 
