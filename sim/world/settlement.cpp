@@ -302,6 +302,8 @@ std::optional<Stuck> Settlement::starved_consumer() {
     const std::vector<Reader*>& consumers = clients_.consumers();
     unfed_.resize(consumers.size(),
                   std::vector<std::int64_t>(setting_.topics.partitions().size(), not_asked));
+    // Each look visits all of them, so that their waits run at the same time.
+    std::optional<Stuck> first;
     for (std::size_t i = 0; i < consumers.size(); ++i) {
         for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
             std::int64_t& before = unfed_[i][info.id.value()];
@@ -316,18 +318,19 @@ std::optional<Stuck> Settlement::starved_consumer() {
             std::int64_t const end = leader.high_watermark().value();
             std::int64_t const moves = consumers[i]->moves(info.id.value());
             before = before == not_asked ? moves : before;
-            if (moves == before && position < end) {
-                return unmet("L2", [&] {
+            if (moves != before || position >= end) {
+                before = fed;
+            } else if (!first) {
+                first = unmet("L2", [&] {
                     return fmt::format(
                         "consumer c{} receives nothing of {} from offset {} "
                         "on, though records up to {} are committed",
                         i + 1, setting_.topics.label(info.id), position, end);
                 });
             }
-            before = fed;
         }
     }
-    return std::nullopt;
+    return first;
 }
 
 }  // namespace brokersim
