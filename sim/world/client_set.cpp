@@ -7,6 +7,7 @@
 #include "sim/world/announcements.h"
 #include "sim/world/cluster.h"
 #include "sim/world/progress_rule.h"
+#include "sim/world/settle_budget.h"
 #include "sim/world/topic_lives.h"
 
 #include <algorithm>
@@ -14,7 +15,6 @@
 namespace brokersim {
 namespace {
 
-constexpr Duration reader_timeout{1'000'000'000};
 constexpr Duration reader_backoff{100'000'000};
 constexpr Duration drain_backoff{20'000'000};
 
@@ -127,9 +127,10 @@ void ClientSet::add_producers() {
 }
 
 void ClientSet::add_consumers() {
+    Duration const timeout = harness_timeout(setting_);
     const RunConfig& config = setting_.config;
     for (std::uint32_t i = 0; i < config.consumers; ++i) {
-        ClientConfig reader = next_client(setting_, count(), reader_timeout, reader_backoff);
+        ClientConfig reader = next_client(setting_, count(), timeout, reader_backoff);
         if (config.read_via && config.read_via->kind == TargetKind::node) {
             reader.first_contact = config.read_via->number - 1;
         }
@@ -144,7 +145,7 @@ void ClientSet::add_consumers() {
         RecordTimes& times = setting_.recorder.times();
         times.keep();
         auto prober =
-            std::make_unique<Prober>(next_client(setting_, count(), reader_timeout, reader_backoff),
+            std::make_unique<Prober>(next_client(setting_, count(), timeout, reader_backoff),
                                      config.lookup_every, setting_.topics, *this, times);
         prober_ = prober.get();
         clients_.push_back(std::move(prober));
@@ -152,8 +153,9 @@ void ClientSet::add_consumers() {
 }
 
 void ClientSet::add_own_clients() {
+    Duration const timeout = harness_timeout(setting_);
     ProducerConfig settle;
-    settle.request_timeout = Duration{1'000'000'000};
+    settle.request_timeout = timeout;
     settle.retry_backoff = Duration{50'000'000};
     settle.delivery_timeout = Duration{3600'000'000'000};
     auto settle_client = std::make_unique<Producer>(
@@ -162,9 +164,9 @@ void ClientSet::add_own_clients() {
     settle_client->rely_on(memory_of(settle, setting_));
     settle_producer_ = settle_client.get();
     clients_.push_back(std::move(settle_client));
-    auto drain = std::make_unique<Reader>(
-        next_client(setting_, count(), reader_timeout, drain_backoff), ReaderRole::drain,
-        setting_.topics, *this, setting_.recorder, std::nullopt);
+    auto drain = std::make_unique<Reader>(next_client(setting_, count(), timeout, drain_backoff),
+                                          ReaderRole::drain, setting_.topics, *this,
+                                          setting_.recorder, std::nullopt);
     drain_ = drain.get();
     clients_.push_back(std::move(drain));
 }

@@ -61,6 +61,15 @@ Duration slowest(const RunConfig& config, const Distribution& operation) {
     return Duration{operation.largest()} * slowness;
 }
 
+Duration harness_timeout(const Setting& setting) {
+    // The client's round trip, the leader's for a read index, and a disk read for each partition,
+    // since the answers on a connection keep their order.
+    auto const partitions = static_cast<std::int64_t>(setting.topics.partitions().size());
+    Duration const answer = setting.network.largest_latency() * 4 +
+                            slowest(setting.config, read_times(setting.config)) * partitions;
+    return std::max(Duration{1'000'000'000}, answer * 2);
+}
+
 Duration settle_budget(const Setting& setting, const DiskTruth& truth, const Hosts& hosts) {
     const RunConfig& config = setting.config;
     if (config.settle) {
@@ -104,7 +113,7 @@ Duration settle_budget(const Setting& setting, const DiskTruth& truth, const Hos
     // broker that stays behind.
     std::int64_t const behind = std::count_if(hosts.begin(), hosts.end(),
                                               [](const Host& host) { return host.left_behind; });
-    return budget + Duration{5'000'000'000} * (1 + behind);
+    return budget + harness_timeout(setting) * 5 * (1 + behind);
 }
 
 }  // namespace brokersim

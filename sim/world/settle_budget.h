@@ -10,6 +10,10 @@ const Distribution& read_times(const RunConfig& config);
 /// The longest that a disk operation takes on any of the disks.
 Duration slowest(const RunConfig& config, const Distribution& operation);
 
+/// The request timeout of the clients for which a scenario sets none: consumers, look-ups, the
+/// settle producer and the drain. It is 1 s, unless a healthy broker may need longer to answer.
+Duration harness_timeout(const Setting& setting);
+
 /// Derived from the run's own numbers: each term covers one activity that may be necessary. Too
 /// short a budget blames a healthy broker; with too long a one a hang continues until the run has
 /// used up its events.

@@ -328,8 +328,8 @@ void World::begin_drain() {
     // The leader may have to read the batch back from its disk.
     Duration const read = slowest(config_, read_times(config_));
     Duration const round = network_.largest_latency() * 2 + read + Duration{20'000'000};
-    drain_deadline_ =
-        scheduler_.now() + Duration{30'000'000'000} + round * static_cast<std::int64_t>(batches);
+    drain_deadline_ = scheduler_.now() + harness_timeout(setting_) * 30 +
+                      round * static_cast<std::int64_t>(batches);
     drain.begin();
     on_phase_event(Work{WorkKind::phase, 0, 0, static_cast<std::uint32_t>(Phase::drain)});
 }
