@@ -145,7 +145,6 @@ void World::spill_and_branch() {
         parts_.progress.look();
     }
     parts_.delivery.count(work);
-    fault_events_ += work.kind == WorkKind::fault_fire || work.kind == WorkKind::fault_end ? 1 : 0;
     handle(work);
     power_cuts_.after_event();
 }
@@ -193,9 +192,11 @@ void World::handle(const Work& work) {
             parts_.machines.on_backlog(parts_.cluster[work.target]);
             break;
         case WorkKind::fault_fire:
+            ++harness_events_;
             parts_.faults.on_fire(work.target);
             break;
         case WorkKind::fault_end:
+            ++harness_events_;
             parts_.faults.on_end(work.target);
             break;
         case WorkKind::phase:
@@ -225,6 +226,11 @@ void World::schedule(Phase phase, Duration after) {
                     Work{WorkKind::phase, 0, 0, static_cast<std::uint32_t>(phase)});
 }
 
+void World::look_again() {
+    ++harness_events_;
+    schedule(phase_, look_every);
+}
+
 void World::on_phase_event(const Work& work) {
     if (work.target == Workload::step_begins) {
         parts_.workload.start_step(work.payload);
@@ -247,13 +253,13 @@ void World::on_phase_event(const Work& work) {
         if (parts_.settlement.check()) {
             begin_drain();
         } else {
-            schedule(Phase::settle, look_every);
+            look_again();
         }
     } else if (phase_ == Phase::drain) {
         if (parts_.clients.drain().complete() || scheduler_.now() >= drain_deadline_) {
             finish();
         } else {
-            schedule(Phase::drain, look_every);
+            look_again();
         }
     }
 }

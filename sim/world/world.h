@@ -51,11 +51,12 @@ private:
     void schedule(Phase phase, Duration after);
     void begin_run();
     void heal();
+    void look_again();
     void begin_drain();
     void check_unused_space();
-    /// Events of brokers and clients, not of the faults.
+    /// Events of brokers and clients, not of the faults or of the looks at the cluster.
     [[nodiscard]] std::uint64_t cluster_events() const {
-        return scheduler_.events() - fault_events_;
+        return scheduler_.events() - harness_events_;
     }
     void finish();
     /// Calls `visit` with every serving replica of a partition that exists.
@@ -77,7 +78,7 @@ private:
     Spiller spiller_;
     MetricsSampler metrics_;
     Time drain_deadline_;
-    std::uint64_t fault_events_ = 0;
+    std::uint64_t harness_events_ = 0;
     std::uint64_t next_check_ = 0;  // no limit, spill or branch is due before this event
     bool hung_ = false;
     bool cut_off_ = false;
