@@ -63,7 +63,9 @@ void LeaderChecks::on_facts(std::uint32_t node, const broker::Node& state,
             messages_.on_leader(node, *replica, members.named(fact.partition, self));
         } else if (fact.kind == broker::FactKind::appended) {
             in_sync_.on_appended(node, *replica, now);
-            if (logs_.memory(node, fact.partition).configuration_index(fact.last) >= fact.index) {
+            // The oracle no longer follows a deleted log, so any append there may change members.
+            if (logs_.has_ended(fact.partition) ||
+                logs_.memory(node, fact.partition).configuration_index(fact.last) >= fact.index) {
                 transfers_.on_reconfigured(*replica);
                 lagging_.on_reconfigured(node, *replica);
             }
