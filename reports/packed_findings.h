@@ -21,7 +21,7 @@ class PackedFindings {
 public:
     /// All findings of one code must have the same fields in the same order.
     void add(Code code, std::span<const Field> fields);
-    /// Call it after the last add() and before at().
+    /// Orders the findings of each code, which are otherwise in the order of add().
     void sort();
 
     [[nodiscard]] std::size_t count(Code code) const { return table(code).rows.size(); }
