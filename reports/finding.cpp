@@ -79,13 +79,18 @@ void append_finding(std::string& out, const Finding& finding) {
 }
 
 void write_list(std::ostream& out, const Judgement& judgement, std::span<const Code> codes) {
+    constexpr std::size_t flush_every = 4096;  // a stream may keep everything until its flush
     out << '[';
     std::string piece;
+    std::size_t written = 0;
     for (Code const code : codes) {
         judgement.for_each(code, [&](const Finding& finding) {
-            piece = piece.empty() ? "" : ",";
+            piece = written == 0 ? "" : ",";
             append_finding(piece, finding);
             out << piece;
+            if (++written % flush_every == 0) {
+                out.flush();
+            }
         });
     }
     out << ']';
