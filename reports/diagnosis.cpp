@@ -333,18 +333,18 @@ std::vector<std::uint32_t> judged_messages(const Timeline& timeline, const Judge
         return messages;
     }
     MessageIndex const index{timeline};
-    std::vector<bool> is_named(timeline.messages.size(), false);
     for (Code const code : anomaly_codes) {
         judgement.for_each(code, [&](const Finding& finding) {
             const Field* const value = finding.field("value");
-            std::optional<std::uint32_t> const message =
-                value == nullptr ? std::nullopt : index.find(value->values.front().text);
-            if (message && !is_named[*message]) {
-                is_named[*message] = true;
+            if (value == nullptr || value->values.empty()) {
+                return;
+            }
+            if (auto const message = index.find(value->values.front().text)) {
                 messages.push_back(*message);
             }
         });
     }
+    keep_first_of_each(timeline, messages);
     return messages;
 }
 
