@@ -128,6 +128,11 @@ public:
         }
         scene.end_in(Duration{});
     }
+    bool end(FaultScene& scene) override {
+        // If it ends early, reports must not name the nodes that it has not reached.
+        scene.hosts.resize(std::min(scene.hosts.size(), next_ + 1));
+        return true;
+    }
     /// Nodes that were taken down and run again.
     [[nodiscard]] std::uint64_t chances(const FaultScene& scene) const override {
         (void)scene;

@@ -334,6 +334,21 @@ TEST_CASE("run: a bridge and a ring of majorities leave a reachable quorum", "[s
     }
 }
 
+TEST_CASE("run: a rolling restart that ends early names only the brokers it reached", "[sim]") {
+    ParseOutcome const outcome = parse_scenario_text(
+        std::string{BROKERSIM_LIBRARY_DIR} + "/base/small.json",
+        R"({"format": 1, "name": "small", "why": "A test.", "extends": "base-three-brokers.json",
+            "run": {"virtual_time": "4s"},
+            "faults": {"script": [{"id": "roll", "at": "1s", "do": "rolling_restart",
+                "target": "all", "args": {"by": "2s"}}]}})");
+    REQUIRE(outcome.scenario.has_value());
+
+    RunResult const result = run_once(*outcome.scenario, 1);
+
+    REQUIRE(result.faults.size() == 1);
+    CHECK(result.faults[0].target == "n1,n2");
+}
+
 TEST_CASE("run: a scripted fault with an effect is reported as effective", "[sim]") {
     Scenario const scenario = small_scenario(R"(, "faults": {"script": [
         {"id": "kill", "at": "500ms", "do": "crash", "target": "n1", "for": "1s",
