@@ -12,6 +12,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
+#include <utility>
 #include <vector>
 
 namespace brokersim {
@@ -78,6 +79,18 @@ public:
     }
     /// Moves time on without an event, as in a live run. Not beyond next_time().
     void pass_to(Time now) { now_ = std::max(now_, now); }
+    /// Delays the scheduled work for which `is_delayed` holds, as in a live run.
+    template <class IsDelayed>
+    void postpone(Duration by, IsDelayed is_delayed) {
+        std::vector<Item> items = std::exchange(heap_, {});
+        items.insert(items.end(), far_.begin(), far_.end());
+        items.insert(items.end(), soon_.data(), soon_.data() + std::exchange(soon_count_, 0));
+        far_.clear();
+        for (Item& item : items) {
+            item.at = is_delayed(item.work) ? item.at + by : item.at;
+            add_to_heap(item);
+        }
+    }
     [[nodiscard]] Time next_time() const {
         return empty() ? Time::never()
                        : (heap_is_next() ? heap_.front() : soon_[soon_count_ - 1]).at;

@@ -58,6 +58,22 @@ TEST_CASE("scheduler: near and distant work share one order", "[sim]") {
     CHECK(scheduler.empty());
 }
 
+TEST_CASE("scheduler: postponed work moves behind the rest, however distant it is", "[sim]") {
+    Duration const unit{GENERATE(1'000, 25'000'000, 2'000'000'000)};
+    Scheduler scheduler{1};
+    for (std::uint32_t i = 0; i < 4; ++i) {
+        scheduler.push(Time{} + unit * (2 * i), Work{WorkKind::phase, i, 0, 0});
+    }
+
+    scheduler.postpone(unit * 3, [](const Work& work) { return work.target % 2 == 0; });
+
+    for (const auto& [target, at] : {std::pair{1U, 2}, {0U, 3}, {3U, 6}, {2U, 7}}) {
+        CHECK(scheduler.pop().target == target);
+        CHECK(scheduler.now() == Time{} + unit * at);
+    }
+    CHECK(scheduler.empty());
+}
+
 TEST_CASE("scheduler: the seed decides the order within an instant", "[sim]") {
     auto const order = order_of(1, 40);
 
