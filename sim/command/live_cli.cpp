@@ -24,7 +24,9 @@ struct LiveWords {
             .add_option("--rounds", command.rounds,
                         "how often to play it, with other random choices")
             ->check(CLI::Range(std::int64_t{1}, std::int64_t{1'000'000}));
-        live_app.add_option("-j,--jobs", command.jobs, "rounds at a time (default: 1)")
+        live_app
+            .add_option("-j,--jobs", command.jobs,
+                        "rounds at a time (default: 1, and always with --cluster)")
             ->check(CLI::Range(1, 64));
         live_app.add_option("--seed", seed, "of the random choices of the first round");
         live_app

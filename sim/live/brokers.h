@@ -4,6 +4,7 @@
 #include "broker_core/base/probes.h"
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -32,6 +33,10 @@ public:
     virtual void kill(std::uint32_t broker) = 0;
     virtual void pause(std::uint32_t broker) = 0;
     virtual void resume(std::uint32_t broker) = 0;
+
+    /// Where the functions above wait for a command, they call `work` again and again, which rests
+    /// between its calls and may throw LiveError. Empty: they only wait.
+    virtual void during_commands(std::function<void()> /*work*/) {}
 
     /// Of the last process that was started.
     virtual BrokerState look(std::uint32_t broker) = 0;

@@ -10,8 +10,10 @@
 
 namespace brokersim {
 
-FinalRead::FinalRead(const Setting& setting, const std::string& brokers, std::uint32_t client)
+FinalRead::FinalRead(const Setting& setting, const std::string& brokers, std::uint32_t client,
+                     const EarlierRounds& earlier)
     : setting_{setting},
+      earlier_{earlier},
       client_{connect_kafka(RD_KAFKA_CONSUMER, brokers, name_of_client(client),
                             {{"check.crcs", "true"},
                              {"auto.offset.reset", "error"},  // else deleted records look lost
@@ -97,7 +99,10 @@ void FinalRead::take(const rd_kafka_message_t& message) {
         partition.corrupt.push_back(message.offset);
     } else if (message.err == RD_KAFKA_RESP_ERR_NO_ERROR && message.offset < partition.end) {
         const auto* const bytes = static_cast<const std::byte*>(message.payload);
-        partition.records.emplace_back(message.offset, broker::Bytes(bytes, bytes + message.len));
+        if (!earlier_.wrote({bytes, message.len})) {
+            partition.records.emplace_back(message.offset,
+                                           broker::Bytes(bytes, bytes + message.len));
+        }
     }
 }
 

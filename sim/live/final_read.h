@@ -2,6 +2,7 @@
 #pragma once
 
 #include "sim/clients/recorder.h"
+#include "sim/live/earlier_rounds.h"
 #include "sim/live/kafka.h"
 #include "sim/world/setting.h"
 
@@ -15,7 +16,8 @@ namespace brokersim {
 class FinalRead {
 public:
     /// client: its number among the clients of the run.
-    FinalRead(const Setting& setting, const std::string& brokers, std::uint32_t client);
+    FinalRead(const Setting& setting, const std::string& brokers, std::uint32_t client,
+              const EarlierRounds& earlier);
     FinalRead(const FinalRead&) = delete;
     FinalRead& operator=(const FinalRead&) = delete;
     ~FinalRead();
@@ -38,6 +40,7 @@ private:
     void take(const rd_kafka_message_t& message);
 
     Setting setting_;
+    const EarlierRounds& earlier_;
     KafkaClient client_;
     std::vector<KafkaTopic> topics_;
     KafkaQueue queue_;

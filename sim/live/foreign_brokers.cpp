@@ -1,7 +1,6 @@
 // Finds the brokers of a cluster, and runs the commands that act on them.
 #include "sim/live/foreign_brokers.h"
 
-#include "sim/harness/mutant.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/live/kafka.h"
 #include "sim/live/live_error.h"
@@ -9,9 +8,12 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <chrono>
+#include <csignal>
 #include <netdb.h>
 #include <sys/socket.h>
 #include <sys/time.h>
+#include <thread>
 #include <unistd.h>
 
 namespace brokersim {
@@ -89,7 +91,27 @@ std::vector<BrokerAddress> brokers_of(const std::string& cluster) {
     return brokers;
 }
 
-void ForeignBrokers::act(std::string_view action, std::uint32_t broker) const {
+int ForeignBrokers::wait_for(ShellCommand& shell, const std::string& text) const {
+    // Without work, the round is over, and its user waits.
+    std::chrono::minutes const patience{work_ ? 10 : 1};
+    auto const until = std::chrono::steady_clock::now() + patience;
+    while (!shell.exit_code()) {
+        if (std::chrono::steady_clock::now() >= until) {
+            throw LiveError{ExitCode::environment,
+                            fmt::format("`{}` has not ended after {} min; a command must leave a "
+                                        "broker running in the background",
+                                        text, patience.count())};
+        }
+        if (work_) {
+            work_();
+        } else {
+            std::this_thread::sleep_for(std::chrono::milliseconds{10});
+        }
+    }
+    return *shell.exit_code();
+}
+
+void ForeignBrokers::act(std::string_view action, std::uint32_t broker, State next) {
     auto const found = commands_.find(action);
     if (found == commands_.end()) {
         throw LiveError{ExitCode::usage,
@@ -98,38 +120,40 @@ void ForeignBrokers::act(std::string_view action, std::uint32_t broker) const {
                                     action, brokers_[broker].id)};
     }
     std::string const command = command_for(found->second, brokers_[broker]);
-    Captured const ended = run_captured({"/bin/sh", "-c", command});
-    if (ended.code != 0) {
+    trace_.line([&] { return fmt::format("n{} {} command begins", broker + 1, action); });
+    ShellCommand shell{command};
+    // An interrupted command may or may not have acted, so the broker counts as in need of a start.
+    State const before = states_[broker];
+    states_[broker] = next == State::down || next == State::paused ? next : before;
+    constexpr int signalled = 128;
+    if (int const code = wait_for(shell, command); code != 0) {
+        states_[broker] = code == signalled + SIGINT ? states_[broker] : before;
         throw LiveError{ExitCode::environment,
-                        fmt::format("exit code {} of `{}`: {}", ended.code, command, ended.output)};
+                        fmt::format("exit code {} of `{}`: {}", code, command, shell.output())};
     }
+    states_[broker] = next;
 }
 
 void ForeignBrokers::start(std::uint32_t broker) {
     if (states_[broker] == State::down) {  // else it ran before this program came
-        act("start", broker);
-        states_[broker] = State::starts;
+        act("start", broker, State::starts);
     }
 }
 
 void ForeignBrokers::stop(std::uint32_t broker) {
-    act("stop", broker);
-    states_[broker] = State::down;
+    act("stop", broker, State::down);
 }
 
 void ForeignBrokers::kill(std::uint32_t broker) {
-    act("kill", broker);
-    states_[broker] = State::down;
+    act("kill", broker, State::down);
 }
 
 void ForeignBrokers::pause(std::uint32_t broker) {
-    act("pause", broker);
-    states_[broker] = State::paused;
+    act("pause", broker, State::paused);
 }
 
 void ForeignBrokers::resume(std::uint32_t broker) {
-    act("resume", broker);
-    states_[broker] = State::serves;
+    act("resume", broker, State::serves);
 }
 
 ForeignBrokers::~ForeignBrokers() {

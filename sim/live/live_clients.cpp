@@ -283,6 +283,10 @@ void LiveClients::work() {
     }
 }
 
+bool LiveClients::awaits(std::uint32_t partition) const {
+    return std::ranges::any_of(producers_, [=](const auto& one) { return one->awaits(partition); });
+}
+
 std::uint32_t LiveClients::first_unanswered() const {
     for (std::uint32_t i = 0; i < producers_.size(); ++i) {
         if (producers_[i]->has_unanswered()) {

@@ -100,6 +100,8 @@ public:
 
     void work();
     [[nodiscard]] bool has_unanswered() const { return first_unanswered() != 0; }
+    /// Whether a message to this partition has no answer yet.
+    [[nodiscard]] bool awaits(std::uint32_t partition) const;
     /// The first producer with unanswered messages, from 1; 0: there is none.
     [[nodiscard]] std::uint32_t first_unanswered() const;
     /// The harness's own producer, with the number after the last one of the workload.

@@ -37,6 +37,7 @@ struct Source {
     std::vector<BrokerAddress> brokers;  // of the cluster
     BrokerCommands commands;
     std::uint32_t topic_partitions = 0;  // of a given topic
+    EarlierRounds earlier;               // that wrote to it
 };
 
 Source source_of(const LiveCommand& command) {
@@ -81,7 +82,7 @@ void fit_to_cluster(RunConfig& config, const LiveCommand& command, const Source&
 
 class Rounds {
 public:
-    Rounds(const LiveCommand& command, const Scenario& scenario, const Source& source,
+    Rounds(const LiveCommand& command, const Scenario& scenario, Source& source,
            const StopSignal& signal)
         : command_{command}, scenario_{scenario}, source_{source}, signal_{signal} {
         first_seed_ = command.seed.value_or(0);
@@ -93,7 +94,9 @@ public:
     ExitCode play() {
         std::vector<std::uint64_t> const all = seeds();
         std::vector<std::thread> threads;
-        for (std::uint64_t i = 0; i < std::min<std::uint64_t>(command_.jobs, all.size()); ++i) {
+        // On one cluster, a round would suffer the faults of the others without knowing of them.
+        std::uint64_t const jobs = source_.place == LivePlace::cluster ? 1 : command_.jobs;
+        for (std::uint64_t i = 0; i < std::min<std::uint64_t>(jobs, all.size()); ++i) {
             threads.emplace_back([this, &all] {
                 for (std::size_t at = next_++; at < all.size() && !failed_; at = next_++) {
                     play_one(at + 1, all[at]);
@@ -146,9 +149,10 @@ private:
         LiveStage stage;
         if (source_.place == LivePlace::cluster) {
             stage.brokers = std::make_unique<ForeignBrokers>(command_.cluster, source_.brokers,
-                                                             source_.commands);
+                                                             source_.commands, setting.trace);
             stage.watch_addresses = command_.cluster;
-            stage.stops_brokers = false;
+            stage.is_own = false;
+            stage.limit = SendLimit{command_.rate};
             for (const BrokerAddress& broker : source_.brokers) {
                 stage.ids.push_back(broker.id);
             }
@@ -192,12 +196,18 @@ private:
             create_topics(command_.cluster, plan.config.topics);
         }
         LiveRound const round{
-            scenario_, seed, plan,
+            scenario_,
+            seed,
+            plan,
+            source_.earlier,
             [&](const Setting& setting, std::function<void(std::uint32_t)> on_arrival) {
                 return build(plan, folder, setting, std::move(on_arrival));
             },
             [this] { return signal_.asked() || failed_; }};
         LiveOutcome played = play_live(round);
+        if (!command_.topic.empty()) {
+            source_.earlier.add(plan.config.run_id);
+        }
         if (makes_topics && !command_.keep) {
             delete_topics(command_.cluster, plan.config.topics);
         }
@@ -284,7 +294,7 @@ private:
 
     const LiveCommand& command_;
     const Scenario& scenario_;
-    const Source& source_;
+    Source& source_;
     const StopSignal& signal_;
     std::uint64_t first_seed_ = 0;
     std::atomic<std::size_t> next_ = 0;
@@ -330,7 +340,7 @@ std::vector<Scenario> load_all(const LiveCommand& command) {
     return scenarios;
 }
 
-ExitCode play_scenario(const LiveCommand& command, const Scenario& scenario, Source& source,
+ExitCode play_scenario(const LiveCommand& command, Scenario scenario, Source& source,
                        const StopSignal& signal, broker::Probes& probes) {
     if (source.place == LivePlace::local) {
         source.executable =
@@ -341,6 +351,10 @@ ExitCode play_scenario(const LiveCommand& command, const Scenario& scenario, Sou
     for (const Obstacle& obstacle : first.obstacles) {
         say(fmt::format("  cannot be played: {}; --without {} leaves it out\n", obstacle.text,
                         obstacle.word));
+    }
+    if (first.lacks_faults && scenario.expect.kind == ExpectSpec::Kind::voids) {
+        say(command.quiet ? "" : "  without all its faults, the scenario has to pass\n");
+        scenario.expect = ExpectSpec{};
     }
     for (const std::string& note : first.notes) {
         say(command.quiet ? "" : fmt::format("  {}\n", note));

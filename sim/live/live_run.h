@@ -4,7 +4,9 @@
 // are real. The scheduler holds what is due, and time is that of this machine.
 #pragma once
 
+#include "sim/live/earlier_rounds.h"
 #include "sim/live/playable.h"
+#include "sim/live/send_limit.h"
 #include "sim/run/run.h"
 
 #include <cstdint>
@@ -25,13 +27,16 @@ struct LiveStage {
     std::string watch_addresses;       // where the round itself asks for leaders
     std::vector<std::int32_t> ids;     // that the cluster gives to the brokers
     std::vector<std::uint16_t> ports;  // of brokers on this machine, past the proxies
-    bool stops_brokers = true;         // at the end
+    /// This program has configured and started the brokers, and stops them at the end.
+    bool is_own = true;
+    SendLimit limit{UINT64_MAX};
 };
 
 struct LiveRound {
     const Scenario& scenario;
     std::uint64_t seed;
     const Adapted& adapted;
+    const EarlierRounds& earlier;
     /// Makes the stage once the parts that it needs exist. on_arrival: for its proxies.
     std::function<LiveStage(const Setting&, std::function<void(std::uint32_t)> on_arrival)> build;
     std::function<bool()> interrupted;

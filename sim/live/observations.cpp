@@ -54,6 +54,9 @@ void Observations::counted(std::uint32_t producer, const ProducerStatistics& sta
 
 void Observations::read(std::int64_t time_ns, std::uint32_t client, std::uint32_t partition,
                         std::int64_t offset, const broker::ByteSpan* value) {
+    if (value != nullptr && earlier_.wrote(*value)) {
+        return;
+    }
     seen_.push_back(Seen{value == nullptr ? Kind::corrupt : Kind::read, client, partition, time_ns,
                          offset,
                          value == nullptr ? reports::no_value : recorder_.value_read(*value)});

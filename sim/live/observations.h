@@ -3,6 +3,7 @@
 
 #include "scenarios/run_config.h"
 #include "sim/clients/recorder.h"
+#include "sim/live/earlier_rounds.h"
 #include "sim/live/live_hosts.h"
 #include "sim/live/resend_bounds.h"
 
@@ -18,7 +19,8 @@ namespace brokersim {
 /// message, which decides how many copies are legal.
 class Observations {
 public:
-    explicit Observations(Recorder& recorder) : recorder_{recorder} {}
+    Observations(Recorder& recorder, const EarlierRounds& earlier)
+        : recorder_{recorder}, earlier_{earlier} {}
 
     /// Producers are numbered from 0, in the order of these calls.
     void add_producer(const ProducerConfig& config);
@@ -83,6 +85,7 @@ private:
     [[nodiscard]] reports::SendFields fields_of(const Seen& sent) const;
 
     Recorder& recorder_;
+    const EarlierRounds& earlier_;
     std::vector<Seen> seen_;
     std::vector<Producer> producers_;
     std::map<std::uint32_t, Leadership> leaderships_;  // by partition

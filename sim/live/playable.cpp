@@ -99,10 +99,11 @@ bool loses_power(CrashKind kind) {
     return kind == CrashKind::power || kind == CrashKind::serve_then_power;
 }
 
-bool crashes(FaultKind kind) {
+bool crashes(const Element& element) {
+    FaultKind const kind = element.kind;
     return kind == FaultKind::crash || kind == FaultKind::all_down ||
            kind == FaultKind::start_order || kind == FaultKind::crash_loop ||
-           kind == FaultKind::rolling_restart;
+           (kind == FaultKind::rolling_restart && !element.graceful);
 }
 
 class Adapter {
@@ -112,13 +113,14 @@ public:
 
     void take_plan() {
         std::vector<Element>& plan = adapted_.config.plan;
-        std::erase_if(plan, [this](const Element& element) {
+        std::size_t const erased = std::erase_if(plan, [this](const Element& element) {
             std::optional<Obstacle> const obstacle = obstacle_of(element, place_);
             if (obstacle) {
                 meet(*obstacle);
             }
             return obstacle.has_value();
         });
+        adapted_.lacks_faults = erased > 0 && adapted_.obstacles.empty();
         for (Element& element : plan) {
             take_element(element);
         }
@@ -190,7 +192,7 @@ private:
         }
     }
     void take_element(Element& element) {
-        if (crashes(element.kind)) {
+        if (crashes(element)) {
             if (loses_power(element.crash)) {
                 meet({"power_loss", fmt::format("fault \"{}\": no machine loses power on request; "
                                                 "without it, the crash is a kill -9",

@@ -21,6 +21,7 @@ struct Adapted {
         obstacles;                   // that no `without` names: the run would prove less than asked
     std::vector<std::string> notes;  // what is played in another way
     std::vector<std::string> flags;  // of every brokerd
+    bool lacks_faults = false;       // `without` has left out at least one
 };
 
 /// where: "local", or "cluster" for brokers that run already. without: words of obstacles, or

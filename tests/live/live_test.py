@@ -104,6 +104,13 @@ class OwnBrokers(Live):
         self.assertIn("--without bit_rot", self.live(rot, code=6))
         self.live(rot, "--without", "bit_rot")
 
+    def test_void_left_out(self):
+        """Without the fault that would make it void, a round is expected to pass."""
+        self.live("start-conflict-undeclared", "--without", "simulated")
+
+    def test_graceful_roll_kills_nothing(self):
+        self.assertNotIn("kill -9", self.live("rolling-restart-graceful", "--dry-run"))
+
     def test_stopped_clock(self):
         """SIGSTOP does not stop a clock, so that is the user's to allow."""
         sleep = scenario(faults={"script": [fault("sleep", "suspend", target="leader(orders/0)",
@@ -197,6 +204,15 @@ class OwnBrokers(Live):
                            workload={"messages": 300, "rate": "100/s", "max_in_flight": 5,
                                      "batch_records": 20}))
 
+    def test_broker_deletes_unasked(self):
+        """Where the scenario has no retention, the log start excuses no message."""
+        deleting = self.folder / "deleting-brokerd"
+        deleting.write_text(f'#!/bin/sh\nexec {BROKERD} "$@" --retention-time 200ms\n')
+        deleting.chmod(0o755)
+        text = self.live(scenario(workload={"messages": 200, "rate": "200/s", "consumers": 0}),
+                         "--brokerd", str(deleting), code=1)
+        self.assertRegex(text, r"B11: the log start has passed \d+ acknowledged")
+
     def test_no_round(self):
         """Where no round could be played, there is nothing to sum up."""
         text = self.live(scenario(), "--brokerd", "/bin/false", code=75)
@@ -222,27 +238,99 @@ class OwnBrokers(Live):
 
 
 class OtherClusters(Live):
-    def test_hand_made_cluster(self):
-        """Brokers that the user started; the user's commands play the faults."""
-        cluster = Cluster(BROKERD, flags=("--topic", "orders:2:3"))
+    def hand_made(self, *flags, before_stop="true"):
+        """Starts brokers as a user would, and returns the options that hand them to `live`.
+
+        The start command leaves its broker in the background, with the output of its shell.
+        """
+        cluster = Cluster(BROKERD, flags=("--topic", "orders:2:3", *flags))
         self.addCleanup(cluster.__exit__)
         cluster.form()
         lines = []
         for broker, process in cluster.processes.items():
             (self.folder / f"{broker}.pid").write_text(str(process.pid))
-            words = " ".join(cluster.command(broker))
-            lines.append(f"if [ $1 = {broker} ]; then {words} 2> /dev/null & fi")
+            lines.append(f"if [ $1 = {broker} ]; then {' '.join(cluster.command(broker))} & fi")
         start = self.folder / "start.sh"
         start.write_text("\n".join([*lines, f"echo $! > {self.folder}/$1.pid"]) + "\n")
-        kill = f"kill -9 $(cat {self.folder}/{{node}}.pid)"
+        pid = f"$(cat {self.folder}/{{node}}.pid)"
         for node in cluster.processes:
-            self.addCleanup(subprocess.run, ["sh", "-c", kill.format(node=node)], check=False)
-        script = [fault("kill", "crash", target="leader(orders/0)", **{"for": "1s"})]
+            self.addCleanup(subprocess.run, ["sh", "-c", f"kill -9 {pid}".format(node=node)],
+                            check=False)
+        ended = f"while grep -qs '^State:.[^Z]' /proc/{pid}/status; do sleep 0.05; done"
+        commands = {"kill": f"kill -9 {pid}; {ended}", "start": f"sh {start} {{node}}",
+                    "stop": f"{before_stop}; kill {pid}; {ended}",
+                    "pause": f"kill -STOP {pid}", "resume": f"kill -CONT {pid}"}
+        return ["--cluster", cluster.brokers, "--topic", "orders",
+                *(word for pair in commands.items() for word in ("--on", "=".join(pair)))]
+
+    def send_times(self):
+        ops = map(json.loads, self.kept("history.jsonl").splitlines()[1:])
+        return [op["time"] / 1e9 for op in ops if (op["type"], op["f"]) == ("invoke", "send")]
+
+    def time_of(self, words):
+        return next(float(line.split()[0]) for line in self.kept("timeline.txt").splitlines()
+                    if words in line)
+
+    def test_hand_made_cluster(self):
+        """The user's commands play the faults, and each of them counts as effective."""
+        script = [fault("rest", "pause", target="follower(orders/0)", **{"for": "500ms"}),
+                  {"id": "kill", "at": "1s", "do": "crash", "target": "leader(orders/0)",
+                   "for": "1s"}]
         text = self.live(scenario(workload={"messages": 400, "rate": "100/s"},
-                                  faults={"script": script}),
-                         "--cluster", cluster.brokers, "--topic", "orders", "--on", "kill=" + kill,
-                         "--on", f"start=sh {start} {{node}} > /dev/null")
+                                  faults={"script": script}), *self.hand_made())
         self.assertIn("402 acknowledged  0 lost  0 duplicated", text)
+
+    def test_slow_commands(self):
+        """Clients go on while a command runs, and the schedule of the faults waits for it."""
+        script = [fault("roll", "rolling_restart", target="all", args={"by": "500ms"}),
+                  {"id": "rest", "at": "500ms", "do": "pause", "target": "n3", "for": "100ms"}]
+        self.live(scenario(workload={"messages": 1000, "rate": "100/s"}, faults={"script": script},
+                           run={"virtual_time": "1s"}),
+                  *self.hand_made(before_stop="sleep 1"), "--keep")
+        begun, stopped = self.time_of("n1 stop command"), self.time_of("n1/1 SIGTERM")
+        self.assertGreater(stopped - begun, 0.99)
+        self.assertGreater(sum(begun < time < stopped for time in self.send_times()), 50)
+        self.assertGreater(self.time_of("n3 pause command") - stopped, 0.15)
+        self.assertGreater(self.time_of("n1 start command") - stopped, 0.49)
+        self.assertLess(self.time_of("n3/2 accepts clients"), self.time_of("-- heal"))
+
+    def test_interrupted_command(self):
+        """Ctrl-C lets a command finish, and starts the broker that it has stopped."""
+        begun = self.folder / "begun"
+        words = self.hand_made(before_stop=f"touch {begun}; sleep 1")
+        first = (self.folder / "2.pid").read_text()
+        script = [fault("stop", "shutdown", target="n2", **{"for": "10s"})]
+        with subprocess.Popen(self.words(scenario(faults={"script": script}), *words), cwd=TOP,
+                              stderr=subprocess.DEVNULL) as process:
+            wait_for("the stop command", begun.exists)
+            process.send_signal(signal.SIGINT)
+            self.assertEqual(process.wait(30), 130)
+        self.assertNotEqual((self.folder / "2.pid").read_text(), first)
+
+    def test_failing_command(self):
+        script = [fault("stop", "shutdown", target="n2", **{"for": "1s"})]
+        text = self.live(scenario(faults={"script": script}),
+                         *self.hand_made(before_stop="echo no such unit; exit 5"), code=75)
+        self.assertRegex(text, "exit code 5 of .*: no such unit")
+
+    def test_rounds_share_topic(self):
+        """The records of earlier rounds are no phantoms."""
+        text = self.live(scenario(workload={"messages": 50, "rate": "500/s"}), *self.hand_made(),
+                         "--rounds", "3", "-j", "2")
+        self.assertIn("3 pass  156 sent  156 acknowledged  0 lost  0 duplicated", text)
+
+    def test_rate_covers_all_steps(self):
+        steps = [{"id": f"s{i}", "at": "0s", "messages": 25, "rate": "1000/s"} for i in range(4)]
+        self.live(scenario(workload={"steps": steps}), *self.hand_made(), "--rate", "40", "--keep")
+        times = self.send_times()
+        self.assertEqual(len(times), 102)
+        self.assertGreater(min(last - first for first, last in zip(times, times[40:])), 0.999)
+
+    def test_unexplained_log_start(self):
+        """The cluster may have a retention of its own, but deleted messages prove nothing."""
+        text = self.live(scenario(workload={"messages": 200, "rate": "200/s", "consumers": 0}),
+                         *self.hand_made("--retention-time", "200ms"), code=6)
+        self.assertRegex(text, r"inconclusive: the log start has passed \d+ acknowledged")
 
     def test_topic_must_be_empty(self):
         cluster = Cluster(BROKERD, flags=("--topic", "orders"))

@@ -1,0 +1,164 @@
+// One turn of a live run: the work that is due, then what processes and clients have to say.
+#include "sim/live/live_loop.h"
+
+#include "sim/live/live_error.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <thread>
+#include <utility>
+
+namespace brokersim {
+namespace {
+
+constexpr Duration turn_max{2'000'000};  // clients and processes are looked at this often
+
+bool is_next_message(const Work& work) {
+    return work.kind == WorkKind::phase && work.target == Workload::step_produces;
+}
+
+}  // namespace
+
+LiveLoop::LiveLoop(const LiveRound& round, LiveParts& parts) : round_{round}, parts_{parts} {
+    parts_.stage.brokers->during_commands([this] { turn_during_command(); });
+}
+
+LiveLoop::~LiveLoop() {
+    parts_.stage.brokers->during_commands({});
+}
+
+void LiveLoop::watch_leaders() {
+    leaders_.emplace(parts_.topics, parts_.stage.watch_addresses, parts_.stage.ids);
+}
+
+void LiveLoop::wait_to_send() {
+    while (parts_.scheduler.now() < parts_.stage.limit.next()) {
+        turn();
+    }
+    parts_.stage.limit.count(real_time());
+}
+
+Time LiveLoop::real_time() const {
+    using std::chrono::duration_cast, std::chrono::nanoseconds;
+    return Time{duration_cast<nanoseconds>(Clock::now() - began_).count()};
+}
+
+void LiveLoop::turn() {
+    play_until(real_time());
+    parts_.processes.look();
+    poll_clients();
+    rest();
+}
+
+void LiveLoop::turn_during_command() {
+    Time const now = real_time();
+    // One nanosecond more, so that no work of the schedule is due now.
+    Duration const passed = now - parts_.scheduler.now() + Duration{1};
+    in_commands_ = in_commands_ + passed;
+    parts_.scheduler.postpone(passed, [](const Work& work) { return !is_next_message(work); });
+    while (parts_.scheduler.next_time() <= now) {
+        Work const work = parts_.scheduler.pop();
+        if (is_next_message(work)) {
+            play_step(work);
+        } else {  // the last message of a step has just triggered it
+            parts_.scheduler.push(now + Duration{1}, work);
+        }
+    }
+    play_until(now);
+    poll_clients();
+    std::this_thread::sleep_for(std::chrono::nanoseconds{turn_max.nanoseconds()});
+}
+
+void LiveLoop::play_until(Time now) {
+    if (round_.interrupted()) {
+        throw LiveError{ExitCode::interrupted, "interrupted"};
+    }
+    while (parts_.scheduler.next_time() <= now) {
+        Work const work = parts_.scheduler.pop();
+        parts_.trace.event(0, parts_.scheduler.now(), 0);  // the time of the next lines
+        if (work.kind == WorkKind::fault_fire || work.kind == WorkKind::fault_end) {
+            play_fault(work);
+        } else if (work.kind == WorkKind::node_start) {
+            parts_.processes.start(work.target);
+        } else {
+            play_step(work);
+        }
+    }
+    parts_.scheduler.pass_to(now);
+    parts_.trace.event(0, parts_.scheduler.now(), 0);
+}
+
+void LiveLoop::play_fault(const Work& work) {
+    const ElementState& state = parts_.faults.elements()[work.target];
+    bool const was_active = state.active;
+    if (work.kind == WorkKind::fault_fire) {
+        parts_.faults.on_fire(work.target);
+    } else {
+        parts_.faults.on_end(work.target);
+    }
+    bool const begins = !was_active && state.fate != ElementFate::scheduled;
+    if (begins || (was_active && state.done)) {
+        parts_.trace.line([&] {
+            return fmt::format("fault {} ({}) {}", state.element.id, name_of(state.element.kind),
+                               begins ? "begins" : "ends");
+        });
+    }
+}
+
+void LiveLoop::play_step(const Work& work) {
+    SendLimit& limit = parts_.stage.limit;
+    if (parts_.scheduler.now() < limit.next()) {
+        parts_.scheduler.push(limit.next(), work);
+        return;
+    }
+    if (is_next_message(work)) {
+        parts_.workload.produce_next(work.payload);
+    } else {
+        parts_.workload.start_step(work.payload);  // sends its first message
+    }
+    limit.count(real_time());
+}
+
+void LiveLoop::poll_clients() {
+    if (leaders_) {
+        parts_.cluster.look(*leaders_);
+    }
+    if (parts_.stage.proxies == nullptr) {
+        note_paused_replicas();
+    }
+    parts_.clients.work();
+    for (std::uint32_t const element : parts_.network.links().take_effective()) {
+        parts_.faults.mark_effective(element);
+    }
+    for (const LiveEvent& event : std::exchange(parts_.events, {})) {
+        parts_.observations.happened(event);
+    }
+}
+
+// Without proxies, nothing sees the bytes that reach a broker. But every message goes to all
+// replicas of its partition.
+void LiveLoop::note_paused_replicas() {
+    auto const is_paused = [](const LiveHost& host) { return !host.pauses.empty(); };
+    if (std::ranges::none_of(parts_.hosts, is_paused)) {
+        return;
+    }
+    for (std::uint32_t partition = 0; partition < parts_.cluster.partitions(); ++partition) {
+        if (parts_.clients.awaits(partition)) {
+            for (std::uint32_t const replica : parts_.cluster.voters_of(partition)) {
+                parts_.machines.on_arrival(replica);
+            }
+        }
+    }
+}
+
+void LiveLoop::rest() {
+    Duration const free = std::min(parts_.scheduler.next_time() - parts_.scheduler.now(), turn_max);
+    if (parts_.stage.proxies != nullptr) {
+        parts_.stage.proxies->work(free);
+    } else {
+        std::this_thread::sleep_for(std::chrono::nanoseconds{free.nanoseconds()});
+    }
+}
+
+}  // namespace brokersim

@@ -1,0 +1,64 @@
+// LiveLoop: plays scheduled work in real time, and polls processes, clients and proxies.
+//
+// A command of the user may take many seconds to stop or start a broker. The clients go on
+// meanwhile, since a stop under load is what the run is to test. The scenario's schedule waits:
+// faults keep their order and their distances, and an outage lasts as long as the scenario says.
+#pragma once
+
+#include "sim/live/leader_watch.h"
+#include "sim/live/live_parts.h"
+
+#include <chrono>
+#include <optional>
+
+namespace brokersim {
+
+class LiveLoop {
+public:
+    LiveLoop(const LiveRound& round, LiveParts& parts);
+    LiveLoop(const LiveLoop&) = delete;
+    LiveLoop& operator=(const LiveLoop&) = delete;
+    ~LiveLoop();
+
+    /// Turns until the condition holds, and returns whether it did in time. The time that commands
+    /// take does not count. Throws LiveError.
+    template <class Condition>
+    bool wait_for(Duration patience, Condition holds) {
+        Time const until = scenario_time() + patience;
+        while (!holds()) {
+            if (scenario_time() >= until) {
+                return false;
+            }
+            turn();
+        }
+        return true;
+    }
+    /// Waits until the limit allows a message of the harness, and counts it.
+    void wait_to_send();
+
+    void watch_leaders();
+    void stop_watching_leaders() { leaders_.reset(); }
+
+private:
+    using Clock = std::chrono::steady_clock;
+
+    [[nodiscard]] Time real_time() const;
+    [[nodiscard]] Time scenario_time() const { return parts_.scheduler.now() - in_commands_; }
+    void turn();
+    /// Is called inside a fault, so it must not play another one.
+    void turn_during_command();
+    void play_until(Time now);
+    void play_fault(const Work& work);
+    void play_step(const Work& work);
+    void poll_clients();
+    void note_paused_replicas();
+    void rest();
+
+    const LiveRound& round_;
+    LiveParts& parts_;
+    std::optional<LeaderWatch> leaders_;
+    Clock::time_point began_ = Clock::now();
+    Duration in_commands_;
+};
+
+}  // namespace brokersim

@@ -1,0 +1,75 @@
+// LiveParts: the parts of a live run, and which of them knows which.
+#pragma once
+
+#include "sim/faults/fault_engine.h"
+#include "sim/live/live_clients.h"
+#include "sim/live/live_cluster.h"
+#include "sim/live/live_machines.h"
+#include "sim/live/live_processes.h"
+#include "sim/live/live_run.h"
+#include "sim/live/live_topics.h"
+#include "sim/live/missing.h"
+#include "sim/live/observations.h"
+#include "sim/live/proxies.h"
+#include "sim/world/announcements.h"
+#include "sim/world/client_set.h"
+#include "sim/world/workload.h"
+
+#include <vector>
+
+namespace brokersim {
+
+/// Some parts keep references to later ones, and use them only during the run.
+struct LiveParts {
+    LiveParts(const LiveRound& round, const Phase& phase, TraceSink& timeline)
+        : config{round.adapted.config},
+          topics{config.topics, config.brokers, {}, true},
+          trace{&timeline},
+          scheduler{config.seed},
+          network{config.seed,    config.brokers,        clients_of(config),
+                  config.latency, config.client_latency, scheduler},
+          recorder{config.run_id, topics, clients_of(config)},
+          setting{config, topics, phase, trace, scheduler, network, recorder},
+          observations{recorder, round.earlier},
+          hosts(config.brokers),
+          stage{
+              round.build(setting, [this](std::uint32_t broker) { machines.on_arrival(broker); })},
+          administrator{topics, stage.ports, hosts},
+          cluster{setting, hosts, events, faults, [this] { return clients.has_unanswered(); }},
+          processes{setting, *stage.brokers, hosts, events, faults, announcements},
+          machines{setting, *stage.brokers, hosts, faults},
+          clients{setting,
+                  {stage.brokers->addresses(), stage.ids},
+                  stage.proxies.get(),
+                  announcements,
+                  observations},
+          faults{config.plan, config.limits, config.seed,
+                 FaultReach{cluster, processes, machines, no_disks, administrator, clients, network,
+                            scheduler},
+                 trace},
+          workload{setting, clients, administrator, faults, announcements},
+          announcements{config, faults, workload} {}
+
+    const RunConfig& config;
+    broker::Topics topics;
+    Trace trace;
+    Scheduler scheduler;
+    VirtualNetwork network;  // its links; no message travels in it
+    Recorder recorder;
+    Setting setting;
+    NoDisks no_disks;
+    Observations observations;
+    LiveHosts hosts;
+    std::vector<LiveEvent> events;
+    LiveStage stage;
+    LiveTopics administrator;
+    LiveCluster cluster;
+    LiveProcesses processes;
+    LiveMachines machines;
+    LiveClients clients;
+    FaultEngine faults;
+    Workload workload;
+    Announcements announcements;
+};
+
+}  // namespace brokersim

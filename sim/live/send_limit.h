@@ -1,0 +1,34 @@
+// SendLimit: at most so many new messages in any second (`--rate`).
+#pragma once
+
+#include "broker_core/base/time.h"
+
+#include <cstdint>
+#include <deque>
+
+namespace brokersim {
+
+class SendLimit {
+public:
+    /// per_second: at least 1.
+    explicit SendLimit(std::uint64_t per_second) : per_second_{per_second} {}
+
+    /// The earliest time for the next message.
+    [[nodiscard]] broker::Time next() const {
+        return sent_.size() < per_second_ ? broker::Time{} : sent_.front() + second;
+    }
+    void count(broker::Time now) {
+        while (!sent_.empty() && sent_.front() + second <= now) {
+            sent_.pop_front();
+        }
+        sent_.push_back(now);
+    }
+
+private:
+    static constexpr broker::Duration second{1'000'000'000};
+
+    std::uint64_t per_second_;
+    std::deque<broker::Time> sent_;  // within a second before the last message
+};
+
+}  // namespace brokersim

@@ -1,0 +1,37 @@
+// ShellCommand: a command of the user, which runs while this program goes on.
+#pragma once
+
+#include <cstdio>
+#include <memory>
+#include <optional>
+#include <string>
+
+namespace brokersim {
+
+class ShellCommand {
+public:
+    /// Starts `/bin/sh -c command`. Throws LiveError.
+    explicit ShellCommand(const std::string& command);
+    ShellCommand(const ShellCommand&) = delete;
+    ShellCommand& operator=(const ShellCommand&) = delete;
+    /// Gives a shell that still runs five seconds to finish, and then kills it.
+    ~ShellCommand();
+
+    /// Of the shell, once it has ended; 128 and more for a signal. Processes that it started in the
+    /// background may still run.
+    std::optional<int> exit_code();
+    /// The beginning of what it has printed.
+    [[nodiscard]] std::string output() const;
+
+private:
+    struct Close {
+        void operator()(std::FILE* file) const { std::fclose(file); }
+    };
+
+    // Not a pipe: a broker that the command leaves running would block on it or die of SIGPIPE.
+    std::unique_ptr<std::FILE, Close> output_;
+    int pid_ = -1;
+    std::optional<int> code_;
+};
+
+}  // namespace brokersim
