@@ -54,9 +54,8 @@ std::unique_ptr<ActiveFault> make_fault(FaultKind kind) {
         case FaultKind::client_partition:
             return make_client_partition();
         case FaultKind::half_open:
-            return make_half_open();
         case FaultKind::reset:
-            return make_reset();
+            return make_broken_connections();
         case FaultKind::disk_stall:
             return make_disk_stall();
         case FaultKind::slow_disk:
