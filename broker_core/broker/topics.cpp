@@ -8,13 +8,22 @@
 #include <bit>
 
 namespace broker {
+namespace {
+
+/// A few names are compared faster than one is hashed.
+std::size_t buckets_for(std::size_t topics) {
+    constexpr std::size_t few = 8;
+    return topics <= few ? 1 : std::bit_ceil(topics);
+}
+
+}  // namespace
 
 Topics::Topics(std::vector<TopicConfig> topics, std::uint32_t brokers, std::vector<DiskUuid> disks,
                bool movable)
     : topics_{std::move(topics)},
       brokers_{brokers},
       disks_{std::move(disks)},
-      by_name_(std::bit_ceil(topics_.size())) {
+      by_name_(buckets_for(topics_.size())) {
     for (std::uint64_t disk = disks_.size() + 1; disk <= brokers; ++disk) {
         disks_.emplace_back(disk);
     }

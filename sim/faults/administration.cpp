@@ -3,6 +3,7 @@
 #include "sim/faults/active_fault.h"
 
 #include <algorithm>
+#include <iterator>
 
 namespace brokersim {
 namespace {
@@ -42,40 +43,60 @@ bool has_partition(const Target& target) {
            target.kind == TargetKind::former_leader;
 }
 
-/// Brokers by their role in a partition. A broker with a new disk is no member yet, and may join;
-/// its identity from the old disk is still a member, and may be removed.
-struct Standing {
-    Standing(const FaultScene& scene, const View& view, std::uint32_t partition) {
-        for (std::uint32_t host = 0; host < scene.cluster.brokers(); ++host) {
-            if (!scene.cluster.may_hold(host, partition)) {
-                continue;
-            }
-            able.push_back(host);
-            Member const member = scene.cluster.member(host);
-            if (has_broker(view.members.voters, host)) {
-                leavers.push_back(host);
-            }
-            if (has_member(view.members.voters, member)) {
-                voters.push_back(host);
-            } else if (has_member(view.members.learners, member)) {
-                learners.push_back(host);
-            } else {
-                outside.push_back(host);
-            }
-        }
+/// The brokers that can hold a partition, by their role in it. A broker with a new disk is no
+/// member yet, and may join; its identity from the old disk is still a member, and may be removed.
+class Standing {
+public:
+    Standing(const FaultScene& scene, const View& view, std::uint32_t partition)
+        : cluster_{scene.cluster}, members_{view.members}, partition_{partition} {}
+
+    [[nodiscard]] Hosts able() const {
+        return those([](std::uint32_t) { return true; });
+    }
+    [[nodiscard]] Hosts voters() const {
+        return those([this](std::uint32_t host) { return votes(host); });
+    }
+    [[nodiscard]] Hosts learners() const {
+        return those([this](std::uint32_t host) { return !votes(host) && learns(host); });
+    }
+    [[nodiscard]] Hosts outside() const {
+        return those([this](std::uint32_t host) { return !votes(host) && !learns(host); });
+    }
+    /// Voters that can be removed.
+    [[nodiscard]] Hosts leavers() const {
+        return those([this](std::uint32_t host) { return has_broker(members_.voters, host); });
     }
 
-    Hosts voters, learners, outside;
-    Hosts leavers;  // voters that can be removed
-    Hosts able;     // all brokers that can hold the partition
+private:
+    [[nodiscard]] bool votes(std::uint32_t host) const {
+        return has_member(members_.voters, cluster_.member(host));
+    }
+    [[nodiscard]] bool learns(std::uint32_t host) const {
+        return has_member(members_.learners, cluster_.member(host));
+    }
+    template <class Fits>
+    [[nodiscard]] Hosts those(Fits fits) const {
+        Hosts hosts;
+        for (std::uint32_t host = 0, brokers = cluster_.brokers(); host < brokers; ++host) {
+            if (fits(host) && cluster_.may_hold(host, partition_)) {
+                hosts.reserve(brokers);
+                hosts.push_back(host);
+            }
+        }
+        return hosts;
+    }
+
+    const ClusterView& cluster_;
+    const broker::raft::Configuration& members_;
+    std::uint32_t partition_;
 };
 
 /// The brokers of `from` that the target selects; one of them is drawn if it does not say.
 Hosts pick_broker(FaultScene& scene, std::uint32_t partition, const Hosts& from) {
-    Target target = scene.element.target;
     if (from.empty()) {
         return {};
     }
+    Target target = scene.element.target;
     if (target.kind == TargetKind::one || target.kind == TargetKind::all) {
         std::uint64_t const at = scene.random.below(from.size());
         return {from[at]};
@@ -98,7 +119,6 @@ Hosts pick_broker(FaultScene& scene, std::uint32_t partition, const Hosts& from)
 /// to the broker that the change concerns.
 std::optional<broker::ChangeMembers> change_of_one(FaultScene& scene, std::uint32_t partition,
                                                    const View& view, const Standing& standing) {
-    broker::ChangeMembers change{view.members.voters, view.members.learners};
     FaultKind const kind = scene.element.kind;
     bool const joins = kind == FaultKind::add_voter || kind == FaultKind::add_learner;
     bool const leaves = kind == FaultKind::remove_voter || kind == FaultKind::replace_voter;
@@ -106,12 +126,13 @@ std::optional<broker::ChangeMembers> change_of_one(FaultScene& scene, std::uint3
         return std::nullopt;
     }
     scene.hosts = pick_broker(scene, partition,
-                              joins    ? standing.outside
-                              : leaves ? standing.leavers
-                                       : standing.learners);
+                              joins    ? standing.outside()
+                              : leaves ? standing.leavers()
+                                       : standing.learners());
     if (scene.hosts.empty()) {
         return std::nullopt;
     }
+    broker::ChangeMembers change{view.members.voters, view.members.learners};
     std::uint32_t const host = scene.hosts.front();
     if (leaves) {
         leave(change.voters, host);
@@ -122,8 +143,8 @@ std::optional<broker::ChangeMembers> change_of_one(FaultScene& scene, std::uint3
              scene.cluster.member(host));
     }
     if (kind == FaultKind::replace_voter) {
-        Hosts replacements = standing.outside;
-        replacements.insert(replacements.end(), standing.learners.begin(), standing.learners.end());
+        Hosts replacements = standing.outside();
+        std::ranges::copy(standing.learners(), std::back_inserter(replacements));
         if (replacements.empty()) {
             return std::nullopt;
         }
@@ -140,7 +161,7 @@ std::optional<broker::ChangeMembers> change_of_one(FaultScene& scene, std::uint3
 std::optional<broker::ChangeMembers> drawn_voters(FaultScene& scene, std::uint32_t partition,
                                                   const View& view, const Standing& standing) {
     broker::ChangeMembers change{{}, view.members.learners};
-    Hosts able = standing.able;
+    Hosts able = standing.able();
     std::size_t const now = std::max<std::size_t>(view.members.voters.size(), 1);
     std::size_t const before = scene.cluster.replicas_of(partition).size();
     std::size_t size = now < before && scene.random.below(2) == 0 ? before : now;
@@ -176,7 +197,7 @@ std::optional<broker::AdminRequested> compose(FaultScene& scene, std::uint32_t p
     request.partition = broker::PartitionId{partition};
     request.number = scene.index;
     if (kind == FaultKind::transfer_leader) {
-        Hosts others = standing.voters;
+        Hosts others = standing.voters();
         std::erase(others, view->leader);
         scene.hosts = pick_broker(scene, partition, others);
         if (scene.hosts.empty()) {

@@ -22,6 +22,19 @@ bool has_acted(const ElementState& state) {
     return state.fate == ElementFate::effective || state.fate == ElementFate::fired;
 }
 
+/// silent: nodes that do not vote, and their damage; a joint configuration may name one twice.
+std::string without_quorum(std::string partition,
+                           const std::vector<std::pair<std::uint32_t, std::string>>& silent) {
+    std::string text =
+        std::move(partition) + ": fewer than a quorum of its voters have a trustworthy disk";
+    for (auto at = silent.begin(); at != silent.end(); ++at) {
+        if (std::find(silent.begin(), at, *at) == at) {
+            text.append("; n").append(std::to_string(at->first)).append(": ").append(at->second);
+        }
+    }
+    return text;
+}
+
 }  // namespace
 
 Standstill::Standstill(const Setting& setting, const Cluster& cluster, const LossLedger& losses,
@@ -120,21 +133,17 @@ std::string Standstill::excuse_for(PartitionId partition) const {
     }
     for (const broker::raft::Configuration* const configuration :
          cluster_.configurations_of(partition, false)) {
-        std::string damage;
+        std::vector<std::pair<std::uint32_t, std::string>> silent;  // node, and its damage
         auto const votes = [&](const broker::Member& voter) {
             const Host& host = cluster_[voter.id.value() - 1];
             if (host.disk_uuid == voter.disk && host.state != HostState::refuses &&
                 !cluster_.withholds_vote(host, partition)) {
                 return true;
             }
-            std::string const why = damage_of(host);
-            std::string const told = fmt::format("; n{}: {}", host.number, why);
-            damage += damage.find(told) == std::string::npos ? told : "";
-            return why.empty();
+            return silent.emplace_back(host.number, damage_of(host)).second.empty();
         };
         if (!has_quorum(*configuration, votes)) {
-            return fmt::format("{}: fewer than a quorum of its voters have a trustworthy disk{}",
-                               setting_.topics.label(partition), damage);
+            return without_quorum(setting_.topics.label(partition), silent);
         }
         // A change of members or a damaged disk may leave fewer copies than the topic asks for.
         auto const stores = [&](const broker::Member& voter) {
