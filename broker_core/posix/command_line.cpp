@@ -225,7 +225,13 @@ void add_limits(CLI::App& app, DaemonConfig& config) {
     app.add_flag_callback(
            "--strict-sequences", [&config] { config.tuning.broker.strict_unknown_producer = true; },
            "an idempotent producer that a partition does not know must begin at sequence 0, unless "
-           "the partition has forgotten producers; Kafka accepts any sequence")
+           "the partition has forgotten producers (default)")
+        ->group(group);
+    app.add_flag_callback(
+           "--any-first-sequence",
+           [&config] { config.tuning.broker.strict_unknown_producer = false; },
+           "such a producer may begin at any sequence, as in Kafka; this can lose its first "
+           "messages")
         ->group(group);
     add_duration(app, "--group-window", Duration{}, 1_s,
                  "how long a sync waits for more records (default 2ms); longer: fewer syncs, later "

@@ -51,7 +51,6 @@ Tuning machine_tuning() {
     tuning.raft.snapshot_threshold = 100;
     tuning.raft.snapshot_ratio = 2;
     tuning.raft.trailing = 10;
-    tuning.broker.strict_unknown_producer = false;
     tuning.broker.preferred_leader_after = 30_s;
     tuning.broker.hot_entry_bytes = 64;  // the entry, and what the allocator adds to its payload
     return tuning;

@@ -167,8 +167,8 @@ public:
         flag("--segment-bytes", std::to_string(std::max(wal.segment_bytes, least)));
         constexpr std::array durabilities = {"fsync", "write_cache", "none"};
         flag("--durability", durabilities[static_cast<std::size_t>(wal.durability)]);
-        if (adapted_.config.tuning.broker.strict_unknown_producer) {
-            adapted_.flags.emplace_back("--strict-sequences");
+        if (!adapted_.config.tuning.broker.strict_unknown_producer) {
+            adapted_.flags.emplace_back("--any-first-sequence");
         }
     }
     void note(const std::string& text) {

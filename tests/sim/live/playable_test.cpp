@@ -108,11 +108,20 @@ TEST_CASE("a fault may strike the source of an event only if that broker is know
 
 TEST_CASE("brokerd gets the settings that it has flags for") {
     Adapted const plan = adapted(cut, LivePlace::local);
-    CHECK(plan.flags ==
-          Words{"--segment-bytes", "2097152", "--durability", "fsync", "--strict-sequences"});
+    CHECK(plan.flags == Words{"--segment-bytes", "2097152", "--durability", "fsync"});
     CHECK(std::any_of(plan.notes.begin(), plan.notes.end(), [](const std::string& note) {
         return note.starts_with("wal.group_max_batches keeps");
     }));
+}
+
+TEST_CASE("brokerd accepts any first sequence only if the scenario says so") {
+    Scenario const scenario =
+        test::written_scenario("played", R"({"format": 1, "name": "played", "why": "A test.",
+            "extends": "base-three-brokers.json", "cluster": {"strict_unknown_producer": false}})");
+
+    Adapted const plan = adapt_to_machines(scenario, draw_run(scenario, 1), LivePlace::local, {});
+
+    CHECK(plan.flags.back() == "--any-first-sequence");
 }
 
 }  // namespace
