@@ -22,6 +22,12 @@ bool counts_operations(const Trigger& trigger) {
            (trigger.on == ArmOn::io_submit || trigger.on == ArmOn::io_done);
 }
 
+/// The disk operations of a host that this trigger counts.
+std::uint64_t io_count(const Trigger& trigger, const ClusterView& cluster, std::uint32_t host) {
+    return trigger.on == ArmOn::io_done ? cluster.disk_completions(host)
+                                        : cluster.disk_activity(host);
+}
+
 StepWatcher armed_watcher(std::uint32_t number, const Element& element) {
     StepWatcher watcher{.element = number};
     if (!counts_operations(element.trigger)) {
@@ -136,7 +142,7 @@ void FaultEngine::on_fire(std::uint32_t element) {
         (needs_work && is_by_chance(state.element))) {
         state.io_before.clear();
         for (std::uint32_t host = 0; host < reach_.cluster.brokers(); ++host) {
-            state.io_before.push_back(io_count(state, host));
+            state.io_before.push_back(io_count(state.element.trigger, reach_.cluster, host));
         }
         watchers_.add(armed_watcher(element, state.element));
         for (std::uint32_t host = 0; host < reach_.cluster.brokers(); ++host) {
@@ -145,11 +151,6 @@ void FaultEngine::on_fire(std::uint32_t element) {
         return;
     }
     trigger(element);
-}
-
-std::uint64_t FaultEngine::io_count(const ElementState& state, std::uint32_t host) const {
-    return state.element.trigger.on == ArmOn::io_done ? reach_.cluster.disk_completions(host)
-                                                      : reach_.cluster.disk_activity(host);
 }
 
 void FaultEngine::look(std::uint32_t host) {
@@ -167,7 +168,8 @@ void FaultEngine::look(std::uint32_t host) {
 bool FaultEngine::try_armed(std::uint32_t element, std::uint32_t host) {
     ElementState& state = states_[element];
     const Trigger& armed = state.element.trigger;
-    if (counts_operations(armed) && io_count(state, host) < state.io_before[host] + armed.nth) {
+    if (counts_operations(armed) &&
+        io_count(armed, reach_.cluster, host) < state.io_before[host] + armed.nth) {
         return false;
     }
     // A role is resolved again each time; a drawn target is any broker with such work.

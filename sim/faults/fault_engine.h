@@ -63,6 +63,8 @@ public:
 
     /// The run phase begins.
     void begin(Time now);
+    /// Time that does not count for the windows of triggers, as in a live run.
+    void postpone(Duration by) { began_ = began_ + by; }
     /// No further element fires, and active faults end. behind: by host, whether it stays as it is;
     /// the end of a fault that struck only such hosts is not reported. Empty: no host stays as it
     /// is.
@@ -116,7 +118,6 @@ private:
     [[nodiscard]] std::uint64_t chances_now(std::uint32_t element);
     /// Returns whether anything in force was ended.
     bool heal(const std::string& id);
-    [[nodiscard]] std::uint64_t io_count(const ElementState& state, std::uint32_t host) const;
     /// The limit that forbids taking the hosts of an element down; empty if none does.
     [[nodiscard]] std::string limit_of(const ElementState& state) const;
     [[nodiscard]] std::vector<std::uint32_t> resolved(const std::string& id) const;

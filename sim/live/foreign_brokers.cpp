@@ -9,12 +9,11 @@
 
 #include <algorithm>
 #include <chrono>
-#include <csignal>
 #include <netdb.h>
 #include <sys/socket.h>
 #include <sys/time.h>
-#include <thread>
 #include <unistd.h>
+#include <utility>
 
 namespace brokersim {
 namespace {
@@ -91,27 +90,20 @@ std::vector<BrokerAddress> brokers_of(const std::string& cluster) {
     return brokers;
 }
 
-int ForeignBrokers::wait_for(ShellCommand& shell, const std::string& text) const {
-    // Without work, the round is over, and its user waits.
-    std::chrono::minutes const patience{work_ ? 10 : 1};
-    auto const until = std::chrono::steady_clock::now() + patience;
-    while (!shell.exit_code()) {
-        if (std::chrono::steady_clock::now() >= until) {
-            throw LiveError{ExitCode::environment,
-                            fmt::format("`{}` has not ended after {} min; a command must leave a "
-                                        "broker running in the background",
-                                        text, patience.count())};
-        }
-        if (work_) {
-            work_();
-        } else {
-            std::this_thread::sleep_for(std::chrono::milliseconds{10});
-        }
+void ForeignBrokers::wait_for(ShellCommand& shell) const {
+    using namespace std::chrono_literals;
+    if (!work_) {  // the round is over, and its user waits
+        shell.exit_code_within(1min);
+        return;
     }
-    return *shell.exit_code();
+    auto const until = std::chrono::steady_clock::now() + 10min;
+    while (!shell.exit_code() && std::chrono::steady_clock::now() < until) {
+        work_();
+    }
 }
 
-void ForeignBrokers::act(std::string_view action, std::uint32_t broker, State next) {
+void ForeignBrokers::act(std::string_view action, std::uint32_t broker,
+                         const std::function<void()>& done) {
     auto const found = commands_.find(action);
     if (found == commands_.end()) {
         throw LiveError{ExitCode::usage,
@@ -122,47 +114,82 @@ void ForeignBrokers::act(std::string_view action, std::uint32_t broker, State ne
     std::string const command = command_for(found->second, brokers_[broker]);
     trace_.line([&] { return fmt::format("n{} {} command begins", broker + 1, action); });
     ShellCommand shell{command};
-    // An interrupted command may or may not have acted, so the broker counts as in need of a start.
-    State const before = states_[broker];
-    states_[broker] = next == State::down || next == State::paused ? next : before;
-    constexpr int signalled = 128;
-    if (int const code = wait_for(shell, command); code != 0) {
-        states_[broker] = code == signalled + SIGINT ? states_[broker] : before;
-        throw LiveError{ExitCode::environment,
-                        fmt::format("exit code {} of `{}`: {}", code, command, shell.output())};
+    try {
+        wait_for(shell);
+    } catch (const LiveError&) {
+        if (shell.exit_code_within(std::chrono::seconds{5}) == 0) {
+            done();
+        }
+        throw;
     }
-    states_[broker] = next;
+    std::optional<int> const code = shell.exit_code();
+    if (code != 0) {
+        std::string const how = code ? fmt::format("exit code {}", *code) : "no end in time";
+        throw LiveError{ExitCode::environment,
+                        fmt::format("{} of `{}`: {}", how, command, shell.output())};
+    }
+    done();
 }
 
 void ForeignBrokers::start(std::uint32_t broker) {
-    if (states_[broker] == State::down) {  // else it ran before this program came
-        act("start", broker, State::starts);
+    State& state = states_[broker];
+    if (state.life == State::Life::down) {  // else it ran before this program came
+        act("start", broker, [&state] { state.life = State::Life::starts; });
     }
 }
 
+void ForeignBrokers::end(std::string_view action, std::uint32_t broker) {
+    State& state = states_[broker];
+    state.life = State::Life::doubtful;
+    act(action, broker, [&state] { state = State{.life = State::Life::down}; });
+}
+
 void ForeignBrokers::stop(std::uint32_t broker) {
-    act("stop", broker, State::down);
+    if (states_[broker].is_paused) {
+        states_[broker].owes_stop = true;
+    } else {
+        end("stop", broker);
+    }
 }
 
 void ForeignBrokers::kill(std::uint32_t broker) {
-    act("kill", broker, State::down);
+    if (states_[broker].life != State::Life::down) {  // else its stop command has just ended
+        end("kill", broker);
+    }
 }
 
 void ForeignBrokers::pause(std::uint32_t broker) {
-    act("pause", broker, State::paused);
+    State& state = states_[broker];
+    if (state.life != State::Life::down) {  // else the round has yet to see that its stop is over
+        state.is_paused = true;
+        act("pause", broker, [] {});
+    }
 }
 
 void ForeignBrokers::resume(std::uint32_t broker) {
-    act("resume", broker, State::serves);
+    State& state = states_[broker];
+    if (state.is_paused) {
+        act("resume", broker, [&state] { state.is_paused = false; });
+    }
+    if (std::exchange(state.owes_stop, false)) {
+        stop(broker);
+    }
+}
+
+void ForeignBrokers::restore(std::uint32_t broker) {
+    State& state = states_[broker];
+    if (state.life == State::Life::doubtful && !accepts_connections(brokers_[broker])) {
+        state = State{.life = State::Life::down};
+    }
+    state.owes_stop = false;
+    resume(broker);
+    start(broker);
 }
 
 ForeignBrokers::~ForeignBrokers() {
     for (std::uint32_t broker = 0; broker < states_.size(); ++broker) {
         try {
-            if (states_[broker] == State::paused) {
-                resume(broker);
-            }
-            start(broker);
+            restore(broker);
         } catch (const LiveError& error) {
             say(fmt::format("brokersim: broker {} is left as it is: {}\n", brokers_[broker].id,
                             error.what()));
@@ -171,13 +198,13 @@ ForeignBrokers::~ForeignBrokers() {
 }
 
 BrokerState ForeignBrokers::look(std::uint32_t broker) {
-    State& state = states_[broker];
-    if (state == State::starts && accepts_connections(brokers_[broker])) {
-        state = State::serves;
+    State::Life& life = states_[broker].life;
+    if (life == State::Life::starts && accepts_connections(brokers_[broker])) {
+        life = State::Life::serves;
     }
     BrokerState seen;
-    seen.accepts_clients = state == State::serves || state == State::paused;
-    if (state == State::down) {
+    seen.accepts_clients = life == State::Life::serves;
+    if (life == State::Life::down) {
         seen.ended = "stopped by its command";
         seen.ended_well = true;
     }

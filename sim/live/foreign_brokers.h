@@ -41,13 +41,22 @@ public:
     [[nodiscard]] std::string addresses() const override { return cluster_; }
 
 private:
-    /// By commands of ours. `starts`: it does not accept connections yet.
-    enum class State : std::uint8_t { serves, starts, down, paused };
+    /// What commands of ours have done to a broker.
+    struct State {
+        /// starts: it does not accept connections yet. doubtful: a kill or stop has failed or was
+        /// interrupted.
+        enum class Life : std::uint8_t { serves, starts, doubtful, down } life = Life::serves;
+        bool is_paused = false;  // also if the pause has failed or was interrupted
+        bool owes_stop = false;  // a paused process would never end, so its stop waits for resume
+    };
 
-    /// Runs the command for an action, which leads to the state `next`.
-    void act(std::string_view action, std::uint32_t broker, State next);
-    /// Returns the exit code. text: of the command.
-    int wait_for(ShellCommand& shell, const std::string& text) const;
+    /// Runs the command for an action, and calls `done` if that succeeds. Throws LiveError if it
+    /// fails, or if the round is interrupted meanwhile.
+    void act(std::string_view action, std::uint32_t broker, const std::function<void()>& done);
+    /// Works until the shell has ended, or has taken too long.
+    void wait_for(ShellCommand& shell) const;
+    void end(std::string_view action, std::uint32_t broker);
+    void restore(std::uint32_t broker);
 
     std::string cluster_;
     std::vector<BrokerAddress> brokers_;

@@ -100,7 +100,8 @@ LiveProducer::LiveProducer(const Setting& setting, std::uint32_t number,
       observations_{observations},
       payload_random_{setting.config.seed, "producer.payload", number + 1},
       age_random_{setting.config.seed, "producer.record_age", number + 1},
-      open_(setting.topics.partitions().size()) {
+      open_(setting.topics.partitions().size()),
+      stored_(open_.size()) {
     config_.idempotent = config_.idempotent && config_.acks == ProducerAcks::all;
     observations_.add_producer(config_);
     client_ = connect_kafka(RD_KAFKA_PRODUCER, brokers.addresses, name_of_client(client),
@@ -171,6 +172,7 @@ void LiveProducer::delivered(const rd_kafka_message_t& message) {
         observations_.done(setting_.now_ns(), name, report);
         return;
     }
+    stored_[name.partition] = true;
     acknowledged_ += config_.acks != ProducerAcks::none ? 1U : 0U;
     auto const id = std::ranges::find(broker_ids_, rd_kafka_message_broker_id(&message));
     auto const node = static_cast<std::uint32_t>(id - broker_ids_.begin()) + 1;

@@ -39,6 +39,7 @@ public:
     void work();
     [[nodiscard]] bool has_unanswered() const;
     [[nodiscard]] bool awaits(std::uint32_t partition) const { return open_[partition] > 0; }
+    [[nodiscard]] bool has_stored(std::uint32_t partition) const { return stored_[partition]; }
     /// Messages given up after their delivery timeout, since the last call.
     std::uint64_t take_expired() { return std::exchange(expired_, 0); }
     /// Messages that a broker has acknowledged since the last call; with acks=0 none does.
@@ -66,6 +67,7 @@ private:
     std::vector<KafkaTopic> topics_;
     std::deque<std::uint32_t> waiting_;  // partitions
     std::vector<std::uint64_t> open_;    // unanswered messages, by partition
+    std::vector<bool> stored_;           // whether a message was acknowledged, by partition
     std::uint32_t next_sequence_ = 0;
     std::uint64_t expired_ = 0;
     std::uint64_t acknowledged_ = 0;

@@ -38,6 +38,7 @@ struct Source {
     BrokerCommands commands;
     std::uint32_t topic_partitions = 0;  // of a given topic
     EarlierRounds earlier;               // that wrote to it
+    bool is_unusable = false;  // a round on the cluster broke off, and left it in an unknown state
 };
 
 Source source_of(const LiveCommand& command) {
@@ -53,6 +54,27 @@ Source source_of(const LiveCommand& command) {
     return source;
 }
 
+/// The run on one topic of the user. Roles of partitions that it lacks wrap around.
+void fit_to_topic(RunConfig& config, const std::string& name, std::uint32_t partitions) {
+    config.topics.resize(1);
+    config.topics.front().name = name;
+    config.topics.front().partitions = partitions;
+    config.topics.front().min_insync_replicas = 0;  // unknown, so it excuses no refusal
+    auto const fit = [partitions](std::optional<Target>& target) {
+        if (target) {
+            target->partition %= partitions;
+        }
+    };
+    for (Element& element : config.plan) {
+        element.target.partition %= partitions;
+        fit(element.trigger.target);
+    }
+    for (StepConfig& step : config.steps) {
+        fit(step.trigger.target);
+        fit(step.via);
+    }
+}
+
 /// The run on a cluster of this size, with topics of its own.
 void fit_to_cluster(RunConfig& config, const LiveCommand& command, const Source& source) {
     auto const brokers = static_cast<std::uint32_t>(source.brokers.size());
@@ -66,12 +88,11 @@ void fit_to_cluster(RunConfig& config, const LiveCommand& command, const Source&
     }
     for (broker::TopicConfig& topic : config.topics) {
         topic.replication_factor = std::min(topic.replication_factor, brokers);
+        topic.min_insync_replicas = std::min(topic.min_insync_replicas, topic.replication_factor);
         topic.name = fmt::format("brokersim-{:016x}-{}", config.run_id, topic.name);
     }
     if (!command.topic.empty()) {
-        config.topics.resize(1);
-        config.topics.front().name = command.topic;
-        config.topics.front().partitions = source.topic_partitions;
+        fit_to_topic(config, command.topic, source.topic_partitions);
     }
     constexpr std::int64_t second = 1'000'000'000;
     Duration const shortest{second / static_cast<std::int64_t>(command.rate)};
@@ -287,6 +308,7 @@ private:
     void fail(ExitCode code, const std::string& text) {
         std::scoped_lock const lock{mutex_};
         if (!failed_.exchange(true)) {
+            source_.is_unusable = source_.place == LivePlace::cluster;
             code_ = signal_.asked() ? signal_.exit_code() : code;
             say(fmt::format("brokersim: {}\n", text));
         }
@@ -396,6 +418,9 @@ ExitCode live_command(const LiveCommand& command) {
             code = worse(code, play_scenario(command, scenario, source, signal, probes));
             if (signal.asked()) {
                 return signal.exit_code();
+            }
+            if (source.is_unusable) {
+                return code;
             }
         }
         if (!command.against.empty() && !command.dry_run) {

@@ -57,6 +57,8 @@ void LiveLoop::turn_during_command() {
     Duration const passed = now - parts_.scheduler.now() + Duration{1};
     in_commands_ = in_commands_ + passed;
     parts_.scheduler.postpone(passed, [](const Work& work) { return !is_next_message(work); });
+    parts_.faults.postpone(passed);
+    parts_.workload.postpone(passed);
     while (parts_.scheduler.next_time() <= now) {
         Work const work = parts_.scheduler.pop();
         if (is_next_message(work)) {
@@ -92,12 +94,14 @@ void LiveLoop::play_until(Time now) {
 void LiveLoop::play_fault(const Work& work) {
     const ElementState& state = parts_.faults.elements()[work.target];
     bool const was_active = state.active;
+    bool const was_scheduled = state.fate == ElementFate::scheduled;
     if (work.kind == WorkKind::fault_fire) {
         parts_.faults.on_fire(work.target);
     } else {
         parts_.faults.on_end(work.target);
     }
-    bool const begins = !was_active && state.fate != ElementFate::scheduled;
+    bool const begins =
+        was_scheduled && (state.fate == ElementFate::fired || state.fate == ElementFate::effective);
     if (begins || (was_active && state.done)) {
         parts_.trace.line([&] {
             return fmt::format("fault {} ({}) {}", state.element.id, name_of(state.element.kind),

@@ -131,23 +131,28 @@ private:
         write_everywhere();
     }
 
+    /// Each partition must acknowledge a fresh message. One that was refused is followed by
+    /// another.
     void write_everywhere() {
         LiveProducer& settler = parts_.clients.settler();
-        for (const broker::PartitionInfo& info : parts_.topics.partitions()) {
-            if (!lacks_voters(info.id)) {
-                loop_.wait_to_send();
-                settler.send(info.id.value());
+        auto const is_done = [&](const broker::PartitionInfo& info) {
+            return settler.has_stored(info.id.value()) || lacks_voters(info.id);
+        };
+        auto const are_done = [&] {
+            return std::ranges::all_of(parts_.topics.partitions(), is_done);
+        };
+        for (Duration waited; waited < settle_patience; waited = waited + second) {
+            for (const broker::PartitionInfo& info : parts_.topics.partitions()) {
+                if (!is_done(info) && !settler.awaits(info.id.value())) {
+                    loop_.wait_to_send();
+                    settler.send(info.id.value());
+                }
+            }
+            if (loop_.wait_for(second, are_done)) {
+                return;
             }
         }
-        auto const is_done = [&](const broker::PartitionInfo& info) {
-            return !settler.awaits(info.id.value()) ||
-                   lacks_voters(info.id);  // since a late removal
-        };
-        if (!loop_.wait_for(settle_patience, [&] {
-                return std::ranges::all_of(parts_.topics.partitions(), is_done);
-            })) {
-            stuck_ = Stuck{"L2", "a fresh acks=all message was not acknowledged within a minute"};
-        }
+        stuck_ = Stuck{"L2", "a fresh acks=all message was not acknowledged within a minute"};
     }
 
     /// Whether faults have removed so many that the leader has to refuse acks=all.
@@ -197,6 +202,8 @@ private:
         result.events = parts_.scheduler.events();
         result.violations = parts_.processes.violations().list();
         result.stuck = stuck_;
+        result.asked = parts_.workload.asked();
+        result.never_sent = parts_.workload.left_over();
         result.lives = parts_.processes.lives();
 
         reports::History& history = parts_.recorder.history();
@@ -213,7 +220,7 @@ private:
         if (!deleted.empty() && parts_.stage.is_own) {
             Violations violations;
             violations.at(0, parts_.scheduler.now());
-            violations.add("B11", 0, [&] { return deleted; });
+            violations.add("B11", 0, [&] { return std::string{deleted}; });
             result.violations.push_back(violations.list().front());
         }
         collect_violated(result);

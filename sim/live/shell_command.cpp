@@ -29,10 +29,15 @@ ShellCommand::ShellCommand(const std::string& command) : output_{std::tmpfile()}
     ::posix_spawn_file_actions_init(&actions);
     ::posix_spawn_file_actions_adddup2(&actions, ::fileno(output_.get()), STDOUT_FILENO);
     ::posix_spawn_file_actions_adddup2(&actions, ::fileno(output_.get()), STDERR_FILENO);
+    ::posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+    posix_spawnattr_t attributes;
+    ::posix_spawnattr_init(&attributes);
+    ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSID);
     ::fcntl(::fileno(output_.get()), F_SETFD, FD_CLOEXEC);
     std::array<const char*, 4> const words = {"/bin/sh", "-c", command.c_str(), nullptr};
-    int const error = ::posix_spawn(&pid_, words[0], &actions, nullptr,
+    int const error = ::posix_spawn(&pid_, words[0], &actions, &attributes,
                                     const_cast<char* const*>(words.data()), environ);
+    ::posix_spawnattr_destroy(&attributes);
     ::posix_spawn_file_actions_destroy(&actions);
     if (error != 0) {
         throw LiveError{ExitCode::environment,
@@ -41,14 +46,19 @@ ShellCommand::ShellCommand(const std::string& command) : output_{std::tmpfile()}
 }
 
 ShellCommand::~ShellCommand() {
-    using namespace std::chrono_literals;
-    auto const until = std::chrono::steady_clock::now() + 5s;
-    while (!exit_code()) {
-        if (std::chrono::steady_clock::now() >= until) {
-            ::kill(pid_, SIGKILL);
+    if (!exit_code()) {
+        ::kill(-pid_, SIGKILL);
+        while (::waitpid(pid_, nullptr, 0) < 0 && errno == EINTR) {
         }
-        std::this_thread::sleep_for(10ms);
     }
+}
+
+std::optional<int> ShellCommand::exit_code_within(std::chrono::milliseconds patience) {
+    auto const until = std::chrono::steady_clock::now() + patience;
+    while (!exit_code() && std::chrono::steady_clock::now() < until) {
+        std::this_thread::sleep_for(std::chrono::milliseconds{2});
+    }
+    return code_;
 }
 
 std::optional<int> ShellCommand::exit_code() {

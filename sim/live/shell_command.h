@@ -1,6 +1,7 @@
 // ShellCommand: a command of the user, which runs while this program goes on.
 #pragma once
 
+#include <chrono>
 #include <cstdio>
 #include <memory>
 #include <optional>
@@ -10,16 +11,19 @@ namespace brokersim {
 
 class ShellCommand {
 public:
-    /// Starts `/bin/sh -c command`. Throws LiveError.
+    /// Starts `/bin/sh -c command` in a session of its own, without input: a Ctrl-C at the terminal
+    /// must not end it, nor a broker that it leaves running. Throws LiveError.
     explicit ShellCommand(const std::string& command);
     ShellCommand(const ShellCommand&) = delete;
     ShellCommand& operator=(const ShellCommand&) = delete;
-    /// Gives a shell that still runs five seconds to finish, and then kills it.
+    /// Kills a shell that still runs, and the processes that it has started.
     ~ShellCommand();
 
     /// Of the shell, once it has ended; 128 and more for a signal. Processes that it started in the
     /// background may still run.
     std::optional<int> exit_code();
+    /// The same, but waits for it.
+    std::optional<int> exit_code_within(std::chrono::milliseconds patience);
     /// The beginning of what it has printed.
     [[nodiscard]] std::string output() const;
 

@@ -39,6 +39,9 @@ public:
     /// How often a message was due, also while there was no topic for it.
     [[nodiscard]] std::uint64_t turns() const { return turns_; }
 
+    /// Time that does not count for the windows of triggers, as in a live run.
+    void postpone(Duration by) { began_ = began_ + by; }
+
     // What a phase event of the scheduler asks for (Work::target).
     static constexpr std::uint32_t step_begins = 1;
     static constexpr std::uint32_t step_produces = 2;

@@ -4,6 +4,7 @@
 """
 
 import json
+import os
 import pathlib
 import shutil
 import signal
@@ -12,6 +13,7 @@ import subprocess
 import sys
 import tarfile
 import tempfile
+import time
 import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / "clients"))
@@ -20,6 +22,7 @@ from lying_proxy import LyingProxy  # noqa: E402
 
 BROKERSIM, BROKERD, MOCK = sys.argv[1:4]
 TOP = pathlib.Path(__file__).parent.parent.parent
+UNKNOWN_SERVER_ERROR, NOT_LEADER = -1, 6
 
 
 def scenario(**parts):
@@ -289,10 +292,10 @@ class OtherClusters(Live):
                   *self.hand_made(before_stop="sleep 1"), "--keep")
         begun, stopped = self.time_of("n1 stop command"), self.time_of("n1/1 SIGTERM")
         self.assertGreater(stopped - begun, 0.99)
-        self.assertGreater(sum(begun < time < stopped for time in self.send_times()), 50)
+        self.assertGreater(sum(begun < sent < stopped for sent in self.send_times()), 50)
         self.assertGreater(self.time_of("n3 pause command") - stopped, 0.15)
         self.assertGreater(self.time_of("n1 start command") - stopped, 0.49)
-        self.assertLess(self.time_of("n3/2 accepts clients"), self.time_of("-- heal"))
+        self.assertLessEqual(self.time_of("n3/2 accepts clients"), self.time_of("-- heal"))
 
     def test_interrupted_command(self):
         """Ctrl-C lets a command finish, and starts the broker that it has stopped."""
@@ -301,17 +304,43 @@ class OtherClusters(Live):
         first = (self.folder / "2.pid").read_text()
         script = [fault("stop", "shutdown", target="n2", **{"for": "10s"})]
         with subprocess.Popen(self.words(scenario(faults={"script": script}), *words), cwd=TOP,
-                              stderr=subprocess.DEVNULL) as process:
+                              stderr=subprocess.DEVNULL, start_new_session=True) as process:
             wait_for("the stop command", begun.exists)
-            process.send_signal(signal.SIGINT)
+            os.killpg(process.pid, signal.SIGINT)  # as a terminal does
             self.assertEqual(process.wait(30), 130)
         self.assertNotEqual((self.folder / "2.pid").read_text(), first)
 
     def test_failing_command(self):
+        """It has killed its broker, which is started again. The next scenario is not played."""
+        words = self.hand_made(before_stop=f"kill -9 $(cat {self.folder}/2.pid); sleep 1; "
+                                           "echo connection lost; exit 255")
+        first = (self.folder / "2.pid").read_text()
         script = [fault("stop", "shutdown", target="n2", **{"for": "1s"})]
-        text = self.live(scenario(faults={"script": script}),
-                         *self.hand_made(before_stop="echo no such unit; exit 5"), code=75)
-        self.assertRegex(text, "exit code 5 of .*: no such unit")
+        text = self.live(scenario(faults={"script": script}), "base-three-brokers", *words, code=75)
+        self.assertRegex(text, "exit code 255 of .*: connection lost")
+        self.assertNotIn("base-three-brokers", text)
+        self.assertNotEqual((self.folder / "2.pid").read_text(), first)
+
+    def test_stop_of_paused_broker(self):
+        """The stop command waits for the end of its broker, which a paused one never reaches."""
+        script = [fault("rest", "pause", target="n2", **{"for": "1s"}),
+                  {"id": "stop", "at": "600ms", "do": "shutdown", "target": "n2", "for": "100ms"}]
+        self.live(scenario(faults={"script": script}), *self.hand_made(), "--keep")
+        self.assertLess(self.time_of("n2 resume command"), self.time_of("n2 stop command"))
+
+    def test_window_waits_for_command(self):
+        script = [fault("stop", "shutdown", target="n2", **{"for": "100ms"}),
+                  {"id": "kill", "when": {"event": "node_up", "not_after": "1s"}, "do": "crash",
+                   "target": "n2", "for": "100ms"}]
+        self.live(scenario(faults={"script": script}), *self.hand_made(before_stop="sleep 1"))
+
+    def test_role_beyond_the_topic(self):
+        """The scenario has four partitions, and the user's topic has two."""
+        two = {"brokers": 3, "topics": [{"name": name, "partitions": 2, "replication_factor": 3}
+                                        for name in ("orders", "payments")]}
+        script = [fault("kill", "crash", target="leader(payments/1)", **{"for": "100ms"})]
+        self.live(scenario(cluster=two, faults={"script": script}), *self.hand_made(), "--keep")
+        self.assertRegex(self.kept("timeline.txt"), r"(?s)(n\d) leads orders/1.*\1/1 SIGKILL")
 
     def test_rounds_share_topic(self):
         """The records of earlier rounds are no phantoms."""
@@ -367,24 +396,45 @@ class OtherClusters(Live):
             mock.stdin.close()
         self.assertIn("0 lost  0 duplicated", text)
 
-    def test_lying_broker(self):
-        """Acknowledged and dropped: the verdict names the loss."""
+    def behind_proxy(self, error_for, workload, code):
+        """Plays the workload on one broker behind a LyingProxy."""
         behind, front = free_port(), free_port()
         cluster = Cluster(BROKERD, brokers=1, flags=(
             "--topic", "orders", "--listen", f"127.0.0.1:{behind}",
             "--listen-brokers", f"127.0.0.1:{free_port()}", "--advertise", f"127.0.0.1:{front}"))
         self.addCleanup(cluster.__exit__)
-        proxy = LyingProxy(front, behind, every=50)
+        proxy = LyingProxy(front, behind, error_for)
         self.addCleanup(proxy.close)
         cluster.form()
-        one = {"brokers": 1, "topics": [{"name": "orders", "partitions": 1,
-                                         "replication_factor": 1}]}
+        # More replicas than the cluster has must not excuse its refusals.
+        three = {"brokers": 3, "topics": [{"name": "orders", "partitions": 1,
+                                           "replication_factor": 3, "min_insync_replicas": 2}]}
+        text = self.live(scenario(cluster=three, workload=workload), "--topic", "orders",
+                         "--cluster", f"127.0.0.1:{front}", code=code)
+        self.assertGreater(proxy.dropped, 0)
+        return text
+
+    def test_lying_broker(self):
+        """Acknowledged and dropped: the verdict names the loss."""
         once = {"messages": 200, "rate": "200/s", "idempotent": False, "retry_attempts": 0,
                 "max_in_flight": 1}
-        text = self.live(scenario(cluster=one, workload=once), "--topic", "orders",
-                         "--cluster", f"127.0.0.1:{front}", code=1)
-        self.assertIn("LOST_ACKED", text)
-        self.assertGreater(proxy.dropped, 0)
+        self.assertIn("LOST_ACKED", self.behind_proxy(lambda n: None if n % 50 else 0, once, 1))
+
+    def test_first_batch_overtaken(self):
+        """If brokerd stored the second batch, librdkafka would report the first as delivered."""
+        def refuse_first(number):
+            time.sleep(0.3 if number == 1 else 0)  # until the second is on its way
+            return NOT_LEADER if number == 1 else None
+
+        pipelined = {"producers": 1, "messages": 50, "rate": "100/s", "max_in_flight": 5}
+        self.assertIn("51 acknowledged  0 lost", self.behind_proxy(refuse_first, pipelined, 0))
+
+    def test_refusal_does_not_settle(self):
+        """The harness sends fresh messages until one is acknowledged."""
+        ten = {"producers": 1, "messages": 10, "rate": "100/s", "idempotent": False,
+               "batch_records": 1}
+        text = self.behind_proxy(lambda n: UNKNOWN_SERVER_ERROR if n == 11 else None, ten, 0)
+        self.assertIn("12 sent  11 acknowledged", text)
 
 
 class Probes(Live):

@@ -1,4 +1,4 @@
-"""A proxy before a broker that acknowledges every Nth produce request and drops it."""
+"""A proxy before a broker that answers some produce requests itself, and drops them."""
 
 import socket
 import struct
@@ -39,8 +39,8 @@ class Request:
         self.at += size
         return self.frame[self.at - size:self.at]
 
-    def success(self, offset):
-        """The answer that the batch is stored at this offset (Produce, versions 3 to 8)."""
+    def answer(self, error, offset):
+        """Error 0 says that the batch is stored at this offset (Produce, versions 3 to 8)."""
         self.take_text()  # transactional id
         self.take(">h")  # acks
         self.take(">i")  # timeout
@@ -49,15 +49,16 @@ class Request:
         assert self.take(">i") == 1, "one partition per request"
         partition = self.take(">i")
         body = struct.pack(">iih", self.correlation, 1, len(topic)) + topic
-        body += struct.pack(">iihqq", 1, partition, 0, offset, -1)
+        body += struct.pack(">iihqq", 1, partition, error, offset, -1)
         body += struct.pack(">q", 0) if self.version >= 5 else b""  # log start
         body += struct.pack(">ih", 0, -1) if self.version >= 8 else b""  # record errors, message
         return body + struct.pack(">i", 0)  # throttle time
 
 
 class LyingProxy:
-    def __init__(self, port, target, every):
-        self.target, self.every, self.produced, self.dropped = target, every, 0, 0
+    def __init__(self, port, target, error_for):
+        """error_for(N): the error code that the Nth produce request gets; None: it passes."""
+        self.target, self.error_for, self.produced, self.dropped = target, error_for, 0, 0
         self.listener = socket.create_server(("127.0.0.1", port))
         threading.Thread(target=self.accept, daemon=True).start()
 
@@ -80,11 +81,13 @@ class LyingProxy:
             while True:
                 frame = read_frame(near)
                 request = Request(frame)
+                error = None
                 if request.api == PRODUCE:
                     self.produced += 1
-                if request.api == PRODUCE and self.produced % self.every == 0:
+                    error = self.error_for(self.produced)
+                if error is not None:
                     self.dropped += 1
-                    answer = request.success(1_000_000 + self.produced)
+                    answer = request.answer(error, 1_000_000 + self.produced)
                 else:
                     far.sendall(struct.pack(">i", len(frame)) + frame)
                     answer = read_frame(far)
