@@ -136,8 +136,10 @@ Candidates::Match Candidates::match(const Scenario& scenario, std::uint64_t seed
     if (run.signature != signature_) {
         return may_lack_time || result_.others.contains(run.signature) ? Match::none : Match::other;
     }
+    // Of several mechanisms, reports name only the first.
     bool const is_explained =
-        !options_.mechanism || run.symptoms.front().at_first.contains(*options_.mechanism);
+        !options_.mechanism || (run.symptoms.front().at_first.contains(*options_.mechanism) &&
+                                run.symptoms.front().mechanisms.first() == *options_.mechanism);
     return is_explained ? Match::same : Match::none;
 }
 

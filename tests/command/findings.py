@@ -99,6 +99,13 @@ def test_shrunk_file_outlives_its_bug():
     expect("and passes without the bug", fixed.returncode == 0, fixed.stderr)
 
 
+def test_shrinking_keeps_the_named_mechanism():
+    """A smaller run of this seed fits a second mechanism, which reports would name instead."""
+    told = run("shrink", "quorum-list-unsorted", "--seed", "0xdf4b662ed70ca6e9",
+               "--out", WORK / "same-mechanism.json")
+    expect("the mechanism stays", "mechanism quorum_miscounted" in told.stdout + told.stderr, told)
+
+
 def test_pins_of_namesakes():
     pins = WORK / "namesakes"
     path = stuck_scenario()
@@ -475,4 +482,4 @@ main([test_replay_options, test_exports, test_watch, test_pins_of_namesakes,
       test_watch_planted, test_copies_are_told_right, test_other_rule_is_explained,
       test_too_few_findings_are_explained, test_bundle_without_file,
       test_shrunk_file_outlives_its_bug, test_history_of_planted_run,
-      test_duplicate_answer_is_success])
+      test_duplicate_answer_is_success, test_shrinking_keeps_the_named_mechanism])
