@@ -65,10 +65,14 @@ std::string list_of(const std::vector<std::string>& items) {
 
 std::string campaign_page(const Summary& summary) {
     constexpr double nanoseconds_per_hour = 3.6e12;
-    std::string body = fmt::format(
-        "<h1><span class=\"verdict {}\">{}</span></h1>\n", summary.red() > 0 ? "bad" : "good",
-        summary.red() > 0 ? fmt::format("red signatures: {}", summary.red())
-                          : std::string{"no new finding"});
+    std::string body =
+        fmt::format("<h1><span class=\"verdict {}\">{}</span></h1>\n",
+                    summary.red() > 0 || !summary.bad_pins.empty() ? "bad" : "good",
+                    summary.red() > 0 ? fmt::format("red signatures: {}", summary.red())
+                                      : std::string{"no new finding"});
+    for (const PinResult& pin : summary.bad_pins) {
+        body += fmt::format("<p class=\"bad\">{}</p>\n", escape_xml(pin_text(pin)));
+    }
     body += html_table(
         {"seeds", "passed", "failed", "void", "inconclusive", "virtual hours", "acknowledged"},
         {{fmt::format("{}", summary.seeds), fmt::format("{}", summary.passed),

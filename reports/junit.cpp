@@ -101,6 +101,9 @@ std::vector<std::pair<std::string, std::string>> other_reasons(const Summary& su
                 fmt::format("found in {} of {} seeds", canary.found, canary.seeds));
         }
     }
+    for (const PinResult& pin : summary.bad_pins) {
+        reasons.emplace_back("pin " + pin.path, pin.text);
+    }
     for (const std::string& difference : summary.differences) {
         reasons.emplace_back("determinism", difference);
     }

@@ -6,6 +6,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <tuple>
 
 namespace brokersim::reports {
 namespace {
@@ -59,6 +60,11 @@ bool Merge::add_line(const ResultLine& line) {
         add_recheck(line.recheck);
     } else if (line.type == "trouble") {
         add_trouble(line.trouble);
+    } else if (line.type == "pin") {
+        PinResult& pin = pins_.try_emplace(line.pin.path, line.pin).first->second;
+        if (std::tie(pin.outcome, pin.text) < std::tie(line.pin.outcome, line.pin.text)) {
+            pin = line.pin;
+        }
     }
     return !line.type.empty();
 }

@@ -56,6 +56,8 @@ public:
     [[nodiscard]] std::vector<SignatureRow> signatures() const;  // most seeds first
     [[nodiscard]] const std::map<std::uint64_t, Recheck>& rechecks() const { return rechecks_; }
     [[nodiscard]] const std::vector<Trouble>& troubles() const { return troubles_; }
+    /// By path; of several replays, the worst.
+    [[nodiscard]] const std::map<std::string, PinResult>& pins() const { return pins_; }
     [[nodiscard]] const std::vector<std::string>& conflicts() const { return conflicts_; }
     [[nodiscard]] const std::vector<std::string>& refused() const { return refused_; }
     [[nodiscard]] std::uint64_t torn() const { return torn_; }
@@ -87,6 +89,7 @@ private:
     std::map<SeedKey, SeedResult> seeds_;
     std::map<std::uint64_t, Recheck> rechecks_;
     std::vector<Trouble> troubles_;
+    std::map<std::string, PinResult> pins_;
     std::vector<std::string> conflicts_;
     std::vector<std::string> refused_;
     std::map<std::string, bool> endings_;

@@ -7,10 +7,13 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 
 namespace brokersim::reports {
 namespace {
+
+constexpr std::array pin_outcomes = {"ok", "stale", "failed", "differs"};
 
 using Json = nlohmann::ordered_json;
 
@@ -367,6 +370,17 @@ std::string to_json(const Trouble& trouble) {
     json["scenario"] = trouble.scenario;
     json["seed"] = seed_text(trouble.seed);
     json["what"] = trouble.what;
+    if (trouble.chunk) {
+        json["chunk"] = *trouble.chunk;
+    }
+    return line_of(json);
+}
+
+std::string to_json(const PinResult& pin) {
+    Json json = head("pin");
+    json["path"] = pin.path;
+    json["outcome"] = pin_outcomes.at(static_cast<std::size_t>(pin.outcome));
+    json["text"] = pin.text;
     return line_of(json);
 }
 
@@ -410,6 +424,19 @@ ResultLine parse_result_line(std::string_view line) {
             result.trouble =
                 Trouble{json.at("scenario").get<std::string>(),
                         from_hex(json.at("seed").get<std::string>()), json.value("what", "")};
+            if (json.contains("chunk")) {
+                result.trouble.chunk = json.at("chunk").get<std::uint64_t>();
+            }
+        } else if (type == "pin") {
+            auto const outcome = static_cast<std::size_t>(
+                std::ranges::find(pin_outcomes, json.at("outcome").get<std::string>()) -
+                pin_outcomes.begin());
+            if (outcome == pin_outcomes.size()) {
+                return result;
+            }
+            result.pin =
+                PinResult{json.at("path").get<std::string>(),
+                          static_cast<PinResult::Outcome>(outcome), json.value("text", "")};
         } else if (type == "start") {
             result.source = json.at("source").get<std::string>();
             result.campaign_seed = json.at("campaign_seed").get<std::string>();

@@ -5,6 +5,7 @@
 //   {"v":1,"type":"chunk",...}    64 seeds of one scenario; counts only if this line exists
 //   {"v":1,"type":"recheck",...}  the same chunk in another process: equal or not
 //   {"v":1,"type":"trouble",...}  a problem of the machine: out of memory, killed
+//   {"v":1,"type":"pin",...}      a pinned failure that was replayed before the first seed
 //   {"v":1,"type":"end",...}      why the writer stopped
 // A line is written by one write() to a file opened for appending, so a kill loses at most the
 // current line. Seeds and hashes are strings.
@@ -38,8 +39,10 @@ struct CampaignScenario {
     std::vector<std::string> sometimes;
     std::uint64_t sometimes_after = 0;
 
-    /// Whether it must not pass: it plants a bug, or must be void.
-    [[nodiscard]] bool is_canary() const { return !mutant.empty() || expects == "voids"; }
+    /// Whether it must not pass: it plants a bug, must violate a property, or must be void.
+    [[nodiscard]] bool is_canary() const {
+        return !mutant.empty() || expects == "voids" || expects.starts_with("violates ");
+    }
     friend bool operator==(const CampaignScenario&, const CampaignScenario&) = default;
 };
 
@@ -161,8 +164,19 @@ struct Trouble {
     std::string scenario;
     std::uint64_t seed = 0;
     std::string what;
+    std::optional<std::uint64_t> chunk = {};  // older files do not name it
 };
 std::string to_json(const Trouble& trouble);
+
+/// The replay of a pinned failure.
+struct PinResult {
+    /// Ascending by how bad it is. stale: the pin proves nothing. differs: its replays disagree.
+    enum class Outcome : std::uint8_t { ok, stale, failed, differs };
+    std::string path;
+    Outcome outcome = Outcome::ok;
+    std::string text;  // the outcome in words
+};
+std::string to_json(const PinResult& pin);
 
 /// One line of any type. type: empty if the line is torn or not a result.
 struct ResultLine {
@@ -171,6 +185,7 @@ struct ResultLine {
     ChunkResult chunk;
     Recheck recheck;
     Trouble trouble;
+    PinResult pin;
     std::string source;         // of a start line
     std::string campaign_seed;  // of a start line
     std::string reason;         // of an end line

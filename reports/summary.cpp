@@ -254,6 +254,11 @@ Summary summarise(const Merge& merge, const Manifest& manifest,
                                merge.conflicts().end());
     summary.holes = std::move(holes);
     summary.troubles = merge.troubles();
+    for (const auto& [path, pin] : merge.pins()) {
+        if (pin.outcome != PinResult::Outcome::ok) {
+            summary.bad_pins.push_back(pin);
+        }
+    }
     summary.refused = merge.refused();
     for (const ChunkResult* const chunk : merge.chunks_without_finding()) {
         ++summary.findings_lost;

@@ -24,11 +24,11 @@ struct SummaryFinding {
 };
 std::string_view name_of(SummaryFinding::State state);
 
-/// A scenario that must not pass: it plants a bug that must be found, or it must be void. Otherwise
-/// a green campaign proves nothing.
+/// A scenario that must not pass: it plants a bug that must be found, must violate a property, or
+/// must be void. Otherwise a green campaign proves nothing.
 struct Canary {
     std::string scenario;
-    std::string mutant;  // empty: it must be void
+    std::string mutant;  // empty: it plants none
     std::uint64_t seeds = 0;
     std::uint64_t found = 0;
     [[nodiscard]] bool is_found() const { return found > 0; }
@@ -83,6 +83,7 @@ struct Summary {
     std::vector<std::string> differences;  // between the two runs of a chunk
     std::vector<Hole> holes;
     std::vector<Trouble> troubles;
+    std::vector<PinResult> bad_pins;
     std::vector<std::string> refused;  // results that are damaged, or of another campaign
     std::uint64_t findings_lost = 0;   // chunks with a failed seed that no line names
     std::uint64_t torn = 0;
@@ -119,6 +120,8 @@ std::string annotations(const Summary& summary);
 /// The last lines for people: the verdict, and a block per new signature with commands to copy.
 std::string closing_text(const Summary& summary, std::string_view folder);
 
+/// "pinned failure PATH: IT IS BACK".
+std::string pin_text(const PinResult& pin);
 /// "chunks 3..9 of shard 2/4".
 std::string hole_text(const Manifest& manifest, const Hole& hole);
 /// The command that reproduces a seed in any clone, at the commit that found it.

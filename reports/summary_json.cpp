@@ -105,6 +105,10 @@ std::string summary_json(const Summary& summary) {
                             {"seed", fmt::format("{:#x}", trouble.seed)},
                             {"what", trouble.what}});
     }
+    Json bad_pins = Json::array();
+    for (const PinResult& pin : summary.bad_pins) {
+        bad_pins.push_back({{"path", pin.path}, {"text", pin.text}});
+    }
     Json faults = Json::object();
     for (const auto& [kind, sums] : summary.faults) {
         faults[kind] = {sums.elements.scheduled, sums.elements.fired, sums.elements.effective,
@@ -142,6 +146,7 @@ std::string summary_json(const Summary& summary) {
                          {"bugs", bugs_json(summary)},
                          {"planted", planted},
                          {"canaries", canaries},
+                         {"bad_pins", bad_pins},
                          {"looks_fixed", summary.looks_fixed},
                          {"not_seen", summary.not_seen},
                          {"faults", faults},

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <span>
 
 namespace brokersim::reports {
 namespace {
@@ -95,6 +96,10 @@ std::string failure_lines(const SummaryFinding& finding) {
 
 }  // namespace
 
+std::string pin_text(const PinResult& pin) {
+    return fmt::format("pinned failure {}: {}", pin.path, pin.text);
+}
+
 std::string hole_text(const Manifest& manifest, const Hole& hole) {
     return fmt::format("chunks {}..{} of shard {}/{}", hole.first, hole.last, hole.shard + 1,
                        manifest.shards);
@@ -108,6 +113,9 @@ std::string summary_markdown(const Summary& summary) {
                         "overdue signatures\n\n",
                         summary.seeds, summary.passed, summary.failed, summary.voided,
                         summary.inconclusive, summary.red());
+    for (const PinResult& pin : summary.bad_pins) {
+        head += "**" + escape_markdown(pin_text(pin)) + "**\n\n";
+    }
     if (!summary.holes.empty()) {
         constexpr std::size_t holes_shown = 10;
         head += "**Incomplete.** Missing:";
@@ -126,7 +134,7 @@ std::string summary_markdown(const Summary& summary) {
     if (!summary.manifest.note.empty()) {
         head += escape_markdown(summary.manifest.note) + "\n\n";
     }
-    if (summary.failed == 0 && summary.passed > 0) {
+    if (summary.failed == 0 && summary.passed > 0 && summary.bad_pins.empty()) {
         broker::append_text(
             head, "Nothing failed{}: at 95 % the chance per seed is below {:.2g}.\n\n",
             summary.holes.empty() ? "" : " in what ran", 3.0 / static_cast<double>(summary.passed));
@@ -172,7 +180,7 @@ std::string summary_markdown(const Summary& summary) {
     for (const Canary& canary : summary.canaries) {
         broker::append_text(
             tail, "- {} ({}): found in {} of {} seeds{}\n", escape_markdown(canary.scenario),
-            canary.mutant.empty() ? "must be void" : escape_markdown(canary.mutant), canary.found,
+            canary.mutant.empty() ? "must not pass" : escape_markdown(canary.mutant), canary.found,
             canary.seeds, canary.is_found() ? "" : " - **NOT FOUND**");
     }
     tail += summary.manifest.not_built > 0 ? "\n" + not_built_text(summary.manifest) : "";
@@ -213,7 +221,11 @@ std::string summary_markdown(const Summary& summary) {
 
 std::string annotations(const Summary& summary) {
     std::string text;
-    std::size_t shown = 0;
+    std::size_t shown = std::min(summary.bad_pins.size(), annotations_max);
+    for (const PinResult& pin : std::span{summary.bad_pins}.first(shown)) {
+        text += fmt::format("::error file={},line=1,col=1,title=pinned failure::{}\n",
+                            escape_annotation(pin.path, true), escape_annotation(pin.text, false));
+    }
     for (const SummaryFinding& finding : summary.findings) {
         if (finding.state == SummaryFinding::State::known) {
             continue;
@@ -234,9 +246,11 @@ std::string annotations(const Summary& summary) {
                                           repro_command(summary.manifest, seed)),
                               false));
     }
-    auto const red = static_cast<std::size_t>(std::count_if(
-        summary.findings.begin(), summary.findings.end(),
-        [](const SummaryFinding& one) { return one.state != SummaryFinding::State::known; }));
+    auto const red =
+        summary.bad_pins.size() +
+        static_cast<std::size_t>(std::count_if(
+            summary.findings.begin(), summary.findings.end(),
+            [](const SummaryFinding& one) { return one.state != SummaryFinding::State::known; }));
     if (red > shown) {
         text += fmt::format("{} more in the summary\n", red - shown);
     }
@@ -255,6 +269,9 @@ std::string closing_text(const Summary& summary, std::string_view folder) {
     text += never_sent_text(summary);
     if (!summary.manifest.note.empty()) {
         text += summary.manifest.note + "\n";
+    }
+    for (const PinResult& pin : summary.bad_pins) {
+        text += pin_text(pin) + "\n";
     }
     for (const std::string& difference : summary.differences) {
         text += "NOT DETERMINISTIC  " + difference + "\n";

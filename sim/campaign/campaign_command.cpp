@@ -83,6 +83,7 @@ DriverOptions driver_options(const CampaignCommand& command, const PreparedCampa
     options.seed_timeout_ns = campaign.manifest.timeout_ns.value_or(options.seed_timeout_ns);
     options.memory_mib = campaign.manifest.memory_mib.value_or(options.memory_mib);
     options.failures_max = command.failures_max;
+    options.known = excused_signatures(campaign.known);
     continue_after(campaign.before, campaign.manifest, campaign.spent_ns, options);
     options.stop = [&stop] { return stop.asked(); };
     return options;
@@ -111,6 +112,24 @@ std::optional<std::string> begin_results(const PreparedCampaign& campaign, Resul
         return std::nullopt;
     }
     return path;
+}
+
+/// Replays the pinned failures, and returns whether their results are written. A signal spoils the
+/// replays, so the next attempt repeats them.
+bool play_pins(ResultFile& results, const StopSignal& stop) {
+    std::vector<reports::PinResult> const pins = replay_pins(RegressCommand{}.folder);
+    return stop.asked() || std::ranges::all_of(pins, [&](const reports::PinResult& pin) {
+               return results.append(reports::to_json(pin));
+           });
+}
+
+/// Each machine may have its scenario files at other paths.
+bool have_same_scenarios(const reports::Manifest& a, const reports::Manifest& b) {
+    return std::ranges::equal(a.scenarios, b.scenarios,
+                              [](reports::CampaignScenario one, const auto& other) {
+                                  one.path = other.path;
+                                  return one == other;
+                              });
 }
 
 /// " part 3 of 16", if there are parts.
@@ -170,7 +189,10 @@ ExitCode campaign_command(const CampaignCommand& command) {
     say(fmt::format("campaign {}  seed {:#x}  {} scenarios{}\n", folder, manifest.campaign_seed,
                     manifest.scenarios.size(), part_text(manifest)));
     // A pinned failure that is back is reported at once.
-    ExitCode const regressed = prepared.plays_pins ? regress_command({}) : ExitCode::ok;
+    if (prepared.plays_pins && !play_pins(results, stop)) {
+        say(fmt::format("brokersim: cannot write {}: {}\n", *path, std::strerror(errno)));
+        return ExitCode::environment;
+    }
     reports::Manifest played = manifest;
     for (reports::CampaignScenario& one : played.scenarios) {
         one.path = kept_path(folder, one.path);
@@ -204,7 +226,7 @@ ExitCode campaign_command(const CampaignCommand& command) {
         options.shrink_ns = shrinking_time(driver.state().elapsed_ns);
         options.stop = &stop;
     }
-    ExitCode code = worse(publish(folder, merge, manifest, options), regressed);
+    ExitCode code = publish(folder, merge, manifest, options);
     if (stop.asked()) {
         say(fmt::format("stopped; to go on:\n    {}\n",
                         resume_command(folder, manifest.shard, manifest.shards)));
@@ -227,7 +249,7 @@ ExitCode merge_command(const MergeCommand& command) {
         bool const differs =
             manifest &&
             (manifest->campaign_seed != read->campaign_seed || manifest->source != read->source ||
-             manifest->shards != read->shards || !(manifest->scenarios == read->scenarios));
+             manifest->shards != read->shards || !have_same_scenarios(*manifest, *read));
         if (differs) {
             say(fmt::format("brokersim: {} belongs to another campaign or to other sources\n",
                             folder));

@@ -26,7 +26,8 @@ namespace {
 namespace files = std::filesystem;
 
 /// Where the chunks of a shard end in a campaign that only time limits: chunks are missing only
-/// between others of the shard, and a shard without any lacks at least its first.
+/// between others of the shard or if trouble ended them, and a shard without any lacks at least its
+/// first.
 std::uint64_t end_of_shard(const reports::Merge& merge, const reports::Manifest& manifest,
                            std::uint32_t shard) {
     std::optional<std::uint64_t> last;
@@ -34,7 +35,13 @@ std::uint64_t end_of_shard(const reports::Merge& merge, const reports::Manifest&
         last = chunk % manifest.shards == shard ? chunk : last;
     }
     bool const nothing_ran = merge.chunks().empty();
-    return last.value_or(nothing_ran ? 0 : std::uint64_t{shard} + 1);
+    std::uint64_t end = last.value_or(nothing_ran ? 0 : std::uint64_t{shard} + 1);
+    for (const reports::Trouble& trouble : merge.troubles()) {
+        if (trouble.chunk && *trouble.chunk % manifest.shards == shard) {
+            end = std::max(end, *trouble.chunk + 1);
+        }
+    }
+    return end;
 }
 
 /// The part and the attempt in the name of a result file: "shard-01-of-16", 2.

@@ -184,9 +184,11 @@ void Driver::finish(Slot& slot) {
     auto const is_cut_off = [](const reports::SeedResult& seed) {
         return seed.trace_hash == 0 && seed.verdict == "inconclusive";
     };
-    if (job.first && std::any_of(slot.seeds.begin(), slot.seeds.end(), is_cut_off)) {
+    // Runs near the limit of time, of which only one may meet it, do not compare.
+    bool const compares = std::ranges::none_of(slot.seeds, is_cut_off);
+    if (job.first && !compares) {
         slot.process.stop();
-        return;  // runs near the limit of time, of which only one met it, do not compare
+        return;
     }
     if (job.first) {
         reports::Recheck recheck{chunk.chunk, !slot.lost && job.first->fold == chunk.fold, ""};
@@ -210,7 +212,7 @@ void Driver::finish(Slot& slot) {
         return;
     }
     bool const known = options_.done.contains(chunk.chunk);
-    if (job.plan.twice && !slot.lost) {
+    if (job.plan.twice && !slot.lost && compares) {
         again_.push_back(Job{job.plan, chunk, 0});
     }
     if (known) {
@@ -227,6 +229,10 @@ void Driver::finish(Slot& slot) {
     ++state_.chunks;
     if (!manifest_.scenarios[job.plan.scenario].is_canary()) {
         state_.failed += chunk.failed;
+        for (const reports::SeedResult& seed : slot.seeds) {
+            bool const is_new = seed.verdict == "fail" && !options_.known.contains(seed.signature);
+            new_failures_ += is_new ? 1U : 0U;
+        }
         state_.voided += chunk.voided;
         state_.inconclusive += chunk.inconclusive;
     }
@@ -269,7 +275,8 @@ void Driver::on_death(Slot& slot, int status) {
         std::uint64_t const seed = SeedPlan::seed_of(manifest_.campaign_seed, slot.next_k);
         ++state_.troubles;
         discard_chunk(slot);
-        write(reports::to_json(reports::Trouble{scenario.name, seed, ended.trouble}));
+        write(reports::to_json(
+            reports::Trouble{scenario.name, seed, ended.trouble, slot.job->plan.chunk}));
         Job job = std::move(*slot.job);
         slot.job.reset();
         if (++job.troubles < troubles_max) {
@@ -330,8 +337,7 @@ DriverEnd Driver::run(const std::function<void(const DriverState&)>& tell) {
             stopping_since = now;
         }
         budget_over = budget_over || (options_.budget_ns > 0 && worked_ns > options_.budget_ns);
-        bool const enough = options_.failures_max > 0 &&
-                            state_.failed - options_.before.failed >= options_.failures_max;
+        bool const enough = options_.failures_max > 0 && new_failures_ >= options_.failures_max;
         if (enough) {
             kill_workers();
             return DriverEnd::failures;

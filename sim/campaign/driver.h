@@ -50,6 +50,7 @@ struct DriverOptions {
     std::int64_t seed_timeout_ns = 60'000'000'000;
     std::uint64_t memory_mib = 2048;
     std::uint64_t failures_max = 0;     // unexpected failures that end it; 0: any number
+    std::set<std::string> known;        // signatures that do not count for that
     DriverState before;                 // what earlier attempts did
     std::set<std::uint64_t> done;       // chunks that they finished
     std::set<std::uint64_t> rechecked;  // chunks that they also ran twice
@@ -113,6 +114,7 @@ private:
     std::deque<Job> again_;  // these run before new chunks
     std::uint64_t next_chunk_ = 0;
     DriverState state_;
+    std::uint64_t new_failures_ = 0;  // of this attempt, without known findings
     bool disk_full_ = false;
     bool no_process_ = false;
     std::int64_t began_ns_ = 0;

@@ -145,6 +145,7 @@ ExitCode prepare_resumed(const CampaignCommand& command, PreparedCampaign& campa
         campaign.budget_ns = *command.budget_ns;
         campaign.is_used_up = false;
     }
+    campaign.plays_pins = campaign.manifest.shard == 0 && campaign.before.pins().empty();
     return ExitCode::ok;
 }
 

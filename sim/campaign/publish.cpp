@@ -17,6 +17,7 @@
 #include "sim/campaign/kept_scenarios.h"
 #include "sim/harness/bundle.h"
 #include "sim/harness/mutant.h"
+#include "sim/harness/regress.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/source_id.h"
 #include "sim/harness/subject.h"
@@ -203,7 +204,7 @@ void read_failures(const files::path& folder, reports::Summary& summary) {
 }
 
 ExitCode code_of(const reports::Summary& summary) {
-    ExitCode code = ExitCode::ok;
+    ExitCode code = brokersim::code_of(summary.bad_pins);
     if (summary.nothing_ran()) {
         code = worse(code, ExitCode::nothing_ran);
     }
@@ -226,6 +227,16 @@ ExitCode code_of(const reports::Summary& summary) {
 }
 
 }  // namespace
+
+std::set<std::string> excused_signatures(const std::vector<reports::KnownFinding>& known) {
+    std::set<std::string> signatures;
+    for (const reports::KnownFinding& one : known) {
+        if (one.until >= today()) {
+            signatures.insert(one.signature);
+        }
+    }
+    return signatures;
+}
 
 reports::Summary summary_of(const reports::Merge& merge, const reports::Manifest& manifest,
                             const PublishOptions& options) {

@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <limits>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -40,5 +41,8 @@ reports::Summary summary_of(const reports::Merge& merge, const reports::Manifest
 /// bundles into `folder`, prints the closing text, and returns the exit code for CI.
 ExitCode publish(const std::string& folder, const reports::Merge& merge,
                  const reports::Manifest& manifest, const PublishOptions& options);
+
+/// The signatures of the known findings that have not expired.
+std::set<std::string> excused_signatures(const std::vector<reports::KnownFinding>& known);
 
 }  // namespace brokersim

@@ -167,9 +167,11 @@ void Tally::print_findings(const ScenarioOutcome& outcome) const {
     std::size_t const own_seeds = seeds_of(scenario, std::nullopt, std::nullopt).size();
     bool const is_cut_short = has_given_up_ && !seeds_.is_endless && outcome.runs < seeds_.asked;
     std::uint64_t const planned = is_cut_short ? seeds_.asked : outcome.runs;
-    say(fmt::format("expected to find {} ({}) in {} of {} runs; found in {}{}\n", scenario.plant,
-                    scenario.expect.violates, findings_needed(scenario.expect, planned), planned,
-                    outcome.found,
+    say(fmt::format("expected to find {} in {} of {} runs; found in {}{}\n",
+                    scenario.plant.empty()
+                        ? scenario.expect.violates
+                        : fmt::format("{} ({})", scenario.plant, scenario.expect.violates),
+                    findings_needed(scenario.expect, planned), planned, outcome.found,
                     is_cut_short ? fmt::format(" of the first {}", outcome.runs) : ""));
     if (outcome.found > 0) {
         say("`expect.in_seeds.at_least` sets that share; by default every seed must find it\n");

@@ -16,6 +16,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
 
 namespace brokersim {
@@ -118,8 +119,10 @@ ExitCode pin(const RegressCommand& command) {
 
 constexpr int asked_again = 1000;  // added to the exit code of a second replay
 
+using Kind = reports::PinResult::Outcome;
+
 struct Outcome {
-    ExitCode code = ExitCode::ok;
+    Kind kind = Kind::ok;
     const char* words = "";
 };
 
@@ -146,19 +149,19 @@ Outcome outcome_of(const Subject& subject, int code) {
     bool const planted = !subject.repro->mutant.empty();
     switch (code) {
         case asked_again + static_cast<int>(ExitCode::finding):
-            return Outcome{ExitCode::finding, "IT FAILS IN ANOTHER WAY"};
+            return Outcome{Kind::failed, "IT FAILS IN ANOTHER WAY"};
         case asked_again + static_cast<int>(ExitCode::nondeterminism):
-            return Outcome{ExitCode::nondeterminism, "NOT DETERMINISTIC"};
+            return Outcome{Kind::differs, "NOT DETERMINISTIC"};
         case 0:
-            return planted ? Outcome{ExitCode::finding, "the planted bug is no longer found"}
-                           : Outcome{ExitCode::ok, "gone"};
+            return planted ? Outcome{Kind::failed, "the planted bug is no longer found"}
+                           : Outcome{Kind::ok, "gone"};
         case 1:
-            return planted ? Outcome{ExitCode::ok, "found, as planted"}
-                           : Outcome{ExitCode::finding, "IT IS BACK"};
+            return planted ? Outcome{Kind::ok, "found, as planted"}
+                           : Outcome{Kind::failed, "IT IS BACK"};
         case static_cast<int>(ExitCode::unsupported):
-            return Outcome{ExitCode::ok, "skipped: its planted bug is not built"};
+            return Outcome{Kind::ok, "skipped: its planted bug is not built"};
         default:
-            return Outcome{ExitCode::inconclusive, "stale: it no longer proves anything"};
+            return Outcome{Kind::stale, "stale: it no longer proves anything"};
     }
 }
 
@@ -192,20 +195,12 @@ bool are_pins_readable(const std::string& folder) {
            static_cast<std::ptrdiff_t>(pins.size());
 }
 
-ExitCode regress_command(const RegressCommand& command) {
-    if (!command.pin.empty()) {
-        return pin(command);
-    }
-    std::vector<std::string> const pins = find_pins(command.folder);
-    if (pins.empty()) {
-        say(fmt::format("no pinned failure below {}\n", command.folder));
-        return ExitCode::nothing_ran;
-    }
-    ExitCode code = ExitCode::ok;
-    for (const std::string& path : pins) {
+std::vector<reports::PinResult> replay_pins(const std::string& folder) {
+    std::vector<reports::PinResult> results;
+    for (const std::string& path : find_pins(folder)) {
         tl::expected<Subject, ExitCode> const subject = find_subject(path, std::nullopt, false);
         if (!subject) {
-            code = worse(code, ExitCode::inconclusive);
+            results.push_back({path, Kind::stale, "it cannot be read"});
             continue;
         }
         int status = static_cast<int>(ExitCode::unsupported);
@@ -215,12 +210,34 @@ ExitCode regress_command(const RegressCommand& command) {
         }
         Outcome const outcome = outcome_of(*subject, status);
         say(fmt::format("{:<60} {}\n", path, outcome.words));
-        if (outcome.code != ExitCode::ok) {
+        if (outcome.kind != Kind::ok) {
             say(fmt::format("    {} replay {}\n", program_call(), reports::shell_quoted(path)));
         }
-        code = worse(code, outcome.code);
+        results.push_back({path, outcome.kind, outcome.words});
+    }
+    return results;
+}
+
+ExitCode code_of(const std::vector<reports::PinResult>& pins) {
+    constexpr std::array codes = {ExitCode::ok, ExitCode::inconclusive, ExitCode::finding,
+                                  ExitCode::nondeterminism};
+    ExitCode code = ExitCode::ok;
+    for (const reports::PinResult& pin : pins) {
+        code = worse(code, codes.at(static_cast<std::size_t>(pin.outcome)));
     }
     return code;
+}
+
+ExitCode regress_command(const RegressCommand& command) {
+    if (!command.pin.empty()) {
+        return pin(command);
+    }
+    std::vector<reports::PinResult> const pins = replay_pins(command.folder);
+    if (pins.empty()) {
+        say(fmt::format("no pinned failure below {}\n", command.folder));
+        return ExitCode::nothing_ran;
+    }
+    return code_of(pins);
 }
 
 }  // namespace brokersim

@@ -1,6 +1,7 @@
 // `brokersim regress`: replays the pinned failures.
 #pragma once
 
+#include "reports/results.h"
 #include "sim/harness/exit_code.h"
 
 #include <string>
@@ -22,9 +23,14 @@ bool is_pin_readable(const std::string& path);
 /// The same for every pin below the folder.
 bool are_pins_readable(const std::string& folder);
 
-/// Replays every pinned failure below the folder. A failure of the clean broker must be gone, with
-/// its faults in effect (else the pin is stale: 6); a planted bug must still fail in the same way.
-/// Exit codes: 0, 1 (a failure is back), 5 (no pins), 6.
+/// Replays every pinned failure below the folder, and prints each outcome. A failure of the clean
+/// broker must be gone, with its faults in effect (else the pin is stale); a planted bug must still
+/// fail in the same way.
+std::vector<reports::PinResult> replay_pins(const std::string& folder);
+/// 0, 1 (a failure is back), 4, or 6 (a pin is stale).
+ExitCode code_of(const std::vector<reports::PinResult>& pins);
+
+/// Exit codes: those of code_of(), and 5 if there is no pin.
 ExitCode regress_command(const RegressCommand& command);
 
 }  // namespace brokersim

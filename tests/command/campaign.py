@@ -280,13 +280,16 @@ def test_broken_workers():
 
 
 def test_two_processes_disagree():
-    """A worker that answers otherwise, or dies, when its chunk runs again is exit 4."""
+    """A worker that answers otherwise, or dies, when its chunk runs again is exit 4.
+
+    If the limit of time has cut off the first run, there is nothing to compare.
+    """
     folder = WORK / "bin"
     (folder / "mutants").mkdir(parents=True)
     shutil.copy(EXE, folder / "brokersim")
     worker = folder / "mutants/brokersim-ack-on-write"
     source = run("worker", input="source\n").stdout.strip()
-    for other, code in (("same", 0), ("hash", 4), ("death", 4)):
+    for other, code in (("same", 0), ("hash", 4), ("death", 4), ("late", 1)):
         worker.write_text(f"""#!{sys.executable}
 import json, os, signal, sys
 if sys.argv[1] != "worker":
@@ -301,10 +304,13 @@ for line in sys.stdin:
     print("@", k, flush=True)
     if other == "death":
         os.kill(os.getpid(), signal.SIGSEGV)
-    print(json.dumps(dict(v=1, type="seed", scenario="s", scenario_hash="h", mutant="ack-on-write",
-                          k=k, seed="0x1", verdict="fail", expected=True, violated=["R16"],
-                          signature="ack-on-write:R16/x/none", events=1, virtual_ns=1, faults={{}},
-                          probes=[], trace_hash="2" if other == "hash" else "1")), flush=True)
+    seed = dict(v=1, type="seed", scenario="s", scenario_hash="h", mutant="ack-on-write", k=k,
+                seed="0x1", verdict="fail", expected=True, violated=["R16"], probes=[],
+                signature="ack-on-write:R16/x/none", events=1, virtual_ns=1, faults={{}},
+                trace_hash="2" if other == "hash" else "1")
+    if ("{other}", other) == ("late", "same"):
+        seed.update(verdict="inconclusive", expected=False, trace_hash="0")
+    print(json.dumps(seed), flush=True)
     print("done", flush=True)
 """)
         worker.chmod(0o755)
