@@ -145,7 +145,12 @@ ExitCode prepare_resumed(const CampaignCommand& command, PreparedCampaign& campa
         campaign.budget_ns = *command.budget_ns;
         campaign.is_used_up = false;
     }
-    campaign.plays_pins = campaign.manifest.shard == 0 && campaign.before.pins().empty();
+    // An attempt may have ended between the lines of two pins.
+    auto const has_result = [&](const std::string& pin) {
+        return campaign.before.pins().contains(pin);
+    };
+    campaign.plays_pins = campaign.manifest.shard == 0 &&
+                          !std::ranges::all_of(find_pins(RegressCommand{}.folder), has_result);
     return ExitCode::ok;
 }
 

@@ -8,7 +8,7 @@ import shutil
 import subprocess
 import xml.etree.ElementTree as xml
 
-from support import EXE, SMALL, WORK, campaign, expect, main, run, stuck_scenario
+from support import EXE, SMALL, WORK, campaign, expect, main, run, stuck_scenario, summary
 
 ALONE = SMALL[0] / "small-alone.json"
 
@@ -46,6 +46,11 @@ def test_pin_is_back():
     for report in ("summary.md", "summary.json", "junit.xml", "report.html"):
         text = (folder / "night" / report).read_text()
         expect(f"{report} names it", "IT IS BACK" in text and "Nothing failed" not in text, text)
+    pin = next(folder.glob("scenarios/regressions/*/*.repro.json"))
+    shutil.copy(pin, pin.with_name("second.repro.json"))
+    there("campaign", "--resume", "--shard", "1/2", "--out", "night")
+    expect("a later attempt replays a pin that has no result yet",
+           len(summary(folder / "night")["bad_pins"]) == 2)
 
 
 def test_last_chunk_given_up():
@@ -70,7 +75,7 @@ def test_expected_violation_is_missing():
 def test_known_finding_does_not_stop():
     stuck = [stuck_scenario()]
     campaign(WORK / "first", "--seed", 1, "--seeds", 3, scenarios=stuck)
-    findings = json.loads((WORK / "first/summary.json").read_text())["findings"]
+    findings = summary(WORK / "first")["findings"]
     for until, code in (("2999-01-01", 0), ("2001-01-01", 1)):
         known = WORK / "known.json"
         known.write_text(json.dumps([{"signature": finding["signature"], "until": until}
