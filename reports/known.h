@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 namespace brokersim::reports {
 
@@ -11,6 +12,8 @@ struct KnownFinding {
     std::string until;  // "2026-03-31": the last day on which it is tolerated
     std::string note;
     std::string scenario = {};  // the one that showed it; empty: not named
+
+    [[nodiscard]] bool has_expired(std::string_view today) const { return until < today; }
 };
 
 }  // namespace brokersim::reports

@@ -24,7 +24,7 @@ SummaryFinding judged(SignatureRow row, const std::vector<KnownFinding>& known,
     });
     if (at != known.end()) {
         finding.state =
-            at->until < today ? SummaryFinding::State::expired : SummaryFinding::State::known;
+            at->has_expired(today) ? SummaryFinding::State::expired : SummaryFinding::State::known;
         finding.note = fmt::format("{} until {} {}", at->issue, at->until, at->note);
     }
     finding.group = group_of(row.signature);

@@ -83,7 +83,7 @@ DriverOptions driver_options(const CampaignCommand& command, const PreparedCampa
     options.seed_timeout_ns = campaign.manifest.timeout_ns.value_or(options.seed_timeout_ns);
     options.memory_mib = campaign.manifest.memory_mib.value_or(options.memory_mib);
     options.failures_max = command.failures_max;
-    options.known = excused_signatures(campaign.known);
+    options.known = tolerated_signatures(campaign.known);
     continue_after(campaign.before, campaign.manifest, campaign.spent_ns, options);
     options.stop = [&stop] { return stop.asked(); };
     return options;

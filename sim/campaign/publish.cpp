@@ -228,10 +228,10 @@ ExitCode code_of(const reports::Summary& summary) {
 
 }  // namespace
 
-std::set<std::string> excused_signatures(const std::vector<reports::KnownFinding>& known) {
+std::set<std::string> tolerated_signatures(const std::vector<reports::KnownFinding>& known) {
     std::set<std::string> signatures;
     for (const reports::KnownFinding& one : known) {
-        if (one.until >= today()) {
+        if (!one.has_expired(today())) {
             signatures.insert(one.signature);
         }
     }

@@ -43,6 +43,6 @@ ExitCode publish(const std::string& folder, const reports::Merge& merge,
                  const reports::Manifest& manifest, const PublishOptions& options);
 
 /// The signatures of the known findings that have not expired.
-std::set<std::string> excused_signatures(const std::vector<reports::KnownFinding>& known);
+std::set<std::string> tolerated_signatures(const std::vector<reports::KnownFinding>& known);
 
 }  // namespace brokersim
