@@ -43,8 +43,8 @@ if(BROKERSIM_PLANTS)
         brokersim_patched_source(${patch} source)
         set_property(GLOBAL APPEND PROPERTY "patches of ${source}" ${patch})
     endforeach()
-endif()
-if(BROKERSIM_PLANTS AND BROKERSIM_TESTS)
+    # Also without tests: the warnings of the optimiser depend on the units, so users must build
+    # the units that were tested.
     file(GLOB patches ${patches_folder}/checker/*.patch)
     foreach(patch IN LISTS patches)
         brokersim_patched_source(${patch} source)

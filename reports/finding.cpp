@@ -85,9 +85,9 @@ void write_list(std::ostream& out, const Judgement& judgement, std::span<const C
     std::size_t written = 0;
     for (Code const code : codes) {
         judgement.for_each(code, [&](const Finding& finding) {
-            piece = written == 0 ? "" : ",";
+            piece.clear();
             append_finding(piece, finding);
-            out << piece;
+            out << (written == 0 ? "" : ",") << piece;
             if (++written % flush_every == 0) {
                 out.flush();
             }
