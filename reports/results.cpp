@@ -157,7 +157,8 @@ std::string to_json(const Manifest& manifest) {
                              {"seeds_first", one.seeds_first},
                              {"drawn", one.drawn},
                              {"sometimes", one.sometimes},
-                             {"sometimes_after", one.sometimes_after}});
+                             {"sometimes_after", one.sometimes_after},
+                             {"chunks_reserved", one.chunks_reserved}});
     }
     Json object = {{"v", 1},
                    {"campaign_seed", seed_text(manifest.campaign_seed)},
@@ -217,7 +218,8 @@ tl::expected<Manifest, std::string> parse_manifest(std::string_view json) {
                 one.at("expects").get<std::string>(), one.at("weight").get<std::uint64_t>(),
                 one.at("seeds_first").get<std::uint64_t>(), one.at("drawn").get<bool>(),
                 one.at("sometimes").get<std::vector<std::string>>(),
-                one.at("sometimes_after").get<std::uint64_t>()});
+                one.at("sometimes_after").get<std::uint64_t>(),
+                one.value("chunks_reserved", std::uint64_t{0})});
         }
         if (manifest.shards == 0 || manifest.shard >= manifest.shards ||
             manifest.scenarios.empty()) {

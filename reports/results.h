@@ -38,6 +38,7 @@ struct CampaignScenario {
     /// Probes that some seed must reach, once `sometimes_after` seeds have run.
     std::vector<std::string> sometimes;
     std::uint64_t sometimes_after = 0;
+    std::uint64_t chunks_reserved = 0;  // further chunks of a scenario that is not drawn
 
     /// Whether it must not pass: it plants a bug, must violate a property, or must be void.
     [[nodiscard]] bool is_canary() const {

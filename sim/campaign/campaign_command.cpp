@@ -116,9 +116,11 @@ std::optional<std::string> begin_results(const PreparedCampaign& campaign, Resul
 
 /// Replays the pinned failures, and returns whether their results are written. A signal spoils the
 /// replays, so the next attempt repeats them.
-bool play_pins(ResultFile& results, const StopSignal& stop) {
+bool play_pins(ResultFile& results, const StopSignal& stop, DriverState& state) {
     std::vector<reports::PinResult> const pins = replay_pins(RegressCommand{}.folder);
     return stop.asked() || std::ranges::all_of(pins, [&](const reports::PinResult& pin) {
+               reports::PinResult& worst = state.pins[pin.path];
+               worst = pin.outcome >= worst.outcome ? pin : worst;
                return results.append(reports::to_json(pin));
            });
 }
@@ -188,8 +190,9 @@ ExitCode campaign_command(const CampaignCommand& command) {
     }
     say(fmt::format("campaign {}  seed {:#x}  {} scenarios{}\n", folder, manifest.campaign_seed,
                     manifest.scenarios.size(), part_text(manifest)));
+    DriverOptions driving = driver_options(command, prepared, stop);
     // A pinned failure that is back is reported at once.
-    if (prepared.plays_pins && !play_pins(results, stop)) {
+    if (prepared.plays_pins && !play_pins(results, stop, driving.before)) {
         say(fmt::format("brokersim: cannot write {}: {}\n", *path, std::strerror(errno)));
         return ExitCode::environment;
     }
@@ -197,7 +200,7 @@ ExitCode campaign_command(const CampaignCommand& command) {
     for (reports::CampaignScenario& one : played.scenarios) {
         one.path = kept_path(folder, one.path);
     }
-    Driver driver{played, results, driver_options(command, prepared, stop)};
+    Driver driver{played, results, std::move(driving)};
     std::int64_t const total_ns =
         prepared.budget_ns == 0 ? 0 : prepared.spent_ns + prepared.budget_ns;
     Progress progress{folder, manifest, total_ns, command.progress};

@@ -2,6 +2,7 @@
 #include "sim/campaign/campaign_plan.h"
 
 #include "broker_core/base/hash.h"
+#include "reports/merge.h"
 #include "scenarios/library.h"
 #include "sim/harness/mutant.h"
 #include "sim/harness/mutant_build.h"
@@ -54,6 +55,17 @@ reports::CampaignScenario describe(const Scenario& scenario, const std::string& 
     one.sometimes_after = std::max(4 * scenario.run.seed_count, sometimes_after_min);
     one.weight = scenario.faults.swarm || scenario.tuning.swarm ? 8 : 1;
     return one;
+}
+
+/// The chunks that a scenario needs after its first, for the seeds that its file asks for and for a
+/// verdict on `sometimes`.
+std::uint64_t chunks_to_reserve(const reports::CampaignScenario& one) {
+    if (one.drawn || one.is_canary()) {
+        return 0;
+    }
+    std::uint64_t const wanted = one.sometimes.empty() ? one.seeds_first : one.sometimes_after;
+    std::uint64_t const missing = wanted - std::min(one.seeds_first, reports::seeds_per_chunk);
+    return (missing + reports::seeds_per_chunk - 1) / reports::seeds_per_chunk;
 }
 
 /// Adds the scenarios that `name` selects and that have these tags. Prints the reason if the result
@@ -187,6 +199,9 @@ ExitCode make_manifest(const CampaignCommand& command, reports::Manifest& manife
         for (reports::CampaignScenario& one : manifest.scenarios) {
             one.drawn = one.mutant.empty();
         }
+    }
+    for (reports::CampaignScenario& one : manifest.scenarios) {
+        one.chunks_reserved = chunks_to_reserve(one);
     }
     const SourceId& id = source_id();
     manifest.campaign_seed =

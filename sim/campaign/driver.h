@@ -37,6 +37,7 @@ struct DriverState {
     std::int64_t last_new_ns = -1;  // when the last new signature was seen; -1: none
     std::map<std::string, std::uint64_t> signatures;  // of the product
     std::map<std::string, std::uint64_t> planted;     // of planted bugs
+    std::map<std::string, reports::PinResult> pins;   // by path
     std::set<std::uint32_t> probes;
     std::uint64_t rechecked = 0;
     std::uint64_t differences = 0;

@@ -15,6 +15,7 @@ void continue_after(const reports::Merge& merge, const reports::Manifest& manife
     std::set<std::string> const canaries = reports::canary_hashes(manifest);
     DriverState& before = options.before;
     before.elapsed_ns = spent_ns;
+    before.pins = merge.pins();
     for (const auto& [number, chunk] : merge.chunks()) {
         if (!is_own(number) || again.contains(number)) {
             continue;

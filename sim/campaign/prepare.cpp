@@ -305,8 +305,11 @@ void show_plan(const PreparedCampaign& campaign) {
     SeedPlan const plan{manifest};
     for (std::size_t i = 0; i < manifest.scenarios.size(); ++i) {
         const reports::CampaignScenario& one = manifest.scenarios[i];
-        print_line(fmt::format("{:<44} {:>3} seeds first{}{}", one.name, plan.at(i).seeds,
-                               one.drawn ? fmt::format(", then by weight {}", one.weight) : "",
+        std::uint64_t const reserved = one.chunks_reserved * reports::seeds_per_chunk;
+        std::string const later = one.drawn      ? fmt::format(", then by weight {}", one.weight)
+                                  : reserved > 0 ? fmt::format(", then up to {} more", reserved)
+                                                 : "";
+        print_line(fmt::format("{:<44} {:>3} seeds first{}{}", one.name, plan.at(i).seeds, later,
                                one.mutant.empty() ? "" : ", or until it finds " + one.mutant));
     }
     std::size_t const done = campaign.before.chunks().size();

@@ -7,6 +7,7 @@
 #include "files/text_input.h"
 #include "files/write_file.h"
 #include "reports/escape.h"
+#include "reports/summary.h"
 #include "sim/harness/wall_clock.h"
 
 #include <fmt/core.h>
@@ -159,6 +160,14 @@ std::string advice_for(const std::string& folder, const Json& part) {
                        static_cast<std::uint32_t>(std::stoul(shard.substr(slash + 1)))));
 }
 
+std::string bad_pins_text(const Json& status) {
+    std::string text;
+    for (const Json& pin : status.value("bad_pins", Json::array())) {
+        text += reports::pin_text({.path = pin.at("path"), .text = pin.at("text")}) + "\n";
+    }
+    return text;
+}
+
 std::string text_of(const std::string& folder, const std::vector<Json>& parts, const Json& sum) {
     std::string text = line_of(sum);
     text += fmt::format(
@@ -171,7 +180,8 @@ std::string text_of(const std::string& folder, const std::vector<Json>& parts, c
     // Older campaigns do not tell them apart.
     Json const findings =
         sum.contains("findings") ? sum.at("findings") : sum.value("signatures", none);
-    text += findings.empty() ? "no failure so far\n" : "";
+    std::string const pins = bad_pins_text(sum);  // the first part plays them
+    text += findings.empty() && pins.empty() ? "no failure so far\n" : pins;
     for (const auto& [signature, seeds] : findings.items()) {
         text += fmt::format("\"{}\":{}\n", signature, seeds.dump());
     }
@@ -190,6 +200,12 @@ void write_status(const std::string& folder, const reports::Manifest& manifest,
                   const DriverState& state, std::string_view phase, std::string_view end) {
     std::map<std::string, std::uint64_t> all = state.planted;
     all.insert(state.signatures.begin(), state.signatures.end());
+    Json bad_pins = Json::array();
+    for (const auto& [path, pin] : state.pins) {
+        if (pin.outcome != reports::PinResult::Outcome::ok) {
+            bad_pins.push_back({{"path", path}, {"text", pin.text}});
+        }
+    }
     double const elapsed = std::max(in_seconds(state.elapsed_ns), 1e-3);
     Json const status = {{"v", 1},
                          {"phase", phase},
@@ -215,7 +231,8 @@ void write_status(const std::string& folder, const reports::Manifest& manifest,
                          {"troubles", state.troubles},
                          {"signatures", all},
                          {"findings", state.signatures},
-                         {"planted", state.planted}};
+                         {"planted", state.planted},
+                         {"bad_pins", bad_pins}};
     std::string const text = status.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
     // A disk that is full now may have room again at the next one.
     (void)write_file(part_path(folder, manifest), text);
@@ -252,7 +269,12 @@ std::optional<StatusTexts> merged_status(const std::string& folder) {
         counts[key] = all[key];
         text += fmt::format(" {} {}", key, all[key].get<std::uint64_t>());
     }
-    return StatusTexts{text + "\n", counts.dump()};
+    counts["bad_pins"] = all.value("bad_pins", Json::array());
+    try {
+        return StatusTexts{text + "\n" + bad_pins_text(counts), counts.dump()};
+    } catch (const Json::exception&) {
+        return std::nullopt;
+    }
 }
 
 }  // namespace

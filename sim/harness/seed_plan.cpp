@@ -10,7 +10,8 @@ namespace brokersim {
 namespace {
 
 using reports::seeds_per_chunk;
-constexpr std::uint64_t twice_one_in = 20;  // 5 %
+constexpr std::uint64_t twice_one_in = 20;    // 5 %
+constexpr std::uint64_t reserved_one_in = 3;  // a short campaign must still reach the swarms
 
 std::uint64_t wanted_first(const reports::CampaignScenario& one) {
     return std::min(one.seeds_first, seeds_per_chunk);
@@ -22,7 +23,10 @@ SeedPlan::SeedPlan(const reports::Manifest& manifest) : manifest_{manifest} {
     for (const reports::CampaignScenario& one : manifest.scenarios) {
         weights_ += one.drawn ? one.weight : 0;
         first_seeds_ += one.mutant.empty() ? wanted_first(one) : 0;
+        by_reservation_.push_back(by_reservation_.size());
     }
+    std::ranges::stable_sort(by_reservation_, {},
+                             [&](std::size_t i) { return manifest.scenarios[i].chunks_reserved; });
     auto const product =
         std::find_if(manifest.scenarios.begin(), manifest.scenarios.end(),
                      [](const reports::CampaignScenario& one) { return one.mutant.empty(); });
@@ -73,19 +77,36 @@ ChunkPlan SeedPlan::at(std::uint64_t chunk) const {
         return plan;
     }
     plan.seeds = chunks_ && chunk + 1 == *chunks_ ? last_chunk_seeds_ : seeds_per_chunk;
+    plan.scenario = reserved_for(chunk).value_or(drawn_by_weight(drawn));
+    return plan;
+}
+
+std::optional<std::size_t> SeedPlan::reserved_for(std::uint64_t chunk) const {
+    std::uint64_t const later = chunk - manifest_.scenarios.size();
+    if (later % reserved_one_in != reserved_one_in - 1) {
+        return std::nullopt;
+    }
+    std::uint64_t left = later / reserved_one_in;
+    for (std::size_t const i : by_reservation_) {
+        if (left < manifest_.scenarios[i].chunks_reserved) {
+            return i;
+        }
+        left -= manifest_.scenarios[i].chunks_reserved;
+    }
+    return std::nullopt;
+}
+
+std::size_t SeedPlan::drawn_by_weight(std::uint64_t drawn) const {
     std::uint64_t left = drawn % std::max<std::uint64_t>(weights_, 1);
     for (std::size_t i = 0; i < manifest_.scenarios.size(); ++i) {
         const reports::CampaignScenario& one = manifest_.scenarios[i];
-        if (!one.drawn) {
-            continue;
+        std::uint64_t const weight = one.drawn ? one.weight : 0;
+        if (left < weight) {
+            return i;
         }
-        plan.scenario = i;
-        if (left < one.weight) {
-            break;
-        }
-        left -= one.weight;
+        left -= weight;
     }
-    return plan;
+    return 0;
 }
 
 }  // namespace brokersim

@@ -3,9 +3,10 @@
 // Chunk c is the 64 consecutive numbers k = 64c .. 64c + 63, and seed(k) = mix(mix(S) + k) for the
 // campaign seed S, so that campaigns with neighbouring seeds share no run.
 // The first chunks go to the scenarios in turn, one each, with as many seeds as their files set (at
-// most 64; fewer, but at least one, if the campaign has fewer seeds in total). Each later chunk
-// goes to a scenario that is drawn by weight from the hash of (campaign seed, c). Scenarios that
-// plant a bug have only their first chunk, and it does not count towards the seeds of the campaign.
+// most 64; fewer, but at least one, if the campaign has fewer seeds in total). Every third later
+// chunk goes to a scenario that has reserved chunks, while any are left. Each other one goes to a
+// scenario that is drawn by weight from the hash of (campaign seed, c). Scenarios that plant a bug
+// have only their first chunk, and it does not count towards the seeds of the campaign.
 // Shard i of n, counted from 0, runs the chunks with c mod n = i, so the plan does not depend on n.
 #pragma once
 
@@ -13,6 +14,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <vector>
 
 namespace brokersim {
 
@@ -36,10 +38,13 @@ public:
 private:
     /// Seeds of the first chunk of a scenario; fewer than its file wants if the campaign has few.
     [[nodiscard]] std::uint64_t first_share(std::size_t scenario) const;
+    [[nodiscard]] std::optional<std::size_t> reserved_for(std::uint64_t chunk) const;
+    [[nodiscard]] std::size_t drawn_by_weight(std::uint64_t drawn) const;
 
     const reports::Manifest& manifest_;
-    std::uint64_t weights_ = 0;      // of the scenarios that are drawn
-    std::uint64_t first_seeds_ = 0;  // sum of the files' own seeds, without planted bugs
+    std::vector<std::size_t> by_reservation_;  // scenarios, the smallest reservation first
+    std::uint64_t weights_ = 0;                // of the scenarios that are drawn
+    std::uint64_t first_seeds_ = 0;            // sum of the files' own seeds, without planted bugs
     std::uint64_t first_product_chunk_ = 0;
     std::optional<std::uint64_t> chunks_;
     std::uint64_t last_chunk_seeds_ = 0;

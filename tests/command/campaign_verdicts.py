@@ -3,6 +3,7 @@
 usage: campaign_verdicts.py BROKERSIM SOURCE_DIR [TEST...]
 """
 
+import collections
 import json
 import shutil
 import subprocess
@@ -39,7 +40,11 @@ def test_pin_is_back():
     parts = [there("campaign", ALONE, "-q", "--no-canaries", "--seed", 1, "--seeds", 100,
                    "--shard", f"{part}/2", "--out", "night") for part in (1, 2)]
     expect("the first part plays the pin", parts[0].returncode == 1, parts[0].stderr)
+    first_status = there("status", "night").stdout
     again = there("campaign", "--resume", "--shard", "1/2", "--out", "night")
+    there("merge", "night", "--out", "merged")
+    for status in (first_status, there("status", "night").stdout, there("status", "merged").stdout):
+        expect("status names it", "IT IS BACK" in status and "no failure" not in status, status)
     expect("it stays red", again.returncode == 1, again.stderr)
     merge = there("merge", "night", "--ci", "github")
     expect("the merge is red", merge.returncode == 1 and "IT IS BACK" in merge.stdout, merge)
@@ -72,6 +77,25 @@ def test_expected_violation_is_missing():
            failed_cases(WORK / "sound") == ["canary too-sound"], result.stderr)
 
 
+def test_scripted_scenarios_beside_a_swarm():
+    """They get the seeds that their files ask for, and a verdict on `sometimes`."""
+    def short(name, count, **keys):
+        return scenario(name, workload={"messages": 5},
+                        run={"virtual_time": "1s", "seeds": {"count": count}}, **keys)
+
+    all_three = [short("swarm", 1, faults={"random": {"crash": {"every": "300ms", "for": "10ms"}}}),
+                 short("many", 100), short("blind", 8, expect={"sometimes": ["log_truncated"]})]
+    out = WORK / "beside"
+    result = campaign(out, "--seed", 1, "--seeds", 1100, scenarios=all_three)
+    expect("the missed probe is red", result.returncode == 6 and
+           "log_truncated in 200 seeds of blind" in result.stderr, result.stderr)
+    seeds = collections.Counter()
+    for line in map(json.loads, next(out.glob("shard-*.jsonl")).read_text().splitlines()):
+        if line["type"] == "chunk":
+            seeds[line["scenario"]] += line["seeds"]
+    expect("the swarm gets the rest", seeds == {"many": 128, "blind": 200, "swarm": 772}, seeds)
+
+
 def test_known_finding_does_not_stop():
     stuck = [stuck_scenario()]
     campaign(WORK / "first", "--seed", 1, "--seeds", 3, scenarios=stuck)
@@ -98,5 +122,6 @@ def test_parts_with_other_paths():
 
 
 main([test_pin_is_back, test_last_chunk_given_up, test_expected_violation_is_missing,
-      test_known_finding_does_not_stop, test_parts_with_other_paths],
+      test_scripted_scenarios_beside_a_swarm, test_known_finding_does_not_stop,
+      test_parts_with_other_paths],
      [])
