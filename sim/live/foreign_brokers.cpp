@@ -43,7 +43,7 @@ std::string why_silent(const std::string& trouble) {
     return trouble.substr(begin, trouble.find(" (after ", begin) - begin);
 }
 
-/// Whether a connection can be opened, within a tenth of a second.
+/// Whether a connection can be opened, within two seconds.
 bool accepts_connections(const BrokerAddress& broker) {
     addrinfo wanted{};
     wanted.ai_socktype = SOCK_STREAM;
@@ -55,7 +55,7 @@ bool accepts_connections(const BrokerAddress& broker) {
     bool accepts = false;
     for (const addrinfo* one = found; one != nullptr && !accepts; one = one->ai_next) {
         int const socket = ::socket(one->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
-        timeval const patience{0, 100'000};
+        timeval const patience{2, 0};
         ::setsockopt(socket, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience);
         accepts = ::connect(socket, one->ai_addr, one->ai_addrlen) == 0;
         ::close(socket);
@@ -199,8 +199,15 @@ ForeignBrokers::~ForeignBrokers() {
 
 BrokerState ForeignBrokers::look(std::uint32_t broker) {
     State::Life& life = states_[broker].life;
-    if (life == State::Life::starts && accepts_connections(brokers_[broker])) {
-        life = State::Life::serves;
+    std::future<bool>& accepts = states_[broker].accepts;
+    if (life == State::Life::starts) {
+        // A distant or silent host must not hold up the clients, which share this thread.
+        if (!accepts.valid()) {
+            accepts = std::async(std::launch::async, accepts_connections, brokers_[broker]);
+        } else if (accepts.wait_for(std::chrono::seconds{0}) == std::future_status::ready &&
+                   accepts.get()) {
+            life = State::Life::serves;
+        }
     }
     BrokerState seen;
     seen.accepts_clients = life == State::Life::serves;

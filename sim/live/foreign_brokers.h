@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <future>
 #include <string>
 #include <vector>
 
@@ -48,6 +49,7 @@ private:
         enum class Life : std::uint8_t { serves, starts, doubtful, down } life = Life::serves;
         bool is_paused = false;  // also if the pause has failed or was interrupted
         bool owes_stop = false;  // a paused process would never end, so its stop waits for resume
+        std::future<bool> accepts;  // an attempt to connect, while it starts
     };
 
     /// Runs the command for an action, and calls `done` if that succeeds. Throws LiveError if it
