@@ -1,27 +1,48 @@
 // EarlierRounds: the rounds of a command that have written to the same topic (`--topic`).
 //
-// Readers skip their records as they skip control records. Any other record is still a PHANTOM.
+// The history of a round leaves their records out, as it leaves out control records; any other
+// record is still a PHANTOM. Instead, each final read is compared with the one before it.
 #pragma once
 
+#include "scenarios/run_config.h"
 #include "sim/clients/payload.h"
+#include "sim/oracle/invariants/violation.h"
 
 #include <cstdint>
-#include <optional>
-#include <set>
+#include <map>
+#include <string>
+#include <vector>
 
 namespace brokersim {
 
+/// The messages of all rounds that a final read found in one partition.
+struct FinalLog {
+    struct Record {
+        std::int64_t offset = 0;
+        MessageIdentity message;
+    };
+    std::int64_t start = 0;
+    std::vector<Record> records;
+};
+/// By the label of the partition; only those that were read to their end.
+using FinalLogs = std::map<std::string, FinalLog>;
+
 class EarlierRounds {
 public:
-    void add(std::uint64_t run_id) { runs_.insert(run_id); }
-    [[nodiscard]] bool wrote(broker::ByteSpan value) const {
-        std::optional<MessageIdentity> const identity =
-            runs_.empty() ? std::nullopt : read_payload(value);
-        return identity && runs_.contains(identity->run);
-    }
+    void add(const RunConfig& round, FinalLogs logs);
+    [[nodiscard]] bool wrote(broker::ByteSpan value) const;
+    /// Reports their records that have left their offsets (B2), unless the log start has passed
+    /// them, and new copies of records of idempotent producers (B4).
+    void compare(const FinalLogs& logs, Violations& violations) const;
+    /// Their records that the log start has passed since the last round.
+    [[nodiscard]] std::int64_t deleted(const FinalLogs& logs) const;
 
 private:
-    std::set<std::uint64_t> runs_;
+    /// Of other producers, a late retry may still arrive after their round.
+    [[nodiscard]] bool is_idempotent(const MessageIdentity& message) const;
+
+    std::map<std::uint64_t, std::vector<ProducerConfig>> producers_;  // by run id
+    FinalLogs logs_;
 };
 
 }  // namespace brokersim

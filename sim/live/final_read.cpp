@@ -99,6 +99,9 @@ void FinalRead::take(const rd_kafka_message_t& message) {
         partition.corrupt.push_back(message.offset);
     } else if (message.err == RD_KAFKA_RESP_ERR_NO_ERROR && message.offset < partition.end) {
         const auto* const bytes = static_cast<const std::byte*>(message.payload);
+        if (std::optional<MessageIdentity> const identity = read_payload({bytes, message.len})) {
+            partition.messages.push_back({message.offset, *identity});
+        }
         if (!earlier_.wrote({bytes, message.len})) {
             partition.records.emplace_back(message.offset,
                                            broker::Bytes(bytes, bytes + message.len));
@@ -120,6 +123,16 @@ void FinalRead::record(Recorder& recorder) const {
         drain.corrupt = partition.corrupt;
         recorder.history().drain(setting_.now_ns(), drain);
     }
+}
+
+FinalLogs FinalRead::logs() const {
+    FinalLogs logs;
+    for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
+        if (const Partition& partition = partitions_[info.id.value()]; partition.complete) {
+            logs[setting_.topics.label(info.id)] = {partition.start, partition.messages};
+        }
+    }
+    return logs;
 }
 
 }  // namespace brokersim

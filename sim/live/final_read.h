@@ -26,6 +26,7 @@ public:
     bool work();
     /// Writes what was read into the history, of the complete partitions.
     void record(Recorder& recorder) const;
+    [[nodiscard]] FinalLogs logs() const;
 
 private:
     struct Partition {
@@ -33,7 +34,8 @@ private:
         std::int64_t start = -1;                                  // unknown
         std::int64_t end = -1;
         bool complete = false;
-        std::vector<std::pair<std::int64_t, broker::Bytes>> records;
+        std::vector<std::pair<std::int64_t, broker::Bytes>> records;  // not of earlier rounds
+        std::vector<FinalLog::Record> messages;                       // of all rounds
         std::vector<std::int64_t> corrupt;
     };
     void ask(std::uint32_t partition);

@@ -227,7 +227,7 @@ private:
             [this] { return signal_.asked() || failed_; }};
         LiveOutcome played = play_live(round);
         if (!command_.topic.empty()) {
-            source_.earlier.add(plan.config.run_id);
+            source_.earlier.add(plan.config, std::move(played.logs));
         }
         if (makes_topics && !command_.keep) {
             delete_topics(command_.cluster, plan.config.topics);

@@ -188,6 +188,7 @@ private:
         }
         parts_.observations.record();
         last.record(parts_.recorder);
+        logs_ = last.logs();
         loop_.stop_watching_leaders();
     }
 
@@ -217,12 +218,14 @@ private:
         outcome.history = reports::history_text(history);
         collect_faults(parts_.faults.elements(), result);
         std::string const deleted = unasked_deletion(result.judgement.sums);
+        Violations of_logs;
+        of_logs.at(0, parts_.scheduler.now());
         if (!deleted.empty() && parts_.stage.is_own) {
-            Violations violations;
-            violations.at(0, parts_.scheduler.now());
-            violations.add("B11", 0, [&] { return std::string{deleted}; });
-            result.violations.push_back(violations.list().front());
+            of_logs.add("B11", 0, [&] { return std::string{deleted}; });
         }
+        round_.earlier.compare(logs_, of_logs);
+        result.violations.insert(result.violations.end(), of_logs.list().begin(),
+                                 of_logs.list().end());
         collect_violated(result);
         bool const has_probes = std::any_of(
             result.lives.begin(), result.lives.end(),
@@ -237,17 +240,19 @@ private:
                 deleted + "; they are lost, unless the cluster's own retention explains it");
         }
         outcome.timeline = timeline_.take();
+        outcome.logs = std::move(logs_);
         return outcome;
     }
 
     /// The judge excuses every message below the log start. Empty: the scenario does so, too.
     [[nodiscard]] std::string unasked_deletion(const reports::Sums& sums) const {
-        return sums.below_start == 0 || deletes_records(parts_.config)
+        std::int64_t const deleted = sums.below_start + round_.earlier.deleted(logs_);
+        return deleted == 0 || deletes_records(parts_.config)
                    ? ""
                    : fmt::format(
                          "the log start has passed {} acknowledged messages, although the "
                          "scenario deletes no records",
-                         sums.below_start);
+                         deleted);
     }
 
     const LiveRound& round_;
@@ -257,6 +262,7 @@ private:
     LiveLoop loop_;
     std::optional<Stuck> stuck_;
     bool drained_ = false;
+    FinalLogs logs_;
 };
 
 }  // namespace

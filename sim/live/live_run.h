@@ -46,6 +46,7 @@ struct LiveOutcome {
     RunResult result;
     std::string history;   // brokersim-history/1
     std::string timeline;  // a line per event
+    FinalLogs logs;
 };
 
 /// Plays the round and judges it. Throws LiveError if it cannot be played.

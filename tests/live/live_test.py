@@ -348,6 +348,24 @@ class OtherClusters(Live):
                          "--rounds", "3", "-j", "2")
         self.assertIn("3 pass  156 sent  156 acknowledged  0 lost  0 duplicated", text)
 
+    def test_earlier_round_is_lost(self):
+        """The broker returns with an empty disk, before the round has sent anything."""
+        cluster = self.enterContext(Cluster(BROKERD, 1, ("--topic", "orders"))).form()
+        pid = self.folder / "pid"
+        pid.write_text(str(cluster.processes[1].pid))
+        kill = f"kill -9 $(cat {pid})"
+        self.addCleanup(subprocess.run, ["sh", "-c", kill], check=False)
+        start = (f"rm -r {cluster.folder}/1; {' '.join(cluster.command(1))} --new-cluster & "
+                 f"echo $! > {pid}")
+        late = {"id": "late", "at": "1s", "messages": 20, "rate": "200/s"}
+        wiped = scenario(cluster={"brokers": 1, "topics": [{"name": "orders"}]},
+                         workload={"steps": [late], "consumers": 0},
+                         faults={"script": [fault("kill", "crash", target="n1",
+                                                  **{"for": "500ms"})]})
+        text = self.live(wiped, "--cluster", cluster.brokers, "--topic", "orders", "--rounds", "2",
+                         "--on", f"kill={kill}", "--on", f"start={start}", code=1)
+        self.assertIn("B2: orders/0 has lost or moved 21 records", text)
+
     def test_rate_covers_all_steps(self):
         steps = [{"id": f"s{i}", "at": "0s", "messages": 25, "rate": "1000/s"} for i in range(4)]
         self.live(scenario(workload={"steps": steps}), *self.hand_made(), "--rate", "40", "--keep")

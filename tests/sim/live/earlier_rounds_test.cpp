@@ -1,0 +1,54 @@
+// Tests of the comparison of a final read with that of the round before.
+#include "sim/live/earlier_rounds.h"
+
+#include <catch2/catch.hpp>
+
+namespace brokersim {
+namespace {
+
+/// The violations after a round that left "abx". Each letter is a message at the next offset: x is
+/// of a producer that is not idempotent, and n is of the new round.
+std::string after_round(std::string_view letters, std::int64_t start = 0) {
+    auto const logs_of = [](std::string_view messages, std::int64_t offset) {
+        FinalLog log{offset};
+        for (char const letter : messages) {
+            log.records.push_back({offset++,
+                                   {letter == 'n' ? 2U : 1U, letter == 'x' ? 2U : 1U,
+                                    static_cast<std::uint32_t>(letter)}});
+        }
+        return FinalLogs{{"t/0", log}};
+    };
+    RunConfig round;
+    round.run_id = 1;
+    round.producers = {{.acks = ProducerAcks::all, .idempotent = true},
+                       {.acks = ProducerAcks::all, .idempotent = false}};
+    EarlierRounds earlier;
+    earlier.add(round, logs_of("abx", 0));
+    earlier.add(RunConfig{}, {});  // a round that could not read the partition
+    Violations violations;
+    earlier.compare(logs_of(letters, start), violations);
+    CHECK(earlier.deleted(logs_of(letters, start)) == start);
+    std::string found;
+    for (const Violation& violation : violations.list()) {
+        found += violation.id + ": " + violation.text;
+    }
+    return found;
+}
+
+TEST_CASE("records of earlier rounds may expire or arrive late") {
+    CHECK(after_round("abxnn").empty());
+    CHECK(after_round("xn", 2).empty());
+    CHECK(after_round("abxcxn").empty());
+}
+
+TEST_CASE("records of earlier rounds must keep their offsets, and get no copies") {
+    std::string const two_lost =
+        "B2: t/0 has lost or moved 2 records that an earlier round read, the first at offset 1";
+    CHECK(after_round("an") == two_lost);
+    CHECK(after_round("axb") == two_lost);
+    CHECK(after_round("abxnab") ==
+          "B4: t/0 has duplicated 2 records that an earlier round read, the first at offset 4");
+}
+
+}  // namespace
+}  // namespace brokersim
