@@ -94,9 +94,10 @@ enum class PayloadContent : std::uint8_t {
 /// it with the same id, epoch and sequence number. After the producer gives up the batch, no later
 /// batch may use that sequence number.
 enum class ProducerFlavour : std::uint8_t {
-    careful,     // then takes a new producer id; "default" in files
-    naive_bump,  // retries at once under a new epoch, so brokers cannot recognise the batch
-    bump,        // then raises its epoch, as Kafka clients do since 2.5
+    careful,       // then takes a new producer id; "default" in files
+    naive_bump,    // retries at once under a new epoch, so brokers cannot recognise the batch
+    bump,          // then raises its epoch, as Kafka clients do since 2.5
+    implicit_ack,  // as bump, and takes an ack for that of all earlier batches, as librdkafka does
 };
 
 /// What the clock of a producer shows, which stamps its records.

@@ -157,7 +157,9 @@ namespace broker {
     X(groups_led)                /* a broker began to serve consumer groups */                     \
     X(groups_missed)             /* a client looked for a group, and no topic holds offsets */     \
     X(group_offsets_rewritten)   /* the log of committed offsets was rewritten */                  \
-    X(group_record_unknown)      /* it holds a record of another kind */
+    X(group_record_unknown)      /* it holds a record of another kind */                           \
+    X(retry_demanded)            /* an unknown producer began behind sequence 0, and must retry */ \
+    X(producer_resumed)          /* such a producer was accepted */
 
 enum class Probe : std::uint8_t {
 #define BROKER_PROBE_ENUMERATOR(name) name,

@@ -19,6 +19,7 @@
 #include "broker_core/broker/reassignment.h"
 #include "broker_core/broker/refused_batches.h"
 #include "broker_core/broker/replica.h"
+#include "broker_core/broker/retry_demands.h"
 #include "broker_core/broker/sync_notice.h"
 #include "broker_core/broker/tombstone.h"
 #include "broker_core/broker/topics.h"
@@ -149,7 +150,11 @@ private:
     std::optional<Outcome> produce_part(Instant now, PartitionId partition, ByteSpan records,
                                         Replica::Acks acks, const wal::ProducePart& part,
                                         Time deadline, partition::DecompressionBudget& budget);
-    void note_refused(Time now, RefusedBatches::Key key, ByteSpan records);
+    /// The verdict of the table of producers, given what this connection was refused before.
+    partition::ProducerCheck check_producer(Time now, ConnectionId connection,
+                                            const Replica& replica,
+                                            const partition::ProducedRange& range);
+    void note_refused(Time now, RefusedBatches::Key key, ByteSpan records, Outcome outcome);
     /// The first readable record of a partition that is led here; -1: not known yet.
     [[nodiscard]] Offset known_log_start(PartitionId partition) const;
     void acknowledge(const Replica& replica, const wal::Reply& reply);
@@ -410,6 +415,7 @@ private:
     Deadlines deadlines_;  // only touched replicas change theirs
     Connections connections_;
     RefusedBatches refused_;
+    RetryDemands retry_demands_;
     std::vector<ParkedFetch> parked_;
     std::vector<WaitingProduce> waiting_;  // in order of arrival
     std::vector<ParkedRead> parked_reads_;

@@ -29,6 +29,7 @@ OutcomeMeaning meaning_of(Outcome outcome) {
             return {Fate::not_appended, KafkaError::invalid_required_acks};
         case Outcome::transactional:
             return {Fate::not_appended, KafkaError::invalid_request};
+        case Outcome::retry_demanded:  // clients retry after this code, and know the fate
         case Outcome::too_few_replicas:
             return {Fate::not_appended, KafkaError::not_enough_replicas};
         case Outcome::disk_full:

@@ -28,8 +28,9 @@
 //
 // Expired producers stay in the table while they are few, since many clients cannot go on from the
 // answer that their producer is unknown. Beyond idle_max the table forgets those that were idle for
-// the longest time. An unknown producer may begin at any sequence, as in Kafka since 2.5. A strict
-// table allows that only once it has forgotten a producer: until then an earlier batch is missing.
+// the longest time. A permissive table lets an unknown producer begin at any sequence, as Kafka
+// does since 2.5. A strict table concludes that an earlier batch is missing; once it has forgotten
+// a producer it cannot tell, and the leader must find out (broker/retry_demands.h).
 // Source: KIP-98, KIP-360; Kafka ProducerStateManager and ProducerAppendInfo.
 #pragma once
 
@@ -118,6 +119,7 @@ enum class ProducerVerdict : unsigned char {
     out_of_order,      // a gap, before the first known batch too; a new epoch not from 0, (45)
     invalid_epoch,     // fenced by a newer epoch, (47)
     unknown_producer,  // perhaps expired, and not starting at 0, (59): only with idle_max 0
+    maybe_forgotten,   // the same otherwise: append it if the client has no earlier batch left
 };
 
 const char* name_of(ProducerVerdict verdict);

@@ -51,6 +51,7 @@ set(mutant_names
     files-stay-open
     final-commit-outlives-cut
     first-bad-frame-ends-log
+    forgotten-producer-overtakes
     frame-header-unprotected
     frame-length-unbounded
     frontier-claims-unsynced

@@ -6,6 +6,7 @@
 #include "broker_core/protocol/frame.h"
 #include "broker_core/protocol/init_producer_id.h"
 #include "sim/clients/error_meaning.h"
+#include "sim/clients/open_batches.h"
 #include "sim/clients/request_parts.h"
 
 #include <algorithm>
@@ -37,13 +38,6 @@ std::int16_t wire_acks(ProducerAcks acks) {
             return -1;
     }
     return -1;
-}
-
-ProducerBatch* find(std::deque<ProducerBatch>& batches, std::uint64_t cookie) {
-    auto const at =
-        std::find_if(batches.begin(), batches.end(),
-                     [cookie](const ProducerBatch& each) { return each.cookie == cookie; });
-    return at == batches.end() ? nullptr : &*at;
 }
 
 }  // namespace
@@ -125,7 +119,8 @@ void Producer::ask_producer_id() {
 
 void Producer::begin_anew(std::uint32_t partition) {
     Partition& state = partitions_[partition];
-    if (producer_.flavour == ProducerFlavour::bump &&
+    if ((producer_.flavour == ProducerFlavour::bump ||
+         producer_.flavour == ProducerFlavour::implicit_ack) &&
         state.epoch < std::numeric_limits<std::int16_t>::max()) {
         state.raises_epoch = true;
     } else {
@@ -223,11 +218,16 @@ void Producer::work_on(std::uint32_t partition) {
 
 Producer::Batch* Producer::next_batch(std::uint32_t partition, Linger linger) {
     Partition& state = partitions_[partition];
+    auto const waits_for_earlier = [&](std::size_t place) {
+        return producer_.flavour == ProducerFlavour::implicit_ack
+                   ? retry_would_overtake(state.batches, place, cluster_.leader(partition))
+                   : memory_.accepts_any_sequence && !state.is_known;
+    };
     for (std::size_t i = 0;; ++i) {
         if (i == state.batches.size() && !form_batch(partition, linger)) {
             return nullptr;
         }
-        if (i > 0 && memory_.accepts_any_sequence && producer_.idempotent && !state.is_known) {
+        if (i > 0 && producer_.idempotent && waits_for_earlier(i)) {
             return nullptr;
         }
         Batch& batch = state.batches[i];
@@ -287,7 +287,7 @@ void Producer::send_batches(std::span<const Part> parts, std::uint32_t broker) {
                        : std::min(producer_.ack_timeout, config_.request_timeout);
     request.timeout_ms = static_cast<std::int32_t>(tag.max_wait.nanoseconds() / 1'000'000);
     add_parts(request, tag, topics_, [&](const RequestTag& of, protocol::ProducePartition& part) {
-        part.records = find(partitions_[of.partition].batches, of.batch)->records;
+        part.records = find_batch(partitions_[of.partition].batches, of.batch)->records;
     });
     Bytes frame;
     protocol::append_request(frame,
@@ -346,7 +346,7 @@ void Producer::answered(const Request& request, ByteSpan body) {
 
 void Producer::on_part(const RequestTag& tag, const protocol::ProducePartitionResponse* answer) {
     std::uint32_t const partition = tag.partition;
-    Batch* const batch = find(partitions_[partition].batches, tag.batch);
+    Batch* const batch = find_batch(partitions_[partition].batches, tag.batch);
     if (batch == nullptr) {  // given up meanwhile
         bool const stored =
             answer != nullptr && (answer->error == KafkaError::none ||
@@ -360,6 +360,12 @@ void Producer::on_part(const RequestTag& tag, const protocol::ProducePartitionRe
     }
     const protocol::ProducePartitionResponse& part = *answer;
     if (part.error == KafkaError::none) {
+        const std::deque<Batch>& open = partitions_[partition].batches;
+        while (producer_.flavour == ProducerFlavour::implicit_ack && producer_.idempotent &&
+               open.front().cookie != tag.batch) {
+            ++counts_.implicit_acks;
+            finish(partition, open.front().cookie, OpType::ok, -1);
+        }
         finish(partition, tag.batch, OpType::ok, part.base_offset.value());
         return;
     }
@@ -402,7 +408,7 @@ void Producer::unanswered(const Request& request) {
         return;
     }
     for_each_part(request.tag, [this](const RequestTag& tag, std::size_t) {
-        if (Batch* const batch = find(partitions_[tag.partition].batches, tag.batch)) {
+        if (Batch* const batch = find_batch(partitions_[tag.partition].batches, tag.batch)) {
             if (memory_.expires_during_attempt && batch->base_sequence == 0) {
                 // This attempt may still arrive after any number of later batches.
                 allow_copies_with_first(partitions_[tag.partition].batches);

@@ -18,6 +18,10 @@
 // be stored in the wrong order. With such brokers the producer therefore sends its first batch
 // alone and waits for the acknowledgement.
 //
+// A producer of flavour implicit_ack trusts brokers to store sequences in order, as librdkafka
+// does. It never sends its first batch alone, and an acknowledgement counts for all earlier
+// batches, too. A first attempt may overtake requests to a former leader; a retry waits for them.
+//
 // A producer of flavour naive_bump does what KIP-360 forbids: as soon as the fate of a batch is
 // unknown, or its sequence is refused, it raises its epoch and sends everything unanswered again
 // under new sequences. Brokers cannot recognise those batches as retries, so each may be stored
@@ -54,6 +58,8 @@ struct ProducerCounts {
     std::uint64_t retries = 0;
     /// Responses that reported a batch as stored after the producer had given it up.
     std::uint64_t late_successes = 0;
+    /// Batches that count as stored without a response that says so.
+    std::uint64_t implicit_acks = 0;
 };
 
 /// What brokers remember of a producer, as far as the producer relies on it.

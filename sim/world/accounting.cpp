@@ -13,8 +13,10 @@ std::string imbalance(const Setting& setting, const RunChecks& checks, const Cli
     }
     std::vector<reports::ProcessId> unanswered;
     std::uint64_t told = clients.settle_producer().counts().late_successes;
+    std::uint64_t implicit = 0;
     for (std::uint32_t i = 0; i < clients.producers().size(); ++i) {
         told += clients.producers()[i]->counts().late_successes;
+        implicit += clients.producers()[i]->counts().implicit_acks;
         if (setting.config.producers[i].acks == ProducerAcks::none) {
             unanswered.push_back(setting.recorder.process(i));
         }
@@ -46,6 +48,7 @@ std::string imbalance(const Setting& setting, const RunChecks& checks, const Cli
             }
         }
     }
+    told -= implicit;
     if (told != clients.successes_delivered()) {
         return fmt::format("W2: {} answers told producers that a batch is stored; they noted {}",
                            clients.successes_delivered(), told);

@@ -25,6 +25,11 @@ add_test(NAME "clients: brokerd serves them when disks, space or descriptors run
             $<TARGET_FILE:brokerd> ${producer} ${PROJECT_SOURCE_DIR}/build/clients)
 set_tests_properties("clients: brokerd serves them when disks, space or descriptors run short"
     PROPERTIES TIMEOUT 1800 COST 60)
+add_test(NAME "clients: they continue in order after brokerd has forgotten them"
+    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/forgetting_test.py
+            $<TARGET_FILE:brokerd> ${producer} ${PROJECT_SOURCE_DIR}/build/clients)
+set_tests_properties("clients: they continue in order after brokerd has forgotten them"
+    PROPERTIES TIMEOUT 1800)
 add_test(NAME "clients: what the recorder writes of brokerd is judged"
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/recorder_test.py
             $<TARGET_FILE:brokerd> $<TARGET_FILE:brokersim> ${PROJECT_SOURCE_DIR})

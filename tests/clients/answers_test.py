@@ -19,19 +19,9 @@ import unittest
 import programs
 from cluster import PATIENCE, Cluster, Forwarder, free_port, wait_for
 from setting import BROKERD, client, numbers, run_cases
+from wire import request, response
 
 MIB = 1 << 20
-
-
-def request(api, version, head, partition):
-    """A request for partition 0 of "orders", with its fields before and behind that name."""
-    body = struct.pack(">hhih", api, version, 0, -1) + head
-    body += struct.pack(">ih6sii", 1, 6, b"orders", 1, 0) + partition
-    return struct.pack(">i", len(body)) + body
-
-
-def response(reader):
-    return reader.read(int.from_bytes(reader.read(4), "big"))
 
 
 class Cases(unittest.TestCase):

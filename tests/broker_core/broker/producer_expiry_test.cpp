@@ -293,4 +293,74 @@ TEST_CASE("producer expiry: a producer goes on after it was idle, a few of them 
     CHECK(bench.send(stamped(5, 2)).offset == 6);
 }
 
+TEST_CASE("producer expiry: no batch overtakes another once producers were forgotten", "[broker]") {
+    Cluster bench{3, 10_s, 1};
+    auto const forget_all_but_two = [&](std::int64_t other) {
+        bench.live(2_s);
+        bench.send(stamped(other, 0));
+        bench.live(12_s);
+        bench.send(stamped(other + 1, 0));
+    };
+    auto const must_retry = [&](std::int64_t pid, std::int32_t sequence) {
+        return bench.send(stamped(pid, sequence)).error == KafkaError::not_enough_replicas;
+    };
+    auto const connect = [&](std::int16_t api_versions) {
+        bench.step(1, ConnectionClosed{ConnectionId{1}});
+        bench.request(1, 1, protocol::ApiVersionsRequest{}, api_versions);
+        bench.take();
+    };
+    connect(3);
+    bench.send(stamped(1, 0));
+    forget_all_but_two(2);
+    REQUIRE(must_retry(9, 2));
+
+    SECTION("the earlier batches come first") {
+        CHECK(bench.send(stamped(9, 0)).offset == 3);
+        CHECK(bench.send(stamped(9, 1)).offset == 4);
+        CHECK(bench.send(stamped(9, 2)).offset == 5);
+
+        forget_all_but_two(4);
+        CHECK(must_retry(9, 3));
+        CHECK(bench.send(stamped(9, 3)).offset == 8);
+    }
+    SECTION("only the oldest batch resumes") {
+        CHECK(must_retry(9, 1));
+        CHECK(must_retry(9, 2));
+        CHECK(must_retry(9, 2));
+        CHECK(bench.send(stamped(9, 1)).offset == 3);
+        CHECK(bench.send(stamped(9, 2)).offset == 4);
+    }
+    SECTION("a refused batch may be an earlier one") {
+        Bytes damaged = stamped(9, 1);
+        damaged.back() ^= std::byte{1};
+        CHECK(bench.send(damaged).error == KafkaError::corrupt_message);
+        CHECK(must_retry(9, 2));
+    }
+    SECTION("a retry on another connection proves nothing") {
+        connect(3);
+        CHECK(must_retry(9, 2));
+    }
+    SECTION("nor does one in another term") {
+        bench.elect(2);
+        bench.elect(1);
+        CHECK(must_retry(9, 2));
+    }
+    SECTION("an older client retries only behind a refused batch") {
+        connect(2);
+        CHECK(bench.send(stamped(8, 2)).offset == 3);
+        bench.elect(2);
+        bench.produce(stamped(9, 1));
+        CHECK(bench.take_produced().error == KafkaError::not_leader_or_follower);
+        bench.elect(1);
+        CHECK(bench.send(stamped(9, 2)).error == KafkaError::out_of_order_sequence_number);
+        CHECK(bench.send(stamped(9, 1)).offset == 4);
+    }
+    SECTION("producers may share a connection") {
+        CHECK(must_retry(8, 2));
+        CHECK(bench.send(stamped(3, 1)).offset == 3);
+        CHECK(bench.send(stamped(9, 2)).offset == 4);
+        CHECK(bench.send(stamped(8, 2)).offset == 5);
+    }
+}
+
 }  // namespace broker

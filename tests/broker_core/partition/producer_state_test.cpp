@@ -423,7 +423,7 @@ TEST_CASE("producer state: an old snapshot has the producers of the entries befo
     CHECK(decoded->producers().at(ProducerId{1}) == folded.producers().at(ProducerId{1}));
     // A broker of the first release forgot whatever had expired.
     ProducedRange const unknown{ProducerId{2}, ProducerEpoch{0}, Sequence{7}, Sequence{7}};
-    CHECK(decoded->check(unknown).verdict == ProducerVerdict::append);
+    CHECK(decoded->check(unknown).verdict == ProducerVerdict::maybe_forgotten);
     CHECK(folded.check(unknown).verdict == ProducerVerdict::out_of_order);
 }
 
