@@ -18,7 +18,7 @@ using protocol::KafkaError;
 
 void Node::on_api_versions(ConnectionId connection, const protocol::RequestFrame& request) {
     protocol::RequestHeader header = request.header;
-    retry_demands_.on_api_versions(connection, header.api_version);
+    overtake_guard_.on_api_versions(connection, header.api_version);
     if (!protocol::offers(protocol::ApiKey::api_versions, header.api_version)) {
         header.api_version = 0;
         answer(connection, header, protocol::unsupported_api_versions());

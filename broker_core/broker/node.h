@@ -14,12 +14,11 @@
 #include "broker_core/broker/leader_notice.h"
 #include "broker_core/broker/metrics.h"
 #include "broker_core/broker/outcome.h"
+#include "broker_core/broker/overtake_guard.h"
 #include "broker_core/broker/parked_requests.h"
 #include "broker_core/broker/partition_set.h"
 #include "broker_core/broker/reassignment.h"
-#include "broker_core/broker/refused_batches.h"
 #include "broker_core/broker/replica.h"
-#include "broker_core/broker/retry_demands.h"
 #include "broker_core/broker/sync_notice.h"
 #include "broker_core/broker/tombstone.h"
 #include "broker_core/broker/topics.h"
@@ -150,11 +149,6 @@ private:
     std::optional<Outcome> produce_part(Instant now, PartitionId partition, ByteSpan records,
                                         Replica::Acks acks, const wal::ProducePart& part,
                                         Time deadline, partition::DecompressionBudget& budget);
-    /// The verdict of the table of producers, given what this connection was refused before.
-    partition::ProducerCheck check_producer(Time now, ConnectionId connection,
-                                            const Replica& replica,
-                                            const partition::ProducedRange& range);
-    void note_refused(Time now, RefusedBatches::Key key, ByteSpan records, Outcome outcome);
     /// The first readable record of a partition that is led here; -1: not known yet.
     [[nodiscard]] Offset known_log_start(PartitionId partition) const;
     void acknowledge(const Replica& replica, const wal::Reply& reply);
@@ -414,8 +408,7 @@ private:
     PartitionSet stepped_;
     Deadlines deadlines_;  // only touched replicas change theirs
     Connections connections_;
-    RefusedBatches refused_;
-    RetryDemands retry_demands_;
+    OvertakeGuard overtake_guard_;
     std::vector<ParkedFetch> parked_;
     std::vector<WaitingProduce> waiting_;  // in order of arrival
     std::vector<ParkedRead> parked_reads_;

@@ -39,7 +39,7 @@ enum class Outcome : std::uint8_t {
     unknown_producer,
     unsupported_version,  // of the produce request
     internal_topic,       // only the broker itself writes to it
-    retry_demanded,       // see retry_demands.h
+    retry_demanded,       // see overtake_guard.h
 };
 
 struct OutcomeMeaning {

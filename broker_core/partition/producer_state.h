@@ -30,7 +30,7 @@
 // answer that their producer is unknown. Beyond idle_max the table forgets those that were idle for
 // the longest time. A permissive table lets an unknown producer begin at any sequence, as Kafka
 // does since 2.5. A strict table concludes that an earlier batch is missing; once it has forgotten
-// a producer it cannot tell, and the leader must find out (broker/retry_demands.h).
+// a producer it cannot tell, and the leader must find out (broker/overtake_guard.h).
 // Source: KIP-98, KIP-360; Kafka ProducerStateManager and ProducerAppendInfo.
 #pragma once
 
