@@ -19,12 +19,8 @@ endif()
 # as one. A planted bug replaces a whole unit, so sources with planted bugs form small units of
 # their own, and so do those with defects of the checkers.
 set(CMAKE_UNITY_BUILD ON)
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 20)
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 40)
 set(BROKERSIM_PLANTED_UNIT_SIZE 6)
-if(NOT BROKERSIM_PLANTS)
-    # Builds for comparison and lint, which nobody waits for after each edit.
-    set(CMAKE_UNITY_BUILD_BATCH_SIZE 40)
-endif()
 
 # brokersim_patched_source(PATCH RESULT): the path of the source that the patch changes.
 function(brokersim_patched_source patch result)
@@ -133,10 +129,13 @@ set(BROKERSIM_HEADERS <algorithm> <array> <charconv> <cstdint> <deque> <filesyst
 set(BROKERSIM_SIM_HEADERS "\"broker_core/broker/node.h\"" "\"reports/results.h\""
     "\"sim/run/run.h\"")
 
-# Optimises little, which takes g++ about half the time.
+# Optimises little, which takes g++ about half the time. Backtraces name only the functions.
 function(brokersim_compile_fast target)
     if(CMAKE_CXX_FLAGS MATCHES "-O2" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
         target_compile_options(${target} PRIVATE -Og)
+        if(CMAKE_CXX_FLAGS MATCHES "-g1")  # line tables would take another sixth
+            target_compile_options(${target} PRIVATE -g0)
+        endif()
     endif()
 endfunction()
 

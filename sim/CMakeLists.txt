@@ -24,7 +24,8 @@ target_link_libraries(brokersim_command INTERFACE brokersim::commands brokersim:
 add_library(brokersim::command ALIAS brokersim_command)
 
 # `mutants run --patch` compiles this file alone, with the name of the planted bug.
-set_source_files_properties(command/planted.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(command/planted.cpp PROPERTIES
+    SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)
 add_executable(brokersim command/planted.cpp)
 target_link_libraries(brokersim PRIVATE brokersim_main)
 if(TARGET brokersim_live)

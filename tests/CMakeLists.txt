@@ -1,6 +1,3 @@
-# Some names in tests are too common for larger groups of sources.
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 10)
-
 # Slow tests have a COST, about the seconds that they take: ctest starts the highest first.
 
 # brokersim_test(NAME [SIM_HEADERS] SOURCES... LINK libraries...): one Catch2 program per top-level

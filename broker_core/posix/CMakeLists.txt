@@ -9,9 +9,14 @@ brokersim_library(broker_daemon broker::daemon
             machine_tuning.cpp socket_network.cpp sole_replicas.cpp stop_signals.cpp stream.cpp
             topic_flag.cpp topic_names.cpp watch_file.cpp whole_file.cpp
     LINK broker::posix broker::node broker::compression)
-# A brokerd with a planted bug has these objects, too.
-add_library(brokerd_main OBJECT command_line.cpp)
-target_link_libraries(brokerd_main PUBLIC broker::daemon CLI11::CLI11)
-brokersim_compile_fast(brokerd_main)
-add_executable(brokerd brokerd.cpp)
+add_library(brokerd_command_line STATIC command_line.cpp)
+target_link_libraries(brokerd_command_line PUBLIC broker::daemon PRIVATE CLI11::CLI11)
+# A brokerd with a planted bug has this object, too.
+add_library(brokerd_main OBJECT brokerd.cpp)
+target_link_libraries(brokerd_main PUBLIC brokerd_command_line)
+foreach(target brokerd_command_line brokerd_main)
+    brokersim_compile_fast(${target})
+    target_precompile_headers(${target} REUSE_FROM broker_base)
+endforeach()
+add_executable(brokerd)
 target_link_libraries(brokerd PRIVATE brokerd_main)

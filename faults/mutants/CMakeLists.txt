@@ -212,10 +212,10 @@ function(brokersim_planted_unit source result)
     endif()
 endfunction()
 
-# brokersim_planted_program(TARGET NAME LIBRARY SOURCES...): a program with the bug NAME.
+# brokersim_planted_program(TARGET NAME LIBRARY): a program with the bug NAME.
 function(brokersim_planted_program target name library)
     get_property(objects GLOBAL PROPERTY "objects of ${name}")
-    add_executable(${target} EXCLUDE_FROM_ALL ${objects} ${ARGN})
+    add_executable(${target} EXCLUDE_FROM_ALL ${objects})
     target_link_libraries(${target} PRIVATE ${library})
     set_target_properties(${target} PROPERTIES LINKER_LANGUAGE CXX
         RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/sim/mutants)
@@ -260,9 +260,7 @@ foreach(name IN LISTS mutant_names)
     add_dependencies(mutants brokersim-${name})
     # On request: the same with line tables, for `replay --break-at`; and one for `brokersim live`.
     brokersim_planted_program(debug-${name} ${name} brokersim_main)
-    brokersim_planted_program(brokerd-${name} ${name} brokerd_main
-        ${PROJECT_SOURCE_DIR}/broker_core/posix/brokerd.cpp)
-    target_precompile_headers(brokerd-${name} REUSE_FROM broker_base)
+    brokersim_planted_program(brokerd-${name} ${name} brokerd_main)
     target_link_options(brokerd-${name} PRIVATE -Wl,--strip-debug)
 endforeach()
 

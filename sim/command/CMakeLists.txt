@@ -13,7 +13,6 @@ add_library(brokersim_main OBJECT
             scenario_cli.cpp seed_option.cpp)
 target_link_libraries(brokersim_main PUBLIC brokersim::commands brokersim::gzip CLI11::CLI11)
 brokersim_compile_fast(brokersim_main)
-set_target_properties(brokersim_main PROPERTIES UNITY_BUILD_BATCH_SIZE 20)  # CLI11 is a long header
 target_precompile_headers(brokersim_main REUSE_FROM brokersim_oracle)
 if(NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
     target_sources(brokersim_main PRIVATE allocation.cpp)

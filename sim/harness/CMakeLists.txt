@@ -13,6 +13,6 @@ add_custom_target(brokersim_source_id
     BYPRODUCTS ${CMAKE_CURRENT_BINARY_DIR}/source_id.inc
     COMMENT "Identity of the sources")
 add_dependencies(brokersim_harness brokersim_source_id)
-set_source_files_properties(source_id.cpp PROPERTIES
+set_source_files_properties(source_id.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON
     INCLUDE_DIRECTORIES ${CMAKE_CURRENT_BINARY_DIR}
     OBJECT_DEPENDS ${CMAKE_CURRENT_BINARY_DIR}/source_id.inc)

@@ -29,7 +29,6 @@ target_compile_definitions(test_wal PRIVATE
     BROKERSIM_DATADRIVEN_DIR="tests/datadriven")
 # It names its disk as another of these files does.
 set_source_files_properties(wal/power_loss_test.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-set_target_properties(test_wal PROPERTIES UNITY_BUILD_BATCH_SIZE 20)
 # Without broker::wal: a substitute opens sealed messages, so that Raft is tested without a log.
 brokersim_test(test_raft
     SOURCES raft/configuration_test.cpp raft/log_test.cpp raft/message_test.cpp
@@ -56,8 +55,7 @@ brokersim_test(test_broker SIM_HEADERS
 brokersim_test(test_posix SIM_HEADERS
     SOURCES posix/command_line_test.cpp posix/cluster_layout_test.cpp posix/page_file_test.cpp
             posix/socket_network_test.cpp posix/whole_file_test.cpp
-            ${PROJECT_SOURCE_DIR}/broker_core/posix/command_line.cpp
-    LINK broker::daemon CLI11::CLI11 ${CMAKE_DL_LIBS})
+    LINK brokerd_command_line ${CMAKE_DL_LIBS})
 # A real client, if its package is installed. Its recorded frames are tested in any case.
 if(RDKAFKA_INCLUDE_DIR AND RDKAFKA_LIBRARY)
     brokersim_test(test_librdkafka

@@ -1,18 +1,22 @@
+# A unit of its own: its Json is another type than that of the tests.
+add_library(reference_judge STATIC
+    reference_judge.cpp reference_node_rules.cpp reference_rules.cpp reference_unknown.cpp)
+target_link_libraries(reference_judge PUBLIC brokersim::reports)
+target_precompile_headers(reference_judge REUSE_FROM broker_base)
+brokersim_compile_fast(reference_judge)
+# g++ 12 warns wrongly about uninitialised values in std::optional and nlohmann iterators.
+target_compile_options(reference_judge PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
+
 brokersim_test(test_reports
-    SOURCES history_generator.cpp legal_history.cpp reference_judge.cpp
-            reference_node_rules.cpp reference_rules.cpp reference_unknown.cpp
+    SOURCES history_generator.cpp legal_history.cpp
             judge_datadriven_test.cpp judge_property_test.cpp judge_mistakes_test.cpp
             judge_clean_test.cpp ordinary_messages_test.cpp
             packed_findings_test.cpp bugs_test.cpp csv_offsets_test.cpp csv_places_test.cpp
             check_test.cpp campaign_results_test.cpp jepsen_test.cpp ladder_test.cpp page_test.cpp
             flat_json_test.cpp history_test.cpp names_test.cpp pairing_test.cpp plain_op_test.cpp
-    LINK brokersim::reports)
+    LINK reference_judge)
 target_compile_definitions(test_reports PRIVATE
     BROKERSIM_JUDGE_CASES="tests/datadriven/judge")
-# g++ 12 warns wrongly about uninitialised values in std::optional and nlohmann iterators.
-set_source_files_properties(reference_judge.cpp reference_node_rules.cpp reference_rules.cpp
-                            reference_unknown.cpp
-    PROPERTIES COMPILE_OPTIONS $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
 
 # Not a test: prints the speed of the judge.
 add_executable(judge_bench EXCLUDE_FROM_ALL judge_bench.cpp)

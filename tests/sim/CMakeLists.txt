@@ -33,7 +33,6 @@ brokersim_test(test_sim SIM_HEADERS
     LINK brokersim::command broker::compression)
 target_compile_definitions(test_sim PRIVATE
     BROKERSIM_LIBRARY_DIR="scenarios/library")
-set_target_properties(test_sim PROPERTIES UNITY_BUILD_BATCH_SIZE 20)
 
 # The calls that the compiler adds for `locate`, in a program of its own.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")

@@ -34,6 +34,10 @@ inline Tuning immediate_groups() {
 /// A batch of `count` records; of producer `pid` from sequence `first` on, if pid >= 0.
 Bytes batch_of(std::int32_t count, std::int64_t pid = -1, std::int32_t first = -1);
 
+// The first partition of each topic of the bench.
+inline constexpr PartitionId orders{0};
+inline constexpr PartitionId audit{1};
+
 struct Sent {
     ConnectionId connection;
     Bytes frame;  // empty: the connection was closed

@@ -8,11 +8,10 @@ namespace broker {
 namespace {
 
 using protocol::KafkaError;
+using test::audit;
 using test::batch_of;
 using test::ClusterBench;
-
-constexpr PartitionId orders{0};
-constexpr PartitionId audit{1};
+using test::orders;
 
 void create(ClusterBench& bench, std::uint32_t number) {
     bench.step(number, AdminRequested{1, audit, CreatePartition{}});

@@ -6,10 +6,10 @@ namespace broker {
 namespace {
 
 using protocol::KafkaError;
+using test::audit;
 using test::ClusterBench;
+using test::orders;
 
-constexpr PartitionId orders{0};
-constexpr PartitionId audit{1};
 constexpr ClusterId cluster{9};  // of the bench
 
 /// Partition 0 has replicas on the first two of three brokers.

@@ -75,9 +75,9 @@ private:
 };
 
 /// A simulated disk whose trace is noted, completed by hand.
-class Bench {
+class ImagesBench {
 public:
-    explicit Bench(std::uint64_t seed = 1) : manual{seed}, disk{manual.disk, trace, names} {}
+    explicit ImagesBench(std::uint64_t seed = 1) : manual{seed}, disk{manual.disk, trace, names} {}
 
     broker::OpId draw() { return ops.draw(); }
     broker::FileHandle create(std::string_view name) {
@@ -130,7 +130,7 @@ public:
 }  // namespace
 
 TEST_CASE("enumerate: every subset of a few unsynced sectors, each image once", "[enumerate]") {
-    Bench bench;
+    ImagesBench bench;
     broker::FileHandle const file = bench.create("a.log");
     bench.disk.truncate(bench.draw(), file, 4096);
     bench.complete_all();
@@ -154,7 +154,7 @@ TEST_CASE("enumerate: every subset of a few unsynced sectors, each image once", 
 }
 
 TEST_CASE("enumerate: many unsynced sectors give patterns and random subsets", "[enumerate]") {
-    Bench bench;
+    ImagesBench bench;
     broker::FileHandle const file = bench.create("a.log");
     bench.disk.truncate(bench.draw(), file, 32 * 1024);
     bench.complete_all();
@@ -172,7 +172,7 @@ TEST_CASE("enumerate: many unsynced sectors give patterns and random subsets", "
 
 TEST_CASE("enumerate: data in the same disk sector survives together", "[enumerate]") {
     auto const images_with = [](std::uint64_t sector) {
-        Bench bench;
+        ImagesBench bench;
         bench.spec.sector = sector;
         broker::FileHandle const file = bench.create("a.log");
         bench.disk.truncate(bench.draw(), file, 8192);
@@ -190,7 +190,7 @@ TEST_CASE("enumerate: data in the same disk sector survives together", "[enumera
 
 TEST_CASE("enumerate: a journal keeps names in their order, and syncs them with their file",
           "[enumerate]") {
-    Bench bench;
+    ImagesBench bench;
     bench.create("a.log");
     broker::FileHandle const second = bench.create("b.log");
     bench.create("c.log");
@@ -205,7 +205,7 @@ TEST_CASE("enumerate: a journal keeps names in their order, and syncs them with 
 
 TEST_CASE("enumerate: with data before sizes, no file ends after lost bytes", "[enumerate]") {
     auto const gaps = [](DiskProfile profile) {
-        Bench bench;
+        ImagesBench bench;
         bench.spec.traits = traits_of(profile);
         broker::FileHandle const file = bench.create("a.log");
         bench.sync(file);
@@ -226,7 +226,7 @@ TEST_CASE("enumerate: with data before sizes, no file ends after lost bytes", "[
 TEST_CASE("enumerate: without power-safe overwrite a torn sector destroys synced data",
           "[enumerate]") {
     auto const spoilt = [](DiskProfile profile) {
-        Bench bench;
+        ImagesBench bench;
         bench.spec.traits = traits_of(profile);
         broker::FileHandle const file = bench.create("a.log");
         bench.disk.write(bench.draw(), file, 0, bytes_of(100, 9));
@@ -246,7 +246,7 @@ TEST_CASE("enumerate: without power-safe overwrite a torn sector destroys synced
 }
 
 TEST_CASE("enumerate: the sector in flight is old, new, cut, zeros or garbage", "[enumerate]") {
-    Bench bench;
+    ImagesBench bench;
     broker::FileHandle const file = bench.create("a.log");
     bench.disk.write(bench.draw(), file, 0, bytes_of(512, 1));
     bench.complete_all();
@@ -271,7 +271,7 @@ TEST_CASE("enumerate: the sector in flight is old, new, cut, zeros or garbage", 
 }
 
 TEST_CASE("enumerate: a file that grew has its new size or its old one", "[enumerate]") {
-    Bench bench;
+    ImagesBench bench;
     broker::FileHandle const file = bench.create("a.log");
     bench.sync_dir();
     bench.disk.write(bench.draw(), file, 0, bytes_of(512, 1));
@@ -284,7 +284,7 @@ TEST_CASE("enumerate: a file that grew has its new size or its old one", "[enume
 }
 
 TEST_CASE("enumerate: an unsynced truncation may be undone, sector by sector", "[enumerate]") {
-    Bench bench;
+    ImagesBench bench;
     broker::FileHandle const file = bench.create("a.log");
     bench.disk.write(bench.draw(), file, 0, bytes_of(1024, 1));
     bench.complete_all();
@@ -307,7 +307,7 @@ TEST_CASE("enumerate: an unsynced truncation may be undone, sector by sector", "
 
 TEST_CASE("enumerate: all four outcomes of a rename, and temporary files by name only",
           "[enumerate]") {
-    Bench bench;
+    ImagesBench bench;
     broker::FileHandle const old = bench.create("a.log");
     bench.disk.write(bench.draw(), old, 0, bytes_of(10, 1));
     bench.complete_all();
@@ -329,7 +329,7 @@ TEST_CASE("enumerate: all four outcomes of a rename, and temporary files by name
 }
 
 TEST_CASE("enumerate: more than four pending names give prefixes and all but one", "[enumerate]") {
-    Bench bench;
+    ImagesBench bench;
     for (int i = 0; i < 6; ++i) {
         bench.create("f" + std::to_string(i) + ".log");
     }
@@ -340,7 +340,7 @@ TEST_CASE("enumerate: more than four pending names give prefixes and all but one
 }
 
 TEST_CASE("enumerate: a choice alone gives the same image and the same hash", "[enumerate]") {
-    Bench bench;
+    ImagesBench bench;
     broker::FileHandle const file = bench.create("a.log");
     bench.disk.write(bench.draw(), file, 0, bytes_of(700, 1));
     bench.complete_all();
@@ -364,7 +364,7 @@ TEST_CASE("enumerate: every random power loss of the simulated disk is among the
           "[enumerate]") {
     std::uint64_t compared = 0;
     for (std::uint64_t seed = 1; seed <= 3000; ++seed) {
-        Bench bench{seed};
+        ImagesBench bench{seed};
         broker::Random random{seed, "test.enumerate"};
         std::vector<broker::FileHandle> files;
         for (int step = 0; step < 12; ++step) {

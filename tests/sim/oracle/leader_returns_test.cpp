@@ -16,7 +16,7 @@ broker::Tuning returning(Duration after) {
     return tuning;
 }
 
-Time at_second(std::int64_t second) {
+Time leader_clock_at(std::int64_t second) {
     return Time{second * 1'000'000'000};
 }
 
@@ -27,7 +27,7 @@ TEST_CASE("L10: a leader that never hands over to the preferred replica is found
     LeaderReturns rule{cluster.evidence(), returning(Duration{1'000'000'000})};
     std::int64_t const back_at = GENERATE(0, 5, 8);  // seconds; 0: never
     for (std::int64_t second = 1; second <= 12; ++second) {
-        rule.look(2, orders, second != back_at, at_second(second), 3);
+        rule.look(2, orders, second != back_at, leader_clock_at(second), 3);
     }
 
     // After three transfers the bound is eight times the wait and an election timeout; a break
@@ -40,7 +40,7 @@ TEST_CASE("L10: only earlier transfers allow a longer wait", "[sim]") {
     LeaderReturns rule{cluster.evidence(), returning(Duration{1'000'000'000})};
     std::uint64_t const transfers = GENERATE(0U, 1U, 100U);
     for (std::int64_t second = 1; second <= 3; ++second) {
-        rule.look(2, orders, true, at_second(second), transfers);
+        rule.look(2, orders, true, leader_clock_at(second), transfers);
     }
 
     CHECK(cluster.fired("L10") == (transfers == 0));
@@ -51,11 +51,11 @@ TEST_CASE("L10: leaders of other terms and brokers that went down begin anew", "
     LeaderReturns rule{cluster.evidence(), returning(Duration{1'000'000'000})};
     for (std::int64_t second = 1; second <= 40; ++second) {
         std::uint32_t const node = 2 + static_cast<std::uint32_t>(second / 8 % 2);
-        rule.look(node, orders, true, at_second(second), 3);
-        rule.look(5 - node, orders, false, at_second(second), 3);
+        rule.look(node, orders, true, leader_clock_at(second), 3);
+        rule.look(5 - node, orders, false, leader_clock_at(second), 3);
     }
     for (std::int64_t second = 1; second <= 40; ++second) {
-        rule.look(2, orders, true, at_second(second), 3);
+        rule.look(2, orders, true, leader_clock_at(second), 3);
         if (second % 8 == 0) {
             rule.on_down(2);
         }
@@ -72,9 +72,9 @@ TEST_CASE("L10: the rule looks at leaders that are not the preferred replica", "
     cluster.elect(leader);
     cluster.heartbeat(leader);
 
-    off.on_step(leader, cluster.node(leader), at_second(1));
+    off.on_step(leader, cluster.node(leader), leader_clock_at(1));
     CHECK(cluster.violations.checks().of(Rule::l10) == 0);
-    on.on_step(leader, cluster.node(leader), at_second(1));
+    on.on_step(leader, cluster.node(leader), leader_clock_at(1));
     CHECK(cluster.violations.checks().of(Rule::l10) == (leader == 1 ? 0U : 1U));
 }
 
