@@ -470,6 +470,23 @@ TEST_CASE("produce: compressed records are validated like others", "[broker]") {
     CHECK(bench.take_produced().error == KafkaError::none);
 }
 
+TEST_CASE("produce: a request without batches leaves its connection open", "[broker]") {
+    SingleLeader bench{test::immediate_groups()};
+    bench.produce(batch_of(1));
+
+    bench.request(1, 1, protocol::ProduceRequest{.acks = 0}, 7, 1);
+    bench.request(1, 1, protocol::ProduceRequest{.acks = -1}, 7, 2);
+    bench.settle();
+
+    REQUIRE(bench.answers() == 2);
+    CHECK(bench.take_produced().error == KafkaError::none);
+    Bytes empty;
+    for (std::int32_t const field : {12, 2, 0, 0}) {  // size, correlation id, topics, throttle time
+        append_be(empty, field);
+    }
+    CHECK(bench.take().frame == empty);
+}
+
 TEST_CASE("produce: each request has a budget for decompression", "[broker]") {
     test::Packing const packing = *std::begin(test::every_packing);
     // Zeros are no records, which only their decompression shows.
