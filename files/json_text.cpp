@@ -4,6 +4,7 @@
 #include "files/encoding.h"
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <array>
@@ -340,6 +341,30 @@ tl::expected<nlohmann::ordered_json, JsonMistake> parse_json(std::string_view te
     } catch (const nlohmann::json::exception& error) {
         return tl::unexpected(JsonMistake{.message = error.what()});
     }
+}
+
+JsonScalar parse_json_scalar(std::string_view text) {
+    nlohmann::ordered_json value = parse_json(text).value_or(nullptr);
+    if (value.is_string()) {
+        return std::move(value.get_ref<std::string&>());
+    }
+    if (value.is_number_unsigned()) {
+        return value.get<std::uint64_t>();
+    }
+    if (value.is_number_integer()) {
+        return value.get<std::int64_t>();
+    }
+    return value.is_number() ? JsonScalar{value.get<double>()} : JsonScalar{};
+}
+
+std::optional<JsonMistake> json_mistake_in(std::string_view text) {
+    auto const read = parse_json(text);
+    return read ? std::nullopt : std::optional{read.error()};
+}
+
+std::string compact_json(std::string_view text, std::optional<std::string_view> member) {
+    nlohmann::ordered_json const value = parse_json(text).value();
+    return (member ? value.at(std::string{*member}) : value).dump();
 }
 
 }  // namespace brokersim

@@ -1,13 +1,15 @@
 // Reads JSON, and says in words of its author why a text is none.
 #pragma once
 
-#include <nlohmann/json.hpp>
+#include <nlohmann/json_fwd.hpp>
 #include <tl/expected.hpp>
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <variant>
 #include <vector>
 
 namespace brokersim {
@@ -34,5 +36,13 @@ std::string in_words(const JsonMistake& mistake, std::string_view text);
 
 /// Reads one JSON value; comments are allowed, as people write them.
 tl::expected<nlohmann::ordered_json, JsonMistake> parse_json(std::string_view text);
+
+// For sources that do without nlohmann/json.hpp, which takes long to compile.
+using JsonScalar = std::variant<std::monostate, std::string, std::uint64_t, std::int64_t, double>;
+/// A string or a number; std::monostate for any other text.
+JsonScalar parse_json_scalar(std::string_view text);
+std::optional<JsonMistake> json_mistake_in(std::string_view text);
+/// The value, or one of its members, without blanks and comments. Requires that it exists.
+std::string compact_json(std::string_view text, std::optional<std::string_view> member = {});
 
 }  // namespace brokersim

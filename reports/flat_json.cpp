@@ -4,6 +4,7 @@
 #include "files/json_text.h"
 #include "reports/json_cursor.h"
 
+#include <algorithm>
 #include <cmath>
 #include <cstring>
 
@@ -64,11 +65,11 @@ const char* FlatJson::parse_escaped_string(const char* at, std::string_view& tex
     while (*end != '"' && *end != '\0') {
         end += *end == '\\' ? 2 : 1;
     }
-    auto const parsed = parse_json({at, end + 1});
-    if (!parsed) {
+    JsonScalar parsed = parse_json_scalar({at, end + 1});
+    if (!std::holds_alternative<std::string>(parsed)) {
         return nullptr;
     }
-    std::string& kept = unescaped_.emplace_back(parsed->get_ref<const std::string&>());
+    std::string& kept = unescaped_.emplace_back(std::get<std::string>(std::move(parsed)));
     kept.append(word_bytes, '\0');
     text = std::string_view{kept}.substr(0, kept.size() - word_bytes);
     return end + 1;
@@ -100,20 +101,19 @@ const char* FlatJson::parse_other_scalar(const char* at, JsonValue& value) {
         }
     }
     const char* const end = at + std::strspn(at, "+-.0123456789eE");
-    auto const parsed = parse_json({at, end});
-    if (!parsed) {
-        return nullptr;
-    }
+    JsonScalar const parsed = parse_json_scalar({at, end});
     constexpr double exact = 0x1p53;  // up to here, each integer has its own double
-    auto const real = parsed->get<double>();
     value.type_ = Type::integer;
-    if (parsed->is_number_unsigned()) {
-        value.bits_ = std::min<std::uint64_t>(parsed->get<std::uint64_t>(), INT64_MAX);
-    } else if (parsed->is_number_integer() ||
-               (std::trunc(real) == real && std::abs(real) <= exact)) {
-        value.bits_ = static_cast<std::uint64_t>(parsed->get<std::int64_t>());
+    if (const auto* const natural = std::get_if<std::uint64_t>(&parsed)) {
+        value.bits_ = std::min<std::uint64_t>(*natural, INT64_MAX);
+    } else if (const auto* const negative = std::get_if<std::int64_t>(&parsed)) {
+        value.bits_ = static_cast<std::uint64_t>(*negative);
+    } else if (const auto* const real = std::get_if<double>(&parsed); real == nullptr) {
+        return nullptr;
+    } else if (std::trunc(*real) == *real && std::abs(*real) <= exact) {
+        value.bits_ = static_cast<std::uint64_t>(static_cast<std::int64_t>(*real));
     } else {
-        value.type_ = real >= 0x1p63 ? Type::huge : Type::fraction;
+        value.type_ = *real >= 0x1p63 ? Type::huge : Type::fraction;
     }
     return end;
 }

@@ -137,11 +137,11 @@ std::optional<ReadError> HistoryReader::read_line(std::string_view line, Place p
 }
 
 void HistoryReader::on_syntax_error(std::string_view line, Place place) {
-    auto const read = parse_json(line);
-    if (read) {
+    std::optional<JsonMistake> const mistake = json_mistake_in(line);
+    if (!mistake) {
         refuse("values are nested deeper than {} levels", FlatJson::depth_max);
     }
-    const JsonMistake& wrong = read.error();
+    const JsonMistake& wrong = *mistake;
     if (!wrong.is_cut || place != Place::last_line || !has_header_) {
         refuse("not JSON: {}{}{}", wrong.message, wrong.help.empty() ? "" : ": ", wrong.help);
     }

@@ -106,7 +106,7 @@ Acks HistoryReader::parse_acks(const Json& json) {
 void HistoryReader::read_header(const Json& json, std::string_view line) {
     if (const Json* format = json.find("format");
         format == nullptr || !format->is_string() || format->text() != "brokersim-history/1") {
-        std::string_view const other = describe(kind_of(parse_json(line).value().dump()));
+        std::string_view const other = describe(kind_of(compact_json(line)));
         refuse("the first line must have the format \"brokersim-history/1\"{}{}",
                other.empty() ? "" : "; this is ", other);
     }
@@ -119,9 +119,8 @@ void HistoryReader::read_header(const Json& json, std::string_view line) {
           std::pair{JsonKey{"scenario"}, &header.scenario},
           std::pair{JsonKey{"recorder"}, &header.recorder}}) {
         if (const Json* found = json.find(name)) {
-            *place = found->is_string()
-                         ? std::string{found->text()}
-                         : parse_json(line).value().at(std::string{name.text}).dump();
+            *place =
+                found->is_string() ? std::string{found->text()} : compact_json(line, name.text);
         }
     }
     const Json& config = object(required(json, "config"), "config");

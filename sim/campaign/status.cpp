@@ -11,6 +11,7 @@
 #include "sim/harness/wall_clock.h"
 
 #include <fmt/core.h>
+#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <array>

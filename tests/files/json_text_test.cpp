@@ -4,6 +4,7 @@
 #include "files/file_kind.h"
 
 #include <catch2/catch.hpp>
+#include <nlohmann/json.hpp>
 
 using namespace brokersim;
 

@@ -5,6 +5,7 @@
 #include "files/json_text.h"
 
 #include <catch2/catch.hpp>
+#include <nlohmann/json.hpp>
 
 #include <cmath>
 
