@@ -21,6 +21,7 @@ inline ByteSpan as_bytes(std::string_view text) {
 }
 
 /// As insert() and resize() at the end of the vector, in half the instructions for a few bytes.
+/// `source` must not point into `target`.
 void append(Bytes& target, ByteSpan source);
 void append_zeros(Bytes& target, std::size_t count);
 

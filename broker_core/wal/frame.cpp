@@ -162,7 +162,7 @@ std::string hard_state_name(PartitionId partition) {
     return fmt::format(FMT_COMPILE("p{}.state"), partition.value());
 }
 
-std::optional<ParsedName> parse_name(std::string_view name) {
+[[gnu::flatten]] std::optional<ParsedName> parse_name(std::string_view name) {
     ParsedName parsed{ParsedName::Kind::segment, {}, {}, {}};
     bool const temporary = name.ends_with(temporary_suffix);
     if (temporary) {
@@ -183,7 +183,9 @@ std::optional<ParsedName> parse_name(std::string_view name) {
         parsed.kind = ParsedName::Kind::hard_state;
     } else if (rest.size() > 17 && rest.starts_with('-')) {
         std::uint64_t place = 0;
-        auto const id = std::from_chars(rest.data() + 1, rest.data() + 17, place, 16);
+        constexpr std::string_view usual_zeros = "-000000000000";
+        std::size_t const first_digit = rest.starts_with(usual_zeros) ? usual_zeros.size() : 1;
+        auto const id = std::from_chars(rest.data() + first_digit, rest.data() + 17, place, 16);
         if (id.ec != std::errc{} || id.ptr != rest.data() + 17) {
             return std::nullopt;
         }

@@ -16,11 +16,15 @@ namespace {
 /// The offset after the last nonzero byte.
 std::uint64_t content_end(ByteSpan bytes) {
     // A preallocated segment is mostly zeros, so whole blocks are skipped first.
-    constexpr std::array<std::byte, 512> zeros{};
+    static constexpr std::array<std::byte, 512> zeros{};
     std::size_t end = bytes.size();
     while (end >= zeros.size() &&
            std::memcmp(bytes.data() + end - zeros.size(), zeros.data(), zeros.size()) == 0) {
         end -= zeros.size();
+    }
+    while (end >= sizeof(std::uint64_t) &&
+           load_le<std::uint64_t>(bytes.data() + end - sizeof(std::uint64_t)) == 0) {
+        end -= sizeof(std::uint64_t);
     }
     while (end > 0 && bytes[end - 1] == std::byte{0}) {
         --end;

@@ -50,6 +50,7 @@ std::uint64_t sector_hash(ByteSpan sector, std::uint64_t number) {
     std::uint64_t any = 0;
     std::size_t at = 0;
     for (; at + 32 <= sector.size(); at += 32) {
+#pragma GCC unroll 4  // keeps the lanes in registers
         for (std::size_t lane = 0; lane < 4; ++lane) {
             auto const word = broker::load_le<std::uint64_t>(sector.data() + at + 8 * lane);
             any |= word;
