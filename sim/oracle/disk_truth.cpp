@@ -116,14 +116,15 @@ void DiskTruth::written(std::uint32_t node, std::uint32_t inode, std::uint64_t o
     }
     Segment* segment = entry.remade_of ? nullptr : log.files().segment_of(inode);
     if (segment == nullptr) {
-        ByteSpan const head = grow_head(entry.head, offset, data);
+        ByteSpan const head = offset == 0 ? data : grow_head(entry.head, offset, data);
         std::optional<wal::SegmentHeader> const header = wal::decode_segment_header(head);
         // A partial first write leaves no header, and a failed one of a new header the old one.
         if (!header || header->segment == entry.remade_of) {
             // Only a write into the header can change that, and it replaces what follows. The rest
             // may be a whole segment of zeros.
-            entry.head.resize(std::min<std::size_t>(entry.head.size(), wal::segment_header_bytes));
-            entry.head.shrink_to_fit();
+            ByteSpan kept = offset == 0 ? data : entry.head;
+            kept = kept.first(std::min<std::size_t>(kept.size(), wal::segment_header_bytes));
+            entry.head = broker::Bytes(kept.begin(), kept.end());
             return;
         }
         if (std::optional<SegmentId> const former = std::exchange(entry.remade_of, std::nullopt)) {
@@ -133,8 +134,8 @@ void DiskTruth::written(std::uint32_t node, std::uint32_t inode, std::uint64_t o
         fresh.header = *header;
         fresh.inode = inode;
         segment = &log.insert(std::move(fresh));
-        broker::Bytes const whole = std::exchange(entry.head, {});
-        segment->read(0, whole, false);
+        segment->read(0, head, false);
+        entry.head = broker::Bytes{};
         broker::Bytes const whole_durably = std::exchange(entry.durable_head, {});
         segment->read(0, whole_durably, true);
     } else {

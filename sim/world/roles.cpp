@@ -9,12 +9,12 @@ namespace {
 
 using broker::raft::Raft;
 
-/// Whether `holds` is true of a serving replica of this node.
+/// Whether `holds` is true of a replica that this host may lead.
 template <class Holds>
-bool any_replica(const broker::Topics& topics, const broker::Node& node, Holds holds) {
-    return std::ranges::any_of(topics.partitions(), [&](const broker::PartitionInfo& info) {
-        const broker::Replica* const replica = node.replica(info.id);
-        return replica != nullptr && replica->serving() && holds(*replica);
+bool any_led_replica(const PastRoles& roles, const Host& host, Holds holds) {
+    return std::ranges::any_of(roles.led_by(host), [&](broker::PartitionId partition) {
+        const broker::Replica* const replica = host.serving(partition);
+        return replica != nullptr && holds(*replica);
     });
 }
 
@@ -68,12 +68,12 @@ std::vector<std::uint32_t> Cluster::hosts_in_role(TargetKind role, std::uint32_t
     return hosts;
 }
 
-bool Cluster::in_flight(std::uint32_t index, ArmOn work) const {
+[[gnu::flatten]] bool Cluster::in_flight(std::uint32_t index, ArmOn work) const {
     const Host& host = hosts_[index];
     if (!host.up()) {
         return false;
     }
-    auto const any = [&](auto holds) { return any_replica(setting_.topics, *host.node(), holds); };
+    auto const any = [&](auto holds) { return any_led_replica(past_roles_, host, holds); };
     switch (work) {
         case ArmOn::io_submit:
         case ArmOn::io_done:

@@ -8,7 +8,7 @@ namespace brokersim {
 void LeaderChecks::on_datagram(std::uint32_t node, broker::BrokerId to, ByteSpan datagram,
                                Time now) {
     using broker::raft::MessageKind;
-    messages_.on_datagram(node, datagram, now);
+    const broker::raft::Message* message = messages_.on_datagram(node, datagram, now);
     std::optional<PartitionId> const partition = datagram_partition(datagram);
     if (!partition && broker::is_sync_notice(datagram)) {
         on_sync_notice(node, datagram, now);
@@ -19,15 +19,18 @@ void LeaderChecks::on_datagram(std::uint32_t node, broker::BrokerId to, ByteSpan
     heartbeats_.on_sent(node, *partition, to, now);
     auto const kind = static_cast<MessageKind>(datagram[broker::datagram_header_bytes]);
     auto const decodes = [&] {
-        return broker::raft::decode(datagram.subspan(broker::datagram_header_bytes), received_)
-            .has_value();
+        if (message == nullptr &&
+            broker::raft::decode(datagram.subspan(broker::datagram_header_bytes), received_)) {
+            message = &received_.message;
+        }
+        return message != nullptr;
     };
     if (kind == MessageKind::append || kind == MessageKind::snapshot) {
         lagging_.on_served(node, *partition, to);
     } else if (kind == MessageKind::heartbeat && decodes()) {
-        lagging_.on_heartbeat(*partition, received_.message);
+        lagging_.on_heartbeat(*partition, *message);
     } else if (kind == MessageKind::snapshot_reply && decodes()) {
-        incoming_.on_reply(node, *partition, received_.message);
+        incoming_.on_reply(node, *partition, *message);
     }
 }
 

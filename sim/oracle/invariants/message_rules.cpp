@@ -28,27 +28,28 @@ MessageRules::MessageRules(const Evidence& evidence, const broker::Tuning& tunin
       bytes_{evidence, tuning},
       elections_(topics_.partitions().size()) {}
 
-void MessageRules::on_datagram(std::uint32_t node, ByteSpan datagram, Time now) {
+const broker::raft::Message* MessageRules::on_datagram(std::uint32_t node, ByteSpan datagram,
+                                                       Time now) {
     if (broker::is_notice(datagram)) {
-        return;  // promises nothing: a client that believes it asks that leader
+        return nullptr;  // promises nothing: a client that believes it asks that leader
     }
     std::optional<PartitionId> const about = datagram_partition(datagram);
     if (about && logs_.has_ended(*about)) {
-        return;  // between its last replicas
+        return nullptr;  // between its last replicas
     }
     if (about && broker::is_deletion_notice(datagram)) {
         violations_.add("R16.deletion", node, [&] {
             return fmt::format("n{} reports {} as deleted, but it exists", node,
                                topics_.label(*about));
         });
-        return;
+        return nullptr;
     }
     if (!about ||
         !broker::raft::decode(datagram.subspan(broker::datagram_header_bytes), received_)) {
         violations_.add("R16", node, [&] {
             return fmt::format("n{} sent a datagram that cannot be decoded", node);
         });
-        return;
+        return nullptr;
     }
     PartitionId const partition = *about;
     const broker::raft::Message& message = received_.message;
@@ -132,6 +133,7 @@ void MessageRules::on_datagram(std::uint32_t node, ByteSpan datagram, Time now) 
         case MessageKind::snapshot_reply:
             break;
     }
+    return &message;
 }
 
 LossLedger::EntryKey MessageRules::last_entry(std::uint32_t node, PartitionId partition) const {

@@ -32,8 +32,9 @@ class MessageRules : Checker {
 public:
     MessageRules(const Evidence& evidence, const broker::Tuning& tuning);
 
-    /// A datagram leaves `node` (from 1). now: by its monotonic clock.
-    void on_datagram(std::uint32_t node, ByteSpan datagram, Time now);
+    /// A datagram leaves `node` (from 1). now: by its monotonic clock. Returns its Raft message,
+    /// which is valid until the next call; nullptr if the rules have decoded none.
+    const broker::raft::Message* on_datagram(std::uint32_t node, ByteSpan datagram, Time now);
     /// A message about the partition has reached a broker.
     void on_heard(PartitionId partition, broker::BrokerId receiver, broker::BrokerId sender) {
         bytes_.on_heard(partition, receiver, sender);
