@@ -41,17 +41,31 @@ bool is_scenario(const fs::path& path) {
 }
 
 /// Skips hidden files and folders: copies that editors and file managers keep for themselves.
-void add_folder(const fs::path& folder, std::vector<std::string>& paths) {
+void add_folder(const fs::path& folder, std::optional<std::string_view> name,
+                std::vector<std::string>& paths) {
     std::error_code failed;
     fs::recursive_directory_iterator at{folder, failed};
     for (; !failed && at != fs::recursive_directory_iterator{}; at.increment(failed)) {
         std::error_code ignored;
         if (is_hidden(at->path())) {
             at.disable_recursion_pending();
-        } else if (at->is_regular_file(ignored) && is_scenario(at->path())) {
+        } else if ((!name || at->path().stem().native() == *name) && at->is_regular_file(ignored) &&
+                   is_scenario(at->path())) {
             paths.push_back(at->path().lexically_normal().string());
         }
     }
+}
+
+/// name: opens only the files of that name.
+std::vector<std::string> scenarios_below(const std::vector<std::string>& roots,
+                                         std::optional<std::string_view> name) {
+    std::vector<std::string> paths;
+    for (const std::string& root : roots) {
+        add_folder(root, name, paths);
+    }
+    std::sort(paths.begin(), paths.end());
+    paths.erase(std::unique(paths.begin(), paths.end()), paths.end());
+    return paths;
 }
 
 /// Whether the scenarios are those that belong to the program, not those of the working directory.
@@ -96,13 +110,7 @@ std::string schema_path() {
 }
 
 std::vector<std::string> list_scenarios(const std::vector<std::string>& roots) {
-    std::vector<std::string> paths;
-    for (const std::string& root : roots) {
-        add_folder(root, paths);
-    }
-    std::sort(paths.begin(), paths.end());
-    paths.erase(std::unique(paths.begin(), paths.end()), paths.end());
-    return paths;
+    return scenarios_below(roots, std::nullopt);
 }
 
 FoundScenarios find_scenario(const std::string& name_or_path,
@@ -127,13 +135,7 @@ FoundScenarios find_scenario(const std::string& name_or_path,
         }
         return found;
     }
-    std::vector<std::string> names;
-    for (const std::string& path : list_scenarios(roots)) {
-        names.push_back(fs::path{path}.stem().string());
-        if (names.back() == name_or_path) {
-            found.paths.push_back(path);
-        }
-    }
+    found.paths = scenarios_below(roots, name_or_path);
     if (found.paths.size() == 1) {
         return found;
     }
@@ -147,6 +149,10 @@ FoundScenarios find_scenario(const std::string& name_or_path,
         found.error = fmt::format(
             "no scenario, file or folder is called {0}; did you mean {0}.json?", name_or_path);
         return found;
+    }
+    std::vector<std::string> names;
+    for (const std::string& path : list_scenarios(roots)) {
+        names.push_back(fs::path{path}.stem().string());
     }
     std::vector<Candidate> candidates;
     for (const std::string& name : names) {
