@@ -149,8 +149,9 @@ constexpr Row table[] = {
     key("workload", "flavour", word,
         "what a producer does with a batch of unknown fate. default, bump: it retries the batch "
         "unchanged; when it gives up, it takes a new producer id (default) or a new epoch (bump). "
-        "naive_bump: it retries the batch under a new epoch. implicit_ack: as bump, and it counts "
-        "the batch as delivered once a later one is acknowledged, as librdkafka does")
+        "naive_bump: it retries the batch under a new epoch. implicit_ack: it retries and gives "
+        "up as with bump, and counts the batch as delivered once a later one is acknowledged, as "
+        "librdkafka does")
         .of("default naive_bump bump implicit_ack").or_else("default").drawn(),
     key("workload", "timestamps", word,
         "what a producer stamps its records with: the time, the time in a wrong unit, a clock that "
