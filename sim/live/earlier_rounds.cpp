@@ -54,12 +54,17 @@ bool EarlierRounds::is_idempotent(const MessageIdentity& message) const {
     return producer.idempotent && producer.acks == ProducerAcks::all;
 }
 
+bool EarlierRounds::was_read(const MessageIdentity& message) const {
+    return producers_.contains(message.run) && std::ranges::any_of(logs_, [&](const auto& log) {
+               return copies_in(log.second.records, message) > 0;
+           });
+}
+
 void EarlierRounds::compare(const FinalLogs& logs, Violations& violations) const {
-    for (const auto& [partition, before] : logs_) {
-        auto const now = logs.find(partition);
-        if (now == logs.end()) {
-            continue;
-        }
+    FinalLog const unread;
+    for (const auto& [partition, now] : logs) {
+        auto const found = logs_.find(partition);
+        const FinalLog& before = found == logs_.end() ? unread : found->second;
         auto const report = [&](const char* rule, const FinalRecords& wrong, const char* verb) {
             if (!wrong.empty()) {
                 violations.add(rule, 0, [&] {
@@ -70,20 +75,26 @@ void EarlierRounds::compare(const FinalLogs& logs, Violations& violations) const
                 });
             }
         };
-        FinalRecords records = now->second.records;
+        FinalRecords records = now.records;
         std::ranges::sort(records, is_before);
 
         FinalRecords lost = only_in_first(before.records, records);
-        std::erase_if(lost, [&](const auto& record) { return record.offset < now->second.start; });
+        std::erase_if(lost, [&](const auto& record) { return record.offset < now.start; });
         report("B2", lost, "lost or moved");
 
-        FinalRecords copies = only_in_first(records, before.records);
-        std::erase_if(copies, [&](const auto& record) {
+        FinalRecords copies;
+        FinalRecords strays;
+        for (const FinalLog::Record& record : only_in_first(records, before.records)) {
             std::size_t const read = copies_in(before.records, record.message);
-            return read == 0 || !is_idempotent(record.message) ||
-                   copies_in(records, record.message) <= read;
-        });
+            if (read == 0 && was_read(record.message)) {
+                strays.push_back(record);
+            } else if (read > 0 && is_idempotent(record.message) &&
+                       copies_in(records, record.message) > read) {
+                copies.push_back(record);
+            }
+        }
         report("B4", copies, "duplicated");
+        report("B4", strays, "gained from other partitions");
     }
 }
 

@@ -32,12 +32,14 @@ public:
     void add(const RunConfig& round, FinalLogs logs);
     [[nodiscard]] bool wrote(broker::ByteSpan value) const;
     /// Reports their records that have left their offsets (B2), unless the log start has passed
-    /// them, and new copies of records of idempotent producers (B4).
+    /// them, and new copies (B4): in another partition, or of an idempotent producer.
     void compare(const FinalLogs& logs, Violations& violations) const;
     /// Their records that the log start has passed since the last round.
     [[nodiscard]] std::int64_t deleted(const FinalLogs& logs) const;
 
 private:
+    /// Whether the last read of any partition found it.
+    [[nodiscard]] bool was_read(const MessageIdentity& message) const;
     /// Of other producers, a late retry may still arrive after their round.
     [[nodiscard]] bool is_idempotent(const MessageIdentity& message) const;
 
