@@ -6,8 +6,12 @@ find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_executable(mock_cluster mock_cluster.cpp)
 target_link_libraries(mock_cluster PRIVATE brokersim_flags ${RDKAFKA_LIBRARY})
 add_dependencies(mock_cluster live)
+add_library(slow_connect MODULE slow_connect.cpp)
+target_link_libraries(slow_connect PRIVATE brokersim_flags ${CMAKE_DL_LIBS})
+target_compile_options(slow_connect PRIVATE -fno-sanitize=all)  # shells load it, too
 add_test(NAME "live: real brokers and clients get the verdicts of simulated ones"
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/live_test.py
-            $<TARGET_FILE:brokersim> $<TARGET_FILE:brokerd> $<TARGET_FILE:mock_cluster>)
+            $<TARGET_FILE:brokersim> $<TARGET_FILE:brokerd> $<TARGET_FILE:mock_cluster>
+            $<TARGET_FILE:slow_connect>)
 set_tests_properties("live: real brokers and clients get the verdicts of simulated ones"
     PROPERTIES TIMEOUT 1800 COST 90)

@@ -1,6 +1,6 @@
 """brokersim live: scenarios on real brokers, on other clusters, and on a wrong one.
 
-  live_test.py BROKERSIM BROKERD MOCK_CLUSTER
+  live_test.py BROKERSIM BROKERD MOCK_CLUSTER SLOW_CONNECT
 """
 
 import json
@@ -20,7 +20,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / "clients"))
 from cluster import Cluster, free_port, wait_for  # noqa: E402
 from lying_proxy import LyingProxy  # noqa: E402
 
-BROKERSIM, BROKERD, MOCK = sys.argv[1:4]
+BROKERSIM, BROKERD, MOCK, SLOW_CONNECT = sys.argv[1:5]
 TOP = pathlib.Path(__file__).parent.parent.parent
 UNKNOWN_SERVER_ERROR, NOT_LEADER = -1, 6
 
@@ -58,9 +58,9 @@ class Live(unittest.TestCase):
             what = str(path)
         return [BROKERSIM, "live", what, "--out", str(self.folder / "out"), *more]
 
-    def live(self, what, *more, code=0):
+    def live(self, what, *more, code=0, env=None):
         ended = subprocess.run(self.words(what, *more), cwd=TOP, capture_output=True, text=True,
-                               timeout=170, check=False)
+                               timeout=170, check=False, env=env)
         self.assertEqual(ended.returncode, code, ended.stdout + ended.stderr)
         return ended.stdout + ended.stderr
 
@@ -297,6 +297,14 @@ class OtherClusters(Live):
         self.assertGreater(self.time_of("n1 start command") - stopped, 0.49)
         self.assertLessEqual(self.time_of("n3/2 accepts clients"), self.time_of("-- heal"))
 
+    def test_distant_broker(self):
+        """A restarted broker counts as started, although a connection to it takes 300 ms."""
+        script = [fault("kill", "crash", target="n2", **{"for": "100ms"})]
+        self.live(scenario(faults={"script": script}, expect={"holds": ["safety", "liveness"]}),
+                  *self.hand_made(), "--keep", env={**os.environ, "LD_PRELOAD": SLOW_CONNECT})
+        waited = self.time_of("n2/2 accepts clients") - self.time_of("n2 start command")
+        self.assertGreater(waited, 0.29)
+
     def test_interrupted_command(self):
         """Ctrl-C lets a command finish, and starts the broker that it has stopped."""
         begun = self.folder / "begun"
@@ -500,4 +508,4 @@ class BadInput(Live):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=[sys.argv[0], *sys.argv[4:]])
+    unittest.main(argv=[sys.argv[0], *sys.argv[5:]])
