@@ -34,20 +34,22 @@ def expect(name, truth, detail=""):
 
 
 def clean_logs():
-    for name, visited in [("small-log", 100_000), ("small-log-cut-and-rolled", 50_000),
-                          ("small-log-behind-a-base", 50_000)]:
-        for seed in ["1", "2"]:
-            code, out, err = run("enumerate", name, "--seed", seed, "--json")
-            expect(f"{name}: exit 0", code == 0, err)
-            line = json.loads(out)
-            expect(f"{name}: nothing is found", line["findings"] == [], out)
-            expect(f"{name}: {visited} states or more", line["visited"] >= visited, out)
-            expect(f"{name}: nested ones too", 0 < line["nested"] < line["visited"], out)
-            expect(f"{name}: in scope", line["records"] <= 64 and line["groups"] <= 4 and
-                   line["segments"] <= 3, out)
-        other = json.loads(run("enumerate", name, "--seed", seed, "--json")[1])
-        for key in ["hash", "visited", "distinct", "recoveries", "crash_points"]:
-            expect(f"{name}: the same {key} again", line[key] == other[key])
+    """tests/sim/enumerate plays further seeds of the last two, and tests/determinism repeats
+    them."""
+    for name, seed, visited in [("small-log", "1", 100_000), ("small-log", "2", 100_000),
+                                ("small-log-cut-and-rolled", "2", 50_000),
+                                ("small-log-behind-a-base", "2", 50_000)]:
+        code, out, err = run("enumerate", name, "--seed", seed, "--json")
+        expect(f"{name}: exit 0", code == 0, err)
+        line = json.loads(out)
+        expect(f"{name}: nothing is found", line["findings"] == [], out)
+        expect(f"{name}: {visited} states or more", line["visited"] >= visited, out)
+        expect(f"{name}: nested ones too", 0 < line["nested"] < line["visited"], out)
+        expect(f"{name}: in scope", line["records"] <= 64 and line["groups"] <= 4 and
+               line["segments"] <= 3, out)
+    other = json.loads(run("enumerate", name, "--seed", seed, "--json")[1])
+    for key in ["hash", "visited", "distinct", "recoveries", "crash_points"]:
+        expect(f"{name}: the same {key} again", line[key] == other[key])
     code, out, _ = run("enumerate", "small-log-cut-and-rolled", "--nested", "none", "--json")
     expect("--nested none: no nested state", json.loads(out)["nested"] == 0, out)
 

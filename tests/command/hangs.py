@@ -21,7 +21,7 @@ def hanging_now_and_then():
     path.write_text(json.dumps({
         **json.loads(stuck_scenario().read_text()), "name": path.stem,
         "plant": [HANG], "workload": {"messages": 400, "rate": "400/s"},
-        "run": {"virtual_time": "1s", "settle": "20ms", "wall_limit": "1s"},
+        "run": {"virtual_time": "1s", "settle": "20ms", "wall_limit": "300ms"},
         "expect": {"violates": "liveness"}}))
     return path
 

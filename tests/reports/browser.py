@@ -34,7 +34,8 @@ window.addEventListener("load", () => {
 
 def chromium():
     """The program; skips the test without it, and fails it where CI is set."""
-    found = shutil.which("chromium") or shutil.which("chromium-browser")
+    names = ("chromium-headless-shell", "chromium", "chromium-browser")  # the fastest first
+    found = next(filter(None, map(shutil.which, names)), None)
     if found is None:
         missing = "chromium is not installed; ./dev test installs it"
         if os.environ.get("CI"):
