@@ -171,19 +171,30 @@ TEST_CASE("fetch: before the own-term commit the watermark is unknown", "[broker
     CHECK(bench.take_fetched().error == KafkaError::none);
 }
 
-TEST_CASE("fetch: each reason for an error has its own code", "[broker]") {
+TEST_CASE("fetch: an offset outside of the log is out of range", "[broker]") {
     FilledLeader bench;
 
     bench.fetch(Offset{-1});
     CHECK(bench.take_fetched().error == KafkaError::offset_out_of_range);
     bench.fetch(Offset{6});  // beyond the end of the log, and no other broker can lead
     CHECK(bench.take_fetched().error == KafkaError::offset_out_of_range);
-    bench.fetch(Offset{0}, 0, 0, 0);
-    CHECK(bench.take_fetched().error == KafkaError::fenced_leader_epoch);
-    bench.fetch(Offset{0}, 0, 0, 1);
-    CHECK(bench.take_fetched().error == KafkaError::none);
-    bench.fetch(Offset{0}, 0, 0, 2);
-    CHECK(bench.take_fetched().error == KafkaError::unknown_leader_epoch);
+}
+
+TEST_CASE("fetch: a leader refuses other epochs than its own, and 0 names none", "[broker]") {
+    ClusterBench bench{3};
+    bench.elect(2);
+    bench.step(2, AdminRequested{1, test::orders, TransferLeadership{BrokerId{1}}});
+    bench.settle();
+    auto const error_for = [&](std::int32_t epoch) {
+        bench.fetch(Offset{0}, 0, 0, epoch);
+        bench.settle();
+        return bench.take_fetched().error;
+    };
+
+    CHECK(error_for(0) == KafkaError::none);
+    CHECK(error_for(1) == KafkaError::fenced_leader_epoch);
+    CHECK(error_for(2) == KafkaError::none);
+    CHECK(error_for(3) == KafkaError::unknown_leader_epoch);
 }
 
 TEST_CASE("fetch: only a confirmed leader rejects an offset beyond the log end", "[broker]") {
