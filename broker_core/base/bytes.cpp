@@ -11,17 +11,7 @@ bool has_room(const Bytes& target, std::size_t count) {
     return static_cast<std::size_t>(target.data() + target.capacity() - end) >= count;
 }
 
-/// The first append allocates exactly, since logs keep such buffers. A second one is that of an
-/// encoder, whose buffer would otherwise double several times within a few fields.
-[[gnu::noinline, gnu::flatten]] void grow_and_append(Bytes& target, ByteSpan source) {
-    if (target.capacity() == 0) {
-        target = Bytes(source.begin(), source.end());
-        return;
-    }
-    constexpr std::size_t encoder_bytes = 128;
-    if (target.size() + source.size() <= encoder_bytes) {
-        target.reserve(encoder_bytes);
-    }
+[[gnu::noinline]] void grow_and_append(Bytes& target, ByteSpan source) {
     target.insert(target.end(), source.begin(), source.end());
 }
 

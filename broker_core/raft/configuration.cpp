@@ -77,6 +77,9 @@ Bytes encode_configuration(const Configuration& configuration) {
     CHECK(configuration.outgoing.size() <= members_max);
     CHECK(configuration.learners.size() <= members_max);
     Bytes bytes;
+    std::size_t const members =
+        configuration.voters.size() + configuration.outgoing.size() + configuration.learners.size();
+    bytes.reserve(4 + members * (sizeof(BrokerId) + sizeof(DiskUuid)));
     append_le(bytes, static_cast<std::uint8_t>(ControlKind::configuration));
     append_le(bytes, static_cast<std::uint8_t>(configuration.voters.size()));
     append_le(bytes, static_cast<std::uint8_t>(configuration.outgoing.size()));
@@ -109,6 +112,8 @@ Result<Configuration> decode_configuration(ByteSpan payload) {
 Bytes encode_snapshot(const Snapshot& snapshot) {
     Bytes const members = encode_configuration(snapshot.configuration);
     Bytes bytes;
+    constexpr std::size_t field_bytes = 8 + 8 + 4 + 4;
+    bytes.reserve(field_bytes + members.size() + snapshot.state.size());
     append_le(bytes, snapshot.index.value());
     append_le(bytes, snapshot.term.value());
     append_le(bytes, static_cast<std::uint32_t>(members.size()));

@@ -24,6 +24,7 @@ std::string base_name(PartitionId partition, LogIndex index) {
 
 Bytes encode_base(const Base& base, const DiskIdentity& identity, PartitionId partition) {
     Bytes bytes;
+    bytes.reserve(base_term_at + 8 + 4 + base.snapshot.size() + crc_bytes);
     append_le(bytes, base_magic);
     append_le(bytes, base_version);
     CHECK(bytes.size() == base_installed_at);
