@@ -16,6 +16,7 @@ brokersim_compile_fast(brokersim_main)
 target_precompile_headers(brokersim_main REUSE_FROM brokersim_oracle)
 if(NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
     target_sources(brokersim_main PRIVATE allocation.cpp)
-    set_source_files_properties(allocation.cpp PROPERTIES COMPILE_OPTIONS -O2
+    # The benchmarks attribute its instructions by line tables.
+    set_source_files_properties(allocation.cpp PROPERTIES COMPILE_OPTIONS "-O2;-g1"
         SKIP_PRECOMPILE_HEADERS ON SKIP_UNITY_BUILD_INCLUSION ON)
 endif()
