@@ -41,7 +41,7 @@ set_target_properties(test_raft test_wal PROPERTIES
     UNITY_BUILD_CODE_BEFORE_INCLUDE "#include \"broker_core/base/check.h\"")
 brokersim_test(test_broker SIM_HEADERS
     SOURCES broker/admission_test.cpp broker/catch_up_test.cpp broker/cluster_bench.cpp
-            broker/compaction_test.cpp broker/existence_test.cpp
+            broker/compaction_test.cpp broker/compressed_produce_test.cpp broker/existence_test.cpp
             broker/fetch_from_disk_test.cpp broker/fetch_test.cpp broker/generations_test.cpp
             broker/groups_test.cpp
             broker/outcome_test.cpp broker/produce_test.cpp broker/producer_expiry_test.cpp
