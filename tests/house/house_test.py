@@ -2,6 +2,7 @@
 """The house test finds what it is for: each rule is shown one breach and one sound text."""
 
 import pathlib
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -14,6 +15,7 @@ import includes  # noqa: E402
 import library  # noqa: E402
 import mutants  # noqa: E402
 import sources  # noqa: E402
+import tidy  # noqa: E402
 import words  # noqa: E402
 
 HEADER = ["# id: M1", "# title: t", "# story: s", "# source: s", "# needs: -", "# trigger: t",
@@ -247,6 +249,28 @@ class RefreshMutants(unittest.TestCase):
             self.run_in("git", "add", ".")
             self.commit()
             self.assertIn("older commit with --base", self.run_in(sys.executable, script).stdout)
+
+
+class Tidy(unittest.TestCase):
+    def units(self, *texts):
+        # clang-tidy reports only on files below the folders of the project.
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), "sim")
+        folder.mkdir()
+        paths = [folder / f"source_{number}.cpp" for number in range(len(texts))]
+        for path, text in zip(paths, texts):
+            path.write_text(text)
+        return [tidy.Unit([path], ["-std=c++20"]) for path in paths]
+
+    def test_units_with_equal_names_stay_apart(self):
+        first, second, third = self.units("struct Row {};", "struct Row {};", "int rows = 0;")
+        self.assertEqual(tidy.batches_of([first, second, third]), [[first, third], [second]])
+
+    @unittest.skipUnless(shutil.which("clang-tidy-22"), "clang-tidy-22 is not installed")
+    def test_only_findings_of_single_units_count(self):
+        sound, clashing, faulty = self.units("struct Row {};", "struct Row {};", "int Rows = 0;")
+        self.assertEqual(tidy.check([[sound, clashing]], 1), "")
+        for batch in ([faulty], [sound, faulty], [sound, clashing, faulty]):
+            self.assertEqual(tidy.check([batch], 1).count("error: invalid case style"), 1)
 
 
 if __name__ == "__main__":
