@@ -9,19 +9,19 @@ brokersim_library(brokersim_judge brokersim::judge
             equal_payloads.cpp check_counts.cpp flat_json.cpp history_read.cpp
             history_read_header.cpp history_read_plain.cpp history_read_world.cpp plain_op.cpp
     LINK broker::base brokersim::files fmt::fmt)
+# What a run needs to describe its failure. The builds that only compare trace hashes need no more.
+brokersim_library(brokersim_diagnosis brokersim::diagnosis NOT_IN_RUNS
+    SOURCES check_text.cpp circumstances.cpp diagnosis.cpp explain.cpp futures.cpp
+            history_write.cpp ladder.cpp lanes.cpp timeline.cpp
+    LINK brokersim::judge)
 brokersim_library(brokersim_reports brokersim::reports NOT_IN_RUNS
-    SOURCES
-        # These read or write JSON with a library whose headers take long to compile.
-        bundle.cpp csv_forms.cpp escape.cpp results.cpp summary_json.cpp
-        bugs.cpp campaign_page.cpp check.cpp check_text.cpp circumstances.cpp
-        csv_answers.cpp csv_cells.cpp csv_check.cpp
-        csv_columns.cpp csv_doubts.cpp csv_headings.cpp csv_history.cpp csv_lists.cpp
-        csv_matcher.cpp csv_places.cpp csv_readings.cpp csv_rival_columns.cpp csv_table.cpp
-        diagnosis.cpp explain.cpp
-        futures.cpp groups.cpp headline.cpp history_write.cpp jepsen.cpp junit.cpp ladder.cpp
-        lanes.cpp merge.cpp page.cpp perfetto.cpp run_chart.cpp run_page.cpp run_picture.cpp
-        shiviz.cpp store.cpp summary.cpp surfaces.cpp timeline.cpp
-    LINK brokersim::judge brokersim::files fmt::fmt nlohmann_json::nlohmann_json SQLite::SQLite3)
+    SOURCES bugs.cpp bundle.cpp campaign_page.cpp check.cpp csv_answers.cpp csv_cells.cpp
+            csv_check.cpp csv_columns.cpp csv_doubts.cpp csv_forms.cpp csv_headings.cpp
+            csv_history.cpp csv_lists.cpp csv_matcher.cpp csv_places.cpp csv_readings.cpp
+            csv_rival_columns.cpp csv_table.cpp escape.cpp groups.cpp headline.cpp jepsen.cpp
+            junit.cpp merge.cpp page.cpp perfetto.cpp results.cpp run_chart.cpp run_page.cpp
+            run_picture.cpp shiviz.cpp store.cpp summary.cpp summary_json.cpp surfaces.cpp
+    LINK brokersim::diagnosis nlohmann_json::nlohmann_json SQLite::SQLite3)
 
 # The script and the style sheet of run pictures, as text for the C++ source that writes them.
 set(picture_script "")

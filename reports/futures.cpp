@@ -1,7 +1,7 @@
 // Prints and draws a curve of futures.
 #include "reports/futures.h"
 
-#include "reports/escape.h"
+#include "reports/finding.h"
 #include "reports/timeline.h"
 
 #include <fmt/format.h>

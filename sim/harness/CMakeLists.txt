@@ -4,7 +4,7 @@ brokersim_library(brokersim_harness brokersim::harness NOT_IN_RUNS SIM_HEADERS
             preview.cpp regress.cpp run_alone.cpp run_text.cpp scenario_files.cpp scenario_runs.cpp
             seed_plan.cpp source_id.cpp stop_signal.cpp subject.cpp temporary_file.cpp
             worker_process.cpp
-    LINK brokersim::run)
+    LINK brokersim::run brokersim::reports)
 
 add_custom_target(brokersim_source_id
     COMMAND ${CMAKE_COMMAND} -DSOURCE_DIR=${PROJECT_SOURCE_DIR}

@@ -4,6 +4,8 @@ function(brokersim_fuzzer name source corpus)
     cmake_parse_arguments(ARG "" "" "LINK" ${ARGN})
     add_executable(${name}_replay ${source} replay.cpp)
     target_link_libraries(${name}_replay PRIVATE brokersim_flags ${ARG_LINK})
+    brokersim_compile_fast(${name}_replay)
+    target_precompile_headers(${name}_replay REUSE_FROM broker_base)
     if(BROKERSIM_TESTS)
         add_test(NAME "fuzz: the corpus of ${name}"
             COMMAND ${name}_replay ${CMAKE_CURRENT_SOURCE_DIR}/corpus/${corpus})
