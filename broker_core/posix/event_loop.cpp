@@ -6,6 +6,7 @@
 #include "broker_core/posix/descriptors.h"
 #include "broker_core/posix/health.h"
 #include "broker_core/posix/log.h"
+#include "broker_core/posix/unsupported_requests.h"
 
 #include <algorithm>
 #include <chrono>
@@ -192,6 +193,14 @@ private:
         }
     }
 
+    void say_unsupported(const Event& event) {
+        if (const auto* const request = std::get_if<RequestReceived>(&event)) {
+            if (std::optional<std::string> const line = unsupported_.report(request->frame)) {
+                log_.say("{}", *line);
+            }
+        }
+    }
+
     void note_members(const Fact& fact) {
         bool const may_change = fact.kind == FactKind::serving || fact.kind == FactKind::appended ||
                                 fact.kind == FactKind::committed ||
@@ -248,6 +257,7 @@ private:
     bool handle_pending() {
         bool busy = false;
         while (std::optional<Event> const event = network_.next()) {
+            say_unsupported(*event);
             const auto* const datagram = std::get_if<DatagramReceived>(&*event);
             if (datagram == nullptr || screen(*datagram)) {
                 step(*event);
@@ -313,6 +323,7 @@ private:
     std::uint64_t files_ = 0;  // for which descriptors are reserved
     Node node_;
     Health health_;
+    UnsupportedRequests unsupported_;
     bool admits_clients_ = false;
     Time serving_since_ = Time::never();
 };

@@ -360,6 +360,26 @@ class Warnings(unittest.TestCase):
             cluster.start(1, "--new-cluster")
             cluster.hear(1, "no longer needs --new-cluster")
 
+    def test_unsupported_requests(self):
+        """The client sees only a closed connection, so the log says why: once, and on one line."""
+        def is_answered(api, version, name=b"app"):
+            body = struct.pack(">hhih", api, version, 0, len(name)) + name + bytes(4)
+            with socket.create_connection(cluster.brokers.split(":"), PATIENCE) as connection:
+                connection.sendall(struct.pack(">i", len(body)) + body)
+                return connection.recv(1) != b""
+
+        metadata, api_versions, sasl_handshake = 3, 18, 17
+        with Cluster(BROKERD, 1, ("--topic", "orders")) as cluster:
+            cluster.form()
+            self.assertTrue(is_answered(metadata, 1) and is_answered(api_versions, 9))
+            for asked in ((metadata, 9), (metadata, 9), (sasl_handshake, 1, b"a\nb\xff")):
+                self.assertFalse(is_answered(*asked))
+            self.assertEqual(re.findall("disconnects client (.*)", cluster.said(1)),
+                             ['"app": Metadata version 9 is not supported, only 0 to 4',
+                              '"a?b?": API key 17 is not supported'])
+            self.assertFalse(any(is_answered(api, 0) for api in range(100, 200)))
+            self.assertEqual(cluster.said(1).count("disconnects client"), 64)
+
     def test_no_authentication(self):
         """The open port lies in a network namespace of its own, which nothing else reaches."""
         alone = ["unshare", "--map-root-user", "--net"]
