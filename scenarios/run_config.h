@@ -37,6 +37,13 @@ struct ProducerConfig {
     Duration request_timeout;
     Duration ack_timeout;  // for which brokers may wait for replicas; 0: as long as the producer
     Duration delivery_timeout;
+
+    /// The timeout in a produce request. Kafka's own producer lets brokers wait as long as it waits
+    /// itself, librdkafka's a shorter time.
+    [[nodiscard]] Duration broker_timeout() const {
+        return ack_timeout != Duration{} && ack_timeout < request_timeout ? ack_timeout
+                                                                          : request_timeout;
+    }
 };
 
 /// A burst of messages, one every `interval`, that starts at a time or on an event.

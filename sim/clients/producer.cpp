@@ -280,11 +280,7 @@ void Producer::send_batches(std::span<const Part> parts, std::uint32_t broker) {
     }
     protocol::ProduceRequest request;
     request.acks = tag.acks;
-    // Kafka's own producer lets brokers wait as long as it waits itself, librdkafka's a shorter
-    // time.
-    tag.max_wait = producer_.ack_timeout == Duration{}
-                       ? config_.request_timeout
-                       : std::min(producer_.ack_timeout, config_.request_timeout);
+    tag.max_wait = producer_.broker_timeout();
     request.timeout_ms = static_cast<std::int32_t>(tag.max_wait.nanoseconds() / 1'000'000);
     add_parts(request, tag, topics_, [&](const RequestTag& of, protocol::ProducePartition& part) {
         part.records = find_batch(partitions_[of.partition].batches, of.batch)->records;

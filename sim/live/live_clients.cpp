@@ -23,6 +23,14 @@ void* marked(std::uint32_t partition, std::uint32_t sequence) {
     return reinterpret_cast<void*>(std::uint64_t{partition} << 32U | sequence);
 }
 
+/// What librdkafka calls the time after which it gives up a request and closes its connection. It
+/// checks once a second, and accepts at most five minutes.
+KafkaSettings::value_type socket_timeout(Duration timeout) {
+    Duration const possible =
+        std::clamp(timeout, Duration{1'000'000'000}, Duration{300'000'000'000});
+    return {"socket.timeout.ms", milliseconds(possible.nanoseconds())};
+}
+
 KafkaSettings settings_of(const ProducerConfig& config) {
     constexpr std::array acks = {"0", "1", "all"};
     constexpr std::array codecs = {"none", "gzip", "snappy", "lz4", "zstd"};
@@ -38,7 +46,8 @@ KafkaSettings settings_of(const ProducerConfig& config) {
             {"batch.num.messages", std::to_string(std::max(config.batch_records, 1U))},
             {"linger.ms", std::to_string(config.linger.nanoseconds() / 1'000'000)},
             {"max.in.flight", std::to_string(std::max(in_flight, 1U))},
-            {"request.timeout.ms", milliseconds(config.request_timeout.nanoseconds())},
+            socket_timeout(config.request_timeout),
+            {"request.timeout.ms", milliseconds(config.broker_timeout().nanoseconds())},
             {"message.timeout.ms", milliseconds(delivery)},
             {"retry.backoff.ms", milliseconds(config.retry_backoff.nanoseconds())},
             {"message.send.max.retries", std::to_string(config.retry_attempts)},
@@ -47,7 +56,8 @@ KafkaSettings settings_of(const ProducerConfig& config) {
 
 ProducerConfig settling() {
     ProducerConfig config;
-    config.request_timeout = Duration{5'000'000'000};
+    config.request_timeout = Duration{15'000'000'000};
+    config.ack_timeout = Duration{5'000'000'000};
     config.retry_backoff = Duration{50'000'000};
     config.delivery_timeout = Duration{3'600'000'000'000};
     return config;
@@ -190,6 +200,8 @@ LiveConsumer::LiveConsumer(const Setting& setting, const std::string& brokers, s
         RD_KAFKA_CONSUMER, brokers, name_of_client(client),
         {{"check.crcs", "true"},
          {"auto.offset.reset", "error"},  // else librdkafka skips records without a word
+         socket_timeout(Duration{5'000'000'000}),
+         {"fetch.min.bytes", std::to_string(setting.config.fetch_min_bytes)},
          {"fetch.wait.max.ms", "100"},
          {"fetch.error.backoff.ms", "50"},
          {"fetch.message.max.bytes", std::to_string(std::max(setting.config.fetch_bytes, 1))}});

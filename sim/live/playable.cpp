@@ -11,6 +11,7 @@
 #include <array>
 #include <optional>
 #include <string_view>
+#include <utility>
 
 namespace brokersim {
 namespace {
@@ -171,6 +172,27 @@ public:
             adapted_.flags.emplace_back("--any-first-sequence");
         }
     }
+    /// Names the settings that only simulated clients have, if any seed can draw them.
+    void take_clients(const WorkloadSpec& workload) {
+        auto const has_contact = [](const StepSpec& step) { return step.via.has_value(); };
+        std::pair<bool, const char*> const differences[] = {
+            {workload.retry_budget.largest() > 0, "producers have no retry budget"},
+            {workload.pause_for.largest() > 0, "producers never pause"},
+            {workload.first_sequence.largest() > 0, "producers begin at sequence 0"},
+            {workload.flavour.largest() > 0, "producers have the flavour of librdkafka"},
+            {workload.partitions_per_request.largest() > 1,
+             "librdkafka chooses the partitions of a request"},
+            {workload.reread_after.largest() > 0, "consumers never start over"},
+            {workload.reader_stops_at.has_value(), "consumers do not stop early"},
+            {workload.read_via || std::ranges::any_of(workload.steps, has_contact),
+             "clients may contact any broker first"},
+            {workload.lookup_every.largest() > 0, "no client looks up offsets"}};
+        for (const auto& [applies, text] : differences) {
+            if (applies) {
+                note(text);
+            }
+        }
+    }
     void note(const std::string& text) {
         if (std::find(adapted_.notes.begin(), adapted_.notes.end(), text) == adapted_.notes.end()) {
             adapted_.notes.push_back(text);
@@ -251,12 +273,7 @@ Adapted adapt_to_machines(const Scenario& scenario, RunConfig config, LivePlace 
     if (adapted.config.heal == HealMode::core) {
         adapter.note("all brokers heal, not only a majority");
     }
-    if (scenario.workload.retry_budget.largest() > 0) {
-        adapter.note("producers have no retry budget");
-    }
-    if (adapted.config.lookup_every > Duration{}) {
-        adapter.note("no client looks up offsets");
-    }
+    adapter.take_clients(scenario.workload);
     adapted.config.heal = HealMode::all;
     adapted.config.lookup_every = Duration{};
     return adapted;

@@ -18,7 +18,7 @@ import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / "clients"))
 from cluster import Cluster, free_port, wait_for  # noqa: E402
-from lying_proxy import LyingProxy  # noqa: E402
+from lying_proxy import UNANSWERED, LyingProxy  # noqa: E402
 
 BROKERSIM, BROKERD, MOCK, SLOW_CONNECT = sys.argv[1:5]
 TOP = pathlib.Path(__file__).parent.parent.parent
@@ -124,7 +124,8 @@ class OwnBrokers(Live):
     def test_half_open(self):
         """A connection goes silent, and messages are neither lost nor stored twice."""
         script = [fault("half", "half_open", target="clients")]
-        self.assertIn("0 lost  0 duplicated", self.live(scenario(faults={"script": script})))
+        self.assertIn("202 acknowledged  0 lost  0 duplicated",
+                      self.live(scenario(faults={"script": script})))
 
     def test_retries_are_legal(self):
         """librdkafka resends what a reset left unanswered, and the copies are no finding."""
@@ -429,15 +430,15 @@ class OtherClusters(Live):
             "--topic", "orders", "--listen", f"127.0.0.1:{behind}",
             "--listen-brokers", f"127.0.0.1:{free_port()}", "--advertise", f"127.0.0.1:{front}"))
         self.addCleanup(cluster.__exit__)
-        proxy = LyingProxy(front, behind, error_for)
-        self.addCleanup(proxy.close)
+        self.proxy = LyingProxy(front, behind, error_for)
+        self.addCleanup(self.proxy.close)
         cluster.form()
         # More replicas than the cluster has must not excuse its refusals.
         three = {"brokers": 3, "topics": [{"name": "orders", "partitions": 1,
                                            "replication_factor": 3, "min_insync_replicas": 2}]}
         text = self.live(scenario(cluster=three, workload=workload), "--topic", "orders",
                          "--cluster", f"127.0.0.1:{front}", code=code)
-        self.assertGreater(proxy.dropped, 0)
+        self.assertGreater(self.proxy.dropped, 0)
         return text
 
     def test_lying_broker(self):
@@ -454,6 +455,14 @@ class OtherClusters(Live):
 
         pipelined = {"producers": 1, "messages": 50, "rate": "100/s", "max_in_flight": 5}
         self.assertIn("51 acknowledged  0 lost", self.behind_proxy(refuse_first, pipelined, 0))
+
+    def test_request_timeout(self):
+        """A batch whose response never comes is sent again, long before its delivery timeout."""
+        workload = {"producers": 1, "messages": 20, "rate": "100/s", "request_timeout": "1s",
+                    "ack_timeout": "700ms"}
+        text = self.behind_proxy(lambda n: UNANSWERED if n == 5 else None, workload, 0)
+        self.assertIn("21 sent  21 acknowledged  0 lost  0 duplicated", text)
+        self.assertEqual(self.proxy.timeouts_ms[0], 700)
 
     def test_refusal_does_not_settle(self):
         """The harness sends fresh messages until one is acknowledged."""

@@ -5,6 +5,7 @@ import struct
 import threading
 
 PRODUCE = 0
+UNANSWERED = "unanswered"  # instead of an error code: the broker gets it, then the line is silent
 
 
 def read_exactly(source, size):
@@ -39,11 +40,14 @@ class Request:
         self.at += size
         return self.frame[self.at - size:self.at]
 
-    def answer(self, error, offset):
-        """Error 0 says that the batch is stored at this offset (Produce, versions 3 to 8)."""
+    def take_timeout_ms(self):
+        """Of a produce request; answer() continues behind it."""
         self.take_text()  # transactional id
         self.take(">h")  # acks
-        self.take(">i")  # timeout
+        return self.take(">i")
+
+    def answer(self, error, offset):
+        """Error 0 says that the batch is stored at this offset (Produce, versions 3 to 8)."""
         assert self.take(">i") == 1, "one topic per request"
         topic = self.take_text()
         assert self.take(">i") == 1, "one partition per request"
@@ -59,6 +63,7 @@ class LyingProxy:
     def __init__(self, port, target, error_for):
         """error_for(N): the error code that the Nth produce request gets; None: it passes."""
         self.target, self.error_for, self.produced, self.dropped = target, error_for, 0, 0
+        self.timeouts_ms = []  # of the produce requests
         self.listener = socket.create_server(("127.0.0.1", port))
         threading.Thread(target=self.accept, daemon=True).start()
 
@@ -84,7 +89,13 @@ class LyingProxy:
                 error = None
                 if request.api == PRODUCE:
                     self.produced += 1
+                    self.timeouts_ms.append(request.take_timeout_ms())
                     error = self.error_for(self.produced)
+                if error == UNANSWERED:
+                    self.dropped += 1
+                    far.sendall(struct.pack(">i", len(frame)) + frame)
+                    while True:
+                        read_frame(near)
                 if error is not None:
                     self.dropped += 1
                     answer = request.answer(error, 1_000_000 + self.produced)

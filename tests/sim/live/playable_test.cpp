@@ -51,6 +51,20 @@ TEST_CASE("damage needs a simulated disk, and is left out only on request") {
     CHECK(words_of(adapted(rot, LivePlace::local, {"drop"})) == Words{"bit_rot"});
 }
 
+TEST_CASE("each setting that only simulated clients have is named") {
+    auto const notes_of = [](const std::string& setting) {
+        Scenario const scenario = test::written_scenario(
+            "played", R"({"format": 1, "name": "played", "why": "A test.",)"
+                      R"("extends": "base-three-brokers.json", "workload": {)" +
+                          setting + "}}");
+        return adapt_to_machines(scenario, draw_run(scenario, 1), LivePlace::local, {}).notes;
+    };
+    CHECK(notes_of(R"("ack_timeout": "10ms", "fetch_min_bytes": "1KiB")").empty());
+    CHECK(notes_of(R"("pause_for": "10ms")") == Words{"producers never pause"});
+    CHECK(notes_of(R"("reread_after": "1s")") == Words{"consumers never start over"});
+    CHECK(notes_of(R"("flavour": "bump")") == Words{"producers have the flavour of librdkafka"});
+}
+
 TEST_CASE("a crash is a kill -9, which a power loss is not") {
     Adapted const mixed = adapted(crash("mixed"), LivePlace::local);
     CHECK(mixed.obstacles.empty());
