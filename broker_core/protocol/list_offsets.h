@@ -17,6 +17,12 @@ namespace broker::protocol {
 /// Special timestamps that request one end of the log.
 inline constexpr std::int64_t timestamp_latest = -1;    // the high watermark
 inline constexpr std::int64_t timestamp_earliest = -2;  // the log start
+/// From here to -1, timestamps have special meanings. Later versions define -3 and below (KIP-734).
+inline constexpr std::int64_t timestamp_special_min = -10;
+
+constexpr bool is_special_timestamp(std::int64_t timestamp_ms) {
+    return timestamp_special_min <= timestamp_ms && timestamp_ms < 0;
+}
 
 struct ListOffsetsPartition {
     std::int32_t index = 0;

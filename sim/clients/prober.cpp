@@ -31,7 +31,6 @@ void Prober::on_deleted(std::uint32_t partition) {
 }
 
 std::int64_t Prober::draw_question(std::uint32_t partition) {
-    constexpr std::int64_t reserved_ms = -10;  // from here to 0 timestamps have special meanings
     switch (random_.below(10)) {
         case 0:
             return protocol::timestamp_earliest;
@@ -46,7 +45,7 @@ std::int64_t Prober::draw_question(std::uint32_t partition) {
     }
     std::int64_t const beside_ms = random_.between(std::int64_t{-1}, std::int64_t{1});
     std::int64_t const time_ms = times_.draw(partition, random_).value_or(0) + beside_ms;
-    return reserved_ms <= time_ms && time_ms < 0 ? 0 : time_ms;
+    return protocol::is_special_timestamp(time_ms) ? 0 : time_ms;
 }
 
 void Prober::work() {

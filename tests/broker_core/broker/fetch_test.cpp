@@ -251,6 +251,8 @@ TEST_CASE("list offsets: earliest, latest, and the first record since a timestam
     CHECK(list_offsets(bench, 1000).offset == Offset{0});
     CHECK(list_offsets(bench, 1000).timestamp_ms == 1000);
     CHECK(list_offsets(bench, 1001).offset == Offset{-1});
+    CHECK(list_offsets(bench, -3).error == KafkaError::unsupported_version);  // MAX_TIMESTAMP
+    CHECK(list_offsets(bench, -11).offset == Offset{0});
     CHECK(list_offsets(bench, -1, "nothing").error == KafkaError::unknown_topic_or_partition);
 }
 
