@@ -69,6 +69,12 @@ Slot* Connections::find(ConnectionId connection, std::uint64_t slot) {
     return found.answered ? nullptr : &found;
 }
 
+bool Connections::is_next(ConnectionId connection, std::uint64_t slot) const {
+    auto const at = connections_.find(connection);
+    CHECK(at != connections_.end());
+    return at->second.first == slot;
+}
+
 void Connections::answer(ConnectionId connection, std::uint64_t slot, Bytes frame) {
     Slot* const found = find(connection, slot);
     if (found == nullptr) {

@@ -62,6 +62,8 @@ public:
     /// Returns the slot, or nullptr if the connection is closed or the slot is answered. Valid
     /// until the next call that answers, closes or opens a slot.
     Slot* find(ConnectionId connection, std::uint64_t slot);
+    /// Whether all responses before this slot have left. Requires that the connection is open.
+    [[nodiscard]] bool is_next(ConnectionId connection, std::uint64_t slot) const;
     /// Marks a connection as having a request that waits for admission; it is not read meanwhile.
     /// waiting = false is ignored if the connection is unknown, since it may have been closed.
     void set_waiting(ConnectionId connection, bool waiting);

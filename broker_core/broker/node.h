@@ -208,8 +208,11 @@ private:
                       ByteSpan payload, std::size_t limit);
     // admin.cpp
     void on_api_versions(ConnectionId connection, const protocol::RequestFrame& request);
-    void on_metadata(Time now, ConnectionId connection, const protocol::RequestFrame& request);
     void on_init_producer_id(ConnectionId connection, const protocol::RequestFrame& request);
+    // metadata.cpp
+    void on_metadata(ConnectionId connection, const protocol::RequestFrame& request);
+    void serve_parked_metadata(Time now);
+    void serve_metadata(Time now, const ParkedMetadata& parked);
     // topic_requests.cpp
     void on_create_topics(Time now, ConnectionId connection, const protocol::RequestFrame& request);
     void on_delete_topics(Time now, ConnectionId connection, const protocol::RequestFrame& request);
@@ -383,6 +386,7 @@ private:
     static Bytes frame_of(const protocol::RequestHeader& header, const Response& response);
     groups::Caller open_slot(ConnectionId connection, const protocol::RequestHeader& header);
     void drop_connection(ConnectionId connection);
+    void close_connections();
     void forget_requests(ConnectionId connection);
     [[nodiscard]] Replica* leading(PartitionId partition);
 
@@ -412,8 +416,9 @@ private:
     std::vector<ParkedFetch> parked_;
     std::vector<WaitingProduce> waiting_;  // in order of arrival
     std::vector<ParkedRead> parked_reads_;
-    std::unique_ptr<GroupService> groups_;  // nullptr: no topic holds committed offsets
-    std::uint64_t reads_ = 0;               // leadership confirmations requested so far
+    std::vector<ParkedMetadata> parked_metadata_;  // in order of arrival
+    std::unique_ptr<GroupService> groups_;         // nullptr: no topic holds committed offsets
+    std::uint64_t reads_ = 0;                      // leadership confirmations requested so far
     bool look_at_parked_ = false;
     Bytes batches_;  // scratch: the records of one fetch response
     std::uint64_t admitted_bytes_ = 0;

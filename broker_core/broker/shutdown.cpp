@@ -147,10 +147,7 @@ void Node::close(bool clean) {
     clean_ = clean;
     state_ = NodeState::closed;
     shutdown_deadline_ = Time::never();
-    admitted_bytes_ -= connections_.close_all();
-    parked_.clear();
-    waiting_.clear();
-    parked_reads_.clear();
+    close_connections();
 }
 
 Time Node::next_deadline_while_stopping() const {

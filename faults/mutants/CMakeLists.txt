@@ -82,6 +82,7 @@ set(mutant_names
     mark-before-the-sync
     members-count-as-in-sync
     message-outruns-its-term
+    metadata-composed-too-early
     min-bytes-ignored
     new-epoch-begins-anywhere
     new-leader-forgets-producers

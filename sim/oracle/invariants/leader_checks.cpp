@@ -3,6 +3,10 @@
 
 #include "sim/clients/request_parts.h"
 
+#include <fmt/core.h>
+
+#include <algorithm>
+
 namespace brokersim {
 
 void LeaderChecks::on_datagram(std::uint32_t node, broker::BrokerId to, ByteSpan datagram,
@@ -136,9 +140,15 @@ void LeaderChecks::on_metadata(std::uint32_t node, const RequestTag& tag, ByteSp
     }
     // A broker that is about to exit still answers, but ignores datagrams.
     bool const hears_notices = state.state() != broker::NodeState::syncing && !state.over();
+    // A stopping broker continues its step after it has answered.
+    bool const may_be_stale =
+        tag.arrived_at < violations_.now() && state.state() == broker::NodeState::running;
     for (const protocol::MetadataTopic& topic : answer->topics) {
         for (const protocol::MetadataPartition& named : topic.partitions) {
             std::optional<PartitionId> const id = topics_.find(topic.name, named.index);
+            if (id && may_be_stale) {
+                check_named_leader(node, *id, named.leader_id, state.leader_of(*id, now));
+            }
             const broker::Replica* const replica = id ? state.replica(*id) : nullptr;
             if (replica != nullptr && replica->leads() && !replica->ending()) {
                 in_sync_.on_metadata(node, tag, *replica, named, now);
@@ -148,6 +158,22 @@ void LeaderChecks::on_metadata(std::uint32_t node, const RequestTag& tag, ByteSp
             }
         }
     }
+}
+
+void LeaderChecks::check_named_leader(std::uint32_t node, PartitionId partition, std::int32_t named,
+                                      broker::BrokerId known) {
+    broker::BrokerId const told{static_cast<std::uint32_t>(std::max(named, 0))};
+    violations_.checked(Rule::b13);
+    if (told == known) {
+        return;
+    }
+    violations_.add("B13.stale", node, [&] {
+        auto const text_of = [](broker::BrokerId id) {
+            return id == broker::BrokerId{} ? "no broker" : fmt::format("n{}", id.value());
+        };
+        return fmt::format("n{} tells a client that {} leads {}, but believes that {} does", node,
+                           text_of(told), topics_.label(partition), text_of(known));
+    });
 }
 
 void LeaderChecks::on_answer(std::uint32_t node, const RequestTag& tag, ByteSpan payload,

@@ -27,12 +27,10 @@
 
 namespace brokersim {
 
-class LeaderChecks {
+class LeaderChecks : Checker {
 public:
     LeaderChecks(const Evidence& evidence, const broker::Tuning& tuning)
-        : topics_{evidence.topics},
-          truth_{evidence.truth},
-          logs_{evidence.logs},
+        : Checker{evidence},
           confirmations_{evidence, tuning},
           contact_{evidence},
           heartbeats_{evidence, tuning},
@@ -85,11 +83,11 @@ public:
 private:
     void on_metadata(std::uint32_t node, const RequestTag& tag, ByteSpan payload,
                      const broker::Node& state, Time now);
+    /// B13.stale: a response that waited names the leader that its broker knows when it leaves.
+    void check_named_leader(std::uint32_t node, PartitionId partition, std::int32_t named,
+                            broker::BrokerId known);
     void on_sync_notice(std::uint32_t node, ByteSpan datagram, Time now);
 
-    const broker::Topics& topics_;
-    const DiskTruth& truth_;
-    ClusterLog& logs_;
     Confirmations confirmations_;
     QuorumContact contact_;
     Heartbeats heartbeats_;

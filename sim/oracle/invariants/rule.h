@@ -148,10 +148,11 @@
 //     batch that ends before it is served. Every replica counts the retained bytes exactly.
 // B12 Bytes: send_invariants.h
 //     Batches are served whole, each with the term that it was appended in.
-// B13 OneResponse: send_invariants.h
+// B13 OneResponse: send_invariants.h, leader_checks.h
 //     Responses come in request order, carry the request's id and can be read as an answer to it,
 //     with one part for each of its partitions, and none follows the close of its connection. No
-//     partition that the broker leads is called unknown.
+//     partition that the broker leads is called unknown. Metadata names the leaders that the broker
+//     knows when the response leaves.
 // B14 FateTruth: attempt_fates.h, entry_rules.h
 //     A batch that was accepted is appended exactly once, and no other batch is. An attempt whose
 //     fate the broker knows as "not appended" was not appended, nor will it be while this process

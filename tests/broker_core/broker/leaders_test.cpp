@@ -25,8 +25,7 @@ struct Told {
     std::vector<std::int32_t> voters;
 };
 
-Told ask(ClusterBench& bench, std::uint32_t number) {
-    bench.request(number, 1, protocol::MetadataRequest{}, 4);
+Told take_told(ClusterBench& bench, std::uint32_t number) {
     test::Sent const sent = bench.take(number);
     auto const frame = protocol::decode_response_frame(ByteSpan{sent.frame}.subspan(4));
     auto const response = protocol::decode_metadata_response(frame->body, 4);
@@ -40,6 +39,11 @@ Told ask(ClusterBench& bench, std::uint32_t number) {
     told.error = partition.error;
     told.voters.assign(partition.replica_nodes.begin(), partition.replica_nodes.end());
     return told;
+}
+
+Told ask(ClusterBench& bench, std::uint32_t number) {
+    bench.request(number, 1, protocol::MetadataRequest{}, 4);
+    return take_told(bench, number);
 }
 
 void tell(ClusterBench& bench, std::uint32_t from, std::uint32_t to, ByteSpan datagram) {
@@ -61,6 +65,33 @@ TEST_CASE("leaders: a broker names the leader of a partition that it does not ho
         CHECK(told.error == KafkaError::none);
         CHECK(told.leader == 1);
         CHECK(told.voters == std::vector<std::int32_t>{1, 2});
+    }
+}
+
+TEST_CASE("leaders: metadata behind a parked fetch is composed when it leaves", "[broker]") {
+    ThreeBrokers bench;
+    bench.elect(1);
+    bench.fetch(Offset{0}, 10'000);
+    bench.request(1, 1, protocol::MetadataRequest{}, 4);
+    bench.request(1, 1, protocol::MetadataRequest{}, 4);
+    REQUIRE(bench.answers() == 0);
+
+    SECTION("a deposed leader no longer names itself") {
+        bench.step(1, AdminRequested{1, orders, TransferLeadership{BrokerId{2}}});
+        bench.settle();
+        CHECK(bench.take_fetched().error == KafkaError::not_leader_or_follower);
+        CHECK(take_told(bench, 1).leader != 1);
+        CHECK(take_told(bench, 1).leader != 1);
+    }
+    SECTION("a stop does not wait for it") {
+        bench.step(1, StopRequested{});
+        CHECK(bench.answers() == 3);
+        CHECK(bench.probe(Probe::shutdown_drained) == 1);
+    }
+    SECTION("it ends with its connection") {
+        bench.step(1, ConnectionClosed{ConnectionId{1}});
+        CHECK(bench.answers() == 0);
+        CHECK(bench.node().metrics().requests_unanswered == 0);
     }
 }
 

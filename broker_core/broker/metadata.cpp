@@ -1,0 +1,105 @@
+// Metadata requests: the brokers, and the leader and replicas of each partition.
+//
+// A response is composed only when it can leave, at the end of a step. Behind a parked fetch it
+// would grow stale, and undo what its client has meanwhile learned from another broker: without
+// leader epochs, the client cannot tell which response is newer.
+#include "broker_core/protocol/metadata.h"
+
+#include "broker_core/broker/group_service.h"
+
+#include <fmt/compile.h>
+
+#include <algorithm>
+
+namespace broker {
+
+void Node::on_metadata(ConnectionId connection, const protocol::RequestFrame& request) {
+    std::int16_t const version = request.header.api_version;
+    if (!protocol::decode_metadata_request(request.body, version)) {
+        drop_connection(connection);
+        return;
+    }
+    parked_metadata_.push_back({connection, open_slot(connection, request.header).slot,
+                                Bytes{request.body.begin(), request.body.end()}, version});
+}
+
+void Node::serve_parked_metadata(Time now) {
+    std::erase_if(parked_metadata_, [&](const ParkedMetadata& parked) {
+        bool const can_leave = connections_.is_next(parked.connection, parked.slot);
+        if (can_leave) {
+            serve_metadata(now, parked);
+        }
+        return can_leave;
+    });
+}
+
+void Node::serve_metadata(Time now, const ParkedMetadata& parked) {
+    using protocol::KafkaError;
+    Result<protocol::MetadataRequest> const metadata =
+        protocol::decode_metadata_request(parked.request, parked.version);
+    protocol::MetadataResponse response;
+    for (std::uint32_t broker = 1; broker <= topics_.brokers(); ++broker) {
+        protocol::MetadataBroker& entry = response.brokers.add();
+        entry.node_id = static_cast<std::int32_t>(broker);
+        entry.host = config_.brokers[broker - 1].host;
+        entry.port = config_.brokers[broker - 1].port;
+    }
+    std::string const cluster =
+        fmt::format(FMT_COMPILE("{:016x}"), config_.identity.cluster.value());
+    response.cluster_id = cluster;
+    // Clients send administrative requests to the controller, and every broker carries those out.
+    // This one is alive; of another one, that would be known an election timeout late.
+    response.controller_id = static_cast<std::int32_t>(config_.identity.node.value());
+
+    auto const describe = [&](std::string_view name, const TopicConfig* known) {
+        protocol::MetadataTopic& topic = response.topics.add();
+        topic.name = name;
+        if (known == nullptr) {
+            topic.error = KafkaError::unknown_topic_or_partition;
+            return;
+        }
+        PartitionId const first = *topics_.find(name, 0);
+        topic.is_internal = groups_ && first == groups_->partition;
+        for (std::uint32_t i = 0; i < known->partitions; ++i) {
+            PartitionId const id = first + i;
+            const PartitionInfo& info = topics_.partition(id);
+            protocol::MetadataPartition& partition = topic.partitions.add();
+            partition.index = info.index;
+            Leadership leadership = leadership_of(id, now);
+            for (BrokerId const voter : in_sync_replicas(id, leadership, now)) {
+                partition.isr_nodes.push_back(static_cast<std::int32_t>(voter.value()));
+            }
+            // As in Kafka, the preferred replica comes first.
+            std::vector<BrokerId>& replicas = leadership.voters;
+            if (!replicas.empty()) {
+                auto const preferred =
+                    std::find(replicas.begin(), replicas.end(), topics_.preferred(id, replicas));
+                std::rotate(replicas.begin(), preferred, preferred + 1);
+            }
+            for (BrokerId const voter : replicas) {
+                partition.replica_nodes.push_back(static_cast<std::int32_t>(voter.value()));
+            }
+            if (leadership.leader == BrokerId{}) {
+                partition.error = KafkaError::leader_not_available;
+            } else {
+                partition.leader_id = static_cast<std::int32_t>(leadership.leader.value());
+            }
+        }
+    };
+    bool const lists_all = !metadata->topics || (parked.version == 0 && metadata->topics->empty());
+    response.topics.reserve(lists_all ? topics_.topics().size() : metadata->topics->size());
+    if (lists_all) {
+        for (const TopicConfig& topic : topics_.topics()) {
+            if (const TopicConfig* const known = existing_topic(topic.name, now)) {
+                describe(topic.name, known);
+            }
+        }
+    } else {
+        for (std::string_view const name : *metadata->topics) {
+            describe(name, existing_topic(name, now));
+        }
+    }
+    answer_slot(parked.connection, parked.slot, response);
+}
+
+}  // namespace broker
