@@ -120,7 +120,7 @@ set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
 # Precompiled: external headers that half of all sources include. Sources still include what they
-# use, because lint reads them without precompiled headers.
+# use, because `./dev lint --all` reads them without precompiled headers.
 set(BROKERSIM_HEADERS <algorithm> <array> <charconv> <cstdint> <deque> <filesystem> <functional>
     <map> <memory> <optional> <set> <span> <string> <string_view> <utility> <variant> <vector>
     <fmt/format.h>)

@@ -18,8 +18,8 @@ function(brokersim_test name)
         target_precompile_headers(${name} PRIVATE ${BROKERSIM_HEADERS} <rapidcheck.h>)
     elseif(ARG_SIM_HEADERS)
         target_precompile_headers(${name} REUSE_FROM brokersim_oracle)
-        # Lint reads any part of a unit without these headers. The broker's CHECK must still be
-        # defined before that of Catch2, which then replaces it.
+        # In a build without precompiled headers, the broker's CHECK must still be defined before
+        # that of Catch2, which then replaces it.
         set_target_properties(${name} PROPERTIES
             UNITY_BUILD_CODE_BEFORE_INCLUDE "#include \"broker_core/base/check.h\"")
     else()

@@ -265,6 +265,13 @@ class Tidy(unittest.TestCase):
         first, second, third = self.units("struct Row {};", "struct Row {};", "int rows = 0;")
         self.assertEqual(tidy.batches_of([first, second, third]), [[first, third], [second]])
 
+    def test_units_with_other_options_stay_apart(self):
+        plain, silent, with_paths = self.units("", "", "")
+        silent.flags += ["-w"]
+        with_paths.flags += ["-Isim", '-DFOLDER="sim"']
+        self.assertEqual(tidy.batches_of([plain, silent, with_paths]),
+                         [[plain, with_paths], [silent]])
+
     @unittest.skipUnless(shutil.which("clang-tidy-22"), "clang-tidy-22 is not installed")
     def test_only_findings_of_single_units_count(self):
         sound, clashing, faulty = self.units("struct Row {};", "struct Row {};", "int Rows = 0;")

@@ -4,7 +4,8 @@
 
 clang-tidy spends most of its time on headers, so it checks several units of the build as one batch.
 The units of a batch that fails are checked again one by one, and only their findings count: the
-private names of two units may clash, which is no mistake.
+private names of two units may clash, which is no mistake. In a batch, one unit may supply an
+#include that another lacks, so --all forms none.
 """
 
 import concurrent.futures
@@ -54,9 +55,14 @@ class Unit:
     def uses_catch(self):
         return "-DCATCH_CONFIG_FAST_COMPILE" in self.flags
 
+    @property
+    def options(self):
+        """The flags that would change how another unit is checked; paths do not."""
+        return [flag for flag in self.flags if not flag.startswith("-I") and '="' not in flag]
+
     def fits(self, other):
         """Whether the two probably compile as one."""
-        return (not self.is_alone and not other.is_alone and self.uses_catch == other.uses_catch and
+        return (not self.is_alone and not other.is_alone and self.options == other.options and
                 self.private.isdisjoint(other.private | other.public) and
                 self.public.isdisjoint(other.private))
 
@@ -131,8 +137,9 @@ def main(build, jobs, *options):
     units = units_of(pathlib.Path(build))
     sources = set(sources_of(units))
     paths = None if "--all" in options else changed()
-    chosen = sources if paths is None else covering(paths, sources)
-    findings = check(batches_of(narrowed(units, chosen)), int(jobs))
+    chosen = narrowed(units, sources if paths is None else covering(paths, sources))
+    batches = [[unit] for unit in chosen] if "--all" in options else batches_of(chosen)
+    findings = check(batches, int(jobs))
     print(findings, end="")
     return 1 if findings else 0
 
