@@ -54,6 +54,15 @@ KafkaSettings settings_of(const ProducerConfig& config) {
             {"statistics.interval.ms", "250"}};
 }
 
+/// A response to a fetch may be far larger than a produce request.
+Duration fetch_timeout(const RunConfig& config) {
+    Duration longest{1'000'000'000};
+    for (const ProducerConfig& producer : config.producers) {
+        longest = std::max(longest, producer.request_timeout);
+    }
+    return longest * 10;
+}
+
 ProducerConfig settling() {
     ProducerConfig config;
     config.request_timeout = Duration{15'000'000'000};
@@ -200,7 +209,7 @@ LiveConsumer::LiveConsumer(const Setting& setting, const std::string& brokers, s
         RD_KAFKA_CONSUMER, brokers, name_of_client(client),
         {{"check.crcs", "true"},
          {"auto.offset.reset", "error"},  // else librdkafka skips records without a word
-         socket_timeout(Duration{5'000'000'000}),
+         socket_timeout(fetch_timeout(setting.config)),
          {"fetch.min.bytes", std::to_string(setting.config.fetch_min_bytes)},
          {"fetch.wait.max.ms", "100"},
          {"fetch.error.backoff.ms", "50"},
