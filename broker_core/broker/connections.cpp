@@ -30,6 +30,23 @@ std::uint64_t Connections::open_fetch_slot(ConnectionId connection, std::int32_t
     return slot;
 }
 
+void Connections::open_deferred_slot(ConnectionId connection, std::int32_t correlation_id,
+                                     std::int16_t api_version, ByteSpan request) {
+    std::uint64_t const slot = open_slot(connection, correlation_id, api_version);
+    Connection& entry = connections_[connection];
+    entry.slots.back().is_deferred = true;
+    append(entry.slots.back().frame, request);
+    if (slot == entry.first) {
+        due_.push_back({connection, slot});
+    }
+}
+
+Connections::DueSlot Connections::take_due() {
+    DueSlot const due = due_.front();
+    due_.pop_front();
+    return due;
+}
+
 void Connections::set_waiting(ConnectionId connection, bool waiting) {
     auto at = connections_.find(connection);
     if (at == connections_.end()) {
@@ -67,12 +84,6 @@ Slot* Connections::find(ConnectionId connection, std::uint64_t slot) {
     CHECK(slot - at->second.first < at->second.slots.size());
     Slot& found = at->second.slots[slot - at->second.first];
     return found.answered ? nullptr : &found;
-}
-
-bool Connections::is_next(ConnectionId connection, std::uint64_t slot) const {
-    auto const at = connections_.find(connection);
-    CHECK(at != connections_.end());
-    return at->second.first == slot;
 }
 
 void Connections::answer(ConnectionId connection, std::uint64_t slot, Bytes frame) {
@@ -137,6 +148,9 @@ void Connections::flush(ConnectionId id, Connection& connection) {
         connection.fetches -= connection.slots.front().is_fetch ? 1U : 0U;
         connection.slots.pop_front();
         ++connection.first;
+        if (!connection.slots.empty() && connection.slots.front().is_deferred) {
+            due_.push_back({id, connection.first});
+        }
     }
     update_reading(id, connection);
 }

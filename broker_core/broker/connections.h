@@ -44,6 +44,7 @@ struct Slot {
     Bytes frame;                         // the complete response, once known
     bool answered = false;
     bool is_fetch = false;
+    bool is_deferred = false;  // until it is answered, `frame` holds the body of the request
 };
 
 /// Sends exactly one response per slot, in slot order, or closes the connection.
@@ -59,11 +60,20 @@ public:
     /// The same for a fetch. Each may hold a megabyte, so a connection with a few is not read.
     std::uint64_t open_fetch_slot(ConnectionId connection, std::int32_t correlation_id,
                                   std::int16_t api_version);
+    /// The same for a request whose response must not wait: its slot keeps the request, and becomes
+    /// due when all earlier responses have left.
+    void open_deferred_slot(ConnectionId connection, std::int32_t correlation_id,
+                            std::int16_t api_version, ByteSpan request);
+    struct DueSlot {
+        ConnectionId connection;  // may have been closed since
+        std::uint64_t slot = 0;
+    };
+    [[nodiscard]] bool has_due() const { return !due_.empty(); }
+    /// Requires has_due().
+    DueSlot take_due();
     /// Returns the slot, or nullptr if the connection is closed or the slot is answered. Valid
     /// until the next call that answers, closes or opens a slot.
     Slot* find(ConnectionId connection, std::uint64_t slot);
-    /// Whether all responses before this slot have left. Requires that the connection is open.
-    [[nodiscard]] bool is_next(ConnectionId connection, std::uint64_t slot) const;
     /// Marks a connection as having a request that waits for admission; it is not read meanwhile.
     /// waiting = false is ignored if the connection is unknown, since it may have been closed.
     void set_waiting(ConnectionId connection, bool waiting);
@@ -112,6 +122,7 @@ private:
     std::uint32_t pipelined_max_;
     Probes& probes_;
     std::map<ConnectionId, Connection> connections_;
+    Fifo<DueSlot> due_;
     std::uint64_t unanswered_ = 0;
 };
 

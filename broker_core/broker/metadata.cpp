@@ -19,24 +19,23 @@ void Node::on_metadata(ConnectionId connection, const protocol::RequestFrame& re
         drop_connection(connection);
         return;
     }
-    parked_metadata_.push_back({connection, open_slot(connection, request.header).slot,
-                                Bytes{request.body.begin(), request.body.end()}, version});
+    connections_.open_deferred_slot(connection, request.header.correlation_id, version,
+                                    request.body);
 }
 
-void Node::serve_parked_metadata(Time now) {
-    std::erase_if(parked_metadata_, [&](const ParkedMetadata& parked) {
-        bool const can_leave = connections_.is_next(parked.connection, parked.slot);
-        if (can_leave) {
-            serve_metadata(now, parked);
+void Node::serve_due_metadata(Time now) {
+    while (connections_.has_due()) {
+        Connections::DueSlot const due = connections_.take_due();
+        if (const Slot* const slot = connections_.find(due.connection, due.slot)) {
+            connections_.answer(due.connection, due.slot, metadata_frame(now, *slot));
         }
-        return can_leave;
-    });
+    }
 }
 
-void Node::serve_metadata(Time now, const ParkedMetadata& parked) {
+Bytes Node::metadata_frame(Time now, const Slot& slot) const {
     using protocol::KafkaError;
     Result<protocol::MetadataRequest> const metadata =
-        protocol::decode_metadata_request(parked.request, parked.version);
+        protocol::decode_metadata_request(slot.frame, slot.api_version);
     protocol::MetadataResponse response;
     for (std::uint32_t broker = 1; broker <= topics_.brokers(); ++broker) {
         protocol::MetadataBroker& entry = response.brokers.add();
@@ -86,7 +85,8 @@ void Node::serve_metadata(Time now, const ParkedMetadata& parked) {
             }
         }
     };
-    bool const lists_all = !metadata->topics || (parked.version == 0 && metadata->topics->empty());
+    bool const lists_all =
+        !metadata->topics || (slot.api_version == 0 && metadata->topics->empty());
     response.topics.reserve(lists_all ? topics_.topics().size() : metadata->topics->size());
     if (lists_all) {
         for (const TopicConfig& topic : topics_.topics()) {
@@ -99,7 +99,8 @@ void Node::serve_metadata(Time now, const ParkedMetadata& parked) {
             describe(name, existing_topic(name, now));
         }
     }
-    answer_slot(parked.connection, parked.slot, response);
+    return frame_of({.api_version = slot.api_version, .correlation_id = slot.correlation_id},
+                    response);
 }
 
 }  // namespace broker

@@ -134,7 +134,7 @@ private:
         stepped_.insert(partition);
         return *replicas_[partition.value()];
     }
-    void fail_stop();
+    void fail_stop(Time now);
 
     // produce.cpp
     void on_produce(Instant now, ConnectionId connection, const protocol::RequestFrame& request,
@@ -211,8 +211,8 @@ private:
     void on_init_producer_id(ConnectionId connection, const protocol::RequestFrame& request);
     // metadata.cpp
     void on_metadata(ConnectionId connection, const protocol::RequestFrame& request);
-    void serve_parked_metadata(Time now);
-    void serve_metadata(Time now, const ParkedMetadata& parked);
+    void serve_due_metadata(Time now);
+    [[nodiscard]] Bytes metadata_frame(Time now, const Slot& slot) const;
     // topic_requests.cpp
     void on_create_topics(Time now, ConnectionId connection, const protocol::RequestFrame& request);
     void on_delete_topics(Time now, ConnectionId connection, const protocol::RequestFrame& request);
@@ -416,9 +416,8 @@ private:
     std::vector<ParkedFetch> parked_;
     std::vector<WaitingProduce> waiting_;  // in order of arrival
     std::vector<ParkedRead> parked_reads_;
-    std::vector<ParkedMetadata> parked_metadata_;  // in order of arrival
-    std::unique_ptr<GroupService> groups_;         // nullptr: no topic holds committed offsets
-    std::uint64_t reads_ = 0;                      // leadership confirmations requested so far
+    std::unique_ptr<GroupService> groups_;  // nullptr: no topic holds committed offsets
+    std::uint64_t reads_ = 0;               // leadership confirmations requested so far
     bool look_at_parked_ = false;
     Bytes batches_;  // scratch: the records of one fetch response
     std::uint64_t admitted_bytes_ = 0;

@@ -54,14 +54,6 @@ struct WaitingProduce {
     Time deadline;
 };
 
-/// A Metadata request that waits until the earlier responses of its connection have left.
-struct ParkedMetadata {
-    ConnectionId connection;
-    std::uint64_t slot = 0;
-    Bytes request;  // the body
-    std::int16_t version = 0;
-};
-
 /// A ListOffsets or OffsetFetch request that waits for leadership proofs or for the disk.
 struct ParkedRead {
     protocol::ApiKey api = protocol::ApiKey::list_offsets;

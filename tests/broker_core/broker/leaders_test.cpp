@@ -95,6 +95,20 @@ TEST_CASE("leaders: metadata behind a parked fetch is composed when it leaves", 
     }
 }
 
+TEST_CASE("leaders: a broker whose disk fails sends the errors behind metadata", "[broker]") {
+    ThreeBrokers bench;
+    bench.elect(1);
+    bench.produce(test::batch_of(1));
+    bench.request(1, 1, protocol::MetadataRequest{}, 4);
+    bench.produce(test::batch_of(1));
+
+    bench.complete(1, ClusterBench::Kind::write, DiskOutcome::io_error);
+
+    CHECK(bench.take_produced().error == KafkaError::kafka_storage_error);
+    CHECK(take_told(bench, 1).controller == 1);
+    CHECK(bench.take_produced().error == KafkaError::kafka_storage_error);
+}
+
 TEST_CASE("leaders: a new leader is known at once, a lost notice is repeated", "[broker]") {
     ThreeBrokers bench;
     bench.elect(1);
