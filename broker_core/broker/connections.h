@@ -60,7 +60,7 @@ public:
     /// The same for a fetch. Each may hold a megabyte, so a connection with a few is not read.
     std::uint64_t open_fetch_slot(ConnectionId connection, std::int32_t correlation_id,
                                   std::int16_t api_version);
-    /// The same for a request whose response must not wait: its slot keeps the request, and becomes
+    /// The same for a request whose response could grow stale: its slot keeps the request, and is
     /// due when all earlier responses have left.
     void open_deferred_slot(ConnectionId connection, std::int32_t correlation_id,
                             std::int16_t api_version, ByteSpan request);

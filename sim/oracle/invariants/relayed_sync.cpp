@@ -34,7 +34,7 @@ void RelayedSync::on_notice(std::uint32_t node, ByteSpan datagram, Time now) {
 void RelayedSync::on_metadata(std::uint32_t node, const RequestTag& tag, PartitionId partition,
                               const broker::protocol::MetadataPartition& named, Time now) {
     const Heard& heard = heard_.at(node, partition);
-    // The age of an answer that waited for its turn on the connection is no matter of this rule.
+    // This rule skips responses that waited behind others on their connection.
     bool const is_fresh =
         tag.arrived_at == violations_.now() && heard.delivered_at < tag.arrived_at;
     Duration const listened = now - listens_since_[node - 1].value_or(now);
