@@ -67,8 +67,8 @@ Result<ResponseFrame> decode_response_frame(ByteSpan payload) {
 }
 
 std::size_t begin_frame(Bytes& target) {
-    // Most frames without records fit, so that the buffer does not grow field by field.
-    constexpr std::size_t usual_bytes = 192;
+    // A header and the fields that an Encoder collects fit, so a small frame is allocated once.
+    constexpr std::size_t usual_bytes = 320;
     std::size_t const begun_at = target.size();
     target.reserve(begun_at + usual_bytes);
     append_zeros(target, frame_length_size_bytes);

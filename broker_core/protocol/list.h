@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <initializer_list>
 #include <iterator>
+#include <span>
 #include <type_traits>
 #include <utility>
 #include <vector>
@@ -38,6 +39,14 @@ public:
         return add_to_many();
     }
     void push_back(T element) { add() = std::move(element); }
+    /// Requires empty(). Appends `count` default elements and returns them.
+    std::span<T> start_with(std::size_t count) {
+        if (count > inline_max) {
+            return start_with_many(count);
+        }
+        inline_count_ = count;
+        return {first_.data(), count};
+    }
     /// Saves moving the elements while the list grows to `count`.
     void reserve(std::size_t count) {
         if (count > first_capacity) [[unlikely]] {
@@ -68,6 +77,10 @@ private:
     static constexpr std::size_t inline_max = std::is_integral_v<T> ? 6 : 1;
     static constexpr std::size_t first_capacity = 4 * inline_max;  // of many_
     [[nodiscard]] bool is_inline() const { return many_.empty(); }
+    [[gnu::noinline]] std::span<T> start_with_many(std::size_t count) {
+        many_ = std::vector<T>(count);
+        return many_;
+    }
     [[gnu::noinline]] T& add_to_many() {
         if (is_inline()) {
             many_.reserve(first_capacity);

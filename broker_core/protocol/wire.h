@@ -25,6 +25,7 @@
 #include <concepts>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string_view>
 #include <type_traits>
 
@@ -199,21 +200,19 @@ public:
     [[nodiscard]] bool finished() const { return reader_.ok() && reader_.remaining() == 0; }
 
 private:
-    /// Adds elements only while there are bytes to read them from: memory use stays proportional to
-    /// the size of the frame, whatever count it states.
+    /// Beyond the first few, adds elements only while there are bytes to read them from: memory use
+    /// stays proportional to the size of the frame, whatever count it states.
     template <class T, class Each>
-    void fill(List<T>& list, std::int64_t count, Each&& each) {
-        if (count < 0) {
+    void fill(List<T>& list, std::int64_t stated, Each&& each) {
+        auto const count = static_cast<std::size_t>(stated);
+        if (count > reader_.remaining()) {  // also if it is negative
             reader_.fail();
+            return;
         }
-        constexpr std::size_t reserved_max = 64;
-        list.reserve(std::min(static_cast<std::size_t>(count), reserved_max));
-        for (std::int64_t i = 0; i < count && reader_.ok(); ++i) {
-            if (reader_.remaining() == 0) {
-                reader_.fail();
-                return;
-            }
-            each(list.add());
+        constexpr std::size_t few = 64;
+        std::span<T> const first = list.start_with(std::min(count, few));
+        for (std::size_t i = 0; i < count && reader_.ok(); ++i) {
+            each(i < few ? first[i] : list.add());
         }
     }
     std::string_view text_of(std::int64_t length) {

@@ -181,6 +181,23 @@ TEST_CASE("protocol: a count without elements behind it allocates nothing of its
     CHECK_FALSE(decode_produce_request(bytes, 7).has_value());
 }
 
+TEST_CASE("protocol: a list of any length decodes whole, and not if it is cut short",
+          "[protocol]") {
+    std::int32_t const count = GENERATE(1, 2, 6, 7, 63, 64, 65, 200);
+    MetadataResponse response;
+    List<MetadataPartition>& partitions = response.topics.add().partitions;
+    for (std::int32_t index = 0; index < count; ++index) {
+        partitions.add().index = index;
+        partitions[0].isr_nodes.push_back(index);
+    }
+    Bytes bytes;
+    encode(bytes, response, 4);
+
+    CHECK(decode_metadata_response(bytes, 4).value() == response);
+    bytes.pop_back();
+    CHECK_FALSE(decode_metadata_response(bytes, 4).has_value());
+}
+
 TEST_CASE("protocol: a list holds none, one inside, and more on the heap", "[protocol]") {
     List<int> list;
     CHECK(list.empty());
