@@ -10,6 +10,7 @@
 #include <fmt/compile.h>
 
 #include <algorithm>
+#include <span>
 
 namespace broker {
 
@@ -37,8 +38,9 @@ Bytes Node::metadata_frame(Time now, const Slot& slot) const {
     Result<protocol::MetadataRequest> const metadata =
         protocol::decode_metadata_request(slot.frame, slot.api_version);
     protocol::MetadataResponse response;
-    for (std::uint32_t broker = 1; broker <= topics_.brokers(); ++broker) {
-        protocol::MetadataBroker& entry = response.brokers.add();
+    std::span const brokers = response.brokers.start_with(topics_.brokers());
+    for (std::uint32_t broker = 1; broker <= brokers.size(); ++broker) {
+        protocol::MetadataBroker& entry = brokers[broker - 1];
         entry.node_id = static_cast<std::int32_t>(broker);
         entry.host = config_.brokers[broker - 1].host;
         entry.port = config_.brokers[broker - 1].port;
@@ -57,12 +59,13 @@ Bytes Node::metadata_frame(Time now, const Slot& slot) const {
             topic.error = KafkaError::unknown_topic_or_partition;
             return;
         }
-        PartitionId const first = *topics_.find(name, 0);
+        PartitionId const first = topics_.first_of(*known);
         topic.is_internal = groups_ && first == groups_->partition;
-        for (std::uint32_t i = 0; i < known->partitions; ++i) {
+        std::span const partitions = topic.partitions.start_with(known->partitions);
+        for (std::uint32_t i = 0; i < partitions.size(); ++i) {
             PartitionId const id = first + i;
             const PartitionInfo& info = topics_.partition(id);
-            protocol::MetadataPartition& partition = topic.partitions.add();
+            protocol::MetadataPartition& partition = partitions[i];
             partition.index = info.index;
             Leadership leadership = leadership_of(id, now);
             for (BrokerId const voter : in_sync_replicas(id, leadership, now)) {
@@ -90,8 +93,8 @@ Bytes Node::metadata_frame(Time now, const Slot& slot) const {
     response.topics.reserve(lists_all ? topics_.topics().size() : metadata->topics->size());
     if (lists_all) {
         for (const TopicConfig& topic : topics_.topics()) {
-            if (const TopicConfig* const known = existing_topic(topic.name, now)) {
-                describe(topic.name, known);
+            if (exists(topic, now)) {
+                describe(topic.name, &topic);
             }
         }
     } else {

@@ -336,8 +336,9 @@ private:
     /// The partition of that topic and index; nullopt if this broker does not know that it exists.
     [[nodiscard]] std::optional<PartitionId> find(std::string_view topic, std::int32_t index) const;
     [[nodiscard]] bool exists(PartitionId partition) const;  // as far as this broker knows
-    /// The topic, if this broker knows any partition of it, be it from the notice of a leader; else
-    /// nullptr.
+    /// Whether this broker knows any partition of the topic, be it from the notice of a leader.
+    [[nodiscard]] bool exists(const TopicConfig& topic, Time now) const;
+    /// nullptr unless it exists in that sense.
     [[nodiscard]] const TopicConfig* existing_topic(std::string_view name, Time now) const;
     [[nodiscard]] bool may_hold(PartitionId partition) const;
     /// Restores the result of earlier creations and deletions from the files on the disk: created

@@ -54,7 +54,7 @@ Topics::Topics(std::vector<TopicConfig> topics, std::uint32_t brokers, std::vect
 }
 
 std::size_t Topics::bucket_of(std::string_view name) const {
-    return by_name_.size() == 1 ? 0 : hash_text(name) & (by_name_.size() - 1);
+    return by_name_.size() == 1 ? 0 : hash_bytes(as_bytes(name)) & (by_name_.size() - 1);
 }
 
 std::optional<PartitionId> Topics::find(std::string_view topic, std::int32_t index) const {

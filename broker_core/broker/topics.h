@@ -58,6 +58,10 @@ public:
         return topics_[partition(id).topic];
     }
     [[nodiscard]] std::optional<PartitionId> find(std::string_view topic, std::int32_t index) const;
+    /// Requires an element of topics(). The other partitions of the topic have the next ids.
+    [[nodiscard]] PartitionId first_of(const TopicConfig& topic) const {
+        return PartitionId{first_[static_cast<std::size_t>(&topic - topics_.data())]};
+    }
     /// Which of its voters, ascending, should lead a partition: the first one of its creation, as
     /// long as that one votes. Even over the brokers, and over those to which all partitions of a
     /// topic have moved.

@@ -21,11 +21,8 @@ inline bool is_among(const std::vector<Member>& members, const Member& member) {
 }
 
 inline std::vector<BrokerId> ids_of(const std::vector<Member>& members) {
-    std::vector<BrokerId> ids;
-    ids.reserve(members.size());
-    for (const Member& member : members) {
-        ids.push_back(member.id);
-    }
+    std::vector<BrokerId> ids(members.size());
+    std::ranges::transform(members, ids.begin(), &Member::id);
     return ids;
 }
 
