@@ -15,12 +15,8 @@ bool has_room(const Bytes& target, std::size_t count) {
     target.insert(target.end(), source.begin(), source.end());
 }
 
-[[gnu::noinline, gnu::flatten]] void grow_and_append_zeros(Bytes& target, std::size_t count) {
-    if (target.capacity() == 0) {
-        target = Bytes(count);
-    } else {
-        target.resize(target.size() + count);
-    }
+[[gnu::noinline]] void grow_and_append_zeros(Bytes& target, std::size_t count) {
+    target.resize(target.size() + count);
 }
 
 }  // namespace

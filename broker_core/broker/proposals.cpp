@@ -43,8 +43,8 @@ void Replica::mark_producer_clock(Time now, ProducerId producer) {
 }
 
 void Replica::maybe_count_records(Time now) {
-    if (offsets_.counts_records() || !watermark_known() || !raft_->accepts_proposals() ||
-        deletion_ || !raft_->may_count_records()) {
+    if (!watermark_known() || !raft_->accepts_proposals() || deletion_ ||
+        !raft_->may_count_records()) {
         return;
     }
     env_.probes.reached(Probe::offsets_changed);

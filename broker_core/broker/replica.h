@@ -230,7 +230,8 @@ private:
     /// Returns whether the entries were read for a follower.
     bool deliver_to_raft(wal::EntriesRead& read);
     // proposals.cpp
-    /// Lets the offsets of a log of the first release count records from now on.
+    /// Lets the offsets of a log of the first release count records from now on. Requires that
+    /// they do not yet.
     void maybe_count_records(Time now);
     void answer_committed();
     /// Ends all waiting requests with unknown fate.

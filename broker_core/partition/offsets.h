@@ -37,7 +37,7 @@ public:
     [[nodiscard]] Offset log_end() const { return ends_.empty() ? base_end_ : ends_.back(); }
     [[nodiscard]] LogIndex last_index() const { return base_index_ + ends_.size(); }
     /// Whether a control entry that is appended next would occupy no offset.
-    [[nodiscard]] bool counts_records() const { return counts_from_ <= last_index(); }
+    [[nodiscard]] bool counts_records() const { return counts_from_ != never; }
 
     /// The same of a control entry that followed the base directly.
     [[nodiscard]] bool base_counts_records() const { return counts_from_ <= base_index_; }
@@ -70,7 +70,7 @@ public:
         if (kind == Control::count_records && !counts_records()) {
             counts_from_ = last_index().next();
         }
-        ends_.push_back(log_end() + (counts_from_ <= last_index().next() ? 0 : 1));
+        ends_.push_back(log_end() + (counts_records() ? 0 : 1));
     }
     /// Removes every entry from `first` >= 1 on.
     void truncate(LogIndex first) {
