@@ -153,7 +153,7 @@ DiskOutcome OperationRunner::sync(DiskOperation& op) {
     } else {
         perform(op);
     }
-    return report_owed(op.inode);
+    return faults_.owed.any() ? report_owed(op.inode) : DiskOutcome::ok;
 }
 
 DiskOutcome OperationRunner::report_owed(std::uint32_t inode) {

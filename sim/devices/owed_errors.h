@@ -18,6 +18,7 @@ public:
 
     /// The next sync of the file reports these, too.
     void owe(std::uint32_t inode, const Elements& elements);
+    [[nodiscard]] bool any() const { return !by_file_.empty() || !of_dead_processes_.empty(); }
     /// Whether a sync of the file reports an error that belongs to this very file.
     [[nodiscard]] bool has_file(std::uint32_t inode) const { return by_file_.contains(inode); }
     /// A sync of the file completes: the errors that it reports. They are owed no longer.

@@ -61,10 +61,13 @@ bool SharedBytes::disturbs_copies(std::size_t offset, ByteSpan data) const {
 }
 
 void SharedBytes::write(std::size_t offset, ByteSpan data) {
-    bool const appends = buffer_ && offset == size_ && size_ == buffer_->items().size();
-    if (appends && size_ + data.size() <= buffer_->items().capacity()) {
+    bool const appends = buffer_ && offset >= size_ && size_ == buffer_->items().size();
+    if (appends && offset + data.size() <= buffer_->items().capacity()) {
+        if (offset > size_) {
+            broker::append_zeros(buffer_->edit(), offset - size_);
+        }
         broker::append(buffer_->edit(), data);
-        size_ += data.size();
+        size_ = offset + data.size();
         return;
     }
     std::size_t const end = std::max(size(), offset + data.size());

@@ -171,7 +171,7 @@ std::optional<Stuck> Settlement::half_deleted() const {
         if (!host.up() || host.left_behind) {
             continue;
         }
-        for (const std::string& name : host.disk->list()) {
+        for (const auto& [name, inode] : host.disk->files().names()) {
             std::optional<PartitionId> const owner = broker::owner_of(name);
             if (owner && is_to_go[owner->value()] && name != broker::deletion_mark_name(*owner)) {
                 return unmet("L3", [&] {

@@ -329,6 +329,22 @@ TEMPLATE_TEST_CASE("contract: names are listed ascending, up to 64 characters", 
     CHECK(bench.list() == Names{"a-b.c-d.9", "p0-10.log", "p0-2.log", "p0.state", longest});
 }
 
+TEMPLATE_TEST_CASE("contract: a list by prefix follows every change of a name", "[contract]",
+                   VirtualRig, PosixRig) {
+    using Names = std::vector<std::string>;
+    Bench<TestType> bench;
+    auto const listed = [&] { return bench.rig.disk().list_with_prefix("b"); };
+    CHECK(listed().empty());
+    for (const char* const name : {"b2", "a", "c", "b1"}) {
+        bench.create(name);
+    }
+    CHECK(listed() == Names{"b1", "b2"});
+    bench.rename("c", "b3");
+    CHECK(listed() == Names{"b1", "b2", "b3"});
+    bench.remove("b1");
+    CHECK(listed() == Names{"b2", "b3"});
+}
+
 TEMPLATE_TEST_CASE("contract: syncs of files and names complete, whatever there is to sync",
                    "[contract]", VirtualRig, PosixRig) {
     Bench<TestType> bench;

@@ -70,21 +70,6 @@ TEST_CASE("posix disk: a missing directory is an error, and private names are hi
     CHECK(std::filesystem::is_empty(rig.path()));
 }
 
-TEST_CASE("posix disk: a list by prefix follows every change of a name", "[contract]") {
-    using Names = std::vector<std::string>;
-    Bench<PosixRig> bench;
-    auto const listed = [&] { return bench.rig.disk().list_with_prefix("b"); };
-    CHECK(listed().empty());
-    for (const char* const name : {"b2", "a", "c", "b1"}) {
-        bench.create(name);
-    }
-    CHECK(listed() == Names{"b1", "b2"});
-    bench.rename("c", "b3");
-    CHECK(listed() == Names{"b1", "b2", "b3"});
-    bench.remove("b1");
-    CHECK(listed() == Names{"b2", "b3"});
-}
-
 TEST_CASE("posix disk: a write that the system rejects is an error", "[contract]") {
     Bench<PosixRig> bench;
     FileHandle const file = bench.create("a.log");
