@@ -37,11 +37,13 @@ Folds DiskLog::link(Segment& segment, bool durably) {
     // may have ids below those of files that are gone.
     auto const place = static_cast<std::size_t>(&segment - files_.segments.data());
     const Segment* const previous = files_.segment_with(segment.header.previous);
-    bool const cuts = place < written_.segment || place < durable_.segment ||
-                      (previous != nullptr && !previous->frames().empty() &&
-                       previous->frames().back().end > segment.header.previous_length);
+    bool const is_passed = place < written_.segment || place < durable_.segment;
+    bool const cuts = previous != nullptr && !previous->frames().empty() &&
+                      previous->frames().back().end > segment.header.previous_length;
     bool const replaces = files_.pass_over_after_link(segment, durably);
-    return {.written = cuts || (replaces && !durably), .durable = cuts || (replaces && durably)};
+    bool const is_stale = cuts || replaces;  // the fold that sees this link
+    return {.written = is_passed || (is_stale && !durably),
+            .durable = is_passed || (is_stale && durably)};
 }
 
 void DiskLog::link(BaseFile& base, bool durably) {

@@ -3,9 +3,6 @@
 
 #include "broker_core/base/crc32c.h"
 
-#include <algorithm>
-#include <array>
-
 namespace brokersim {
 
 namespace wal = broker::wal;
@@ -18,12 +15,11 @@ constexpr std::size_t crc_bytes = sizeof(std::uint32_t);
 std::uint32_t header_checksum(broker::ByteSpan frame, broker::SegmentId segment,
                               std::uint64_t offset) {
     constexpr std::size_t place_bytes = 2 * sizeof(std::uint64_t);
-    std::array<std::byte, place_bytes + wal::frame_header_bytes - crc_bytes> covered;
-    broker::store_le(covered.data(), segment.value());
-    broker::store_le(covered.data() + sizeof(std::uint64_t), offset);
-    std::copy_n(frame.begin() + crc_bytes, covered.size() - place_bytes,
-                covered.begin() + place_bytes);
-    return broker::crc32c(covered);
+    std::byte covered[place_bytes + wal::frame_header_bytes - crc_bytes];
+    broker::ByteWriter writer{covered};
+    writer.le(segment.value(), offset);
+    writer.bytes(frame.subspan(crc_bytes, sizeof covered - place_bytes));
+    return broker::crc32c_of_array(covered);
 }
 
 }  // namespace

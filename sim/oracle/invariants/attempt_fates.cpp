@@ -28,14 +28,10 @@ constexpr std::string_view name_of_fate(Fate fate) {
 
 }  // namespace
 
-void AttemptFates::on_fact(std::uint32_t node, const broker::Fact& fact) {
-    bool const is_fate = fact.kind == broker::FactKind::fate;
-    if (fact.number == 0 || (!is_fate && fact.kind != broker::FactKind::accepted)) {
-        return;
-    }
+void AttemptFates::on_attempt(std::uint32_t node, const broker::Fact& fact) {
     Attempt& attempt = attempts_[fact.number];
     attempt.node = node;
-    if (!is_fate) {
+    if (fact.kind == broker::FactKind::accepted) {
         attempt.accepted = true;
         if (attempt.told && attempt.fate == Fate::not_appended) {
             violations_.add("B14", node, [&] {

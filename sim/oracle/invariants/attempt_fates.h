@@ -19,7 +19,12 @@ public:
     explicit AttemptFates(Violations& violations) : violations_{violations} {}
 
     /// Notes accepted attempts and their fates.
-    void on_fact(std::uint32_t node, const broker::Fact& fact);
+    void on_fact(std::uint32_t node, const broker::Fact& fact) {
+        if (fact.number != 0 &&
+            (fact.kind == broker::FactKind::accepted || fact.kind == broker::FactKind::fate)) {
+            on_attempt(node, fact);
+        }
+    }
     /// The answer to a produce request for one partition leaves.
     void on_answer(std::uint32_t node, const RequestTag& tag, broker::protocol::KafkaError error);
     /// The process is gone, and with it its open attempts.
@@ -32,6 +37,8 @@ private:
         bool told = false;  // the broker has stated its fate
         broker::Fate fate = broker::Fate::unknown;
     };
+
+    void on_attempt(std::uint32_t node, const broker::Fact& fact);
 
     Violations& violations_;
     /// In flight or rejected; by broker::attempt_number().

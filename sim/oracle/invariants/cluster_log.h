@@ -6,8 +6,10 @@
 #include "sim/oracle/shared_log.h"
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <set>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -24,12 +26,14 @@ struct EntryInfo {
     std::int64_t log_start = 0;  // first offset that entries up to here leave readable
     std::int64_t latest_ms = 0;  // the largest timestamp in a data batch
     bool control = false;
-    bool ends = false;            // the partition
-    bool counts_records = false;  // from here on control entries take no offset
+    bool ends = false;                   // the partition
+    bool counts_records = false;         // from here on control entries take no offset
+    std::array<std::byte, 5> padding{};  // so that SharedLog can compare blocks as bytes
 
     [[nodiscard]] bool takes_offsets() const { return !control || !counts_records; }
     friend bool operator==(const EntryInfo&, const EntryInfo&) = default;
 };
+static_assert(std::has_unique_object_representations_v<EntryInfo>);
 
 /// A log of entry infos, index 1 first. Its copies share the memory of equal entries.
 class InfoLog {

@@ -24,7 +24,9 @@ void QuorumContact::on_answer(std::uint32_t node, const broker::Replica& leader,
     hear(period.heard, from);
     on_step(node, leader);
     // The leader may have looked in this step, before it handled the answer.
-    hear(period.heard, from);
+    if (period.heard.empty()) {
+        hear(period.heard, from);
+    }
 }
 
 void QuorumContact::on_late_answer(std::uint32_t node, const broker::Replica& leader,
