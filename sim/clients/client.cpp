@@ -108,7 +108,7 @@ bool Client::reach(std::uint32_t broker) {
 void Client::send(std::uint32_t broker, const RequestTag& tag, Duration timeout, Bytes frame) {
     Link& link = links_[broker];
     CHECK(link.open);
-    link.requests.push_back(Request{tag, now() + timeout});
+    link.requests.emplace_back(tag, now() + timeout);
     port_.send(*link.connection, tag, std::move(frame));
 }
 

@@ -356,7 +356,7 @@ void Producer::on_part(const RequestTag& tag, const protocol::ProducePartitionRe
     }
     const protocol::ProducePartitionResponse& part = *answer;
     if (part.error == KafkaError::none) {
-        const std::deque<Batch>& open = partitions_[partition].batches;
+        const OpenBatches& open = partitions_[partition].batches;
         while (producer_.flavour == ProducerFlavour::implicit_ack && producer_.idempotent &&
                open.front().cookie != tag.batch) {
             ++counts_.implicit_acks;
@@ -417,9 +417,8 @@ void Producer::unanswered(const Request& request) {
 void Producer::finish(std::uint32_t partition, std::uint64_t cookie, OpType outcome,
                       std::int64_t base_offset) {
     Partition& state = partitions_[partition];
-    auto const at = std::find_if(state.batches.begin(), state.batches.end(),
-                                 [cookie](const Batch& batch) { return batch.cookie == cookie; });
-    CHECK(at != state.batches.end());
+    Batch* const at = find_batch(state.batches, cookie);
+    CHECK(at != nullptr);
     history_.on_outcome(now(), partition, *at, outcome, base_offset);
     open_messages_ -= at->messages.size();
     state.is_known = state.is_known || (outcome == OpType::ok && at->pid == state.pid);
@@ -427,7 +426,7 @@ void Producer::finish(std::uint32_t partition, std::uint64_t cookie, OpType outc
     if (at == state.batches.begin()) {
         state.batches.pop_front();  // much cheaper than erase()
     } else {
-        state.batches.erase(at);
+        state.batches.erase(at, at + 1);
     }
     if (producer_.idempotent && is_given_up) {
         begin_anew(partition);  // the sequence of a batch given up must not name another one

@@ -109,7 +109,7 @@ private:
     };
     struct Partition {
         std::deque<Queued> queued;
-        std::deque<Batch> batches;
+        OpenBatches batches;
         std::int32_t next_sequence = 0;   // of the idempotent producer; wraps to 0
         std::int64_t next_unwrapped = 0;  // the same without the wrap, for the history
         std::int64_t pid = -1;            // the id its next batch will carry

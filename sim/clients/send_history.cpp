@@ -7,13 +7,13 @@
 
 namespace brokersim {
 
-void allow_copies_with_first(std::deque<ProducerBatch>& open) {
+void allow_copies_with_first(OpenBatches& open) {
     for (ProducerBatch& batch : open) {
         batch.may_be_copied = true;
     }
 }
 
-void allow_copies_if_overtaken(std::deque<ProducerBatch>& open) {
+void allow_copies_if_overtaken(OpenBatches& open) {
     const ProducerBatch& last = open.back();
     if (std::ranges::any_of(open, [&](const ProducerBatch& batch) {
             return batch.base_sequence == 0 && batch.pid == last.pid && batch.epoch == last.epoch &&

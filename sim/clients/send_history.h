@@ -5,13 +5,13 @@
 #pragma once
 
 #include "broker_core/base/bytes.h"
+#include "broker_core/base/fifo.h"
 #include "broker_core/base/time.h"
 #include "reports/history.h"
 #include "scenarios/run_config.h"
 #include "sim/clients/recorder.h"
 
 #include <cstdint>
-#include <deque>
 #include <span>
 #include <vector>
 
@@ -61,12 +61,15 @@ struct ProducerBatch {
     bool may_be_copied = false;            // see allow_copies_with_first()
 };
 
+/// The batches of one partition that have no outcome yet, oldest first.
+using OpenBatches = broker::Fifo<ProducerBatch>;
+
 /// A broker lets an expired producer begin anew at sequence 0, even if it remembers that producer.
 /// So it stores the batch of sequence 0 again once five later ones have pushed it out of its
 /// window, and then the retries that continue it. Marks all open batches of a partition.
-void allow_copies_with_first(std::deque<ProducerBatch>& open);
+void allow_copies_with_first(OpenBatches& open);
 /// The same if the last batch is at least the fifth behind an open one of sequence 0.
-void allow_copies_if_overtaken(std::deque<ProducerBatch>& open);
+void allow_copies_if_overtaken(OpenBatches& open);
 
 class SendHistory {
 public:

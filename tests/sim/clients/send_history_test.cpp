@@ -3,8 +3,6 @@
 
 #include <catch2/catch.hpp>
 
-#include <deque>
-
 namespace brokersim {
 namespace {
 
@@ -27,12 +25,12 @@ public:
     /// Ends the open batch at this place; returns whether the history allows copies of it.
     bool finish(std::ptrdiff_t place) {
         history_.on_outcome(Time{}, 0, *(open.begin() + place), reports::OpType::ok, -1);
-        open.erase(open.begin() + place);
+        open.erase(open.begin() + place, open.begin() + place + 1);
         const reports::History& history = recorder_.history();
         return history.send_fields(history.ops().back()).max_copies == 3;
     }
 
-    std::deque<ProducerBatch> open;
+    OpenBatches open;
 
 private:
     broker::Topics topics_{{broker::TopicConfig{.name = "orders"}}, 1};
