@@ -39,6 +39,7 @@ enum class WorkKind : std::uint8_t {
     fault_end,      // target: element
     phase,          // target 0: payload is a phase; else a step of the workload
 };
+inline constexpr std::size_t work_kinds = static_cast<std::size_t>(WorkKind::phase) + 1;
 
 /// One scheduled event, as plain data. Work for an earlier `incarnation` is void.
 struct Work {

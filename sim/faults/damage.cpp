@@ -320,6 +320,7 @@ private:
     }
     static std::vector<broker::HardState> states_of(const FaultScene& scene) {
         std::vector<broker::HardState> states;
+        states.reserve(scene.cluster.partitions());
         for (std::uint32_t number = 0; number < scene.cluster.partitions(); ++number) {
             states.push_back(scene.disks.truth().hard_state(scene.hosts.front() + 1,
                                                             broker::PartitionId{number}));

@@ -33,7 +33,7 @@ public:
 
     void add(const StepWatcher& watcher) {
         watchers_.insert(behind(watcher.element), watcher);
-        awaited_ |= watcher.waits_for;
+        note(watcher);
     }
     void remove(std::uint32_t element) {
         remove_if([=](const StepWatcher& each) { return each.element == element; });
@@ -46,6 +46,9 @@ public:
     template <class Acts>
     void for_each_concerned(const ClusterView& cluster, std::uint32_t host, Acts acts) {
         std::uint32_t idle = idle_work(cluster, host);
+        if (idle == awaited_ && all_wait_) {
+            return;
+        }
         auto const has_work = [&](const StepWatcher& each) { return (each.waits_for & idle) == 0; };
         auto at = watchers_.cbegin();
         while ((at = std::find_if(at, watchers_.cend(), has_work)) != watchers_.cend()) {
@@ -79,13 +82,19 @@ private:
             return;
         }
         awaited_ = 0;
+        all_wait_ = true;
         for (const StepWatcher& watcher : watchers_) {
-            awaited_ |= watcher.waits_for;
+            note(watcher);
         }
+    }
+    void note(const StepWatcher& watcher) {
+        awaited_ |= watcher.waits_for;
+        all_wait_ = all_wait_ && watcher.waits_for != 0;
     }
 
     std::vector<StepWatcher> watchers_;  // ascending by element
     std::uint32_t awaited_ = 0;          // by any of them
+    bool all_wait_ = true;               // for some work
 };
 
 }  // namespace brokersim

@@ -101,6 +101,7 @@ CopiesView Disks::copies_of(std::uint32_t target, PartitionId partition, DamageC
     // that never received the next one.
     bool const former = damage != DamageClass::detectable;
     std::vector<std::uint32_t> set;
+    set.reserve(hosts.size());
     for (const broker::raft::Configuration* const configuration :
          cluster_.configurations_of(partition, former)) {
         for (const std::vector<broker::Member>* const voters :

@@ -59,10 +59,8 @@ bool Host::runs_freely(Time now) const {
            !is_delayed(now);
 }
 
-bool meets_stall(Host& host, Time now, FaultEngine& faults) {
-    ++host.activity.disk_met;
+void credit_stalls(const Host& host, Time now, FaultEngine& faults) {
     host.limits.stalls.credit(now, [&](std::uint32_t element) { faults.mark_effective(element); });
-    return host.limits.stalls.at(now);
 }
 
 [[gnu::noinline]] void schedule_timer(Host& host, Time deadline, Scheduler& scheduler) {

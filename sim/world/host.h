@@ -226,8 +226,17 @@ using Hosts = std::vector<Host>;  // must not grow, since nodes refer to them
 
 class FaultEngine;
 
+/// Marks the stalls that hold the host's disk as effective.
+void credit_stalls(const Host& host, Time now, FaultEngine& faults);
 /// Counts one disk operation, and credits the stalls that hold it. Returns whether it is held.
-bool meets_stall(Host& host, Time now, FaultEngine& faults);
+inline bool meets_stall(Host& host, Time now, FaultEngine& faults) {
+    ++host.activity.disk_met;
+    bool const is_held = host.limits.stalls.at(now);
+    if (is_held) {
+        credit_stalls(host, now, faults);
+    }
+    return is_held;
+}
 /// Requires a deadline before that of the next timer.
 void schedule_timer(Host& host, Time deadline, Scheduler& scheduler);
 /// Schedules the timer event for the node's next deadline, unless an earlier one is on its way.

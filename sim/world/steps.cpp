@@ -48,6 +48,13 @@ std::uint32_t word_of(ByteSpan datagram) {
     return 0;
 }
 
+/// Whether every batch causes such a fact. It concerns neither leaderships nor topics.
+constexpr auto is_routine = [](const broker::Fact& fact) {
+    using enum broker::FactKind;
+    return fact.kind == accepted || fact.kind == appended || fact.kind == committed ||
+           fact.kind == fate;
+};
+
 /// The file of a failed CHECK from broker_core/ on.
 std::string_view file_of(const broker::CheckFailure& failure) {
     std::string_view file{failure.file};
@@ -167,8 +174,10 @@ void Steps::credit_memory(Host& host) {
         for (broker::PartitionId const partition : checks_.raft().take_cuts()) {
             setting_.declare_loss(partition);
         }
-        lives_.on_step(host);
-        record_leaders(host);
+        if (!std::ranges::all_of(node.facts(), is_routine)) {
+            lives_.on_step(host);
+            record_leaders(host);
+        }
     }
     bool const has_effects =
         !host.network.effects.empty() || host.disk->operations().submitted() != done.submitted;

@@ -13,6 +13,7 @@
 #include "sim/world/usual_events.h"
 
 #include <algorithm>
+#include <array>
 
 namespace brokersim {
 namespace {
@@ -20,6 +21,15 @@ namespace {
 constexpr Duration look_every{25'000'000};                 // while settling and draining
 constexpr std::uint64_t livelock_check_every = 1U << 17U;  // events
 constexpr std::uint64_t spill_check_every = 32;            // events
+
+/// By WorkKind. A switch would cost each event a jump that the processor cannot predict.
+constexpr auto occasions = [] {
+    std::array<const char*, work_kinds> all{};
+    for (std::size_t kind = 0; kind < all.size(); ++kind) {
+        all[kind] = occasion_of(static_cast<WorkKind>(kind));
+    }
+    return all;
+}();
 
 /// The disks that the cluster is formed with.
 std::vector<broker::DiskUuid> disks_of(const RunConfig& config) {
@@ -131,7 +141,8 @@ void World::spill_and_branch() {
     trace_.event(scheduler_.events(), now,
                  (static_cast<std::uint64_t>(work.kind) << 56U) |
                      (static_cast<std::uint64_t>(work.target) << 32U) | work.incarnation);
-    parts_.checks.violations().at(scheduler_.events(), now, occasion_of(work.kind));
+    parts_.checks.violations().at(scheduler_.events(), now,
+                                  occasions[static_cast<std::size_t>(work.kind)]);
     if (watch_ != nullptr) {
         watch_->on_event(scheduler_.events(), now, work);
     }
