@@ -84,7 +84,7 @@ std::vector<std::uint32_t> Directory::commit(std::size_t count) {
         }
     }
     waiting_.erase(waiting_.begin(), end);
-    std::erase_if(removed, [this](std::uint32_t inode) { return leads_[inode] > 0; });
+    std::erase_if(removed, [this](std::uint32_t inode) { return refers_to(inode); });
     return removed;
 }
 

@@ -32,6 +32,10 @@ public:
     /// As a power loss leaves them that loses every pending operation.
     [[nodiscard]] const Names& durable() const { return durable_; }
     [[nodiscard]] std::optional<std::uint32_t> find(std::string_view name) const;
+    /// Whether a name refers to the file, in either view or through a pending operation.
+    [[nodiscard]] bool refers_to(std::uint32_t inode) const {
+        return inode < leads_.size() && leads_[inode] > 0;
+    }
 
     // These happen now for the machine; `sequence` ascends from one to the next.
     void create(std::uint64_t sequence, std::string name, std::uint32_t inode);
@@ -40,7 +44,7 @@ public:
     void remove(std::uint64_t sequence, std::string name);
 
     /// Every operation up to `sequence` becomes durable. Returns the files that thereby lost their
-    /// last name.
+    /// last name to a remove or a rename.
     std::vector<std::uint32_t> sync(std::uint64_t sequence);
     /// Makes the changes to the names of one file durable, and all operations before them, because
     /// there is one journal.

@@ -11,6 +11,9 @@ namespace brokersim {
 void DiskFiles::change_name(const DiskOperation& op) {
     std::uint64_t const sequence = contents_.next_sequence();
     if (op.kind == DiskOperation::Kind::create) {
+        if (std::optional<std::uint32_t> const former = inode_named(op.from)) {
+            replaced_.push_back(*former);
+        }
         directory_.create(sequence, op.from, op.inode);
     } else if (op.kind == DiskOperation::Kind::rename) {
         directory_.rename(sequence, op.from, op.to);
@@ -29,6 +32,22 @@ void DiskFiles::remove_all(const std::vector<std::uint32_t>& inodes) {
     for (std::uint32_t const inode : inodes) {
         remove(inode);
     }
+    std::erase_if(replaced_, [this](std::uint32_t inode) { return free_if_orphaned(inode); });
+}
+
+bool DiskFiles::free_if_orphaned(std::uint32_t inode) {
+    bool const is_orphaned = !directory_.refers_to(inode) && contents_.at(inode).handles == 0;
+    if (is_orphaned) {
+        contents_.free_blocks(inode);
+    }
+    return is_orphaned;
+}
+
+void DiskFiles::close_all() {
+    contents_.close_all();
+    for (std::uint32_t inode = 0; inode < contents_.all().size(); ++inode) {
+        free_if_orphaned(inode);
+    }
 }
 
 void DiskFiles::read_from_media() {
@@ -39,6 +58,7 @@ void DiskFiles::read_from_media() {
 }
 
 void DiskFiles::keep_named() {
+    replaced_.clear();
     std::vector<bool> named(contents_.all().size(), false);
     for (const auto& [name, inode] : names()) {
         named[inode] = true;

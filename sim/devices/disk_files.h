@@ -45,6 +45,8 @@ public:
     }
     /// The file is deleted. Errors that were not reported yet never will be.
     void remove(std::uint32_t inode);
+    /// The process is dead: closes its files, and frees those whose create never happened.
+    void close_all();
     /// Power fails. Returns how many changes of names were lost; see Directory::lose_power().
     std::uint64_t lose_names(NamesFate fate, bool in_order, broker::Random& random) {
         return directory_.lose_power(fate, in_order, random);
@@ -84,6 +86,8 @@ public:
 
 private:
     void remove_all(const std::vector<std::uint32_t>& inodes);
+    /// Returns whether the file is closed and has no name, so that its space is free now.
+    bool free_if_orphaned(std::uint32_t inode);
     /// Removes the files without a name, and tells the watcher what the others contain.
     void keep_named();
 
@@ -92,6 +96,7 @@ private:
     DiskFaults& faults_;
     FileContents contents_;
     Directory directory_;
+    std::vector<std::uint32_t> replaced_;  // by a create of their name; they still take space
     MemoryPages page_file_;
 };
 

@@ -56,6 +56,9 @@ public:
     void report_held(std::uint32_t inode, std::uint64_t offset, std::uint64_t size);
     /// While the file is open, it keeps its space.
     void remove(std::uint32_t inode);
+    /// The file has no name and is closed. Its blocks are free, but keep their bytes until the next
+    /// power loss, which may show them in another file.
+    void free_blocks(std::uint32_t inode) { set_allocated(files_[inode], 0); }
     /// The process opens the file once more; fails if `most` are open already.
     void open(std::uint32_t inode, std::uint32_t most);
     void close(std::uint32_t inode);

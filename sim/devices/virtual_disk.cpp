@@ -209,7 +209,7 @@ CrashReport VirtualDisk::crash_process() {
         files_.contents().report_held(one.inode, one.end, one.missing);
     }
     faults_.owed.on_process_death();
-    files_.contents().close_all();
+    files_.close_all();
     return report;
 }
 

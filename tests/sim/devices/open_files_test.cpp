@@ -58,4 +58,35 @@ TEST_CASE("disk: a removed file keeps its space until it is closed", "[sim]") {
     CHECK(has_room(bench.disk, 8'000));
 }
 
+TEST_CASE("disk: a file whose create died with the process keeps no space", "[sim]") {
+    int nameless = 0;
+    for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+        ManualDisk bench{seed, DiskSpec{.capacity = 10'000}};
+        bench.disk.allocate(OpId{2}, bench.disk.create(OpId{1}, "a"), 8'000);
+        REQUIRE(bench.complete_at(1).outcome == DiskOutcome::ok);
+
+        bench.crash_process();
+
+        CHECK(has_room(bench.disk, 8'000) == bench.disk.list().empty());
+        nameless += bench.disk.list().empty() ? 1 : 0;
+    }
+    CHECK(nameless > 0);
+}
+
+TEST_CASE("disk: a file that a create has replaced durably keeps no space", "[sim]") {
+    ManualDisk bench{1, DiskSpec{.capacity = 10'000}};
+    FileHandle const file = bench.disk.create(OpId{1}, "a");
+    bench.disk.allocate(OpId{2}, file, 8'000);
+    bench.complete_all();
+    bench.disk.close(file);
+    bench.disk.create(OpId{3}, "a");
+    bench.complete_all();
+    CHECK_FALSE(has_room(bench.disk, 8'000));
+
+    bench.disk.sync_dir(OpId{4});
+    bench.complete_all();
+
+    CHECK(has_room(bench.disk, 8'000));
+}
+
 }  // namespace brokersim
