@@ -308,6 +308,7 @@ private:
     void retry_rejected_writes();
     void ask_for_space();
     void remove_unfinished_segments();
+    void remove_segments_outside_chain();
     void on_directory_freed(DiskOutcome outcome);
     void encode(Time now, std::uint16_t flags, LogIndex index, Term term, End before,
                 ByteSpan payload);
@@ -388,6 +389,7 @@ private:
     OpId boot_directory_sync_;
     bool boot_directory_synced_ = false;
     std::vector<std::string> stale_;
+    std::vector<std::string> outside_chain_;  // those of them that the recovered log does not need
     /// Segments that are no longer part of a damaged log, but may be the only copy of their
     /// entries.
     std::vector<std::string> set_aside_;

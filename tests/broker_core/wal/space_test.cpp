@@ -264,6 +264,41 @@ TEST_CASE("wal space: a log that starts on a full disk drops unfinished files, a
     CHECK(bench.disk.content("p0-0000000000000003.log").size() < 4096);
 }
 
+TEST_CASE("wal space: a start on a full disk removes superseded segments, after a sync", "[wal]") {
+    LogBench bench;
+    auto const has_segment = [&](std::uint64_t id) {
+        return bench.disk.read_all(segment_name(PartitionId{}, SegmentId{id})).has_value();
+    };
+    std::optional<Wal> log;
+    auto const start = [&] {
+        log.emplace(test::manual_groups(), LogBench::identity, PartitionId{}, bench.disk, bench.ops,
+                    bench.probes);
+        REQUIRE(log->boot().has_value());
+    };
+    auto const complete_all = [&] {
+        while (!bench.disk.pending().empty()) {
+            log->on_disk_done(Time{}, bench.disk.complete_at(0));
+        }
+    };
+    start();  // crashes once its segment has replaced the first one
+    for (DiskDone done = bench.disk.complete_at(0); !has_segment(2);
+         done = bench.disk.complete_at(0)) {
+        log->on_disk_done(Time{}, done);
+    }
+    bench.disk.full = true;
+    start();
+    complete_all();
+
+    log->finish_step(Time{} + 100_ms);
+    REQUIRE(bench.disk.pending().size() == 1);  // the sync of the directory
+    CHECK(has_segment(1));
+    complete_all();
+
+    CHECK_FALSE(log->open());
+    CHECK_FALSE(has_segment(1));
+    CHECK(has_segment(2));
+}
+
 TEST_CASE("wal boot: a copied frame that ends in zeros stays whole in its old segment", "[wal]") {
     // A power loss may take the name of the segment with the copy, and keep the truncation.
     LogBench bench;
