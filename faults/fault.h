@@ -288,6 +288,10 @@ struct Trigger {
     [[nodiscard]] bool awaits_at(Duration time) const {
         return time >= not_before && time <= not_after.value_or(time);
     }
+    /// Whether it waits for the nth disk operation, instead of for work in flight.
+    [[nodiscard]] bool counts_operations() const {
+        return kind == Kind::arm && (on == ArmOn::io_submit || on == ArmOn::io_done);
+    }
     /// The time before which it cannot fire.
     [[nodiscard]] Duration earliest() const { return kind == Kind::when ? not_before : at; }
     /// Moves that time, and `not_after` with it.

@@ -4,8 +4,9 @@ set_source_files_properties(setup_keys.cpp fault_keys.cpp run_keys.cpp knobs.cpp
 
 brokersim_library(brokersim_scenarios brokersim::scenarios NOT_IN_RUNS
     SOURCES
-        catalogue.cpp check.cpp check_cluster.cpp check_expect.cpp check_faults.cpp
-        check_proof.cpp check_references.cpp codes.cpp comments.cpp diagnostic.cpp doc.cpp
+        catalogue.cpp check.cpp check_cluster.cpp check_effects.cpp check_expect.cpp
+        check_faults.cpp check_proof.cpp check_references.cpp codes.cpp comments.cpp
+        diagnostic.cpp doc.cpp
         doc_search.cpp draw.cpp draw_faults.cpp draw_swarm.cpp extends.cpp
         fault_catalogue.cpp fault_keys.cpp findings.cpp
         json_reader.cpp key_lookup.cpp keys.cpp

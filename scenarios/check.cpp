@@ -9,7 +9,6 @@ void check_meaning(Findings& findings, const JsonValue& root, const Scenario& sc
     Meaning m{findings, root, scenario};
     check_references(m);
     check_disks(m);
-    check_image(m);
     check_topics(m);
     check_workload(m);
     check_tuning(m);
@@ -17,6 +16,7 @@ void check_meaning(Findings& findings, const JsonValue& root, const Scenario& sc
     check_script(m);
     check_random(m);
     check_limits(m);
+    check_effects(m);
     check_expect(m);
     check_proof(m);
 }

@@ -73,13 +73,6 @@ void check_disks(Meaning& m) {
     }
 }
 
-void check_image(Meaning& m) {
-    if (!m.scenario.cluster.image.empty() && m.good({"/cluster/image"})) {
-        m.findings.warn(m.span("/cluster/image"), "/cluster/image", "SCN109",
-                        "cluster.image has no effect: the disks start empty", "remove the key");
-    }
-}
-
 void check_topics(Meaning& m) {
     if (!m.good({"/cluster/brokers"})) {
         return;

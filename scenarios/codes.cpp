@@ -69,7 +69,9 @@ constexpr std::array table = {
     CodeRow{"SCN110", "a virtual_time that max_events cannot last for",
             "Quiet brokers exchange heartbeats, and each is an event.", "", ""},
     CodeRow{"SCN109", "a key without effect",
-            "Format 1 keeps cluster.image, but no run reads the file. Remove the key.", "", ""},
+            "Format 1 accepts the key, but a run ignores it or does not play it as written. For "
+            "instance, no run reads cluster.image.",
+            "", ""},
     CodeRow{"SCN111", "a disk that is too slow for the election timeout",
             "A voter syncs its vote before it replies; by then the candidate has timed out.", "",
             ""},

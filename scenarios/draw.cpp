@@ -16,10 +16,6 @@ namespace {
 // In a swarm, a quarter of the knobs that the scenario does not set get an unusual value.
 constexpr std::uint64_t one_knob_in = 4;
 
-/// Maximum topics that random faults create in one run: each topic costs time in every broker and
-/// check.
-constexpr std::uint32_t created_topics_at_most = 8;
-
 void draw_topics(Draws& draws, const ClusterSpec& cluster, RunConfig& run) {
     for (const TopicSpec& spec : cluster.topics) {
         std::string const at = "/cluster/topics/" + spec.name + "/";

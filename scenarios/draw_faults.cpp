@@ -12,11 +12,6 @@
 namespace brokersim {
 namespace {
 
-/// Limits for faults of one kind: a minimum distance and a maximum number, because a distribution
-/// that can draw 0 must not fill the plan.
-constexpr Duration shortest_gap{1'000'000};
-constexpr std::size_t elements_at_most = 10'000;
-
 constexpr std::array work_in_flight = {ArmOn::write, ArmOn::sync, ArmOn::group_window};
 
 Target default_target(const RandomFault& fault) {
@@ -176,10 +171,10 @@ void draw_random_fault(Draws& draws, const RandomFault& fault, const FaultPhase&
         return;
     }
     auto const gap = [&] {
-        return std::max(shortest_gap, Duration{fault.every->draw(streams.every)});
+        return std::max(shortest_fault_gap, Duration{fault.every->draw(streams.every)});
     };
     Duration next = gap();
-    for (std::size_t number = 1; number <= elements_at_most && next < phase.end; ++number) {
+    for (std::size_t number = 1; number <= faults_of_kind_at_most && next < phase.end; ++number) {
         Duration const now = std::exchange(next, next + gap());
         Element element = common;
         element.id = drawn_id(fault.kind, number);

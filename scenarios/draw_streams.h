@@ -12,6 +12,14 @@
 
 namespace brokersim {
 
+/// Limits for random faults of one kind: a minimum distance and a maximum number, because a
+/// distribution that can draw 0 must not fill the plan.
+inline constexpr Duration shortest_fault_gap{1'000'000};
+inline constexpr std::uint32_t faults_of_kind_at_most = 10'000;
+/// Maximum topics that random faults create in one run: each topic costs time in every broker and
+/// check.
+inline constexpr std::uint32_t created_topics_at_most = 8;
+
 /// Draws values for one run and records them. Each JSON pointer has its own stream, so adding,
 /// moving or removing a key of a scenario changes no other draw.
 class Draws {

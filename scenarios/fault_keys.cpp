@@ -61,7 +61,8 @@ constexpr Row table[] = {
     key("when", "comment", any, "free text, ignored"),
 
     key("arm", "on", text, "work in flight").needed(),
-    key("arm", "nth", integer, "which occurrence, from 1").range(1, 1'000'000'000).or_else("1"),
+    key("arm", "nth", integer, "io_submit, io_done: which operation, from 1")
+        .range(1, 1'000'000'000).or_else("1"),
     key("arm", "comment", any, "free text, ignored"),
 
     key("args", "kind", word, "crash: what survives on the disk")
@@ -71,7 +72,8 @@ constexpr Row table[] = {
         .of("drawn drop_all keep_all prefix suffix_only all_but_one only_one random_subset")
         .or_else("drawn"),
     key("args", "grace", duration,
-        "shutdown: time until the process is killed; default: broker.shutdown_grace")
+        "shutdown: time until the process is killed; it ends by itself after "
+        "broker.shutdown_grace")
         .range(0, hour).drawn(),
     key("args", "probability", probability, "drop, duplicate, reorder: probability per message")
         .range(0, 1'000'000'000).or_else("1"),
@@ -224,7 +226,8 @@ constexpr Row table[] = {
         "probability that a seed has this kind of fault")
         .range(0, 1'000'000'000).or_else("1"),
     key("faults.random.KIND", "every", duration,
-        "time between two such faults").range(0, 24 * hour).drawn(),
+        "time between two such faults; a run has at most 10,000, and 8 of create_topic")
+        .range(0, 24 * hour).drawn(),
     key("faults.random.KIND", "probability", probability,
         "probability per message").range(0, 1'000'000'000),
     key("faults.random.KIND", "events", texts,
@@ -264,7 +267,8 @@ constexpr Row table[] = {
         "anything")
         .or_else("false"),
     key("faults.limits", "stop_before_end", duration,
-        "length of the last part of the run phase, in which no new fault starts")
+        "length of the last part of the run phase, for which no random fault is drawn; one that "
+        "waits for work in flight or for a target may still start in it")
         .range(0, 24 * hour).or_else("0s"),
     key("faults.limits", "comment", any, "free text, ignored"),
 };

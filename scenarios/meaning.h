@@ -33,9 +33,10 @@ struct Meaning {
 
 bool contains(const std::vector<std::string>& list, std::string_view word);
 
-// SCN109, 201-204, 208, 218, 230, 233
+// SCN109
+void check_effects(Meaning& m);
+// SCN201-204, 208, 218, 230, 233
 void check_disks(Meaning& m);
-void check_image(Meaning& m);
 void check_topics(Meaning& m);
 void check_workload(Meaning& m);
 void check_tuning(Meaning& m);

@@ -111,7 +111,7 @@ constexpr Row table[] = {
 
     key("cluster.start", "order", word, "order in which the brokers first start")
         .of("ascending any").or_else("ascending"),
-    key("cluster.start", "stagger", duration, "time between two starts")
+    key("cluster.start", "stagger", duration, "time between two starts, within run.warm_up")
         .range(0, minute).or_else("0s").drawn(),
     key("cluster.start", "comment", any, "free text, ignored"),
 
@@ -201,7 +201,7 @@ constexpr Row table[] = {
         "interval at which a client looks up an offset in each partition: the first, the last, or "
         "that of a time; 0s: never")
         .range(0, hour).or_else("0s").drawn(),
-    key("workload", "read_via", target, "the broker that consumers contact first"),
+    key("workload", "read_via", target, "the broker that consumers contact first, such as n2"),
     key("workload", "reader_stops_at", integer,
         "consumers stop after this many records; only for demonstrations").range(0, 1'000'000'000),
     key("workload", "steps", list, "bursts of messages, instead of one stream"),

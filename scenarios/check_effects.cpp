@@ -1,0 +1,111 @@
+// Warns of keys that a run ignores, or does not play as they are written (SCN109). Format 1 accepts
+// them, so they are no errors.
+#include "scenarios/draw_streams.h"
+#include "scenarios/meaning.h"
+#include "scenarios/scalar.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace brokersim {
+namespace {
+
+void warn_of_key(Meaning& m, const std::string& at, std::string message, std::string help) {
+    if (m.good({at})) {
+        m.findings.warn(m.span(at), at, "SCN109", std::move(message), std::move(help));
+    }
+}
+
+void check_setup_effects(Meaning& m) {
+    const Scenario& scenario = m.scenario;
+    if (!scenario.cluster.image.empty()) {
+        warn_of_key(m, "/cluster/image", "cluster.image has no effect: the disks start empty",
+                    "remove the key");
+    }
+    std::int64_t const stagger = scenario.cluster.start_stagger.smallest();
+    std::int64_t const last_start = stagger * (m.most_brokers() - 1);
+    if (m.good({"/cluster/brokers", "/run/warm_up"}) && last_start > 0 &&
+        stagger > scenario.run.warm_up.largest()) {
+        warn_of_key(m, "/cluster/start/stagger",
+                    "stagger is cut short: all brokers start by the end of the warm-up",
+                    fmt::format("set run.warm_up to at least {}", write_duration(last_start)));
+    }
+    if (scenario.workload.read_via && scenario.workload.read_via->kind != TargetKind::node) {
+        warn_of_key(m, "/workload/read_via",
+                    "read_via has no effect: consumers start before any broker has a role",
+                    R"(name one broker, such as "n2")");
+    }
+}
+
+/// Whether the fault has a duration, at whose end it starts its brokers.
+enum class Restarts : bool { no, yes };
+
+void check_crash_kind(Meaning& m, FaultKind kind, const Element& arguments, Restarts restarts,
+                      const std::string& fault_at) {
+    std::string const at = fault_at + "/args/kind";
+    bool const serves = arguments.crash == CrashKind::serve_then_power;
+    if (kind == FaultKind::rolling_restart && arguments.graceful &&
+        arguments.crash != CrashKind::mixed) {
+        warn_of_key(m, at, "kind has no effect: the brokers stop gracefully",
+                    R"(add "graceful": false)");
+    } else if (serves && kind != FaultKind::crash) {
+        warn_of_key(m, at, fmt::format("{} plays serve_then_power as power", name_of(kind)),
+                    R"(write "power", or use a crash)");
+    } else if (serves && restarts == Restarts::no) {
+        warn_of_key(m, at, "power fails only after this fault ends and restarts the broker",
+                    R"(add "for")");
+    }
+}
+
+void check_scripted_effects(Meaning& m, const Element& element, const std::string& at) {
+    bool const is_timed = m.written(at, "for");
+    check_crash_kind(m, element.kind, element, is_timed ? Restarts::yes : Restarts::no, at);
+    const Trigger& trigger = element.trigger;
+    if (trigger.kind == Trigger::Kind::arm && trigger.nth > 1 && !trigger.counts_operations()) {
+        warn_of_key(m, at + "/arm/nth", "nth has no effect: only io_submit and io_done are counted",
+                    R"(count a probe instead: "when": {"event": "wal_sync_started", "nth": 2})");
+    }
+}
+
+void check_random_effects(Meaning& m, const RandomFault& fault, const std::string& at) {
+    check_crash_kind(m, fault.kind, fault.arguments, fault.lasts ? Restarts::yes : Restarts::no,
+                     at);
+    if (!fault.every || !m.good({"/run/virtual_time", "/faults/limits"})) {
+        return;
+    }
+    Duration const phase =
+        Duration{m.scenario.run.virtual_time.smallest()} - m.scenario.faults.limits.stop_before_end;
+    Duration const gap = std::max(shortest_fault_gap, Duration{fault.every->largest()});
+    std::int64_t const most =
+        fault.kind == FaultKind::create_topic ? created_topics_at_most : faults_of_kind_at_most;
+    if (gap * (most + 1) < phase) {
+        warn_of_key(m, at + "/every",
+                    fmt::format("a run draws at most {} of these faults, so they end by {}", most,
+                                write_duration((gap * most).nanoseconds())),
+                    "choose a longer time");
+    }
+}
+
+}  // namespace
+
+void check_effects(Meaning& m) {
+    check_setup_effects(m);
+    const FaultSpec& faults = m.scenario.faults;
+    for (std::size_t i = 0; i < faults.script.size(); ++i) {
+        // A drawn plan that was written as a script states arguments that it does not use.
+        std::string const at = pointer_to("/faults/script", i);
+        if (m.good({at}) && !faults.script[i].may_miss) {
+            check_scripted_effects(m, faults.script[i], at);
+        }
+    }
+    for (const RandomFault& fault : faults.random) {
+        std::string const at = pointer_to("/faults/random", name_of(fault.kind));
+        if (m.good({at})) {
+            check_random_effects(m, fault, at);
+        }
+    }
+}
+
+}  // namespace brokersim
