@@ -5,6 +5,7 @@
 #pragma once
 
 #include "broker_core/base/random.h"
+#include "sim/faults/downtimes.h"
 #include "sim/faults/reach.h"
 #include "sim/faults/target_finder.h"
 
@@ -24,6 +25,7 @@ struct FaultScene : FaultReach {
     std::vector<std::uint32_t>& hosts;  // the hosts its target resolved to, 0-based
     TargetFinder targets;
     broker::Random& random;  // of this element alone, as are the draws of `targets`
+    Downtimes& downtimes;
     std::uint64_t seed;      // of the run
     std::uint64_t name;      // of the element, for further streams: not its place in the plan
     bool keep_quorum;        // the limits require that a majority stays up and connected
@@ -40,6 +42,10 @@ struct FaultScene : FaultReach {
     /// When the element is to end; Time::never() if only healing ends it.
     [[nodiscard]] Time until() const {
         return element.lasts ? now() + *element.lasts : Time::never();
+    }
+    /// Starts a host that is down, unless another fault keeps it down. Returns whether it did.
+    bool restart(std::uint32_t host) const {
+        return !downtimes.keep_down(host) && processes.start(host);
     }
     /// Calls on_stage() after `wait`, if the fault is still active then.
     void stage_in(Duration wait) const {

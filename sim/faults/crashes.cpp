@@ -8,6 +8,13 @@ namespace {
 
 constexpr Duration wait_for_stop{10'000'000};  // of a restart, for a node still stopping
 
+/// Random faults may shorten each other's downtimes: that is one more way to vary them.
+void begin_downtime(const FaultScene& scene) {
+    if (scene.element.lasts && !is_by_chance(scene.element)) {
+        scene.downtimes.begin(scene.index, scene.hosts);
+    }
+}
+
 class Crash final : public ActiveFault {
 public:
     bool begin(FaultScene& scene) override {
@@ -31,6 +38,7 @@ public:
         }
     }
     bool end(FaultScene& scene) override {
+        scene.downtimes.end_of_element(scene.index);
         for (std::uint32_t const host : scene.hosts) {
             scene.processes.spare(host, scene.index);  // if it took no further step
         }
@@ -41,7 +49,7 @@ public:
             return true;
         }
         for (std::uint32_t const host : scene.hosts) {
-            scene.processes.start(host);
+            scene.restart(host);
         }
         if (scene.element.crash != CrashKind::serve_then_power || served_) {
             return true;
@@ -78,6 +86,9 @@ private:
             }
         }
         scene.effective = scene.effective || (acted && !scene.element.retract);
+        if (acted) {
+            begin_downtime(scene);
+        }
         return acted;
     }
 
@@ -99,6 +110,9 @@ public:
             lives_.push_back(scene.cluster.incarnation(host));
             scene.effective = scene.processes.stop(host) || scene.effective;
         }
+        if (scene.effective) {
+            begin_downtime(scene);
+        }
         if (scene.effective && scene.element.grace >= Duration{}) {
             scene.stage_in(scene.element.grace);
         }
@@ -113,6 +127,7 @@ public:
         }
     }
     bool end(FaultScene& scene) override {
+        scene.downtimes.end_of_element(scene.index);
         if (!scene.running) {
             return true;
         }
@@ -121,7 +136,7 @@ public:
             bool const still = scene.cluster.is_running(host) && !scene.cluster.is_up(host);
             stopping = stopping || still;
             if (!still) {
-                scene.processes.start(host);
+                scene.restart(host);
             }
         }
         if (stopping) {
@@ -138,6 +153,7 @@ class Restart final : public ActiveFault {
 public:
     bool begin(FaultScene& scene) override {
         for (std::uint32_t const host : scene.hosts) {
+            scene.downtimes.end_of_host(host);
             scene.effective = scene.processes.start(host) || scene.effective;
         }
         return scene.effective;

@@ -176,7 +176,7 @@ public:
     bool end(FaultScene& scene) override {
         if (down_) {
             for (std::uint32_t const host : scene.hosts) {
-                scene.processes.start(host);
+                scene.restart(host);
             }
             return true;
         }
@@ -311,7 +311,7 @@ private:
             scene.disks.replace_disk(host, image_, false);
             scene.effective = true;
         }
-        scene.processes.start(host);
+        scene.restart(host);
         return true;
     }
     void take(const FaultScene& scene) {
@@ -343,7 +343,7 @@ public:
         for (std::uint32_t const host : scene.hosts) {
             if (scene.cluster.is_running(host) && allowed(scene, host, damage)) {
                 scene.disks.replace_disk(host, {}, !keeps);
-                scene.processes.start(host);
+                scene.restart(host);
                 scene.effective = true;
             }
         }
@@ -360,7 +360,7 @@ public:
             if (scene.cluster.is_running(host) && is_member(scene, host) &&
                 allowed(scene, host, DamageClass::detectable)) {
                 scene.disks.replace_disk(host, {}, true);
-                scene.processes.start(host);
+                scene.restart(host);
                 replaced_.push_back(host);
             }
         }

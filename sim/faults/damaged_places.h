@@ -82,7 +82,7 @@ class Striking : public Budgeted {
 public:
     void on_stage(FaultScene& scene) override {
         for (std::uint32_t const host : struck_) {
-            scene.processes.start(host);
+            scene.restart(host);
         }
     }
 
@@ -171,6 +171,7 @@ public:
             for (std::uint32_t const host : struck_) {
                 scene.disks.disk(host).damage().lift(scene.index);
                 scene.disks.repair(host);
+                scene.restart(host);
             }
         } else if (scene.element.while_up && !scene.running) {
             for (std::uint32_t const host : struck_) {

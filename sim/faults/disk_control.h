@@ -35,7 +35,7 @@ public:
     [[nodiscard]] virtual bool may_exceed_budget() const = 0;
     /// The machine loses power and comes back, down, with other content on its disk.
     virtual void replace_disk(std::uint32_t host, const DiskImage& image, bool new_identity) = 0;
-    /// An operator removed the cause that kept the broker from starting, and starts it.
+    /// An operator removed the cause that kept the broker from starting.
     virtual void repair(std::uint32_t host) = 0;
 };
 

@@ -35,7 +35,7 @@ public:
         bool const stops = kind_ != FaultKind::short_write && kind_ != FaultKind::short_read;
         for (std::uint32_t const host : scene.hosts) {
             if (scene.running && stops) {
-                scene.processes.start(host);
+                scene.restart(host);
             }
         }
         if (owed && scene.running) {

@@ -16,12 +16,6 @@ namespace {
 
 constexpr Duration look_for_role_every{10'000'000};  // for two election timeouts
 
-/// Whether it waits for the nth disk operation, instead of for work in flight.
-bool counts_operations(const Trigger& trigger) {
-    return trigger.kind == Trigger::Kind::arm &&
-           (trigger.on == ArmOn::io_submit || trigger.on == ArmOn::io_done);
-}
-
 /// The disk operations of a host that this trigger counts.
 std::uint64_t io_count(const Trigger& trigger, const ClusterView& cluster, std::uint32_t host) {
     return trigger.on == ArmOn::io_done ? cluster.disk_completions(host)
@@ -30,7 +24,7 @@ std::uint64_t io_count(const Trigger& trigger, const ClusterView& cluster, std::
 
 StepWatcher armed_watcher(std::uint32_t number, const Element& element) {
     StepWatcher watcher{.element = number};
-    if (!counts_operations(element.trigger)) {
+    if (!element.trigger.counts_operations()) {
         watcher.waits_for = bit_of(element.trigger.on);
     }
     TargetKind const role = element.target.kind;
@@ -55,8 +49,8 @@ std::string fault_text(const Element& element) {
 }
 
 FaultEngine::FaultEngine(std::vector<Element> plan, const FaultLimits& limits, std::uint64_t seed,
-                         const FaultReach& reach, Trace& trace)
-    : seed_{seed}, limits_{limits}, reach_{reach}, trace_{trace} {
+                         const FaultReach& reach, Trace& trace, Announce announce)
+    : seed_{seed}, limits_{limits}, reach_{reach}, trace_{trace}, announce_{std::move(announce)} {
     states_.reserve(plan.size());
     for (Element& element : plan) {
         if (element.age > Duration{}) {
@@ -168,7 +162,7 @@ void FaultEngine::look(std::uint32_t host) {
 bool FaultEngine::try_armed(std::uint32_t element, std::uint32_t host) {
     ElementState& state = states_[element];
     const Trigger& armed = state.element.trigger;
-    if (counts_operations(armed) &&
+    if (armed.counts_operations() &&
         io_count(armed, reach_.cluster, host) < state.io_before[host] + armed.nth) {
         return false;
     }
@@ -299,6 +293,7 @@ FaultScene FaultEngine::scene_of(std::uint32_t element) {
                       state.hosts,
                       finder(state.random, state.source),
                       state.random,
+                      downtimes_,
                       seed_,
                       state.name,
                       limits_.keep_quorum,
@@ -362,12 +357,13 @@ void FaultEngine::fire(std::uint32_t element) {
         watchers_.add({.element = element, .is_active = true});
     }
     std::uint32_t const host = state.hosts.empty() ? 0 : state.hosts.front();
-    on_event("fault_started", host, 1, state.element.id);
+    announce_("fault_started", host, state.element.id);
     if (!state.fault->lasting()) {
         state.had_chance = state.fault->had_chance(state.element, 0);
         watchers_.remove(element);
         deactivate(element);
         end_at_once(element);
+        announce_("fault_ended", host, state.element.id);
     } else if (state.element.lasts) {
         scene.end_in(*state.element.lasts);
     }
@@ -421,7 +417,7 @@ void FaultEngine::finish(std::uint32_t element, Told told) {
     watchers_.remove(element);
     deactivate(element);
     state.done = true;
-    on_event("fault_ended", state.hosts.empty() ? 0 : state.hosts.front(), 1, state.element.id);
+    announce_("fault_ended", state.hosts.empty() ? 0 : state.hosts.front(), state.element.id);
 }
 
 std::uint64_t FaultEngine::chances_now(std::uint32_t element) {

@@ -17,6 +17,7 @@
 #include "sim/faults/step_watchers.h"
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -58,8 +59,12 @@ std::string fault_text(const Element& element);
 
 class FaultEngine {
 public:
+    /// Passes fault_started or fault_ended to all that may wait for it, on_event() included.
+    using Announce =
+        std::function<void(std::string_view event, std::uint32_t host, std::string_view fault)>;
+
     FaultEngine(std::vector<Element> plan, const FaultLimits& limits, std::uint64_t seed,
-                const FaultReach& reach, Trace& trace);
+                const FaultReach& reach, Trace& trace, Announce announce);
 
     /// The run phase begins.
     void begin(Time now);
@@ -126,6 +131,8 @@ private:
     FaultLimits limits_;
     FaultReach reach_;
     Trace& trace_;
+    Announce announce_;
+    Downtimes downtimes_;
     std::vector<ElementState> states_;
     Time began_;
     bool running_ = false;

@@ -60,7 +60,7 @@ public:
         std::uint32_t const host = order_[next_];
         bool const last = next_ + 1 == order_.size();
         std::uint32_t const life = scene.cluster.incarnation(host);
-        bool const started = scene.processes.start(host);
+        bool const started = scene.restart(host);
         bool const runs = scene.cluster.incarnation(host) != life && scene.cluster.is_running(host);
         lonely_starts_ += !last && runs && !scene.cluster.is_running(order_[next_ + 1]) ? 1U : 0U;
         ++next_;
@@ -111,7 +111,7 @@ public:
                 return;
             }
             bool const down = !scene.cluster.is_running(host);
-            scene.effective = scene.processes.start(host) && taken_;
+            scene.effective = scene.restart(host) && taken_;
             turns_ += taken_ && down && scene.cluster.is_running(host) ? 1U : 0U;
             started_ = true;
         }
@@ -131,7 +131,11 @@ public:
     bool end(FaultScene& scene) override {
         // If it ends early, reports must not name the nodes that it has not reached.
         scene.hosts.resize(std::min(scene.hosts.size(), next_ + 1));
-        return true;
+        if (!scene.running || next_ == scene.hosts.size() || started_) {
+            return true;
+        }
+        scene.stage_in(Duration{});  // restarts the current node, and then ends the fault
+        return false;
     }
     /// Nodes that were taken down and run again.
     [[nodiscard]] std::uint64_t chances(const FaultScene& scene) const override {
@@ -185,7 +189,7 @@ public:
                 victim.recovered = false;
                 victim.is_recovering = false;
                 victim.crash_at = scene.random.below(recovery_steps(scene.cluster, victim.host));
-                scene.processes.start(victim.host);
+                scene.restart(victim.host);
             }
             more = more || victim.left > 0;
         }
@@ -236,7 +240,7 @@ public:
     bool end(FaultScene& scene) override {
         for (const Victim& victim : victims_) {
             if (scene.running && !scene.cluster.is_running(victim.host)) {
-                scene.processes.start(victim.host);
+                scene.restart(victim.host);
             }
         }
         return true;
@@ -281,7 +285,7 @@ public:
             }
             scene.processes.crash(host, CrashKind::process);
             scene.processes.take_address(host, scene.index, scene.element.declared);
-            scene.processes.start(host);
+            scene.processes.start(host);  // fails
             acted = true;
         }
         return acted;
@@ -290,7 +294,7 @@ public:
         for (std::uint32_t const host : scene.hosts) {
             scene.processes.free_address(host, scene.index);
             if (scene.running) {
-                scene.processes.start(host);
+                scene.restart(host);
             }
         }
         return true;

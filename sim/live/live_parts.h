@@ -43,10 +43,15 @@ struct LiveParts {
                   stage.proxies.get(),
                   announcements,
                   observations},
-          faults{config.plan, config.limits, config.seed,
+          faults{config.plan,
+                 config.limits,
+                 config.seed,
                  FaultReach{cluster, processes, machines, no_disks, administrator, clients, network,
                             scheduler},
-                 trace},
+                 trace,
+                 [this](std::string_view event, std::uint32_t host, std::string_view fault) {
+                     announcements.tell(event, host, 1, fault);
+                 }},
           workload{setting, clients, administrator, faults, announcements},
           announcements{config, faults, workload} {}
 

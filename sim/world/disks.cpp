@@ -332,7 +332,6 @@ void Disks::repair(std::uint32_t index) {
     if (host.state == HostState::refuses && !losses_.disk(host.number).lost_synced_data) {
         host.state = HostState::down;
     }
-    processes_.start(index);
 }
 
 }  // namespace brokersim

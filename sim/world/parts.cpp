@@ -13,10 +13,15 @@ Parts::Parts(const Setting& setting, const Checks& enabled, EventHandler& handle
       progress{setting, checks, cluster, lives},
       lives{setting, checks, cluster, steps, clients, progress},
       clients{setting, checks, cluster, lives, progress, announcements},
-      faults{setting.config.plan, setting.config.limits, setting.config.seed,
+      faults{setting.config.plan,
+             setting.config.limits,
+             setting.config.seed,
              FaultReach{cluster, processes, machines, disks, lives, clients, setting.network,
                         setting.scheduler},
-             setting.trace},
+             setting.trace,
+             [this](std::string_view event, std::uint32_t host, std::string_view fault) {
+                 announcements.tell(event, host, 1, fault);
+             }},
       senders{clients},
       workload{setting, senders, lives, faults, announcements},
       announcements{setting.config, faults, workload},

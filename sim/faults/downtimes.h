@@ -1,0 +1,40 @@
+// Downtimes: the brokers that a scripted crash or shutdown keeps down for a stated time.
+//
+// Many faults start their brokers when they end. They must not shorten such a downtime, or the run
+// would not play what its scenario says.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <span>
+#include <vector>
+
+namespace brokersim {
+
+class Downtimes {
+public:
+    /// The element must start these hosts (0-based) after end_of_element().
+    void begin(std::uint32_t element, std::span<const std::uint32_t> hosts) {
+        for (std::uint32_t const host : hosts) {
+            downtimes_.push_back({element, host});
+        }
+    }
+    void end_of_element(std::uint32_t element) {
+        std::erase_if(downtimes_, [=](const Downtime& each) { return each.element == element; });
+    }
+    void end_of_host(std::uint32_t host) {
+        std::erase_if(downtimes_, [=](const Downtime& each) { return each.host == host; });
+    }
+    [[nodiscard]] bool keep_down(std::uint32_t host) const {
+        return std::ranges::find(downtimes_, host, &Downtime::host) != downtimes_.end();
+    }
+
+private:
+    struct Downtime {
+        std::uint32_t element;
+        std::uint32_t host;
+    };
+    std::vector<Downtime> downtimes_;
+};
+
+}  // namespace brokersim
