@@ -245,6 +245,7 @@ Producer::Batch* Producer::next_batch(std::uint32_t partition, Linger linger) {
 }
 
 std::vector<Producer::Part> Producer::with_others(const Part& first, std::uint32_t broker) {
+    // One for each partition: a second batch of it could move the first in memory.
     std::vector<Part> parts{first};
     auto const count = static_cast<std::uint32_t>(partitions_.size());
     for (std::uint32_t i = 1; i < count && parts.size() < producer_.partitions_per_request; ++i) {
@@ -393,6 +394,7 @@ void Producer::on_part(const RequestTag& tag, const protocol::ProducePartitionRe
         }
         return;
     }
+    counts_.too_large += part.error == KafkaError::message_too_large ? 1 : 0;
     finish(partition, tag.batch, batch->maybe_appended ? OpType::info : OpType::fail, -1);
 }
 
@@ -421,6 +423,7 @@ void Producer::finish(std::uint32_t partition, std::uint64_t cookie, OpType outc
     CHECK(at != nullptr);
     history_.on_outcome(now(), partition, *at, outcome, base_offset);
     open_messages_ -= at->messages.size();
+    counts_.failed += outcome == OpType::fail ? at->messages.size() : 0;
     state.is_known = state.is_known || (outcome == OpType::ok && at->pid == state.pid);
     bool const is_given_up = outcome != OpType::ok && at->pid == pid_ && !at->is_outlived;
     if (at == state.batches.begin()) {

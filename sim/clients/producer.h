@@ -55,6 +55,8 @@ namespace brokersim {
 struct ProducerCounts {
     /// Messages that expired before their first request: not in the history.
     std::uint64_t never_sent = 0;
+    std::uint64_t failed = 0;     // messages that were sent, and certainly not stored
+    std::uint64_t too_large = 0;  // batches that a broker refused for their size
     std::uint64_t retries = 0;
     /// Responses that reported a batch as stored after the producer had given it up.
     std::uint64_t late_successes = 0;

@@ -45,6 +45,22 @@ void collect_outcome(const RunOptions& options, RunOutcome outcome, RunResult& r
     }
 }
 
+/// Why the workload proves nothing; empty if it does. The judge cannot tell, since the settle phase
+/// has messages of its own. A scenario may well be about faults that starve its workload, or demand
+/// refusals.
+std::string why_unstored(const Scenario& scenario, const RunOutcome& outcome) {
+    const FaultSpec& faults = scenario.faults;
+    bool const has_faults = faults.swarm || !faults.random.empty() || !faults.script.empty();
+    if (outcome.asked == 0 || outcome.never_sent + outcome.failed < outcome.asked ||
+        (has_faults && outcome.too_large == 0) ||
+        std::ranges::count(scenario.expect.reaches, name_of(broker::Probe::produce_refused)) > 0) {
+        return {};
+    }
+    return fmt::format("no message of the workload was stored: {} failed, {} were never sent{}",
+                       outcome.failed, outcome.never_sent,
+                       outcome.too_large > 0 ? "; brokers refused batches as too large" : "");
+}
+
 /// Requires the verdict, and the world as the run left it.
 void collect_symptoms(const Violations& violations, bool hung, RunResult& result) {
     if (!result.violations.empty()) {
@@ -109,6 +125,7 @@ RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& o
     bool const hung = outcome.hung;
     bool const cut_off = outcome.cut_off;
     std::size_t const partitions = outcome.partitions;
+    std::string unstored = why_unstored(scenario, outcome);
     collect_outcome(options, std::move(outcome), result);
 
     reports::History& history = world.recorder().history();
@@ -142,6 +159,10 @@ RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& o
     }
     decide(result,
            Ending{drained, balanced, hung, partitions > 0 && result.excuses.size() == partitions});
+    if (result.verdict == RunVerdict::pass && !unstored.empty()) {
+        result.verdict = RunVerdict::inconclusive;
+        result.inconclusive_reasons.push_back(std::move(unstored));
+    }
     collect_symptoms(world.violations(), hung, result);
     result.plan = std::move(config.plan);  // last, since the world refers to it
     return result;

@@ -1,17 +1,14 @@
-// Events by time, by request, by message and by attempt to connect.
+// Events by time, by request, by restart, by message and by attempt to connect.
 #include "sim/world/usual_events.h"
 
 #include <fmt/core.h>
 
-#include <algorithm>
-
 namespace brokersim {
 
-std::uint64_t usual_events(const Setting& setting, std::uint64_t messages) {
+std::uint64_t usual_events(const Setting& setting, const Hosts& hosts, std::uint64_t messages) {
     constexpr std::int64_t room = 8;
     const RunConfig& config = setting.config;
-    std::int64_t const heartbeat =
-        std::max<std::int64_t>(config.tuning.raft.heartbeat.nanoseconds(), 1'000'000);
+    std::int64_t const heartbeat = config.tuning.raft.heartbeat.nanoseconds();
     std::int64_t const beats = setting.now().nanoseconds() / heartbeat + 1;
     auto const partitions = static_cast<std::int64_t>(setting.topics.partitions().size());
     auto const brokers = std::int64_t{config.brokers};
@@ -26,7 +23,13 @@ std::uint64_t usual_events(const Setting& setting, std::uint64_t messages) {
     constexpr std::uint64_t per_attempt = 3;
     auto const of_brokers = static_cast<std::uint64_t>(
         (beats * partitions * brokers * 3 + requests * per_request) * room);
-    return of_brokers + messages * per_message +
+    // A restart rewrites the state and the tail of each log, and removes what the last one left.
+    constexpr std::uint64_t per_recovered_log = 24;
+    std::uint64_t recovered_logs = 0;
+    for (const Host& host : hosts) {
+        recovered_logs += host.ended.size() * setting.topics.partitions().size();
+    }
+    return of_brokers + recovered_logs * per_recovered_log + messages * per_message +
            setting.network.connections().attempts() * per_attempt;
 }
 

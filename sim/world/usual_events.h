@@ -3,6 +3,7 @@
 #pragma once
 
 #include "sim/oracle/invariants/violation.h"
+#include "sim/world/host.h"
 #include "sim/world/setting.h"
 
 #include <cstdint>
@@ -10,9 +11,11 @@
 namespace brokersim {
 
 /// A bound with much room: what time alone explains (heartbeats, timers, clients that look for
-/// leaders), and what each request can cause on every replica. It adds the events that messages and
-/// attempts to connect cause at clients. messages: that were due so far.
-[[nodiscard]] std::uint64_t usual_events(const Setting& setting, std::uint64_t messages);
+/// leaders), and what each request can cause on every replica. It adds the events of recoveries,
+/// and those that messages and attempts to connect cause at clients. messages: that were due so
+/// far.
+[[nodiscard]] std::uint64_t usual_events(const Setting& setting, const Hosts& hosts,
+                                         std::uint64_t messages);
 
 /// Whether the run has had so many more events than that, that it need not go on to its limit.
 [[nodiscard]] bool is_livelocked(std::uint64_t events, std::uint64_t usual);

@@ -88,9 +88,7 @@ void Workload::start_step(std::uint32_t step) {
 std::uint64_t Workload::left_over() const {
     std::uint64_t left = 0;
     for (std::size_t i = 0; i < steps_.size(); ++i) {
-        const StepConfig& config = setting_.config.steps[i];
-        bool const waits = !steps_[i].started && config.trigger.kind == Trigger::Kind::when;
-        left += steps_[i].started ? steps_[i].left : waits ? 0 : config.messages;
+        left += steps_[i].started ? steps_[i].left : setting_.config.steps[i].messages;
     }
     return left;
 }

@@ -33,7 +33,7 @@ public:
                   std::string_view of, std::optional<std::uint32_t> partition);
 
     /// How many messages the scenario asks for, and how many of them the run phase was too short to
-    /// hand to a producer. A step that waits for an event asks for none until that event happens.
+    /// hand to a producer. Those include the messages of a step whose event has not happened.
     [[nodiscard]] std::uint64_t asked() const { return next_message_ + left_over(); }
     [[nodiscard]] std::uint64_t left_over() const;
     /// How often a message was due, also while there was no topic for it.

@@ -82,8 +82,7 @@ void World::run() {
         }
         bool const is_check_due = scheduler_.events() >= next_check_;
         if (scheduler_.empty() || ended_by_watch_ || (is_check_due && has_too_many_events())) {
-            cut_off_ = !scheduler_.empty() &&
-                       cluster_events() <= usual_events(setting_, parts_.workload.turns());
+            cut_off_ = !scheduler_.empty() && cluster_events() <= expected_events();
             hung_ = !cut_off_;
             finish();
             break;
@@ -113,10 +112,14 @@ void World::begin() {
     parts_.clients.begin();
 }
 
+std::uint64_t World::expected_events() const {
+    return usual_events(setting_, parts_.cluster.hosts(), parts_.workload.turns());
+}
+
 bool World::has_too_many_events() const {
     return scheduler_.events() >= config_.max_events ||
            (scheduler_.events() % livelock_check_every == 0 &&
-            is_livelocked(cluster_events(), usual_events(setting_, parts_.workload.turns())));
+            is_livelocked(cluster_events(), expected_events()));
 }
 
 void World::spill_and_branch() {
@@ -374,8 +377,7 @@ void World::finish() {
         parts_.checks.on_end(scheduler_.now(), node, replica);
     });
     parts_.checks.check_work(scheduler_.now(), config_, lives_of(parts_.cluster.hosts()));
-    check_events(cluster_events(), usual_events(setting_, parts_.workload.turns()),
-                 parts_.checks.violations());
+    check_events(cluster_events(), expected_events(), parts_.checks.violations());
     // The committed logs themselves, so that a difference that no event showed cannot hide.
     for (const broker::PartitionInfo& info : topics_.partitions()) {
         const InfoLog& committed = parts_.checks.logs().committed(info.id);
@@ -411,6 +413,8 @@ RunOutcome World::outcome() const {
     outcome.never_sent = parts_.workload.left_over();
     for (const Producer* const producer : parts_.clients.producers()) {
         outcome.never_sent += producer->counts().never_sent;
+        outcome.failed += producer->counts().failed;
+        outcome.too_large += producer->counts().too_large;
         outcome.retries += producer->counts().retries;
     }
     outcome.progress_windows = parts_.progress.windows();

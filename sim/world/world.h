@@ -58,6 +58,8 @@ private:
     [[nodiscard]] std::uint64_t cluster_events() const {
         return scheduler_.events() - harness_events_;
     }
+    /// How many of those the run explains so far.
+    [[nodiscard]] std::uint64_t expected_events() const;
     void finish();
     /// Calls `visit` with every serving replica of a partition that exists.
     template <class Visit>

@@ -47,7 +47,7 @@ endif()
 brokersim_test(test_words SIM_HEADERS
     SOURCES world/budget_verdict_test.cpp faults/fault_engine_test.cpp
             faults/element_set_test.cpp faults/words_take_effect_test.cpp
-            faults/interplay_test.cpp
+            faults/interplay_test.cpp world/workload_verdict_test.cpp
             ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp
     LINK brokersim::command)
 target_compile_definitions(test_words PRIVATE
