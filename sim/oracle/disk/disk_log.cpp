@@ -4,6 +4,7 @@
 #include "broker_core/base/check.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace brokersim {
 
@@ -67,7 +68,8 @@ void DiskLog::unlink_segment(SegmentId id, bool durably) {
     if (!durably) {
         files_.note_removal(*at);
     }
-    (durably ? at->linked_durably : at->linked) = false;
+    // A segment that still awaits its name must survive the removal of a former file with its id.
+    bool const was_linked = std::exchange(durably ? at->linked_durably : at->linked, false);
     files_.forget_chain_ends();
     auto const place = static_cast<std::size_t>(at - segments.begin());
     // What a base makes superfluous may go: the fold has it already.
@@ -79,7 +81,7 @@ void DiskLog::unlink_segment(SegmentId id, bool durably) {
         refold();
     }
     // Removed in the page cache and on media, and passed by both folds: nothing looks at it again.
-    if (!at->linked && !at->linked_durably && place < written_.segment &&
+    if (was_linked && !at->linked && !at->linked_durably && place < written_.segment &&
         place < durable_.segment) {
         segments.erase(at);
         --written_.segment;
