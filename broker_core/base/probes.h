@@ -13,7 +13,8 @@ namespace broker {
 /// They exist because of an incident: a log line that would have proved a write was searched for in
 /// the output of a process that had never served a request. A probe that was never reached is
 /// reported as 0, for the incarnation it belongs to. The enumerators are the public names (scenario
-/// files use them), so renaming one breaks scenarios.
+/// files use them), so renaming one breaks scenarios. The results of campaigns store their numbers,
+/// so new ones go to the end.
 #define BROKER_PROBES(X)                                                                           \
     X(produce_entry)             /* P1 a produce request was decoded */                            \
     X(produce_admitted)          /* P2 it passed admission */                                      \
@@ -29,7 +30,6 @@ namespace broker {
     X(produce_validated)         /* P4 its batch is complete and well formed */                    \
     X(produce_timed_out)         /* answered REQUEST_TIMED_OUT; its append continues */            \
     X(dedup_checked)             /* P5 the producer state was consulted */                         \
-    X(batch_behind_refused)      /* an unknown producer must send a refused batch again first */   \
     X(duplicate_answered)        /* a retry was answered with the original offset */               \
     X(duplicate_in_flight)       /* a retry of an uncommitted batch waits for its commit */        \
     X(offset_reserved)           /* P6 a base offset was assigned */                               \
@@ -57,7 +57,6 @@ namespace broker {
     X(space_back)                /* and all rejected operations have succeeded since */            \
     X(space_refused_append)      /* a follower without space ignored an append */                  \
     X(space_refused_produce)     /* a leader without space rejected a batch */                     \
-    X(space_refused_sync)        /* a sync had no space: its groups are written again */           \
     X(segment_renamed)           /* a new segment got its final name */                            \
     X(directory_synced)          /* its name became durable */                                     \
     X(hard_state_write)          /* a new term or vote was submitted to the disk */                \
@@ -159,7 +158,10 @@ namespace broker {
     X(group_offsets_rewritten)   /* the log of committed offsets was rewritten */                  \
     X(group_record_unknown)      /* it holds a record of another kind */                           \
     X(retry_demanded)            /* an unknown producer began behind sequence 0, and must retry */ \
-    X(producer_resumed)          /* such a producer was accepted */
+    X(producer_resumed)          /* such a producer was accepted */                                \
+    X(batch_behind_refused)      /* an unknown producer must send a refused batch again first */   \
+    X(space_refused_sync)        /* a sync had no space: its groups are written again */           \
+    X(space_borrowed)            /* waiting entries took space from the disk's reserve */
 
 enum class Probe : std::uint8_t {
 #define BROKER_PROBE_ENUMERATOR(name) name,

@@ -100,6 +100,13 @@ class Campaigns(Released):
                            "known-findings.json", says="384 seeds in 8 chunks: 384 pass")
         self.assertIn("looks fixed, please close", merged.stderr)
 
+    def test_probes(self):
+        """Results store them by number. Newer probes come last, and count as missed."""
+        self.call("merge", "shard-1", "--out", self.out / "merged", codes=(7,))
+        before, now = (json.loads((folder / "summary.json").read_text())["probes_missed"]
+                       for folder in (self.there / "shard-1", self.out / "merged"))
+        self.assertEqual(now[:len(before) + 1], [*before, "producer_clock_marked"])
+
 
 class Histories(Released):
     def test_verdicts(self):
