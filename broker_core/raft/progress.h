@@ -73,12 +73,19 @@ public:
         waiting_ = false;
         return news;
     }
+    /// The last entry of the member that may match, as its rejection names it.
+    struct Gap {
+        LogIndex hint;
+        Term term;
+
+        friend bool operator==(const Gap&, const Gap&) = default;
+    };
     /// The member rejected an append after `index`; `retry` is where the logs may match. Returns
     /// whether the leader should send again from there now. Datagrams overtake each other, so while
     /// replicating a rejection usually means that an earlier append is still in flight. Only a gap
     /// that persists for `patience` is a loss; going back earlier would resend the whole window for
     /// each rejection.
-    bool rejected(LogIndex index, LogIndex retry, Time now, Duration patience) {
+    bool rejected(LogIndex index, Gap gap, LogIndex retry, Time now, Duration patience) {
         if (index <= match_ || mode_ == Mode::installing ||
             (mode_ == Mode::probing && next_ != index.next())) {
             return false;
@@ -87,8 +94,8 @@ public:
             if (next_ == match_.next()) {
                 return false;  // nothing is in flight: it answers an append before the last probe
             }
-            if (!gap_ || *gap_ != retry) {
-                gap_ = retry;
+            if (gap_ != gap) {  // `retry` also moves when the leader compacts
+                gap_ = gap;
                 gap_since_ = now;
             }
             if (now < gap_since_ + patience) {
@@ -218,7 +225,7 @@ private:
     std::uint64_t round_after_send_ = 0;  // of the last probe or chunk
     Fifo<InFlight> in_flight_;            // appends without a reply, ascending
     std::uint64_t bytes_in_flight_ = 0;
-    std::optional<LogIndex> gap_;  // replicating: where its log ended at a rejection
+    std::optional<Gap> gap_;  // replicating: where its log ended at a rejection
     Time gap_since_;
     std::optional<Time> forgets_since_;  // since when it rejects entries that it had confirmed
     LogIndex installs_;

@@ -221,11 +221,11 @@ TEST_CASE("progress: a refused probe goes back to where the logs may agree", "[r
     Progress progress{LogIndex{10}};
     progress.sent(LogIndex{10}, 10);
 
-    CHECK(progress.rejected(LogIndex{9}, LogIndex{3}, Time{}, patience));
+    CHECK(progress.rejected(LogIndex{9}, {LogIndex{3}}, LogIndex{3}, Time{}, patience));
 
     CHECK(progress.next() == LogIndex{4});
     CHECK(progress.may_send(window(64)));
-    CHECK_FALSE(progress.rejected(LogIndex{9}, LogIndex{1}, Time{}, patience));
+    CHECK_FALSE(progress.rejected(LogIndex{9}, {LogIndex{1}}, LogIndex{1}, Time{}, patience));
     CHECK(progress.next() == LogIndex{4});
 }
 
@@ -235,10 +235,11 @@ TEST_CASE("progress: while replicating, only a lasting gap is a loss", "[raft]")
         progress.sent(LogIndex{last}, 10);
     }
 
-    CHECK_FALSE(progress.rejected(LogIndex{6}, LogIndex{4}, Time{}, patience));
-    CHECK_FALSE(progress.rejected(LogIndex{7}, LogIndex{4}, Time{} + 24_ms, patience));
+    CHECK_FALSE(progress.rejected(LogIndex{6}, {LogIndex{4}}, LogIndex{4}, Time{}, patience));
+    CHECK_FALSE(
+        progress.rejected(LogIndex{7}, {LogIndex{4}}, LogIndex{4}, Time{} + 24_ms, patience));
     CHECK(progress.replicating());
-    CHECK(progress.rejected(LogIndex{7}, LogIndex{4}, Time{} + 25_ms, patience));
+    CHECK(progress.rejected(LogIndex{7}, {LogIndex{4}}, LogIndex{4}, Time{} + 25_ms, patience));
 
     CHECK_FALSE(progress.replicating());
     CHECK(progress.next() == LogIndex{5});
@@ -246,17 +247,18 @@ TEST_CASE("progress: while replicating, only a lasting gap is a loss", "[raft]")
 
 TEST_CASE("progress: a rejection while nothing is in flight opens no gap", "[raft]") {
     Progress progress = replicating(4);
-    CHECK_FALSE(progress.rejected(LogIndex{9}, LogIndex{6}, Time{}, patience));
+    CHECK_FALSE(progress.rejected(LogIndex{9}, {LogIndex{6}}, LogIndex{6}, Time{}, patience));
     progress.sent(LogIndex{10}, 10);
 
-    CHECK_FALSE(progress.rejected(LogIndex{8}, LogIndex{6}, Time{} + 1_s, patience));
-    CHECK(progress.rejected(LogIndex{8}, LogIndex{6}, Time{} + 1_s + patience, patience));
+    CHECK_FALSE(progress.rejected(LogIndex{8}, {LogIndex{6}}, LogIndex{6}, Time{} + 1_s, patience));
+    CHECK(progress.rejected(LogIndex{8}, {LogIndex{6}}, LogIndex{6}, Time{} + 1_s + patience,
+                            patience));
 }
 
 TEST_CASE("progress: a rejection below the matched index is stale", "[raft]") {
     Progress progress = replicating(9);
 
-    CHECK_FALSE(progress.rejected(LogIndex{7}, LogIndex{2}, Time{} + 1_s, patience));
+    CHECK_FALSE(progress.rejected(LogIndex{7}, {LogIndex{2}}, LogIndex{2}, Time{} + 1_s, patience));
 
     CHECK(progress.replicating());
     CHECK(progress.match() == LogIndex{9});
@@ -317,7 +319,7 @@ TEST_CASE("progress: while a snapshot is sent nothing else is, until it has arri
     progress.chunk_wanted(100);
     CHECK(progress.chunk_offset() == 100);
 
-    CHECK_FALSE(progress.rejected(LogIndex{7}, LogIndex{2}, Time{} + 1_s, patience));
+    CHECK_FALSE(progress.rejected(LogIndex{7}, {LogIndex{2}}, LogIndex{2}, Time{} + 1_s, patience));
     CHECK(progress.accepted(LogIndex{4}));  // a late reply to an append
     CHECK(progress.installing());
     CHECK(progress.accepted(LogIndex{20}));
@@ -349,6 +351,16 @@ TEST_CASE("raft log: entries covered by a snapshot are gone, but its last term i
     log.reset(Snapshot{LogIndex{9}, Term{4}, {}, {}});
     CHECK(log.last_index() == LogIndex{9});
     CHECK(log.last_term() == Term{4});
+}
+
+TEST_CASE("progress: a compaction of the leader does not prolong its wait at a gap", "[raft]") {
+    Progress progress{LogIndex{2}};
+    progress.accepted(LogIndex{1});
+    progress.sent(LogIndex{8}, 100);
+    Progress::Gap const gap{LogIndex{2}, Term{1}};
+
+    CHECK_FALSE(progress.rejected(LogIndex{8}, gap, LogIndex{1}, Time{}, 25_ms));
+    CHECK(progress.rejected(LogIndex{8}, gap, LogIndex{2}, Time{} + 25_ms, 25_ms));
 }
 
 }  // namespace broker::raft
