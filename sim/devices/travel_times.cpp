@@ -23,7 +23,7 @@ void TravelTimes::take_other_seed(std::uint64_t seed) {
 }
 
 Duration TravelTimes::delayed(std::int64_t latency, std::uint32_t ends, std::uint32_t word) {
-    std::int64_t const factor = links_.slowed(ends, word);
+    std::int64_t const factor = latency > 0 ? links_.slowed(ends, word) : 1;
     return Duration{latency * factor} + links_.added_delay(ends, word);
 }
 

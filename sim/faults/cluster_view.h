@@ -19,6 +19,7 @@ struct Activity {
     std::uint64_t close_events = 0;        // that arrived while a slow CPU would still be busy
     std::uint64_t timers = 0;              // deadlines served
     std::uint64_t disk_met = 0;            // disk operations at which a stall would have shown
+    std::uint64_t disk_timed = 0;          // disk operations that take time
 };
 
 /// What the leader of a partition reports about it.

@@ -48,7 +48,7 @@ public:
     [[nodiscard]] std::uint64_t chances(const FaultScene& scene) const override {
         std::uint64_t sum = 0;
         for (std::uint32_t const host : scene.hosts) {
-            sum += scene.cluster.disk_activity(host);
+            sum += scene.cluster.activity(host).disk_timed;
         }
         return sum;
     }

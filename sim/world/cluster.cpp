@@ -31,7 +31,8 @@ public:
         std::int64_t const drawn = distribution.draw(host_.draws.disk_times);
         Duration takes = Duration{drawn} * config.disks[host_.index()].slowness;
         std::optional<Strengths::Strength> const slowed = host_.limits.slowness.disk.strongest();
-        if (slowed && slowed->value > 1) {
+        host_.activity.disk_timed += drawn > 0 ? 1 : 0;
+        if (slowed && slowed->value > 1 && drawn > 0) {
             takes = takes * slowed->value;
             host_.process.slowed_until =
                 std::max(host_.process.slowed_until, setting_.now() + takes);

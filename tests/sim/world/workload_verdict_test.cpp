@@ -70,4 +70,16 @@ TEST_CASE("L5: restarts and short heartbeats explain their events", "[sim]") {
     CHECK(run_with_keys(R"("workload": {"messages": 10}, )" + keys).verdict == RunVerdict::pass);
 }
 
+TEST_CASE("verdict: a factor has no effect on operations that take no time", "[sim]") {
+    std::string const kind = GENERATE("slow_disk", "slow_link");
+    std::string const text =
+        R"({"format": 1, "name": "work", "why": "A test.", "extends": "base-three-brokers.json",
+            "cluster": {"network": {"latency": "0s", "client_latency": "0s"},
+                        "disk": {"write": "0s", "sync": "0s"}},
+            "faults": {"script": [{"id": "slow", "at": "0s", "target": "n1", "do": ")" +
+        kind + R"("}]}})";
+
+    CHECK(run_once(test::written_scenario("work", text), 1).verdict == RunVerdict::void_run);
+}
+
 }  // namespace brokersim
