@@ -27,7 +27,7 @@ std::optional<Node::Shortage> Node::shortage(const protocol::ProduceRequest& pro
             const Replica* const replica =
                 partition ? replicas_[partition->value()].get() : nullptr;
             if (replica == nullptr || !replica->leads() || !replica->raft().accepts_proposals() ||
-                replica->ending() || replica->wal().short_of_space() ||
+                replica->ending() || replica->rejects_records() ||
                 target.records.size() > config_.tuning.broker.message_max_bytes) {
                 continue;  // rejected at once, so it uses no capacity
             }

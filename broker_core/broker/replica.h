@@ -169,6 +169,10 @@ public:
     }
     [[nodiscard]] const wal::Wal& wal() const { return wal_; }
     [[nodiscard]] bool leads() const { return raft_ && raft_->is_leader(); }
+    /// Whether a leader must reject records: its own disk is full, or one that a commit needs.
+    [[nodiscard]] bool rejects_records() const {
+        return wal_.short_of_space() || raft().needs_full_follower();
+    }
     [[nodiscard]] BrokerId leader() const { return raft_ ? raft_->leader() : BrokerId{}; }
     [[nodiscard]] const partition::Offsets& offsets() const { return offsets_; }
     [[nodiscard]] const partition::ProducerState& producers() const { return producers_; }
@@ -183,8 +187,9 @@ public:
 
 private:
     void start_raft(Time now);
-    /// Whether the log has space for the entries of a leader's message.
-    [[nodiscard]] bool has_room_for(const raft::Received& received) const;
+    /// Removes the entries of a leader's message that the log has no space for. Returns whether the
+    /// rest is worth a reply (full_follower.cpp).
+    [[nodiscard]] bool fit_to_disk(raft::Received& received) const;
     /// A leader whose disk is full transfers its leadership to a voter with free space.
     void maybe_transfer_when_full(Time now);
     /// A leader returns its leadership to the preferred replica (hand_back.h).
@@ -220,11 +225,18 @@ private:
     void raise_log_start(Offset start);
     void move_log_start(Time now, Offset start);
     [[nodiscard]] Offset newest_log_start() const;
+    /// Whether a full disk keeps new records out, so that waiting for them would free no space.
+    [[nodiscard]] bool must_free_space() const;
     [[nodiscard]] bool is_idle_and_empty(Time now) const;
     [[nodiscard]] bool holds_deleted_records() const {
         return log_start_ > offsets_.end_of(raft_->log().start());
     }
-    /// Requires holds_deleted_records().
+    /// Whether a disk is full, and only control entries keep its last segment from removal.
+    [[nodiscard]] bool is_full_without_records() const {
+        return raft_->log().start() != LogIndex{} && log_start_ == offsets_.log_end() &&
+               (wal_.short_of_space() || raft_->has_full_follower());
+    }
+    /// Requires holds_deleted_records() or is_full_without_records().
     void maybe_compact(Time now);
     void install();
     /// Returns whether the entries were read for a follower.

@@ -79,7 +79,8 @@ void Replica::enforce_retention(Instant now, const TopicConfig& topic) {
         time == Duration{} ? INT64_MIN : (now.wall.nanoseconds() - time.nanoseconds()) / 1'000'000;
     // As in Kafka what goes is a segment's worth, so that not every record costs an entry; a limit
     // smaller than a segment sets its own pace.
-    std::uint64_t const slack = std::min(bytes, env_.tuning.wal.segment_bytes);
+    std::uint64_t const slack =
+        must_free_space() ? 0 : std::min(bytes, env_.tuning.wal.segment_bytes);
     std::uint64_t excess =
         bytes != 0 && retained_bytes_ > bytes + slack ? retained_bytes_ - bytes : 0;
     if (excess == 0 && time == Duration{}) {
@@ -105,6 +106,13 @@ void Replica::enforce_retention(Instant now, const TopicConfig& topic) {
         env_.probes.reached(Probe::retention_moved);
         move_log_start(now.monotonic, start);
     }
+}
+
+bool Replica::must_free_space() const {
+    return wal_.short_of_space() ||
+           (raft_->has_full_follower() &&
+            (raft_->needs_full_follower() ||
+             raft_->voters_in_sync() < env_.topics.topic_of(info_.id).min_insync_replicas));
 }
 
 void Replica::move_log_start(Time now, Offset start) {
@@ -191,8 +199,7 @@ void Replica::maybe_compact(Time now) {
     }
     LogIndex const first_needed = offsets_.index_of(anchored_start_);
     bool const all = is_idle_and_empty(now);
-    // A full disk accepts no further entries, so waiting for them would free no space.
-    bool const at_once = all || wal_.short_of_space();
+    bool const at_once = all || must_free_space();
     std::uint64_t const keep = at_once ? 1 : env_.tuning.raft.trailing + 1;
     if (first_needed.value() <= log.start().value() + keep || wal_.compacting()) {
         return;

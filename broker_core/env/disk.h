@@ -132,6 +132,9 @@ public:
     /// Tells that the broker needs this file to start or to free space. A disk that keeps space in
     /// reserve spends it on such files. By default it does nothing.
     virtual void mark_essential(FileHandle file) { (void)file; }
+    /// How much of that reserve essential files of log entries may take. It excludes the part for
+    /// starts and bases, and the allocations in flight. By default none.
+    [[nodiscard]] virtual std::uint64_t spare_reserve_bytes() const { return 0; }
     /// Writes `data` at `offset` bytes and extends the file if needed (a gap reads as zeros).
     virtual void write(OpId op, FileHandle file, std::uint64_t offset, ByteSpan data) = 0;
     /// Sets the size in bytes. New bytes read as zeros until the machine loses power.

@@ -60,14 +60,18 @@ bool is_complete(const std::vector<PartitionId>& missing, const DaemonConfig& co
 }
 
 /// For each partition its hard state, a small segment and a base; and for a few busy ones their
-/// newest batches, which a start copies.
+/// newest batches, which a start copies, and their uncommitted entries with the headers of their
+/// frames.
 ReserveSize reserve_size(const DaemonConfig& config, const HeldPartitions& held) {
     constexpr std::uint64_t of_partition = 64 << 10;
     constexpr std::uint64_t busy_max = 16;
+    constexpr std::uint64_t blocked_max = 3;  // each one that deletes records frees space for more
     std::uint64_t const partitions = std::max(partitions_formed(config), held.count());
     return {.bytes = partitions * of_partition +
                      std::uint64_t{2} * config.tuning.broker.message_max_bytes,
-            .writes = std::min(partitions, busy_max)};
+            .writes = std::min(partitions, busy_max),
+            .entry_bytes =
+                std::min(partitions, blocked_max) * 2 * config.tuning.raft.max_uncommitted_bytes};
 }
 
 }  // namespace

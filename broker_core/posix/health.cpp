@@ -60,6 +60,13 @@ void Health::look_at(Time now, const Replica& replica, BrokerId leader,
         log_.say("{} has caught up: this broker votes", name);
     }
     partition.outside = outside;
+    bool const blocked = replica.raft().needs_full_follower();
+    if (blocked && !partition.blocked) {
+        log_.say("{} needs a follower whose disk is full, so producers get errors", name);
+    } else if (!blocked && partition.blocked && replica.leads()) {
+        log_.say("{} has enough followers with space again", name);
+    }
+    partition.blocked = blocked;
 }
 
 void Health::look_at_space(const Node& node) {

@@ -31,6 +31,7 @@ private:
         bool leaderless = false;  // reported
         bool silenced = false;    // its log is damaged: it has no vote
         bool outside = false;     // this broker, on this disk, is no voter
+        bool blocked = false;     // this leader needs a follower whose disk is full
     };
 
     void look_at(Time now, const Replica& replica, BrokerId leader, Partition& partition) const;

@@ -33,6 +33,12 @@ OpenFiles::File& OpenFiles::at(FileHandle handle) {
     return files_[handle.value() - 1];
 }
 
+const OpenFiles::File& OpenFiles::at(FileHandle handle) const {
+    CHECK(handle.value() >= 1);
+    CHECK(handle.value() <= files_.size());
+    return files_[handle.value() - 1];
+}
+
 void OpenFiles::begin_operation(FileHandle handle) {
     File& file = at(handle);
     CHECK(!file.closing);

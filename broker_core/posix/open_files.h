@@ -33,6 +33,7 @@ public:
     FileHandle add(File file);
     /// Requires that the file is open.
     [[nodiscard]] File& at(FileHandle handle);
+    [[nodiscard]] const File& at(FileHandle handle) const;
     /// An operation on the file is submitted.
     void begin_operation(FileHandle handle);
     /// It has completed.

@@ -312,6 +312,16 @@ DiskDone PosixDisk::complete(std::size_t place) {
     return done;
 }
 
+std::uint64_t PosixDisk::spare_reserve_bytes() const {
+    std::uint64_t spare = reserve_.spare_bytes();
+    for (const Op& op : pending_) {
+        if (op.kind == Kind::allocate && files_.at(op.file).essential) {
+            spare -= std::min(spare, op.offset);
+        }
+    }
+    return spare;
+}
+
 int PosixDisk::perform_with_reserve(const Op& op) {
     bool const is_essential = op.kind == Kind::create || op.kind == Kind::rename ||
                               (op.file != FileHandle{} && files_.at(op.file).essential);

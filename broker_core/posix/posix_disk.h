@@ -49,6 +49,7 @@ public:
     FileHandle reopen(std::string_view name) override;
     void close(FileHandle file) override { files_.close(file); }
     void mark_essential(FileHandle file) override { files_.at(file).essential = true; }
+    [[nodiscard]] std::uint64_t spare_reserve_bytes() const override;
     void write(OpId op, FileHandle file, std::uint64_t offset, ByteSpan data) override;
     void truncate(OpId op, FileHandle file, std::uint64_t size) override;
     void allocate(OpId op, FileHandle file, std::uint64_t size) override;

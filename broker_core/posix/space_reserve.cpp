@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <fcntl.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 namespace broker::posix {
@@ -33,6 +34,7 @@ void SpaceReserve::open(int directory, ReserveSize wanted) {
     // The file of a copied directory may be sparse.
     size_bytes_ =
         found > 0 && ::fallocate(descriptor_, 0, 0, static_cast<off_t>(found)) == 0 ? found : 0;
+    inherited_bytes_ = size_bytes_ - std::min(size_bytes_, wanted_.bytes);
     fill();
 }
 
@@ -43,8 +45,24 @@ void SpaceReserve::note_write(std::uint64_t bytes) {
     }
 }
 
+/// It takes only a share of the free space: on a full disk, what retention frees is for records.
+void SpaceReserve::plan_for_entries() {
+    constexpr std::uint64_t plenty_bytes = 1 << 30;
+    constexpr std::uint64_t share = 8;
+    struct statvfs system{};
+    if (::fstatvfs(descriptor_, &system) != 0 || system.f_bavail * system.f_frsize > plenty_bytes) {
+        return;
+    }
+    std::uint64_t const of_free = system.f_bavail * system.f_frsize / share;
+    std::uint64_t const of_all = system.f_blocks * system.f_frsize / share;
+    entry_bytes_ = std::min(
+        {std::max({entry_bytes_, inherited_bytes_, of_free}), of_all, wanted_.entry_bytes});
+}
+
 void SpaceReserve::fill() {
-    std::uint64_t const wanted_bytes = wanted_.bytes + wanted_.writes * largest_write_bytes_;
+    plan_for_entries();
+    std::uint64_t const to_keep = wanted_.bytes + wanted_.writes * largest_write_bytes_;
+    std::uint64_t const wanted_bytes = to_keep + entry_bytes_;
     std::uint64_t more = wanted_bytes - std::min(size_bytes_, wanted_bytes);
     while (more >= step_bytes && size_bytes_ < wanted_bytes) {
         if (::fallocate(descriptor_, 0, static_cast<off_t>(size_bytes_),
@@ -53,6 +71,13 @@ void SpaceReserve::fill() {
         }
         more /= 2;
     }
+    // A large write on a full disk must not take the part for entries.
+    std::uint64_t const rest = size_bytes_ - std::min(size_bytes_, entry_bytes_);
+    kept_bytes_ = std::max({kept_bytes_, wanted_.bytes, std::min(to_keep, rest)});
+}
+
+std::uint64_t SpaceReserve::spare_bytes() const {
+    return size_bytes_ - std::min(size_bytes_, kept_bytes_);
 }
 
 bool SpaceReserve::release(unsigned attempt) {

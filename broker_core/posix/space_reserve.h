@@ -1,8 +1,9 @@
 // SpaceReserve: a file that holds disk space for the moment when no other is free.
 //
 // A broker must write before it can free space: a start writes the hard state and a new segment,
-// and retention writes a base. The file has a name, so its space outlasts a restart. It has no
-// content, and a file system that cannot allocate it only leaves the broker without a reserve.
+// and retention writes a base, after an entry that follows all waiting ones. The file has a name,
+// so its space outlasts a restart. It has no content, and a file system that cannot allocate it
+// only leaves the broker without a reserve.
 #pragma once
 
 #include <cstdint>
@@ -14,6 +15,8 @@ struct ReserveSize {
     /// In addition, space for so many of the largest write so far: a start copies the last one of
     /// each log.
     std::uint64_t writes = 0;
+    /// In addition, at most so much for entries that wait, once free space runs low.
+    std::uint64_t entry_bytes = 0;
 };
 
 class SpaceReserve {
@@ -32,12 +35,19 @@ public:
     /// Gives a part back to the file system, twice as much with each attempt of one operation.
     /// Returns false if the reserve is empty.
     bool release(unsigned attempt);
+    /// What the file holds beyond the space for starts and bases.
+    [[nodiscard]] std::uint64_t spare_bytes() const;
 
 private:
+    void plan_for_entries();
+
     int descriptor_ = -1;
     ReserveSize wanted_;
     std::uint64_t largest_write_bytes_ = 0;
     std::uint64_t size_bytes_ = 0;
+    std::uint64_t kept_bytes_ = 0;       // for starts and bases
+    std::uint64_t entry_bytes_ = 0;      // the part of wanted_.entry_bytes that it is to hold
+    std::uint64_t inherited_bytes_ = 0;  // from an earlier start, beyond wanted_.bytes
 };
 
 }  // namespace broker::posix

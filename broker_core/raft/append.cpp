@@ -170,7 +170,8 @@ void Raft::on_heartbeat(Time now, const Message& message) {
     }
     anchor_ = std::max(anchor_, std::min({message.index, verified_, commit_}));
     reply(message, Message{.kind = MessageKind::heartbeat_reply,
-                           .full = full_ || leaving_,
+                           .declines_leadership = full_ || leaving_,
+                           .short_of_space = full_,
                            .index = std::min(synced_, verified_),
                            .round = message.round});
 }

@@ -25,14 +25,22 @@ enum class MessageKind : std::uint8_t {
     timeout_now,      // start an election at once (thesis 3.10: leadership transfer)
 };
 
+/// Whether messages of this kind have Message::short_of_space instead of Message::force.
+constexpr bool tells_of_space(MessageKind kind) {
+    return kind == MessageKind::append || kind == MessageKind::heartbeat_reply;
+}
+
 struct Message {
     MessageKind kind = MessageKind::heartbeat;
     BrokerId from;
     BrokerId to;
     Term term;
-    bool reject = false;          // of replies
-    bool force = false;           // vote: the leader requested this election (thesis 4.2.3)
-    bool full = false;            // heartbeat_reply: the sender's disk has no free space
+    bool reject = false;               // of replies
+    bool force = false;                // vote: the leader requested this election (thesis 4.2.3)
+    bool declines_leadership = false;  // heartbeat_reply: the sender is full, or about to stop
+    /// heartbeat_reply: the sender's disk is full. append: a full disk keeps new records out, so
+    /// the follower may store these entries in its reserve.
+    bool short_of_space = false;
     bool counts_records = false;  // the sender knows ControlKind::count_records
     /// append, snapshot: the offsets of the sender's log count records. A broker of the first
     /// release would number them differently, so the encoding is one that it rejects.
@@ -68,8 +76,9 @@ struct Received {
 
 /// Appends the message to `target`, with its entries or chunk copied from `log`. If the log has
 /// only the heads of the payloads, the entries are copied from `read_back`. Little endian:
-/// kind u8, flags u8 {reject, force, full, counts_records, needs_counting}, from u32, to u32,
-/// from_disk u64, to_disk u64, term u64, index u64, log_term u64, then by kind
+/// kind u8, flags u8 {reject, force or short_of_space, declines_leadership, counts_records,
+/// needs_counting}, from u32, to u32, from_disk u64, to_disk u64, term u64, index u64, log_term
+/// u64, then by kind
 ///   append: commit u64, count u32, per entry term u64, control u8, length u32, payload
 ///   append_reply: hint u64
 ///   heartbeat: commit u64, round u64

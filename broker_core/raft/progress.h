@@ -193,7 +193,9 @@ public:
     std::uint64_t confirmed_round = 0;  // last round of heartbeats that it answered
     LogIndex synced;            // matches the leader's log and survives a power loss of the member
     std::uint64_t reading = 0;  // number of the raft::ReadBack in flight for it; 0: none
-    bool has_space = false;     // its disk has free space, according to its last reply
+    // According to its last reply:
+    bool may_lead = false;  // its disk has free space, and it is not about to stop
+    bool short_of_space = false;
 
 private:
     enum class Mode : std::uint8_t { probing, replicating, installing };

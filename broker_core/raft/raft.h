@@ -328,7 +328,10 @@ public:
     /// only after the other voters had a chance to: a leader with a full disk is better than none,
     /// since it serves reads and can delete old records.
     void set_full(bool full) { full_ = full; }
-    /// This node will stop soon. Its leader is told the same as by one with a full disk.
+    /// Whether this node leads a member whose disk is full; and hears no quorum without those.
+    [[nodiscard]] bool has_full_follower() const;
+    [[nodiscard]] bool needs_full_follower() const;
+    /// This node will stop soon, so its leader should choose another successor.
     void set_leaving() { leaving_ = true; }
 
 private:

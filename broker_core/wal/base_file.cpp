@@ -111,6 +111,10 @@ bool BaseFiles::on_disk_done(const DiskDone& done) {
     return false;
 }
 
+bool BaseFiles::has_operation_in_flight() const {
+    return std::ranges::any_of(jobs_, [](const Job& job) { return job.file.is_busy(); });
+}
+
 bool BaseFiles::lacks_space() const {
     return std::any_of(jobs_.begin(), jobs_.end(),
                        [](const Job& job) { return job.file.lacks_space(); });

@@ -49,6 +49,7 @@ public:
     /// The newest base that became durable since the last call.
     std::optional<LogIndex> take_durable();
     [[nodiscard]] bool busy() const { return !jobs_.empty(); }
+    [[nodiscard]] bool has_operation_in_flight() const;
     [[nodiscard]] bool failed() const { return failed_; }
     /// See FreshFile.
     [[nodiscard]] bool lacks_space() const;

@@ -157,6 +157,15 @@ std::optional<std::uint64_t> FreshFile::shrink_allocation(std::uint64_t least) {
     return space->offset;
 }
 
+void FreshFile::limit_allocation(std::uint64_t size) {
+    CHECK(!is_busy());
+    for (Part& part : parts_) {
+        if (part.kind == Kind::allocate && !part.done) {
+            part.offset = std::min(part.offset, size);
+        }
+    }
+}
+
 bool FreshFile::on_disk_done(const DiskDone& done) {
     if (op_ != OpId{} && done.op == op_) {
         op_ = OpId{};

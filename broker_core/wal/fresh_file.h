@@ -58,6 +58,8 @@ public:
     /// If an allocation was rejected: halves it, but to no less than `least` bytes, and returns its
     /// new size. Call before retry_rejected().
     std::optional<std::uint64_t> shrink_allocation(std::uint64_t least);
+    /// Lowers the rejected allocations to at most `size` bytes. Requires !is_busy().
+    void limit_allocation(std::uint64_t size);
     [[nodiscard]] std::string temporary_name() const {
         return name_ + std::string{temporary_suffix};
     }

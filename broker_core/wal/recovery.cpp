@@ -181,16 +181,6 @@ CopiedFrame copy_of(const ScannedFrame& frame) {
                        Bytes{frame.payload.begin(), frame.payload.end()}};
 }
 
-/// Whether the payloads can be copied: an index has only their heads.
-bool is_complete(const SegmentScan& segment) {
-    for (const ScannedFrame& frame : segment.frames) {
-        if (frame.payload.size() != frame.length) {
-            return false;
-        }
-    }
-    return true;
-}
-
 /// Notes the zeros after the last frame of a segment, if they are worth the truncation. Zeros
 /// before it may be part of a payload. Frames behind the end that a successor defines stay whole,
 /// too: a power loss may take that successor's name, and its copies of them.
@@ -428,6 +418,11 @@ Result<RecoveredLog> recover_log(const std::vector<SegmentScan>& segments,
     const SegmentScan& last = *chain->back();
     const SegmentHeader& last_header = *last.header;
     log.segments.push_back(LinkedSegment{last.id, last_header.first_index});
+    for (const SegmentScan& segment : segments) {
+        if (is_replaced_by(segment, last)) {
+            log.copies.push_back(segment.name);
+        }
+    }
     for (const ScannedFrame& frame : last.frames) {
         proven = std::max(proven, frame.frontier);
     }

@@ -105,10 +105,11 @@ struct RecoveredLog {
     std::vector<RecoveredEntry> entries;
     std::vector<LinkedSegment> segments;  // of the chain, in log order
     std::vector<CopiedFrame> copied;
-    SegmentHeader fresh;             // the header of the new segment that continues the log
-    std::vector<std::string> stale;  // files outside the chain, to be removed
-    std::string superseded;          // segment that the new one replaces; empty: none
-    std::vector<UnusedEnd> unused;   // of `segments`
+    SegmentHeader fresh;              // the header of the new segment that continues the log
+    std::vector<std::string> stale;   // files outside the chain, to be removed
+    std::vector<std::string> copies;  // those of them that hold nothing but frames of the chain
+    std::string superseded;           // segment that the new one replaces; empty: none
+    std::vector<UnusedEnd> unused;    // of `segments`
     RecoveryReport report;
 };
 

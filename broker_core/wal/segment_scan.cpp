@@ -180,6 +180,32 @@ void ScannedFrames::pack(PageFile* file) {
     frames_ = std::vector<ScannedFrame>{};  // `{}` alone would keep the memory
 }
 
+bool is_complete(const SegmentScan& segment) {
+    for (const ScannedFrame& frame : segment.frames) {
+        if (frame.payload.size() != frame.length) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool is_replaced_by(const SegmentScan& segment, const SegmentScan& newer) {
+    bool const is_whole = !segment.has_holes && segment.content_end <= segment.end;
+    if (!segment.header || !is_whole || segment.id >= newer.id ||
+        segment.frames.size() > newer.frames.size()) {
+        return false;
+    }
+    SegmentHeader renamed = *segment.header;
+    renamed.segment = newer.id;
+    bool same = renamed == newer.header;
+    for (std::size_t i = 0; same && i < segment.frames.size(); ++i) {
+        ScannedFrame const own = segment.frames[i];
+        ScannedFrame const copy = newer.frames[i];
+        same = own.index == copy.index && own.term == copy.term && own.length == copy.length;
+    }
+    return same;
+}
+
 void pack_frames(SegmentScan& segment, PageFile* file) {
     segment.frames.pack(file);
     segment.content = Bytes{};

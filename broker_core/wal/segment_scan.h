@@ -113,6 +113,13 @@ SegmentScan scan_segment(FileImage image);
 /// Slow if much of the segment is damaged. Requires the content of the file, or an index.
 bool later_frame_claims(const SegmentScan& segment);
 
+/// Whether the payloads can be copied: an index has only their heads.
+bool is_complete(const SegmentScan& segment);
+
+/// Whether `newer` has replaced the segment: it begins at the same place of the log, and holds
+/// everything that the segment does.
+bool is_replaced_by(const SegmentScan& segment, const SegmentScan& newer);
+
 /// Packs the frames, and releases what their payloads referred to. file: as for PagedList.
 void pack_frames(SegmentScan& segment, PageFile* file);
 /// The same for a segment that was read whole.

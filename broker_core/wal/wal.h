@@ -150,11 +150,16 @@ public:
     }
     /// Whether everything appended and stored is durable.
     [[nodiscard]] bool idle() const;
-    /// The disk had no space for the next segment or another new file, and has none since.
+    /// The disk had no space for the next segment or another new file, and has none since, except
+    /// in its reserve.
     [[nodiscard]] bool short_of_space() const { return short_of_space_; }
     /// Whether this many entries with this many payload bytes fit into the space already allocated.
-    /// Always true while the log is not short of space.
+    /// Always true while the log is not short of space, or keeps files that new entries release.
     [[nodiscard]] bool has_room_for(std::uint64_t entries, std::uint64_t payload_bytes) const;
+    /// Whether the reserve of the disk has space for them, and for those that wait already.
+    [[nodiscard]] bool can_borrow_for(std::uint64_t entries, std::uint64_t payload_bytes) const;
+    /// Whether the log is short of space, and no operation on a new or removed file is in flight.
+    [[nodiscard]] bool only_waits_for_space() const;
     /// The number of appended entries that do not count as stored yet.
     [[nodiscard]] std::uint64_t queued() const { return last_index_.value() - stored().value(); }
     /// Counters of this incarnation, for dashboards.
@@ -254,6 +259,7 @@ private:
         // The base that covers all before this segment, and lets it go. An installed one must be
         // durable first. 0: none
         LogIndex behind_base;
+        std::uint64_t length = 0;  // of its content, once it has a successor
     };
     /// An installed base being written.
     struct Installing {
@@ -310,6 +316,10 @@ private:
     void remove_unfinished_segments();
     void remove_segments_outside_chain();
     void on_directory_freed(DiskOutcome outcome);
+    [[nodiscard]] std::uint64_t least_size_of(const SegmentFile& next) const;
+    [[nodiscard]] std::uint64_t lacking_bytes() const;
+    void borrow_space();
+    void retire_replaced_segment();
     void encode(Time now, std::uint16_t flags, LogIndex index, Term term, End before,
                 ByteSpan payload);
     [[nodiscard]] bool group_due() const;
@@ -333,6 +343,7 @@ private:
     bool is_of_sync(const DiskDone& done);
     bool is_of_write(const DiskDone& done);
     void advance_rotation();
+    void sort_stale_segments(const RecoveredLog& log, bool under_repair);
     void advance_boot();
     void begin_service();
     void sync_boot_directory();
@@ -353,6 +364,7 @@ private:
     /// No promise opens and nothing is written any more.
     [[nodiscard]] bool halted() const { return failed_ || indexes_.withdrawing(); }
     void submit_base();
+    void begin_segment_behind_base();
     void on_base_durable(LogIndex base);
     void remove_before_base();
     void remove_set_aside();
@@ -414,6 +426,7 @@ private:
     /// The file of the segment after these: space allocated, no content yet.
     std::optional<FreshFile> reserved_;
     bool short_of_space_ = false;
+    bool borrowed_ = false;  // from the disk's reserve, and no segment has found free space since
     Time ask_for_space_at_ = Time::never();
     OpId freeing_sync_;   // of the directory, so that removed files release their space
     Group open_group_;    // collects frames

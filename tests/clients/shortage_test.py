@@ -74,20 +74,24 @@ class LostDisks(unittest.TestCase):
 class NoSpace(unittest.TestCase):
     """Another program takes the last byte of the disk."""
 
-    def small_disk(self, topic, *flags):
-        """One broker on a small file system."""
-        cluster = Cluster(BROKERD, 1, ("--topic", topic, "--segment-bytes", "2MiB", *flags))
+    def mount(self, cluster, broker):
+        """Gives the broker a small file system."""
         holder = subprocess.Popen(
             ["unshare", "--map-root-user", "--mount", "sh", "-c",
              'mount -t tmpfs -o size=64m none "$0" && echo mounted && read -r _', cluster.folder],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         self.enterContext(holder)
-        self.enterContext(cluster)
         if holder.stdout.readline() != "mounted\n":
             self.skipTest("this machine permits no mount namespaces")
         self.disk = pathlib.Path(f"/proc/{holder.pid}/root{cluster.folder}")
         (self.disk / "data").mkdir()
-        (cluster.folder / "1").symlink_to(self.disk / "data")
+        (cluster.folder / str(broker)).symlink_to(self.disk / "data")
+
+    def small_disk(self, topic, *flags):
+        """One broker on a small file system."""
+        flags = ("--topic", topic, "--segment-bytes", "2MiB", *flags)
+        cluster = self.enterContext(Cluster(BROKERD, 1, flags))
+        self.mount(cluster, 1)
         return cluster.form()
 
     def cluster(self, *flags):
@@ -164,6 +168,25 @@ class NoSpace(unittest.TestCase):
         cluster = self.cluster("--retention-time", "4s")
         self.fill()
         wait_for("free space", lambda: shutil.disk_usage(self.disk).free > 4 << 20)
+        client("kcat").produce(cluster.brokers, "orders", 0, 100)
+
+    def test_full_follower(self):
+        """The leader has space, but cannot commit the entry that deletes records by itself."""
+        flags = ("--topic", "orders:1:2", "--segment-bytes", "2MiB", "--retention-time", "4s")
+        cluster = self.enterContext(Cluster(BROKERD, 2, flags))
+        self.mount(cluster, 2)
+        cluster.form()
+        self.fill()
+        self.send_large(cluster, 0, 3)
+        client("kcat").produce(cluster.brokers, "orders", 0, 100)
+        self.assertIn("needs a follower whose disk is full", cluster.said(1))
+
+    def test_last_segment(self):
+        """It holds only expired records, and the disk has no space for a successor."""
+        cluster = self.small_disk("orders", "--retention-time", "2s")
+        self.fill()
+        self.send_large(cluster, 0, 2)
+        cluster.hear(1, "the disk is full")
         client("kcat").produce(cluster.brokers, "orders", 0, 100)
 
 

@@ -59,6 +59,8 @@ public:
                      file.begin() + static_cast<std::ptrdiff_t>(end));
     }
     [[nodiscard]] std::uint64_t machine_start() const override { return machine; }
+    void mark_essential(FileHandle file) override { essential_.insert(file.value() - 1); }
+    [[nodiscard]] std::uint64_t spare_reserve_bytes() const override { return reserve; }
     void read(OpId op, std::string_view name, std::uint64_t offset, std::uint64_t length) override {
         submit(Op{op, Kind::read, 0, std::string{name}, "", offset, {}, length});
     }
@@ -101,7 +103,9 @@ public:
         pending_.erase(pending_.begin() + static_cast<std::ptrdiff_t>(place));
         bool const needs_space =
             op.kind == Kind::create || op.kind == Kind::allocate || op.kind == Kind::rename;
-        if (full && needs_space) {
+        bool const uses_reserve =
+            reserve > 0 && (op.kind != Kind::allocate || essential_.contains(op.file));
+        if (full && needs_space && !uses_reserve) {
             return DiskDone{op.id, DiskOutcome::no_space};
         }
         if (op.kind == Kind::read && outcome == DiskOutcome::ok) {
@@ -145,6 +149,8 @@ public:
     std::uint64_t longest_read = UINT32_MAX;
     /// New names and the space of files are refused.
     bool full = false;
+    /// Unless it is 0, a full disk accepts names and essential files. It never runs out.
+    std::uint64_t reserve = 0;
     /// See machine_start().
     std::uint64_t machine = 0;
     /// The files that were read.
@@ -195,6 +201,7 @@ private:
     std::map<std::string, std::size_t> names_;
     std::deque<Bytes> files_;
     std::deque<Op> pending_;
+    std::set<std::size_t> essential_;
     std::vector<std::string> story_;
 };
 

@@ -53,7 +53,7 @@ void Successors::check(std::uint32_t node, const broker::Replica& replica, const
     broker::LogIndex const last = replica.raft().log().last_index();
     const std::vector<broker::Member>& voters = replica.raft().configuration().voters;
     auto const is_ready = [&](const Leader::Peer& peer) {
-        return peer.progress.match() == last && peer.progress.has_space &&
+        return peer.progress.match() == last && peer.progress.may_lead &&
                peer.progress.heard_lately() &&
                std::find(voters.begin(), voters.end(), peer.member) != voters.end();
     };

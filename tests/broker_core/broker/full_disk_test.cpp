@@ -112,4 +112,69 @@ TEST_CASE("full disk: if no broker has space the leader stays, rejects records a
     CHECK(bench.take_produced().error == KafkaError::none);
 }
 
+TEST_CASE("full disk: followers use their reserves for a commit, and the leader rejects records",
+          "[broker]") {
+    SmallDisks bench;
+    for (std::uint32_t const number : {2U, 3U}) {
+        bench.disk(number).full = true;
+        bench.disk(number).reserve = 1 << 20;
+    }
+    while (bench.probe(Probe::space_refused_append, 2) == 0) {
+        bench.produce(batch_of(10), 1);
+        bench.settle();
+        REQUIRE(bench.take_produced().error == KafkaError::none);
+    }
+    LogIndex const last = bench.replica().wal().last_index();
+    CHECK(bench.replica().raft().commit() < last);
+
+    bench.pass(20);
+
+    CHECK(bench.replica().raft().commit() == last);
+    CHECK(bench.fill() == KafkaError::kafka_storage_error);
+    CHECK(bench.replica().wal().last_index() == last);
+}
+
+TEST_CASE("full disk: a follower keeps its reserve while the others commit", "[broker]") {
+    SmallDisks bench;
+    bench.disk(3).full = true;
+    bench.disk(3).reserve = 1 << 20;
+
+    CHECK(bench.fill() == KafkaError::none);
+    bench.pass(20);
+
+    CHECK(bench.probe(Probe::space_borrowed, 3) == 0);
+    CHECK(bench.fill() == KafkaError::none);
+}
+
+TEST_CASE("full disk: a new leader learns where the log of a full follower ends", "[broker]") {
+    SmallDisks bench;
+    bench.disk(3).full = true;
+    bench.produce(batch_of(1000));  // waits for a segment, so that no further entry fits
+    bench.settle();
+    REQUIRE(bench.fill() == KafkaError::none);
+    LogIndex const end = bench.replica(3).wal().last_index();
+
+    bench.step(1, AdminRequested{1, PartitionId{0}, TransferLeadership{BrokerId{2}}});
+    bench.pass(5);
+
+    REQUIRE(bench.replica(2).leads());
+    CHECK(std::get<raft::Leader>(bench.replica(2).raft().role()).peers.back().progress.next() ==
+          end.next());
+}
+
+TEST_CASE("full disk: a deleted topic frees its files, although its log waits for space",
+          "[broker]") {
+    SmallDisks bench;
+    bench.disk(3).full = true;
+    bench.disk(3).reserve = 1;  // for names
+    bench.produce(batch_of(1000));
+    bench.settle();
+    REQUIRE(bench.replica(3).wal().queued() > 0);
+
+    bench.step(1, AdminRequested{1, PartitionId{0}, DeletePartition{}});
+    bench.pass(10);
+
+    CHECK(bench.disk(3).list_with_prefix("p0") == std::vector<std::string>{"p0.deleted"});
+}
+
 }  // namespace broker

@@ -98,7 +98,7 @@ TEST_CASE("hand back: a broker that stops wants no leadership", "[broker]") {
             raft::Received received;
             if (raft::decode(ByteSpan{datagram}.subspan(datagram_header_bytes), received) &&
                 received.message.kind == raft::MessageKind::heartbeat_reply) {
-                CHECK(received.message.full == (follower == 3));
+                CHECK(received.message.declines_leadership == (follower == 3));
                 ++answers;
             }
         }

@@ -36,8 +36,9 @@ Message drawn_message(Log const& log) {
     message.to = BrokerId{*rc::gen::arbitrary<std::uint32_t>()};
     message.term = Term{*rc::gen::arbitrary<std::uint64_t>()};
     message.reject = *rc::gen::arbitrary<bool>();
-    message.force = *rc::gen::arbitrary<bool>();
-    message.full = *rc::gen::arbitrary<bool>();
+    (tells_of_space(message.kind) ? message.short_of_space : message.force) =
+        *rc::gen::arbitrary<bool>();
+    message.declines_leadership = *rc::gen::arbitrary<bool>();
     message.needs_counting = *rc::gen::arbitrary<bool>();
     message.from_disk = DiskUuid{*rc::gen::arbitrary<std::uint64_t>()};
     message.to_disk = DiskUuid{*rc::gen::arbitrary<std::uint64_t>()};
@@ -137,7 +138,8 @@ TEST_CASE("raft message: decoding gives back what was encoded", "[raft]") {
         RC_ASSERT(back.term == message.term);
         RC_ASSERT(back.reject == message.reject);
         RC_ASSERT(back.force == message.force);
-        RC_ASSERT(back.full == message.full);
+        RC_ASSERT(back.short_of_space == message.short_of_space);
+        RC_ASSERT(back.declines_leadership == message.declines_leadership);
         RC_ASSERT(back.needs_counting == message.needs_counting);
         RC_ASSERT(back.from_disk == message.from_disk);
         RC_ASSERT(back.to_disk == message.to_disk);

@@ -317,4 +317,71 @@ TEST_CASE("wal boot: a copied frame that ends in zeros stays whole in its old se
     CHECK(scan_segment(old).frames.size() == 2);
 }
 
+TEST_CASE("wal space: waiting entries borrow from the reserve, all of them or none", "[wal]") {
+    FullDisk bench;
+    bench.promise(bench.append_group(1, 3000), 1);
+    bench.promise(bench.append_group(1, 3000), 2);
+    bench.settle();
+    bench.disk.reserve = 6000;
+    bench.later();
+    CHECK(bench.opened().empty());
+
+    bench.disk.reserve = 8000;
+    bench.later();
+    bench.later();
+
+    CHECK(bench.opened() == Numbers{1, 2});
+    CHECK(bench.disk.content("p0-0000000000000002.log").size() == 3584);
+    CHECK(bench.probes.count(Probe::space_back) == 0);  // so the broker accepts no further record
+    bench.disk.full = false;
+    bench.later();
+    CHECK_FALSE(bench.log().short_of_space());
+    CHECK(bench.restart().entries.size() == 3);
+}
+
+TEST_CASE("wal space: a small segment replaces the last one once a base covers it", "[wal]") {
+    FullDisk bench;
+    bench.disk.reserve = 8000;
+    bench.log().compact(Base{LogIndex{1}, Term{1}, false, Bytes(10)});
+    bench.settle();
+
+    for (int attempt = 0; attempt < 3; ++attempt) {
+        bench.later();
+    }
+
+    CHECK_FALSE(bench.disk.read_all("p0-0000000000000001.log"));
+    CHECK_FALSE(bench.log().short_of_space());
+    bench.append_group();
+    bench.settle();
+    bench.disk.full = false;
+    CHECK(bench.restart().entries.size() == 1);
+}
+
+TEST_CASE("wal space: a log under repair keeps its damaged segment, and no copies of the rest",
+          "[wal]") {
+    LogBench bench;
+    bench.log().store(HardState{Term{1}, BrokerId{2}});
+    for (int entry = 0; entry < 3; ++entry) {
+        bench.append_group(1, 300);
+        bench.settle();
+    }
+    bench.disk.content("p0-0000000000000001.log")[1200] ^= std::byte{1};  // of the second entry
+    for (int start = 0; start < 5; ++start) {
+        Wal log{test::manual_groups(), LogBench::identity, PartitionId{}, bench.disk, bench.ops,
+                bench.probes};
+        REQUIRE(log.boot().has_value());
+        while (!log.open()) {
+            log.on_disk_done(Time{}, bench.disk.complete_at(0));
+        }
+        bench.disk.abandon();  // before it has removed any file
+    }
+
+    Booted const booted = bench.restart();
+
+    CHECK(booted.entries.size() == 1);
+    CHECK(booted.hard_state.floor != Term{});
+    CHECK(bench.disk.list_with_prefix("p0-") ==
+          std::vector<std::string>{"p0-0000000000000001.log", "p0-0000000000000007.log"});
+}
+
 }  // namespace broker::wal
