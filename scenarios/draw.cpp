@@ -202,6 +202,10 @@ void draw_disks(Draws& draws, const ClusterSpec& cluster, RunConfig& run) {
             "/cluster/disk/profile", "cluster.disk", "profile", cluster.disk_profile, broker));
         disk.capacity = static_cast<std::uint64_t>(draws.value(
             "/cluster/disk/capacity", "cluster.disk", "capacity", cluster.disk_capacity, broker));
+        if (cluster.disk_reserve) {
+            disk.reserve = static_cast<std::uint64_t>(draws.value(
+                "/cluster/disk/reserve", "cluster.disk", "reserve", *cluster.disk_reserve, broker));
+        }
         bool const large = draws.value("/cluster/disk/sector", "cluster.disk", "sector",
                                        cluster.disk_sector, broker) != 0;
         disk.sector = large ? 4096 : 512;

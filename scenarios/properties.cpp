@@ -106,7 +106,7 @@ const PropertyRow properties[] = {
      {"L8"},
      true,
      "",
-     "after the faults brokers have given back the disk space that they do not use"},
+     "brokers give back the disk space that they do not use, also on a full disk"},
     {"replicas_identical",
      {"L3"},
      true,

@@ -67,7 +67,8 @@ struct ClusterSpec {
     Distribution clock_drift_ppm = Distribution::uniform(-200, 200);
     bool start_any_order = false;                         // else ascending
     Distribution start_stagger = Distribution::fixed(0);  // between two starts
-    std::string image;  // path; format 1 keeps the key, but it has no effect
+    std::string image;                         // path; format 1 keeps the key, but it has no effect
+    std::optional<Distribution> disk_reserve;  // bytes; none: 0
 };
 
 enum class ProducerAcks : std::uint8_t { none, leader, all };

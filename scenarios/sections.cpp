@@ -116,6 +116,7 @@ void read_cluster(ObjectReader& scenario, ClusterSpec& cluster) {
     disk.read("sector", cluster.disk_sector);
     disk.read("profile", cluster.disk_profile);
     disk.read("capacity", cluster.disk_capacity);
+    cluster.disk_reserve = disk.distribution("reserve");
     disk.read("mixed", cluster.disk_mixed);
     ObjectReader clocks = object.object("clocks", "cluster.clocks");
     clocks.read("offset", cluster.clock_offset);

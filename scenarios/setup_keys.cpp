@@ -96,6 +96,10 @@ constexpr Row table[] = {
     key("cluster.disk", "capacity", size,
         "capacity of each disk until the faults end; 0: from the profile")
         .range(0, std::int64_t{1} << 40).or_else("0B").drawn(),
+    key("cluster.disk", "reserve", size,
+        "space beyond the capacity that a broker uses only to start and to free space, as brokerd "
+        "uses its file `reserve`; default: none")
+        .range(0, std::int64_t{1} << 40).drawn(),
     key("cluster.disk", "mixed", boolean,
         "true: draw profile and capacity for each broker; false: once for all of them")
         .or_else("false").drawn(),

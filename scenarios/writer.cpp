@@ -62,6 +62,9 @@ std::string write_cluster(const ClusterSpec& cluster, bool everything) {
     }
     disk.drawn("profile", cluster.disk_profile);
     disk.drawn("capacity", cluster.disk_capacity);
+    if (cluster.disk_reserve) {
+        disk.drawn("reserve", *cluster.disk_reserve);
+    }
     disk.drawn("mixed", cluster.disk_mixed);
     object.raw("disk", disk.json());
     ObjectWriter clocks{"cluster.clocks"};

@@ -71,6 +71,7 @@ set(mutant_names
     joint-quorum-of-union
     last-frame-not-replayed
     last-group-never-synced
+    last-segment-stays
     late-completion-dropped
     late-vote-counts
     later-sequence-overtakes
@@ -123,6 +124,7 @@ set(mutant_names
     removed-voter-never-runs
     replay-keeps-cut-suffix
     request-never-expires
+    reserve-never-lent
     responses-in-completion-order
     restart-as-leader
     retained-bytes-never-fall

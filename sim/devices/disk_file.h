@@ -72,9 +72,10 @@ struct DiskFile {
     std::uint64_t synced_write = 0;    // number of its last write that a sync covered (DiskLies)
     std::uint32_t handles = 0;         // how often the process has it open
     bool in_use = false;
-    bool spared = false;    // syncs of it never lie, and no power loss spoils its durable bytes
-    bool refused = false;   // its create found no space: every operation on the handle fails
-    bool unopened = false;  // too many files were open: every operation on the handle fails
+    bool spared = false;     // syncs of it never lie, and no power loss spoils its durable bytes
+    bool essential = false;  // it may take space from the reserve
+    bool refused = false;    // its create found no space: every operation on the handle fails
+    bool unopened = false;   // too many files were open: every operation on the handle fails
 
     /// What the machine reads of `length` bytes from `offset` on; zeros where nothing was written.
     [[nodiscard]] Bytes read(std::uint64_t offset, std::uint64_t length) const;

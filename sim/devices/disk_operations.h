@@ -61,6 +61,8 @@ public:
     /// The caller fills in what the kind needs.
     DiskOperation& submit(OpId id, DiskOperation::Kind kind);
     [[nodiscard]] const DiskOperation& at(std::uint32_t slot) const { return slots_[slot]; }
+    /// All slots, also those whose operation is no longer in flight.
+    [[nodiscard]] const std::vector<DiskOperation>& slots() const { return slots_; }
     /// The operation in `slot` completes. The reference is valid until the next submit().
     DiskOperation& complete(std::uint32_t slot);
     /// The process died before it could submit the last `count` operations. Requires that none of

@@ -21,6 +21,7 @@ struct DiskSpec {
     std::uint64_t capacity = 0;  // bytes, 0: no limit
     std::uint64_t sector = 512;  // bytes that a power loss takes or leaves together
     std::uint32_t open_files = open_files_for(0);  // that a process may have
+    std::uint64_t reserve = 0;  // bytes beyond the capacity, for names and essential files
 };
 
 /// Bytes of a page of the page cache.

@@ -63,21 +63,24 @@ bool OperationRunner::covers_anything(const DiskOperation& sync) const {
     return !unsynced.empty() && unsynced.front().sequence <= sync.covers;
 }
 
-std::uint64_t OperationRunner::free_bytes() const {
-    return spec_.capacity - std::min(files_.contents().allocated_bytes(), spec_.capacity);
+std::uint64_t OperationRunner::free_bytes_for(const DiskOperation& op) const {
+    bool const is_essential = op.kind == Kind::create || op.kind == Kind::rename ||
+                              files_.contents().at(op.inode).essential;
+    std::uint64_t const limit = spec_.capacity + (is_essential ? spec_.reserve : 0);
+    return limit - std::min(files_.contents().allocated_bytes(), limit);
 }
 
 bool OperationRunner::has_room_for(const DiskOperation& op) const {
     if (op.kind == Kind::create || op.kind == Kind::rename) {
-        return free_bytes() >= name_bytes;
+        return free_bytes_for(op) >= name_bytes;
     }
     return op.kind != Kind::allocate ||
-           op.offset <= files_.contents().at(op.inode).allocated + free_bytes();
+           op.offset <= files_.contents().at(op.inode).allocated + free_bytes_for(op);
 }
 
 std::uint64_t OperationRunner::room_for_write(const DiskOperation& write) const {
     std::uint64_t const allocated = files_.contents().at(write.inode).allocated;
-    return (allocated > write.offset ? allocated - write.offset : 0) + free_bytes();
+    return (allocated > write.offset ? allocated - write.offset : 0) + free_bytes_for(write);
 }
 
 std::uint64_t OperationRunner::draw_part(const DiskOperation& op, std::uint64_t choice) {

@@ -60,7 +60,7 @@ private:
     [[nodiscard]] DiskWork work_of(const DiskOperation& op) const;
     /// Whether there is a change that the sync makes durable.
     [[nodiscard]] bool covers_anything(const DiskOperation& sync) const;
-    [[nodiscard]] std::uint64_t free_bytes() const;
+    [[nodiscard]] std::uint64_t free_bytes_for(const DiskOperation& op) const;
     /// Whether the disk has the space without which the operation does nothing.
     [[nodiscard]] bool has_room_for(const DiskOperation& op) const;
     /// How many bytes of a write have space.

@@ -122,12 +122,32 @@ FileHandle VirtualDisk::reopen(std::string_view name) {
     std::optional<std::uint32_t> const inode = files_.inode_named(name);
     CHECK(inode.has_value());
     watcher_.file_reopened(node_, *inode, name);
+    files_.contents().at(*inode).essential = false;
     files_.contents().open(*inode, open_files_max(spec_, files_));
     return handle_of(*inode);
 }
 
 void VirtualDisk::close(FileHandle file) {
     files_.contents().close(inode_of(file));
+}
+
+void VirtualDisk::mark_essential(FileHandle file) {
+    files_.contents().at(inode_of(file)).essential = true;
+}
+
+std::uint64_t VirtualDisk::spare_reserve_bytes() const {
+    if (spec_.capacity == 0) {
+        return 0;
+    }
+    const FileContents& contents = files_.contents();
+    std::uint64_t taken = std::max(contents.allocated_bytes(), spec_.capacity) - spec_.capacity;
+    for (const DiskOperation& op : operations_.slots()) {
+        if (op.in_flight && op.kind == Kind::allocate && contents.at(op.inode).essential) {
+            taken += op.offset;
+        }
+    }
+    std::uint64_t const spare = spec_.reserve - spec_.reserve / 4;  // the rest: starts and bases
+    return spare - std::min(spare, taken);
 }
 
 void VirtualDisk::write(OpId op, FileHandle file, std::uint64_t offset, ByteSpan data) {

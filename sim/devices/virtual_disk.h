@@ -48,6 +48,8 @@ public:
     FileHandle create(OpId op, std::string_view name) override;
     FileHandle reopen(std::string_view name) override;
     void close(FileHandle file) override;
+    void mark_essential(FileHandle file) override;
+    [[nodiscard]] std::uint64_t spare_reserve_bytes() const override;
     void write(OpId op, FileHandle file, std::uint64_t offset, ByteSpan data) override;
     void sync(OpId op, FileHandle file) override;
     void truncate(OpId op, FileHandle file, std::uint64_t size) override;
@@ -75,11 +77,8 @@ public:
     [[nodiscard]] const DiskSpec& spec() const { return spec_; }
     [[nodiscard]] const DiskOperations& operations() const { return operations_; }
     [[nodiscard]] const DiskFiles& files() const { return files_; }
-
-    [[nodiscard]] DiskErrors& errors() { return faults_.errors; }
-    [[nodiscard]] DiskDamage& damage() { return faults_.damage; }
+    [[nodiscard]] DiskFaults& faults() { return faults_; }
     [[nodiscard]] const DiskFaults& faults() const { return faults_; }
-    [[nodiscard]] DiskLies& lies() { return faults_.lies; }
 
 private:
     std::uint32_t node_;

@@ -62,7 +62,7 @@ class BitRot final : public WithRestart {
             return false;
         }
         Spot spot = spots[scene.random.below(spots.size())];
-        DiskDamage& damage = scene.disks.disk(host).damage();
+        DiskDamage& damage = scene.disks.disk(host).faults().damage;
         Bytes shown = rotten(scene, bytes_at(scene, host, spot));
         if (shown.empty() || !allowed(scene, host, DamageClass::detectable)) {
             return false;
@@ -92,8 +92,8 @@ class SectorError final : public WithRestart {
         Spot const spot = spots[scene.random.below(spots.size())];
         std::uint64_t const run = (1 + scene.random.below(8)) * unit;
         std::uint64_t const begin = spot.offset / sector * sector;
-        scene.disks.disk(host).damage().hide(scene.index, spot.inode, begin,
-                                             (run + sector - 1) / sector * sector);
+        scene.disks.disk(host).faults().damage.hide(scene.index, spot.inode, begin,
+                                                    (run + sector - 1) / sector * sector);
         return true;
     }
 };
@@ -109,7 +109,7 @@ class MisdirectedWrite final : public WithRestart {
         std::uint64_t const meant = scene.random.below(spots.size());
         std::uint64_t const other = scene.random.below(spots.size() - 1);
         std::uint64_t const met = other + (other >= meant ? 1 : 0);
-        DiskDamage& damage = scene.disks.disk(host).damage();
+        DiskDamage& damage = scene.disks.disk(host).faults().damage;
         ByteSpan const content = bytes_at(scene, host, spots[meant]);
         damage.show(scene.index, spots[met].inode, spots[met].offset,
                     Bytes{content.begin(), content.end()});
@@ -153,8 +153,8 @@ private:
         if (wrong.empty()) {
             return false;
         }
-        scene.disks.disk(host).damage().mislead(scene.index, spot.inode, spot.offset,
-                                                std::move(wrong));
+        scene.disks.disk(host).faults().damage.mislead(scene.index, spot.inode, spot.offset,
+                                                       std::move(wrong));
         return true;
     }
 
@@ -168,8 +168,8 @@ public:
     bool begin(FaultScene& scene) override {
         for (std::uint32_t const host : scene.hosts) {
             VirtualDisk& disk = scene.disks.disk(host);
-            disk.lies().begin(scene.index);
-            synced_before_.push_back(disk.lies().synced_writes());
+            disk.faults().lies.begin(scene.index);
+            synced_before_.push_back(disk.faults().lies.synced_writes());
         }
         return !scene.hosts.empty();
     }
@@ -186,7 +186,7 @@ public:
             return false;
         }
         for (std::uint32_t const host : scene.hosts) {
-            scene.disks.disk(host).lies().stop(scene.index);
+            scene.disks.disk(host).faults().lies.stop(scene.index);
             if (fails) {
                 scene.processes.crash(host, CrashKind::power);
             }
@@ -214,8 +214,9 @@ public:
         }
         std::uint64_t sum = 0;
         for (std::size_t i = 0; i < synced_before_.size(); ++i) {
-            sum +=
-                scene.disks.disk(scene.hosts[i]).lies().lossy_up_to() > synced_before_[i] ? 1U : 0U;
+            sum += scene.disks.disk(scene.hosts[i]).faults().lies.lossy_up_to() > synced_before_[i]
+                       ? 1U
+                       : 0U;
         }
         return sum;
     }
@@ -235,7 +236,8 @@ private:
     bool would_show(FaultScene& scene) const {
         for (std::size_t i = 0; i < synced_before_.size(); ++i) {
             std::uint32_t const host = scene.hosts[i];
-            bool const lied = scene.disks.disk(host).lies().synced_writes() > synced_before_[i];
+            bool const lied =
+                scene.disks.disk(host).faults().lies.synced_writes() > synced_before_[i];
             BudgetAnswer answer = lied ? scene.disks.peek_budget(host, DamageClass::silent)
                                        : BudgetAnswer{false, "nothing was synced meanwhile"};
             if (answer.allowed) {

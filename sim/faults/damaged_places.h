@@ -129,7 +129,7 @@ public:
         bool restarts = false;
         bool waits = false;
         for (std::uint32_t const host : struck_) {
-            bool const unmet = scene.disks.disk(host).damage().chances(scene.index) == 0;
+            bool const unmet = scene.disks.disk(host).faults().damage.chances(scene.index) == 0;
             if (!scene.element.while_up || !unmet) {
                 continue;
             }
@@ -160,7 +160,7 @@ public:
         if (scene.disks.may_exceed_budget() && !answer.always) {
             scene.disks.pass_budget(host, DamageClass::detectable, scene.element.id, answer.why);
         } else {
-            scene.disks.disk(host).damage().lift(scene.index);
+            scene.disks.disk(host).faults().damage.lift(scene.index);
         }
     }
     /// With a duration, the end means that an operator has repaired the disk. Without one, and if
@@ -169,13 +169,13 @@ public:
     bool end(FaultScene& scene) override {
         if (scene.element.lasts) {
             for (std::uint32_t const host : struck_) {
-                scene.disks.disk(host).damage().lift(scene.index);
+                scene.disks.disk(host).faults().damage.lift(scene.index);
                 scene.disks.repair(host);
                 scene.restart(host);
             }
         } else if (scene.element.while_up && !scene.running) {
             for (std::uint32_t const host : struck_) {
-                if (scene.disks.disk(host).damage().chances(scene.index) == 0) {
+                if (scene.disks.disk(host).faults().damage.chances(scene.index) == 0) {
                     scene.processes.crash(host, CrashKind::process);
                 }
             }
@@ -185,7 +185,7 @@ public:
     [[nodiscard]] std::uint64_t chances(const FaultScene& scene) const override {
         std::uint64_t sum = 0;
         for (std::uint32_t const host : struck_) {
-            sum += scene.disks.disk(host).damage().chances(scene.index);
+            sum += scene.disks.disk(host).faults().damage.chances(scene.index);
         }
         return sum;
     }

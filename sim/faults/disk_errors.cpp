@@ -18,7 +18,7 @@ public:
 
     bool begin(FaultScene& scene) override {
         for (std::uint32_t const host : scene.hosts) {
-            scene.disks.disk(host).errors().add(error_of(scene));
+            scene.disks.disk(host).faults().errors.add(error_of(scene));
         }
         return !scene.hosts.empty();
     }
@@ -27,7 +27,7 @@ public:
         latent_ = false;
         for (std::uint32_t const host : scene.hosts) {
             VirtualDisk& disk = scene.disks.disk(host);
-            disk.errors().remove(scene.index);
+            disk.faults().errors.remove(scene.index);
             owed = owed || disk.files().owed_errors().owes(scene.index);
             latent_ = latent_ || disk.files().owed_errors().forgave(scene.index);
         }
@@ -50,7 +50,7 @@ public:
     [[nodiscard]] std::uint64_t chances(const FaultScene& scene) const override {
         std::uint64_t sum = 0;
         for (std::uint32_t const host : scene.hosts) {
-            const DiskErrors& errors = scene.disks.disk(host).errors();
+            const DiskErrors& errors = scene.disks.disk(host).faults().errors;
             sum += kind_ == FaultKind::sync_error ? errors.sync_chances(error_of(scene))
                                                   : errors.chances(kind_, scene.element.full_at);
         }

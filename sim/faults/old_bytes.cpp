@@ -65,7 +65,8 @@ class LostInTheMiddle final : public WithRestart {
         }
         std::size_t const first = scene.random.below(spots.size());
         Spot const run = run_of(spots, first, 1 + scene.random.below(frames_max));
-        scene.disks.disk(host).damage().show(scene.index, run.inode, run.offset, Bytes(run.length));
+        scene.disks.disk(host).faults().damage.show(scene.index, run.inode, run.offset,
+                                                    Bytes(run.length));
         return true;
     }
 };
@@ -210,8 +211,8 @@ private:
             return false;
         }
         const Spot& spot = spots[scene.random.below(spots.size())];
-        scene.disks.disk(host).damage().mislead(scene.index, spot.inode, spot.offset,
-                                                before(scene, host, spot));
+        scene.disks.disk(host).faults().damage.mislead(scene.index, spot.inode, spot.offset,
+                                                       before(scene, host, spot));
         return true;
     }
     /// What the media held of a file; it ends where nothing was written yet.

@@ -110,7 +110,8 @@ Cluster::Cluster(const Setting& setting, RunChecks& checks, FaultEngine& faults)
         host.disk = std::make_unique<VirtualDisk>(
             config.seed, i + 1, *host.timer, checks.truth(),
             DiskSpec{traits_of(config.disks[i].profile), config.disks[i].capacity,
-                     config.disks[i].sector, open_files_for(setting.topics.partitions().size())});
+                     config.disks[i].sector, open_files_for(setting.topics.partitions().size()),
+                     config.disks[i].reserve});
         host.disk_uuid = setting.topics.formed_with(broker::BrokerId{i + 1}).disk;
         checks.truth().identify(host.number, host.disk_uuid);
         host.network.disk = host.disk.get();

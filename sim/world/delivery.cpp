@@ -107,7 +107,7 @@ void Delivery::on_disk_done(const Work& work) {
     if (failed || done.missing > 0 || !done.content.empty()) {
         credit_disk(host, faults_);  // a read may be wrong, or short, without an error
     }
-    if (host.disk->errors().take_rolled_back()) {
+    if (host.disk->faults().errors.take_rolled_back()) {
         disks_.declare_taken(host);  // what counted as stored without a sync
         if (done.outcome != broker::DiskOutcome::no_space) {
             checks_.truth().forget_unwritten(host.number);

@@ -244,8 +244,9 @@ CrashReport Disks::lose_power(Host& host, const Survival& loss) {
     const DiskTraits& traits = host.disk->spec().traits;
     // Asking only where a sync did lie would draw the probabilities from the fault itself.
     bool const counts = setting_.config.limits.budget == Budget::strict ||
-                        host.disk->lies().any() || !traits.atomic_sectors;
-    bool const asks = syncs_may_lie(traits) && counts && host.disk->lies().synced_writes() > 0;
+                        host.disk->faults().lies.any() || !traits.atomic_sectors;
+    bool const asks =
+        syncs_may_lie(traits) && counts && host.disk->faults().lies.synced_writes() > 0;
     BudgetAnswer const answer =
         asks ? peek_budget(host.index(), DamageClass::silent) : BudgetAnswer{false, "", true};
     if (losses_.next_loss_is_excused(host.number)) {
@@ -272,7 +273,7 @@ CrashReport Disks::lose_power(Host& host, const Survival& loss) {
         names = most ? NamesFate::kept : NamesFate::lost;
     }
     bool const is_checked =
-        checks_.enabled() && !syncs_may_lie(traits) && host.disk->damage().met() == 0;
+        checks_.enabled() && !syncs_may_lie(traits) && host.disk->faults().damage.met() == 0;
     if (is_checked) {
         checks_.raft().before_honest_power_loss(host.number);
     }

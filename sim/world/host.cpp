@@ -24,7 +24,7 @@ bool Host::met_trouble(const broker::WalTuning& tuning) const {
 }
 
 bool Host::met_permanent_damage() const {
-    return disk->damage().met_for_good() > process.trouble_before.permanent_damage;
+    return disk->faults().damage.met_for_good() > process.trouble_before.permanent_damage;
 }
 
 Scene Host::scene(Time now) const {
@@ -87,8 +87,8 @@ void credit_late_timer(const Host& host, Time now, FaultEngine& faults) {
 
 void credit_disk(Host& host, FaultEngine& faults) {
     for (std::vector<std::uint32_t> const& effective :
-         {host.disk->errors().take_effective(), host.disk->damage().take_effective(),
-          host.disk->lies().take_effective()}) {
+         {host.disk->faults().errors.take_effective(), host.disk->faults().damage.take_effective(),
+          host.disk->faults().lies.take_effective()}) {
         for (std::uint32_t const element : effective) {
             faults.mark_effective(element);
         }

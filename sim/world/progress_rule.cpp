@@ -73,6 +73,7 @@ ProgressRule::ProgressRule(const Setting& setting, RunChecks& checks, const Clus
       stalls_{setting, checks, cluster, watch_, stall_window_of(setting)},
       catch_ups_{setting, checks, cluster, watch_, window_of(setting), round_of(setting)},
       shutdowns_{setting, checks, window_of(setting) / 8},
+      full_disks_{setting, checks, cluster.hosts(), window_of(setting)},
       refusals_(setting.config.brokers),
       stored_(setting.topics.partitions().size() * setting.config.brokers) {}
 
@@ -80,10 +81,28 @@ bool ProgressRule::is_healthy(const Host& host) const {
     // Each of its logs may need another segment.
     std::uint64_t const wanted =
         setting_.topics.partitions().size() * setting_.config.tuning.wal.segment_bytes * 2;
-    return host.runs_freely(setting_.now()) && has_room(*host.disk, wanted) &&
-           !host.limits.slowness.disk.any() && !host.limits.stalls.at(setting_.now()) &&
-           !host.disk->errors().any() && !host.disk->damage().any() &&
+    return is_free_of_faults(host) && has_room(*host.disk, wanted) &&
            !cluster_.withholds_vote(host);
+}
+
+bool ProgressRule::is_free_of_faults(const Host& host) const {
+    return host.runs_freely(setting_.now()) && !host.limits.slowness.disk.any() &&
+           !host.limits.stalls.at(setting_.now()) && !host.disk->faults().errors.any() &&
+           !host.disk->faults().damage.any();
+}
+
+void ProgressRule::look_at_full_disks() {
+    Time const now = setting_.now();
+    bool calm = !watch_.is_lossy(now);
+    for (const Host& host : cluster_.hosts()) {
+        calm = calm && is_free_of_faults(host);
+        for (std::uint32_t other = 0; other < host.index(); ++other) {
+            calm = calm && watch_.exchange(host.index(), other, now);
+        }
+    }
+    for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
+        full_disks_.look(info.id, calm);
+    }
 }
 
 std::uint32_t ProgressRule::able_quorum(PartitionId partition) const {
@@ -160,6 +179,9 @@ void ProgressRule::look() {
             watch_.look_at_link(host.index(), other,
                                 setting_.network.state_of(host.index(), other, delay_max), now);
         }
+    }
+    if (full_disks_.applies()) {
+        look_at_full_disks();
     }
     for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
         if (!lives_.exists(info.id)) {

@@ -7,6 +7,7 @@
 
 #include "sim/oracle/progress_watch.h"
 #include "sim/world/catch_up_rule.h"
+#include "sim/world/full_disk_rule.h"
 #include "sim/world/host.h"
 #include "sim/world/run_checks.h"
 #include "sim/world/setting.h"
@@ -35,6 +36,10 @@ public:
     [[nodiscard]] std::uint64_t windows() const { return watch_.windows(); }
 
 private:
+    /// As is_healthy(), but its disk may be at its capacity, and a log under repair.
+    [[nodiscard]] bool is_free_of_faults(const Host& host) const;
+    /// Requires that the watch has just looked at all links.
+    void look_at_full_disks();
     /// A set of hosts that had to make progress with the partition by themselves for a whole
     /// window, one bit each; 0: none.
     [[nodiscard]] std::uint32_t able_quorum(broker::PartitionId partition) const;
@@ -48,6 +53,7 @@ private:
     StallRule stalls_;
     CatchUpRule catch_ups_;
     ShutdownRule shutdowns_;
+    FullDiskRule full_disks_;
     std::vector<std::uint64_t> refusals_;   // by host: for lack of space, up to the last look
     std::vector<broker::LogIndex> stored_;  // by partition, then host: at the last look
 };

@@ -168,7 +168,7 @@ void Steps::credit_memory(Host& host) {
     if (setting_.trace.observer() != nullptr) {
         setting_.trace.observer()->on_step(host.number, incarnation, node);
     }
-    bool const damage_met = host.disk->damage().met() > host.process.trouble_before.damage;
+    bool const damage_met = host.disk->faults().damage.met() > host.process.trouble_before.damage;
     checks_.on_step(host.number, node, {done.event, done.clock, damage_met});
     if (!node.facts().empty()) {
         for (broker::PartitionId const partition : checks_.raft().take_cuts()) {

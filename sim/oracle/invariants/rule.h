@@ -213,6 +213,8 @@
 //     payloads in memory than broker.hot_buffer_bytes.
 //     idle_tails.h: at all times, a replica whose records are all deleted removes them from its log
 //     within a bound, also without further writes.
+//     sim/world/full_disk_rule.h: without other faults, a full disk blocks no commit that its
+//     reserve could hold, and no log whose records are all deleted.
 // L9  sim/world/catch_up_rule.h
 //     A follower that is back stores what had been committed within a bound, also while clients
 //     write. snapshot_transfers.h: a leader does not restart a transfer that makes progress,

@@ -79,21 +79,21 @@ TEST_CASE("wal boot: a correct file is read once", "[wal]") {
 TEST_CASE("wal boot: one wrong read truncates nothing and loses no vote", "[wal]") {
     StoredLog at{1};
     SECTION("of a frame that a later one claims") {
-        at.disk.damage().mislead(1, at.segment(), at.frame(1) + 60, some(4));
+        at.disk.faults().damage.mislead(1, at.segment(), at.frame(1) + 60, some(4));
     }
     SECTION("of the last frame, which looks like a torn tail") {
-        at.disk.damage().mislead(1, at.segment(), at.frame(3) + 60, some(4));
+        at.disk.faults().damage.mislead(1, at.segment(), at.frame(3) + 60, some(4));
     }
     SECTION("of the header of the segment") {
-        at.disk.damage().mislead(1, at.segment(), 10, some(4));
+        at.disk.faults().damage.mislead(1, at.segment(), 10, some(4));
     }
     SECTION("of the newer slot, which looks like a torn update") {
         std::uint64_t const newer = 0;  // the boot wrote 1 and 2, the vote 3
-        at.disk.damage().mislead(1, at.state(), newer, some(8));
+        at.disk.faults().damage.mislead(1, at.state(), newer, some(8));
     }
     SECTION("of both slots") {
-        at.disk.damage().mislead(1, at.state(), 0, some(8));
-        at.disk.damage().mislead(1, at.state(), hard_state_slot_stride, some(8));
+        at.disk.faults().damage.mislead(1, at.state(), 0, some(8));
+        at.disk.faults().damage.mislead(1, at.state(), hard_state_slot_stride, some(8));
     }
     check_whole(at, 2);
 }
@@ -101,8 +101,8 @@ TEST_CASE("wal boot: one wrong read truncates nothing and loses no vote", "[wal]
 TEST_CASE("wal boot: several wrong reads in a row are distinguished from the right one", "[wal]") {
     StoredLog at{1};
     // The first reading fails at the header of the segment, so that the second one is wrong there.
-    at.disk.errors().add(brokersim::DiskError{2, brokersim::FaultKind::read_error});
-    at.disk.damage().mislead(1, at.segment(), 10, some(4));
+    at.disk.faults().errors.add(brokersim::DiskError{2, brokersim::FaultKind::read_error});
+    at.disk.faults().damage.mislead(1, at.segment(), 10, some(4));
 
     check_whole(at, 3);
 }
@@ -111,7 +111,7 @@ TEST_CASE("wal boot: lasting damage truncates the log, and the broker loses its 
     StoredLog at{1};
     // Of a frame that a later one claims, or of the header of the segment.
     std::size_t const left = GENERATE(1U, 0U);
-    at.disk.damage().show(1, at.segment(), left == 1 ? at.frame(2) + 60 : 10, some(4));
+    at.disk.faults().damage.show(1, at.segment(), left == 1 ? at.frame(2) + 60 : 10, some(4));
     HardState const declared{Term{4}, BrokerId{}, Term{3}};
 
     auto const booted = at.boot();
@@ -159,7 +159,7 @@ TEST_CASE("wal boot: unreadable sectors are damage, and never the end of the log
     auto const row = GENERATE(Row{0, 0}, Row{1, 0}, Row{2, 1}, Row{3, 2});
     StoredLog at{1, 500};
     std::uint64_t const begin = row.frame == 0 ? 0 : (at.frame(row.frame) / 512 + 1) * 512;
-    at.disk.damage().hide(1, at.segment(), begin, 512);
+    at.disk.faults().damage.hide(1, at.segment(), begin, 512);
 
     auto const booted = at.boot();
 
@@ -172,7 +172,7 @@ TEST_CASE("wal boot: unreadable sectors are damage, and never the end of the log
 
 TEST_CASE("wal boot: unreadable data does not count as zeros", "[wal]") {
     StoredLog at{1, 500, std::byte{0}};
-    at.disk.damage().hide(1, at.segment(), (at.frame(3) / 512 + 1) * 512, 512);
+    at.disk.faults().damage.hide(1, at.segment(), (at.frame(3) / 512 + 1) * 512, 512);
 
     auto const booted = at.boot();
 
@@ -183,8 +183,8 @@ TEST_CASE("wal boot: unreadable data does not count as zeros", "[wal]") {
 
 TEST_CASE("wal boot: the frame that proves a bad frame durable may be unreadable", "[wal]") {
     StoredLog at{1, 500};
-    at.disk.damage().show(1, at.segment(), at.frame(2) + 60, some(4));
-    at.disk.damage().hide(2, at.segment(), at.frame(3) / 512 * 512, 1024);
+    at.disk.faults().damage.show(1, at.segment(), at.frame(2) + 60, some(4));
+    at.disk.faults().damage.hide(2, at.segment(), at.frame(3) / 512 * 512, 1024);
 
     auto const booted = at.boot();
 
@@ -196,15 +196,15 @@ TEST_CASE("wal boot: the frame that proves a bad frame durable may be unreadable
 TEST_CASE("wal boot: a log with lost votes, or an unreadable log, does not start", "[wal]") {
     StoredLog at{1};
     SECTION("both slots damaged") {
-        at.disk.damage().show(1, at.state(), 0, some(8));
-        at.disk.damage().show(1, at.state(), hard_state_slot_stride, some(8));
+        at.disk.faults().damage.show(1, at.state(), 0, some(8));
+        at.disk.faults().damage.show(1, at.state(), hard_state_slot_stride, some(8));
     }
     SECTION("a slot that cannot be read, and may be the newer one") {
-        at.disk.damage().hide(1, at.state(), GENERATE(std::uint64_t{0}, hard_state_slot_stride),
-                              512);
+        at.disk.faults().damage.hide(1, at.state(),
+                                     GENERATE(std::uint64_t{0}, hard_state_slot_stride), 512);
     }
     SECTION("a file of which nothing can be read") {
-        at.disk.damage().hide(1, at.segment(), 0, 1U << 30U);
+        at.disk.faults().damage.hide(1, at.segment(), 0, 1U << 30U);
     }
 
     CHECK_FALSE(at.boot().has_value());

@@ -62,38 +62,38 @@ struct TwoFiles : ManualDisk {
 
 TEST_CASE("damage: a file reads as damaged until the fault is healed", "[sim]") {
     TwoFiles at{1};
-    at.disk.damage().show(7, at.inode(log_name), 1, bytes_of("XX"));
+    at.disk.faults().damage.show(7, at.inode(log_name), 1, bytes_of("XX"));
 
     CHECK(at.read(log_name) == "aXXa");
     CHECK(at.read(state_name) == "ssss");
     CHECK(at.disk.files().is_damaged());
-    CHECK(at.disk.damage().met() == 1);
-    CHECK(at.disk.damage().chances(7) == 1);
-    CHECK(at.disk.damage().take_effective() == std::vector<std::uint32_t>{7});
+    CHECK(at.disk.faults().damage.met() == 1);
+    CHECK(at.disk.faults().damage.chances(7) == 1);
+    CHECK(at.disk.faults().damage.take_effective() == std::vector<std::uint32_t>{7});
     CHECK(text_of(at.disk.files().durable_bytes(at.inode(log_name))) == "aaaa");
 
-    at.disk.damage().lift(7);
+    at.disk.faults().damage.lift(7);
     CHECK(at.read(log_name) == "aaaa");
     CHECK_FALSE(at.disk.files().is_damaged());
 }
 
 TEST_CASE("damage: a correct read counts as a chance, not as an effect", "[sim]") {
     TwoFiles at{1};
-    at.disk.damage().show(7, at.inode(log_name), 0, bytes_of("aa"));
+    at.disk.faults().damage.show(7, at.inode(log_name), 0, bytes_of("aa"));
 
     CHECK(at.read(log_name) == "aaaa");
-    CHECK(at.disk.damage().chances(7) == 1);
-    CHECK(at.disk.damage().take_effective().empty());
+    CHECK(at.disk.faults().damage.chances(7) == 1);
+    CHECK(at.disk.faults().damage.take_effective().empty());
 }
 
 TEST_CASE("damage: a misdirected read that ends before the damage does not count", "[sim]") {
     TwoFiles at{1};
-    at.disk.damage().mislead(8, at.inode(state_name), 0, bytes_of("st"));
+    at.disk.faults().damage.mislead(8, at.inode(state_name), 0, bytes_of("st"));
     broker::Bytes first = bytes_of("s");
 
-    CHECK(at.disk.damage().read(at.inode(state_name), 0, first));
+    CHECK(at.disk.faults().damage.read(at.inode(state_name), 0, first));
 
-    CHECK(at.disk.damage().take_effective().empty());
+    CHECK(at.disk.faults().damage.take_effective().empty());
     CHECK(at.read(state_name) == "stss");
     at.disk.drop_cached(state_name);
     CHECK(at.read(state_name) == "ssss");
@@ -101,11 +101,11 @@ TEST_CASE("damage: a misdirected read that ends before the damage does not count
 
 TEST_CASE("damage: the page cache repeats a wrong read until it is dropped or written", "[sim]") {
     TwoFiles at{1};
-    at.disk.damage().mislead(8, at.inode(state_name), 1, bytes_of("tt"));
+    at.disk.faults().damage.mislead(8, at.inode(state_name), 1, bytes_of("tt"));
     at.disk.drop_cached(state_name);  // nothing was read yet
     CHECK(at.read(state_name) == "stts");
     CHECK(at.read(state_name) == "stts");
-    at.disk.damage().lift(8);
+    at.disk.faults().damage.lift(8);
     CHECK(at.read(state_name) == "stts");
     std::string left = "ssss";
 
@@ -127,57 +127,57 @@ TEST_CASE("damage: the page cache repeats a wrong read until it is dropped or wr
 TEST_CASE("damage: an unreadable sector fails the read, a misdirected read only misleads",
           "[sim]") {
     TwoFiles at{1};
-    at.disk.damage().hide(7, at.inode(log_name), 2, 1);
-    at.disk.damage().mislead(8, at.inode(state_name), 0, bytes_of("tt"));
+    at.disk.faults().damage.hide(7, at.inode(log_name), 2, 1);
+    at.disk.faults().damage.mislead(8, at.inode(state_name), 0, bytes_of("tt"));
 
     CHECK(at.read(log_name) == "cannot be read");
     CHECK(at.read(log_name) == "cannot be read");
     CHECK(at.read(state_name) == "ttss");
     at.disk.drop_cached(state_name);
     CHECK(at.read(state_name) == "ssss");
-    CHECK(at.disk.damage().met() == 3);
-    CHECK(at.disk.damage().met_for_good() == 2);
+    CHECK(at.disk.faults().damage.met() == 3);
+    CHECK(at.disk.faults().damage.met_for_good() == 2);
 }
 
 TEST_CASE("damage: a new write or the removal of the file ends it", "[sim]") {
     TwoFiles at{1};
-    at.disk.damage().show(7, at.inode(log_name), 0, bytes_of("X"));
+    at.disk.faults().damage.show(7, at.inode(log_name), 0, bytes_of("X"));
     at.write(at.log, 0, "bb");
     at.sync(at.log);
     CHECK(at.read(log_name) == "bbaa");
 
-    at.disk.damage().show(7, at.inode(log_name), 0, bytes_of("X"));
+    at.disk.faults().damage.show(7, at.inode(log_name), 0, bytes_of("X"));
     at.disk.remove(OpId{12}, log_name);
     at.disk.sync_dir(OpId{13});
     at.complete_all();
     at.crash_power();
-    CHECK_FALSE(at.disk.damage().any());
+    CHECK_FALSE(at.disk.faults().damage.any());
 }
 
 TEST_CASE("damage: of two that damage the same bytes alike, both took effect", "[sim]") {
     TwoFiles at{1};
-    at.disk.damage().show(7, at.inode(log_name), 0, bytes_of("XX"));
-    at.disk.damage().show(8, at.inode(log_name), 1, bytes_of("XX"));
-    at.disk.damage().show(9, at.inode(log_name), 3, bytes_of("a"));
+    at.disk.faults().damage.show(7, at.inode(log_name), 0, bytes_of("XX"));
+    at.disk.faults().damage.show(8, at.inode(log_name), 1, bytes_of("XX"));
+    at.disk.faults().damage.show(9, at.inode(log_name), 3, bytes_of("a"));
 
     CHECK(at.read(log_name) == "XXXa");
 
-    CHECK(at.disk.damage().take_effective() == std::vector<std::uint32_t>{7, 8});
+    CHECK(at.disk.faults().damage.take_effective() == std::vector<std::uint32_t>{7, 8});
 }
 
 TEST_CASE("damage: no read is misdirected where lost syncs reverted the bytes", "[sim]") {
     bool const is_lost = GENERATE(true, false);
     TwoFiles bench{1};
-    bench.disk.lies().begin(1);
+    bench.disk.faults().lies.begin(1);
     bench.write(bench.log, 0, "bbbb");
     bench.sync(bench.log);
-    bench.disk.lies().stop(1);
-    bench.disk.damage().mislead(2, bench.inode(log_name), 0, bytes_of("aaaa"));
+    bench.disk.faults().lies.stop(1);
+    bench.disk.faults().damage.mislead(2, bench.inode(log_name), 0, bytes_of("aaaa"));
 
     bench.crash_power(SurvivalShape::keep_all, is_lost ? LieFate::lost : LieFate::come_true);
     CHECK(bench.read(log_name) == "aaaa");
 
-    CHECK(bench.disk.damage().chances(2) == (is_lost ? 0 : 1));
+    CHECK(bench.disk.faults().damage.chances(2) == (is_lost ? 0 : 1));
     bench.disk.drop_cached(log_name);
     CHECK(bench.read(log_name) == (is_lost ? "aaaa" : "bbbb"));
 }
@@ -185,33 +185,33 @@ TEST_CASE("damage: no read is misdirected where lost syncs reverted the bytes", 
 TEST_CASE("damage: no read is misdirected where the proof of the position is gone", "[sim]") {
     bool const is_lost = GENERATE(true, false);
     TwoFiles bench{1};
-    bench.disk.lies().begin(1);
+    bench.disk.faults().lies.begin(1);
     bench.write(bench.log, 4, "bbbb");
     bench.sync(bench.log);
-    bench.disk.damage().mislead(2, bench.inode(log_name), 0, bytes_of("zzzz"));
+    bench.disk.faults().damage.mislead(2, bench.inode(log_name), 0, bytes_of("zzzz"));
 
     bench.crash_power(SurvivalShape::keep_all, is_lost ? LieFate::lost : LieFate::come_true);
 
     CHECK(bench.read(log_name) == (is_lost ? std::string{"aaaa\0\0\0\0", 8} : "zzzzbbbb"));
-    CHECK(bench.disk.damage().chances(2) == (is_lost ? 0 : 1));
+    CHECK(bench.disk.faults().damage.chances(2) == (is_lost ? 0 : 1));
 }
 
 TEST_CASE("damage: a read stops before an unreadable sector", "[sim]") {
     TwoFiles at{1};
-    at.disk.damage().hide(7, at.inode(log_name), 2, 1);
+    at.disk.faults().damage.hide(7, at.inode(log_name), 2, 1);
     auto const begin = at.disk.read(log_name, 0);
     REQUIRE(begin.has_value());
     CHECK(begin->size() == 2);
-    CHECK(at.disk.damage().met() == 0);
+    CHECK(at.disk.faults().damage.met() == 0);
     CHECK_FALSE(at.disk.read(log_name, 2).has_value());
-    CHECK(at.disk.damage().take_effective() == std::vector<std::uint32_t>{7});
+    CHECK(at.disk.faults().damage.take_effective() == std::vector<std::uint32_t>{7});
     CHECK(at.disk.read(log_name, 3)->size() == 1);
 }
 
 TEST_CASE("lies: they are invisible until power fails, and the budget decides what is lost",
           "[sim]") {
     TwoFiles at{1};
-    at.disk.lies().begin(7);
+    at.disk.faults().lies.begin(7);
     at.write(at.log, 4, "bbbb");
     at.sync(at.log);
     CHECK(at.read(log_name) == "aaaabbbb");
@@ -222,7 +222,7 @@ TEST_CASE("lies: they are invisible until power fails, and the budget decides wh
         CrashReport const report = at.disk.crash_power(SurvivalShape::keep_all, LieFate::lost);
         CHECK(report.lies_lost);
         CHECK(at.read(log_name) == std::string{"aaaa\0\0\0\0", 8});
-        CHECK(at.disk.lies().take_effective() == std::vector<std::uint32_t>{7});
+        CHECK(at.disk.faults().lies.take_effective() == std::vector<std::uint32_t>{7});
     }
     SECTION("it may not: all of it becomes durable") {
         CrashReport const report = at.disk.crash_power(SurvivalShape::drop_all);
@@ -230,7 +230,7 @@ TEST_CASE("lies: they are invisible until power fails, and the budget decides wh
         CHECK(at.read(log_name) == "aaaabbbb");
     }
     SECTION("an honest sync wrote it again") {
-        at.disk.lies().stop(7);
+        at.disk.faults().lies.stop(7);
         at.write(at.log, 4, "cccc");
         at.sync(at.log);
         (void)at.disk.crash_power(SurvivalShape::keep_all, LieFate::lost);
@@ -240,26 +240,26 @@ TEST_CASE("lies: they are invisible until power fails, and the budget decides wh
 
 TEST_CASE("lies: files with term and vote are never affected", "[sim]") {
     TwoFiles at{1};
-    at.disk.lies().begin(7);
+    at.disk.faults().lies.begin(7);
     at.write(at.state, 0, "tttt");
     at.sync(at.state);
 
-    CHECK_FALSE(at.disk.lies().any());
+    CHECK_FALSE(at.disk.faults().lies.any());
     (void)at.disk.crash_power(SurvivalShape::drop_all, LieFate::lost);
     CHECK(at.read(state_name) == "tttt");
 }
 
 TEST_CASE("lies: a power loss reports up to where it could have shown one", "[sim]") {
     TwoFiles at{1};
-    std::uint64_t const before = at.disk.lies().synced_writes();
+    std::uint64_t const before = at.disk.faults().lies.synced_writes();
     (void)at.disk.crash_power(SurvivalShape::keep_all, LieFate::lost);
-    CHECK(at.disk.lies().lossy_up_to() == before);
+    CHECK(at.disk.faults().lies.lossy_up_to() == before);
     at.write(at.log, 4, "bbbb");
     at.sync(at.log);
-    CHECK(at.disk.lies().synced_writes() == before + 1);
+    CHECK(at.disk.faults().lies.synced_writes() == before + 1);
     (void)at.disk.crash_power(SurvivalShape::keep_all, LieFate::come_true);
     (void)at.disk.crash_power(SurvivalShape::keep_all, LieFate::lost);
-    CHECK(at.disk.lies().lossy_up_to() ==
+    CHECK(at.disk.faults().lies.lossy_up_to() ==
           before);  // data that became durable cannot be lost any more
 }
 
@@ -320,9 +320,9 @@ TEST_CASE("disk: an image has the written data, and counts the zeros after it", 
 TEST_CASE("damage: a dirty page covers it until a power loss, and a sync heals it", "[sim]") {
     TwoFiles at{1};
     if (GENERATE(false, true)) {
-        at.disk.damage().show(7, at.inode(log_name), 1, bytes_of("XX"));
+        at.disk.faults().damage.show(7, at.inode(log_name), 1, bytes_of("XX"));
     } else {
-        at.disk.damage().hide(7, at.inode(log_name), 0, 4);
+        at.disk.faults().damage.hide(7, at.inode(log_name), 0, 4);
     }
     at.write(at.log, 0, "bbbb");
     CHECK(at.read(log_name) == "bbbb");
@@ -334,7 +334,7 @@ TEST_CASE("damage: a dirty page covers it until a power loss, and a sync heals i
     }
     at.disk.crash_power(SurvivalShape::drop_all);
     CHECK(at.read(log_name) != "aaaa");
-    CHECK(at.disk.damage().is_damaged(at.inode(log_name), 0, 4) == !synced);
+    CHECK(at.disk.faults().damage.is_damaged(at.inode(log_name), 0, 4) == !synced);
 }
 
 }  // namespace brokersim

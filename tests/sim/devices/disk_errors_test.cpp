@@ -25,7 +25,7 @@ struct DiskWithPages : ManualDisk {
         complete_all();
     }
     void add(FaultKind kind, Strikes strikes = Strikes::once, FullAt full_at = FullAt::any) {
-        disk.errors().add(DiskError{7, kind, full_at, strikes});
+        disk.faults().errors.add(DiskError{7, kind, full_at, strikes});
     }
     DiskOutcome write(std::uint64_t offset, char with, std::size_t size = 4096) {
         disk.write(OpId{10}, file, offset, filled(size, with));
@@ -60,10 +60,10 @@ TEST_CASE("disk errors: one fails only the next operation of its kind, and is cr
     bench.add(FaultKind::sync_error);
 
     CHECK(bench.write(0, 'b') == DiskOutcome::ok);
-    CHECK(bench.disk.errors().take_effective().empty());
+    CHECK(bench.disk.faults().errors.take_effective().empty());
     CHECK(bench.sync() == DiskOutcome::io_error);
-    CHECK(bench.disk.errors().take_effective() == std::vector<std::uint32_t>{7});
-    CHECK(bench.disk.errors().reported() == 1);
+    CHECK(bench.disk.faults().errors.take_effective() == std::vector<std::uint32_t>{7});
+    CHECK(bench.disk.faults().errors.reported() == 1);
     CHECK(bench.sync() == DiskOutcome::ok);
 }
 
@@ -73,7 +73,7 @@ TEST_CASE("disk errors: a lasting one fails every operation until it is healed",
 
     CHECK(bench.write(0, 'b') == DiskOutcome::io_error);
     CHECK(bench.write(0, 'b') == DiskOutcome::io_error);
-    bench.disk.errors().remove(7);
+    bench.disk.faults().errors.remove(7);
     CHECK(bench.write(0, 'b') == DiskOutcome::ok);
 }
 
@@ -152,15 +152,15 @@ TEST_CASE("disk errors: allocated data needs no more space, other data does", "[
     bench.add(FaultKind::disk_full, Strikes::all, FullAt::sync);
     CHECK(bench.write(4 * 4096, 'b') == DiskOutcome::ok);
     CHECK(bench.sync() == DiskOutcome::ok);
-    bench.disk.errors().remove(7);
+    bench.disk.faults().errors.remove(7);
     bench.add(FaultKind::disk_full, Strikes::all);
 
     CHECK(bench.write(4 * 4096, 'b') == DiskOutcome::ok);
     CHECK(allocate(5 * 4096) == DiskOutcome::ok);
     CHECK(allocate(6 * 4096) == DiskOutcome::no_space);
     CHECK(bench.write(5 * 4096, 'b') == DiskOutcome::no_space);
-    CHECK(bench.disk.errors().refused() == 2);
-    CHECK(bench.disk.errors().reported() == 0);
+    CHECK(bench.disk.faults().errors.refused() == 2);
+    CHECK(bench.disk.faults().errors.reported() == 0);
 }
 
 TEST_CASE("disk errors: a file whose creation failed for lack of space uses none", "[sim]") {
@@ -181,7 +181,7 @@ TEST_CASE("disk errors: a full disk can show at one kind of operation only", "[s
 
     CHECK(bench.write(3 * 4096, 'b') == DiskOutcome::ok);
     CHECK(bench.sync() == DiskOutcome::no_space);
-    CHECK(bench.disk.errors().chances(FaultKind::disk_full, FullAt::sync) == 2);
+    CHECK(bench.disk.faults().errors.chances(FaultKind::disk_full, FullAt::sync) == 2);
 }
 
 TEST_CASE("disk errors: a read error hides a file, and the next read finds it", "[sim]") {
@@ -201,8 +201,8 @@ TEST_CASE("disk errors: a short write reports what is missing", "[sim]") {
     CHECK(done.outcome == DiskOutcome::ok);
     CHECK(done.missing > 0);
     CHECK(done.missing < 4096);
-    CHECK(bench.disk.errors().take_effective() == std::vector<std::uint32_t>{7});
-    CHECK(bench.disk.errors().reported() == 0);
+    CHECK(bench.disk.faults().errors.take_effective() == std::vector<std::uint32_t>{7});
+    CHECK(bench.disk.faults().errors.reported() == 0);
     Bytes const content = bench.content();
     CHECK(std::count(content.begin(), content.end(), std::byte{'b'}) ==
           static_cast<std::ptrdiff_t>(4096 - done.missing));
@@ -222,17 +222,19 @@ TEST_CASE("disk errors: a short read returns a part, and the next one continues"
     CHECK(part->size() < 3 * 4096);
     CHECK(bench.content() == filled(3 * 4096, 'a'));
     CHECK(bench.disk.read("f", 3 * 4096)->empty());
-    CHECK(bench.disk.errors().reported() == 0);
+    CHECK(bench.disk.faults().errors.reported() == 0);
 }
 
 TEST_CASE("disk errors: two that fail the same operation are both credited", "[sim]") {
     DiskWithPages bench{1};
-    bench.disk.errors().add(DiskError{7, FaultKind::disk_full, FullAt::write, Strikes::once});
-    bench.disk.errors().add(DiskError{8, FaultKind::write_error, FullAt::any, Strikes::once});
+    bench.disk.faults().errors.add(
+        DiskError{7, FaultKind::disk_full, FullAt::write, Strikes::once});
+    bench.disk.faults().errors.add(
+        DiskError{8, FaultKind::write_error, FullAt::any, Strikes::once});
 
     CHECK(bench.write(3 * 4096, 'b') == DiskOutcome::no_space);
-    CHECK(bench.disk.errors().take_effective() == std::vector<std::uint32_t>{7, 8});
-    CHECK(bench.disk.errors().refused() == 1);
+    CHECK(bench.disk.faults().errors.take_effective() == std::vector<std::uint32_t>{7, 8});
+    CHECK(bench.disk.faults().errors.refused() == 1);
     CHECK(bench.write(3 * 4096, 'b') == DiskOutcome::ok);
 }
 

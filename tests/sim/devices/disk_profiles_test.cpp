@@ -33,7 +33,7 @@ struct DiskOfProfile : ManualDisk {
         error.kind = FaultKind::sync_error;
         error.during = during;
         error.nth = nth;
-        disk.errors().add(error);
+        disk.faults().errors.add(error);
     }
     DiskOutcome write(std::uint64_t offset, char with, std::size_t size = page) {
         disk.write(OpId{10}, file, offset, filled(size, with));
@@ -49,7 +49,7 @@ struct DiskOfProfile : ManualDisk {
         return static_cast<std::size_t>(
             std::count(bytes.begin(), bytes.end(), static_cast<std::byte>(with)));
     }
-    bool was_effective() { return !disk.errors().take_effective().empty(); }
+    bool was_effective() { return !disk.faults().errors.take_effective().empty(); }
 
     static constexpr const char* name = "p0-0000000000000001.log";
     FileHandle file;
@@ -63,7 +63,7 @@ TEST_CASE("disk profiles: with late errors, a failed sync reports success", "[si
     bench.add_sync_error();
 
     CHECK(bench.sync() == DiskOutcome::ok);
-    CHECK(bench.disk.errors().reported() == 0);
+    CHECK(bench.disk.faults().errors.reported() == 0);
     CHECK(bench.disk.files().owed_errors().owes(7));
     CHECK(bench.count('b') == page);
 
@@ -86,7 +86,7 @@ TEST_CASE("disk profiles: with late errors, a failed sync reports success", "[si
         bench.sync();
         bench.crash_power(SurvivalShape::keep_all, LieFate::lost);
         CHECK(bench.count('b') < page);
-        CHECK_FALSE(bench.disk.lies().take_effective().empty());
+        CHECK_FALSE(bench.disk.faults().lies.take_effective().empty());
     }
     SECTION("and a power loss takes none of it, where that is not") {
         bench.sync();
@@ -100,7 +100,7 @@ TEST_CASE("disk profiles: late errors never affect term and vote", "[sim]") {
     FileHandle const file = bench.disk.create(OpId{1}, "p0.state");
     bench.disk.write(OpId{2}, file, 0, filled(page, 'a'));
     bench.complete_all();
-    bench.disk.errors().add(
+    bench.disk.faults().errors.add(
         DiskError{7, FaultKind::sync_error, FullAt::any, Strikes::once, During::sync, 1});
     bench.disk.sync(OpId{3}, file);
     bench.disk.sync_dir(OpId{4});
@@ -123,7 +123,7 @@ TEST_CASE("disk profiles: if a failed sync rolls back, reads return the old file
     bench.complete_at(1);  // completes inside the sync, which does not cover it
     CHECK(bench.complete_at(0).outcome == DiskOutcome::io_error);
 
-    CHECK(bench.disk.errors().take_rolled_back());
+    CHECK(bench.disk.faults().errors.take_rolled_back());
     CHECK(bench.count('a') == page);
     CHECK(bench.count('b') == 0);
     CHECK(bench.count('c') == 10);
@@ -270,7 +270,7 @@ TEST_CASE("disk profiles: a full disk rejects writes until a file is removed dur
 
     CHECK(bench.write(0, 'b') == DiskOutcome::ok);
     CHECK(bench.write(page, 'b') == DiskOutcome::no_space);
-    CHECK(bench.disk.errors().refused() == 1);
+    CHECK(bench.disk.faults().errors.refused() == 1);
     // A name needs space, too; taking one away does not.
     (void)bench.disk.create(OpId{30}, "h");
     CHECK(bench.complete_at(0).outcome == DiskOutcome::no_space);
@@ -288,6 +288,24 @@ TEST_CASE("disk profiles: a full disk rejects writes until a file is removed dur
     CHECK(bench.write(page, 'b') == DiskOutcome::ok);
     bench.disk.heal();
     CHECK(bench.write(2 * page, 'b', 10 * page) == DiskOutcome::ok);
+}
+
+TEST_CASE("disk profiles: only essential files use the reserve of a full disk", "[sim]") {
+    ManualDisk bench{1, DiskSpec{.capacity = page, .reserve = 4 * page}};
+    FileHandle const file = bench.disk.create(OpId{1}, "f");
+    bench.complete_all();
+    bench.disk.allocate(OpId{2}, file, 2 * page);
+    CHECK(bench.disk.spare_reserve_bytes() == 3 * page);
+    CHECK(bench.complete_at(0).outcome == DiskOutcome::no_space);
+
+    bench.disk.mark_essential(file);
+    bench.disk.allocate(OpId{3}, file, 2 * page);
+
+    CHECK(bench.disk.spare_reserve_bytes() == page);  // in flight, it counts as a whole
+    CHECK(bench.complete_at(0).outcome == DiskOutcome::ok);
+    CHECK(bench.disk.spare_reserve_bytes() == 2 * page);
+    bench.disk.allocate(OpId{4}, file, 5 * page + 1);
+    CHECK(bench.complete_at(0).outcome == DiskOutcome::no_space);
 }
 
 }  // namespace brokersim

@@ -20,7 +20,7 @@ TEST_CASE("disk: too many open files fail the next one, until one is closed", "[
     CHECK(bench.complete_at(0).outcome == DiskOutcome::io_error);
     CHECK(bench.complete_at(0).outcome == DiskOutcome::io_error);
     CHECK(bench.disk.list() == std::vector<std::string>{"a", "b"});
-    CHECK(bench.disk.errors().reported() == 0);  // the disk is not to blame
+    CHECK(bench.disk.faults().errors.reported() == 0);  // the disk is not to blame
 
     SECTION("one is closed") {
         bench.disk.close(first);

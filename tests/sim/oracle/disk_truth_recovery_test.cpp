@@ -49,7 +49,7 @@ public:
                 DiskError cut;
                 cut.kind = kind;
                 cut.strikes = Strikes::all;
-                disk_.disk.errors().add(cut);
+                disk_.disk.faults().errors.add(cut);
             }
         }
         tuning_.segment_bytes = 4096;

@@ -133,7 +133,7 @@ TEST_CASE("loss ledger: damage beyond the budget excuses what recovery takes for
     }
     std::uint32_t const segment =
         replica.disk.disk.files().inode_named("p0-0000000000000001.log").value();
-    replica.disk.disk.damage().show(1, segment, wal::segment_header_bytes, Bytes(4));
+    replica.disk.disk.faults().damage.show(1, segment, wal::segment_header_bytes, Bytes(4));
 
     (void)replica.disk.crash_process();
     replica.boot();

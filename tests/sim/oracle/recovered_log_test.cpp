@@ -74,7 +74,7 @@ TEST_CASE("R24: only a damaged disk may count as damaged", "[sim]") {
         cluster.settle();
         std::uint32_t const segment =
             *cluster.disk(1).files().inode_named("p0-0000000000000001.log");
-        cluster.disk(1).damage().show(1, segment, 20, Bytes(4, std::byte{0x77}));
+        cluster.disk(1).faults().damage.show(1, segment, 20, Bytes(4, std::byte{0x77}));
 
         // The node reads the damage in both cases; the rule is informed of it, or assumes a sound
         // disk.
@@ -117,7 +117,7 @@ TEST_CASE("B16: a quarantined segment is readable again, but later ones are not"
     WatchedCluster cluster{0, 1, 1};
     auto const restart_with_rotten_headers = [&](std::initializer_list<unsigned> segments) {
         constexpr std::uint32_t element = 1;
-        DiskDamage& damage = cluster.disk(1).damage();
+        DiskDamage& damage = cluster.disk(1).faults().damage;
         damage.lift(element);
         for (unsigned const segment : segments) {
             std::string const name = fmt::format("p0-{:016x}.log", segment);

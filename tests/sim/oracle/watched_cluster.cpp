@@ -47,7 +47,7 @@ void WatchedCluster::boot(std::uint32_t host) {
         machine.disk->disk, machine.network);
     VirtualDisk& disk = machine.disk->disk;
     auto const unreadable = [&disk](std::uint32_t inode, std::uint64_t begin, std::uint64_t end) {
-        return disk.damage().is_damaged(inode, begin, end);
+        return disk.faults().damage.is_damaged(inode, begin, end);
     };
     raft.on_start(machine.name, damage_met_ ? Unreadable{unreadable} : Unreadable{});
     if (shown_ != nullptr) {

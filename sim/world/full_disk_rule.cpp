@@ -1,0 +1,149 @@
+// Compares what a full disk holds with what the committed log still needs.
+#include "sim/world/full_disk_rule.h"
+
+#include "broker_core/base/hash.h"
+#include "sim/oracle/invariants/quorum.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+namespace brokersim {
+
+using broker::LogIndex;
+using broker::PartitionId;
+
+namespace {
+
+/// A leader compacts an idle log after 16 election timeouts, and only then sends the snapshot that
+/// frees a follower. A log tries ten times a second, with half the size, to get a new segment.
+Duration time_to_free(const RunConfig& config) {
+    return config.tuning.raft.election_timeout * 16 + Duration{2'000'000'000};
+}
+
+/// The reserve that the entries behind `index` may need. Generous: each of them may begin a
+/// segment, and the last segment has room for more.
+std::uint64_t bytes_behind(const broker::raft::Log& log, LogIndex index) {
+    std::uint64_t bytes = 0;
+    for (LogIndex at = std::max(index, log.start()).next(); at <= log.last_index(); ++at) {
+        bytes += 2 * log.at(at).size_bytes() + 2048;
+    }
+    return bytes == 0 ? 0 : bytes + 64 * 1024;
+}
+
+/// Changes while the replica stores entries or sends a snapshot.
+std::uint64_t progress_of(const broker::Replica& replica) {
+    std::uint64_t progress = replica.wal().stored().value();
+    if (const auto* const leader = std::get_if<broker::raft::Leader>(&replica.raft().role())) {
+        for (const broker::raft::Leader::Peer& peer : leader->peers) {
+            progress += peer.progress.chunk_offset();
+        }
+    }
+    return progress;
+}
+
+}  // namespace
+
+FullDiskRule::FullDiskRule(const Setting& setting, RunChecks& checks, const Hosts& hosts,
+                           Duration window)
+    : setting_{setting},
+      checks_{checks},
+      hosts_{hosts},
+      window_{window + time_to_free(setting.config)},
+      applies_{setting.config.tuning.wal.preallocate &&
+               std::ranges::any_of(setting.config.disks,
+                                   [](const DiskOfBroker& disk) { return disk.capacity > 0; })},
+      partitions_(setting.topics.partitions().size()) {}
+
+void FullDiskRule::look(PartitionId partition, bool calm) {
+    std::uint64_t state = 0;
+    bool is_short = false;
+    for (const Host& host : hosts_) {
+        if (const broker::Replica* const replica = host.serving(partition)) {
+            is_short = is_short || replica->wal().short_of_space();
+            state = broker::fold64(state, progress_of(*replica));
+        }
+        // Another partition may have freed the space that this one needs.
+        state = broker::fold64(state, host.disk->files().contents().allocated_bytes());
+        state = broker::fold64(state, host.incarnation);
+    }
+    Partition& seen = partitions_[partition.value()];
+    seen.unchanged.look(calm && is_short && state == seen.state, setting_.now());
+    seen.state = state;
+    if (!seen.unchanged.lasted(window_, setting_.now())) {
+        return;
+    }
+    seen.unchanged = {};
+    checks_.violations().checked(Rule::l8);
+    for (const Host& host : hosts_) {
+        const broker::Replica* const replica = host.serving(partition);
+        if (replica != nullptr && replica->leads() && !checks_.logs().has_ended(partition)) {
+            check_commit(host, *replica);
+        }
+        if (replica != nullptr && replica->wal().short_of_space()) {
+            check_files(host, *replica);
+        }
+    }
+}
+
+void FullDiskRule::check_commit(const Host& leader, const broker::Replica& replica) {
+    const broker::raft::Raft& raft = replica.raft();
+    PartitionId const partition = replica.partition();
+    std::uint64_t const entries = raft.log().last_index().value() - raft.commit().value();
+    std::uint64_t const needed = bytes_behind(raft.log(), raft.commit());
+    auto const could_store = [&](const broker::Member& voter) {
+        const Host& host = hosts_[voter.id.value() - 1];
+        const broker::Replica* const own = host.serving(partition);
+        return own != nullptr && host.disk_uuid == voter.disk &&
+               own->raft().commit() >= raft.commit() && own->wal().stored() >= raft.commit() &&
+               (!own->wal().short_of_space() ||
+                host.disk->spare_reserve_bytes() >=
+                    needed + bytes_behind(own->raft().log(), own->wal().stored()));
+    };
+    if (entries > 0 && could_store({broker::BrokerId{leader.number}, leader.disk_uuid}) &&
+        has_quorum(raft.configuration(), could_store)) {
+        checks_.violations().add("L8.blocked", leader.number, [&] {
+            return fmt::format(
+                "n{} has not committed {} entries of {} for {} ms, although the reserves of the "
+                "full disks could hold them",
+                leader.number, entries, setting_.topics.label(partition),
+                window_.nanoseconds() / 1'000'000);
+        });
+    }
+}
+
+bool FullDiskRule::needs_no_records(const Host& host, PartitionId partition) const {
+    if (checks_.logs().has_ended(partition) || host.serving(partition)->deleted()) {
+        return true;
+    }
+    return std::ranges::any_of(hosts_, [&](const Host& other) {
+        const broker::Replica* const leader = other.serving(partition);
+        if (leader == nullptr || !leader->leads()) {
+            return false;
+        }
+        // Its snapshot has replaced all records, so the follower can get that one at the latest.
+        const broker::raft::Raft& raft = leader->raft();
+        return raft.configuration().contains({broker::BrokerId{host.number}, host.disk_uuid}) &&
+               raft.log().start() != LogIndex{} && raft.anchor() == raft.log().last_index() &&
+               leader->offsets().end_of(raft.log().start()) == leader->offsets().log_end();
+    });
+}
+
+void FullDiskRule::check_files(const Host& host, const broker::Replica& replica) {
+    PartitionId const partition = replica.partition();
+    const VirtualDisk& disk = *host.disk;
+    // For a base and the smallest segment, which come after the entries that wait.
+    const broker::raft::Log& log = replica.raft().log();
+    std::uint64_t const needed =
+        2 * log.snapshot_bytes().size() + 16 * 1024 + bytes_behind(log, replica.wal().stored());
+    bool const can_write = has_room(disk, needed) || disk.spare_reserve_bytes() >= needed;
+    if (can_write && needs_no_records(host, partition)) {
+        checks_.violations().add("L8.full", host.number, [&] {
+            return fmt::format(
+                "n{} has had no space for {} for {} ms, although all its records are deleted",
+                host.number, setting_.topics.label(partition), window_.nanoseconds() / 1'000'000);
+        });
+    }
+}
+
+}  // namespace brokersim

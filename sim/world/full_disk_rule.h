@@ -1,0 +1,49 @@
+// FullDiskRule: a broker whose disk is at its capacity frees what it can.
+//
+//   L8.blocked  a partition commits nothing, although the reserves of a quorum could hold all
+//               uncommitted entries. Only a committed entry deletes records
+//   L8.full     a log stays short of space, although all its records are deleted
+//
+// The heal phase lifts the capacity, so no later rule would notice either. This one applies once no
+// other fault has been in force for a whole window, in which no log of the partition has changed.
+#pragma once
+
+#include "sim/oracle/progress_watch.h"
+#include "sim/world/host.h"
+#include "sim/world/run_checks.h"
+#include "sim/world/setting.h"
+
+#include <cstdint>
+#include <vector>
+
+namespace brokersim {
+
+class FullDiskRule {
+public:
+    /// window: how long a healthy majority may take for one entry.
+    FullDiskRule(const Setting& setting, RunChecks& checks, const Hosts& hosts, Duration window);
+
+    /// Whether a disk has a capacity, and logs allocate their segments before they write them.
+    [[nodiscard]] bool applies() const { return applies_; }
+    /// calm: no fault affects a host or a link.
+    void look(broker::PartitionId partition, bool calm);
+
+private:
+    struct Partition {
+        std::uint64_t state = 0;  // a hash of the processes and the ends of their logs
+        Lasting unchanged;
+    };
+
+    void check_commit(const Host& leader, const broker::Replica& replica);
+    void check_files(const Host& host, const broker::Replica& replica);
+    [[nodiscard]] bool needs_no_records(const Host& host, broker::PartitionId partition) const;
+
+    Setting setting_;
+    RunChecks& checks_;
+    const Hosts& hosts_;
+    Duration window_;
+    bool applies_;
+    std::vector<Partition> partitions_;
+};
+
+}  // namespace brokersim
