@@ -33,14 +33,16 @@ ExitCode explain_command(const ExplainCommand& command, const std::vector<std::s
     reports::Timeline timeline;
     RunOptions options;
     options.timeline = &timeline;
-    options.excerpt = ExcerptOptions{command.message};
+    options.excerpt = ExcerptOptions{subject->message_id(command.message)};
     options.full_report = true;
     options.plan = subject->recorded_plan();
     RunResult const result = run_subject(*subject, options);
+    warn_if_diverged(*subject, result.trace_hash);
     std::string text = fmt::format("{}  seed {}  {}\n", subject->scenario.name,
                                    seed_text(subject->seed), name_of(result.verdict));
     if (!command.message.empty()) {
-        std::optional<std::uint32_t> const message = timeline.find(command.message);
+        std::optional<std::uint32_t> const message =
+            timeline.find(subject->message_id(command.message));
         if (!message) {
             say(
                 fmt::format("brokersim: there is no message {} in this run. An id is "
@@ -126,12 +128,14 @@ ExitCode export_command(const ExportCommand& command, const std::vector<std::str
     options.history_json = &text;
     options.plan = subject->recorded_plan();
     RunResult const result = run_subject(*subject, options);
+    warn_if_diverged(*subject, result.trace_hash);
     if (command.format == "perfetto") {
         text = reports::perfetto_json(timeline);
     } else if (command.format == "shiviz") {
         std::vector<std::uint32_t> messages = result.diagnosis.messages;
         if (!command.message.empty()) {
-            std::optional<std::uint32_t> const message = timeline.find(command.message);
+            std::optional<std::uint32_t> const message =
+                timeline.find(subject->message_id(command.message));
             if (!message) {
                 say(fmt::format("brokersim: there is no message {} in this run\n",
                                 command.message));

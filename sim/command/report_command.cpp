@@ -71,6 +71,19 @@ std::string suspects_of(const Subject& subject) {
     return read ? read->text : "";
 }
 
+/// No later build can draw the recorded run again. Prints why its page cannot be kept.
+bool keep_recorded_page(const files::path& page) {
+    files::path const kept = page.parent_path() / "report.recorded.html";
+    std::error_code error;
+    if (!files::exists(page, error) || files::exists(kept, error)) {
+        return true;
+    }
+    files::rename(page, kept, error);
+    say(error ? fmt::format("brokersim: cannot write {}: {}\n", kept.string(), error.message())
+              : fmt::format("the former page is now {}\n", kept.string()));
+    return !error;
+}
+
 }  // namespace
 
 ExitCode report_command(const ReportCommand& command, const std::vector<std::string>& arguments) {
@@ -89,6 +102,7 @@ ExitCode report_command(const ReportCommand& command, const std::vector<std::str
     options.full_report = true;
     options.plan = subject->recorded_plan();
     RunResult const result = run_subject(*subject, options);
+    bool const diverged = warn_if_diverged(*subject, result.trace_hash);
     std::string const again = subject->as_typed();
     std::string out = command.out;
     if (subject->folder.empty()) {
@@ -97,6 +111,9 @@ ExitCode report_command(const ReportCommand& command, const std::vector<std::str
         out = out.empty() ? usual : out;
     } else if (out.empty()) {
         out = (files::path{subject->folder} / "report.html").string();
+        if (diverged && !keep_recorded_page(out)) {
+            return ExitCode::environment;
+        }
     }
     BundleOf const of{subject->scenario, subject->repro ? subject->repro->scenario_path : again,
                       subject->seed, subject->recorded_plan()};

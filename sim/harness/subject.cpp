@@ -1,6 +1,7 @@
 // Finds bundles and scenarios, and reads the fault plan that a bundle recorded.
 #include "sim/harness/subject.h"
 
+#include "broker_core/base/hash.h"
 #include "files/file_kind.h"
 #include "files/text_input.h"
 #include "reports/escape.h"
@@ -189,6 +190,22 @@ ExitCode refuse_without_seed(const std::string& name, const std::string& path, b
 
 std::string Subject::as_typed() const {
     return folder.empty() ? typed_run(name, seed) : reports::shell_quoted(name);
+}
+
+std::string Subject::message_id(const std::string& recorded) const {
+    // The first release derived the id of a run from its scenario, too.
+    std::string const run =
+        fmt::format("{:016x}/", broker::mix64(broker::fold64(scenario.hash, seed)));
+    return recorded.starts_with(run) ? recorded.substr(run.size()) : recorded;
+}
+
+bool warn_if_diverged(const Subject& subject, std::uint64_t trace_hash) {
+    if (!subject.repro || subject.is_unseen() || subject.repro->trace_hash == trace_hash) {
+        return false;
+    }
+    say("brokersim: this build plays another run than the bundle recorded; `replay` shows where "
+        "they diverge\n");
+    return true;
 }
 
 bool is_bundle(const std::string& name) {

@@ -35,7 +35,12 @@ struct Subject {
     }
     /// The words that name this run on a command line.
     [[nodiscard]] std::string as_typed() const;
+    /// The id under which this build knows a message that the bundle names.
+    [[nodiscard]] std::string message_id(const std::string& recorded) const;
 };
+
+/// Warns if the run with this hash is not the one that the bundle recorded. Returns whether it did.
+bool warn_if_diverged(const Subject& subject, std::uint64_t trace_hash);
 
 /// Finds the run. name: a bundle (its folder or its repro.json), or a scenario, which then needs a
 /// seed. Prints what is wrong. Errors: usage, scenario, cannot_judge (this build cannot read the

@@ -77,6 +77,17 @@ class Bundles(Released):
     def test_of_a_planted_bug(self):
         self.check_bundle("bundle-planted", "1/70")
 
+    def test_message_as_the_history_names_it(self):
+        message = "e1f38bca64150137/1/0"
+        self.assertIn(message, (self.there / "bundle/history.jsonl").read_text())
+        self.call("explain", "bundle", "--message", message, says="1/0")
+
+    def test_recorded_page_stays(self):
+        page = (self.there / "bundle/report.html").read_bytes()
+        for _ in range(2):
+            self.call("report", "bundle", says="plays another run")
+            self.assertEqual((self.there / "bundle/report.recorded.html").read_bytes(), page)
+
     def test_under_another_name(self):
         copy = self.out / "repro (1).json"
         shutil.copy(self.there / "bundle/repro.json", copy)
