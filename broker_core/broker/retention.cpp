@@ -109,10 +109,9 @@ void Replica::enforce_retention(Instant now, const TopicConfig& topic) {
 }
 
 bool Replica::must_free_space() const {
-    return wal_.short_of_space() ||
+    return rejects_records() ||
            (raft_->has_full_follower() &&
-            (raft_->needs_full_follower() ||
-             raft_->voters_in_sync() < env_.topics.topic_of(info_.id).min_insync_replicas));
+            raft_->voters_in_sync() < env_.topics.topic_of(info_.id).min_insync_replicas);
 }
 
 void Replica::move_log_start(Time now, Offset start) {

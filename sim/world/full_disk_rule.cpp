@@ -81,7 +81,7 @@ void FullDiskRule::look(PartitionId partition, bool calm) {
             check_commit(host, *replica);
         }
         if (replica != nullptr && replica->wal().short_of_space()) {
-            check_files(host, *replica);
+            check_empty_log(host, *replica);
         }
     }
 }
@@ -129,7 +129,7 @@ bool FullDiskRule::needs_no_records(const Host& host, PartitionId partition) con
     });
 }
 
-void FullDiskRule::check_files(const Host& host, const broker::Replica& replica) {
+void FullDiskRule::check_empty_log(const Host& host, const broker::Replica& replica) {
     PartitionId const partition = replica.partition();
     const VirtualDisk& disk = *host.disk;
     // For a base and the smallest segment, which come after the entries that wait.

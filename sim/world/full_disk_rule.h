@@ -35,7 +35,7 @@ private:
     };
 
     void check_commit(const Host& leader, const broker::Replica& replica);
-    void check_files(const Host& host, const broker::Replica& replica);
+    void check_empty_log(const Host& host, const broker::Replica& replica);
     [[nodiscard]] bool needs_no_records(const Host& host, broker::PartitionId partition) const;
 
     Setting setting_;
