@@ -8,6 +8,7 @@
 #include "sim/oracle/observer.h"
 #include "sim/oracle/post_mortem/step.h"
 #include "sim/world/announcements.h"
+#include "sim/world/check_place.h"
 #include "sim/world/cluster.h"
 #include "sim/world/processes.h"
 #include "sim/world/topic_lives.h"
@@ -54,22 +55,6 @@ constexpr auto is_routine = [](const broker::Fact& fact) {
     return fact.kind == accepted || fact.kind == appended || fact.kind == committed ||
            fact.kind == fate;
 };
-
-/// The file of a failed CHECK from broker_core/ on.
-std::string_view file_of(const broker::CheckFailure& failure) {
-    std::string_view file{failure.file};
-    std::size_t const start = file.rfind("broker_core/");
-    file.remove_prefix(start == std::string_view::npos ? 0 : start);
-    return file;
-}
-
-/// "file.function", for signatures.
-std::string place_of(const broker::CheckFailure& failure) {
-    std::string_view stem = file_of(failure);
-    stem = stem.substr(stem.rfind('/') + 1);
-    stem = stem.substr(0, stem.find('.'));
-    return fmt::format("{}.{}", stem, failure.function);
-}
 
 }  // namespace
 

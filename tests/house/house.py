@@ -60,6 +60,7 @@ def main():
             sources.check_streams(path, text, report)
             sources.check_threads(path, text, report)
     sources.check_probes(report)
+    sources.check_places(sources.released_places(), report)
     check_includes(report)
     check_classes(report)
     check_mutants(report)

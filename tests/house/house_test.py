@@ -40,6 +40,10 @@ class TextRules(unittest.TestCase):
             self.assertEqual(len(breaches(sources.check_text, "sim/a.cpp", line + "\n")), 1, line)
         self.assertEqual(breaches(sources.check_text, "sim/a.cpp", "int sound;\n"), [])
 
+    def test_a_check_that_moves_needs_a_row(self):
+        self.assertTrue(breaches(sources.check_places, ["replica.answer_committed"]))
+        self.assertFalse(breaches(sources.check_places, ["proposals.answer_committed"]))
+
     def test_a_file_says_what_it_is(self):
         self.assertTrue(breaches(sources.check_first_line, "sim/a.cpp", "#pragma once\n"))
         self.assertFalse(breaches(sources.check_first_line, "sim/a.cpp", "// Sound files.\n"))

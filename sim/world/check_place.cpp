@@ -1,0 +1,47 @@
+// The places of CHECKs, and the released names of those that have moved.
+#include "sim/world/check_place.h"
+
+#include <fmt/core.h>
+
+namespace brokersim {
+namespace {
+
+struct MovedCheck {
+    std::string_view place;
+    std::string_view released;
+};
+
+// tests/house finds the rows that are missing.
+constexpr MovedCheck moved_checks[] = {
+    {"append.lower_commit", "append.cut_committed"},
+    {"producer_state.truncate", "producer_state.truncate_to"},
+    {"proposals.answer_committed", "replica.answer_committed"},
+    {"proposals.join", "replica.join"},
+    {"proposals.produce", "replica.produce"},
+    {"reading.recover", "boot.recover"},
+    {"segment_scan.scan_bytes", "recovery.id_of"},
+};
+
+}  // namespace
+
+std::string_view file_of(const broker::CheckFailure& failure) {
+    std::string_view file{failure.file};
+    std::size_t const start = file.rfind("broker_core/");
+    file.remove_prefix(start == std::string_view::npos ? 0 : start);
+    return file;
+}
+
+std::string place_of(const broker::CheckFailure& failure) {
+    std::string_view stem = file_of(failure);
+    stem = stem.substr(stem.rfind('/') + 1);
+    stem = stem.substr(0, stem.find('.'));
+    std::string place = fmt::format("{}.{}", stem, failure.function);
+    for (const MovedCheck& moved : moved_checks) {
+        if (moved.place == place) {
+            return std::string{moved.released};
+        }
+    }
+    return place;
+}
+
+}  // namespace brokersim

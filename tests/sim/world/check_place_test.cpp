@@ -1,0 +1,18 @@
+// The place of a failed CHECK in signatures.
+#include "sim/world/check_place.h"
+
+#include <catch2/catch.hpp>
+
+namespace brokersim {
+
+TEST_CASE("check place: a CHECK that has moved keeps its released signature", "[sim]") {
+    const char* const file = "checkout/broker_core/broker/proposals.cpp";
+
+    CHECK(place_of(broker::CheckFailure{file, 1, "join", "leads()"}) == "replica.join");
+    CHECK(place_of(broker::CheckFailure{file, 1, "unmarked_ms", "leads()"}) ==
+          "proposals.unmarked_ms");
+    CHECK(file_of(broker::CheckFailure{file, 1, "join", "leads()"}) ==
+          "broker_core/broker/proposals.cpp");
+}
+
+}  // namespace brokersim
