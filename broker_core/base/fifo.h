@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <iterator>
 #include <memory>
 #include <span>
 #include <utility>
@@ -42,6 +43,10 @@ public:
     [[nodiscard]] const T* begin() const { return begin_; }
     [[nodiscard]] T* end() { return end_; }
     [[nodiscard]] const T* end() const { return end_; }
+    [[nodiscard]] auto rbegin() { return std::reverse_iterator{end()}; }
+    [[nodiscard]] auto rbegin() const { return std::reverse_iterator{end()}; }
+    [[nodiscard]] auto rend() { return std::reverse_iterator{begin()}; }
+    [[nodiscard]] auto rend() const { return std::reverse_iterator{begin()}; }
     [[nodiscard]] T& operator[](std::size_t position) { return items()[position]; }
     [[nodiscard]] const T& operator[](std::size_t position) const { return items()[position]; }
     [[nodiscard]] T& front() { return items().front(); }
@@ -76,6 +81,15 @@ public:
     void pop_back() {
         std::destroy_at(&back());
         --end_;
+    }
+    /// Moves the items on the shorter side. Requires that `item` is one of this queue.
+    void erase(T* item) {
+        if (item - begin_ < end_ - item) {
+            std::move_backward(begin_, item, item + 1);
+            pop_front();
+        } else {
+            erase(item, item + 1);
+        }
     }
     /// Requires that `from` and `to` are a range of this queue.
     void erase(T* from, T* to) {

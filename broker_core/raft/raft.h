@@ -445,7 +445,8 @@ private:
     LogIndex anchor_;  // see anchor(). Invariant: log_.start() <= anchor_ <= commit_.
     /// Incremented by each truncation and install, so that a proof for an earlier log is ignored.
     Generation generation_;
-    std::uint64_t uncommitted_bytes_ = 0;  // Invariant: of (commit_, last_index] while leading.
+    /// Invariant while leading: the payload bytes of (commit_, last_index] that are in memory.
+    std::uint64_t uncommitted_bytes_ = 0;
     bool proposals_unsent_ = false;
     bool full_ = false;
     bool leaving_ = false;

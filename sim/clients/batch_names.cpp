@@ -74,19 +74,6 @@ void Producer::encode_batch(std::uint32_t partition, Batch& batch) {
     }
 }
 
-void Producer::on_unknown_fate(std::uint32_t partition, Batch& batch) {
-    batch.maybe_appended = true;
-    batch.maybe_under_name = true;
-    retry(batch);
-    if (producer_.flavour == ProducerFlavour::naive_bump && producer_.idempotent) {
-        bump_epoch(partition);
-    }
-    bool const may_copy = !producer_.idempotent && batch.expires > now();
-    if (may_copy && !retry_budget_.take(batch.records.size())) {
-        batch.expires = now();
-    }
-}
-
 void Producer::bump_epoch(std::uint32_t partition) {
     Partition& state = partitions_[partition];
     if (state.epoch == std::numeric_limits<std::int16_t>::max()) {
@@ -101,7 +88,7 @@ void Producer::bump_epoch(std::uint32_t partition) {
             // The producer no longer waits for the response to the old name.
             batch.maybe_appended = true;
             batch.maybe_under_name = true;
-            retry(batch);
+            retry(partition, batch);
         }
         ++next_cookie_;
         batch.cookie = next_cookie_;

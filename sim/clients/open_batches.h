@@ -9,8 +9,8 @@
 namespace brokersim {
 
 inline ProducerBatch* find_batch(OpenBatches& batches, std::uint64_t cookie) {
-    ProducerBatch* const at = std::ranges::find(batches, cookie, &ProducerBatch::cookie);
-    return at == batches.end() ? nullptr : at;
+    ProducerBatch* const at = std::ranges::lower_bound(batches, cookie, {}, &ProducerBatch::cookie);
+    return at == batches.end() || at->cookie != cookie ? nullptr : at;
 }
 
 /// Whether the batch at `place` is a retry, and an earlier one went to a former leader.

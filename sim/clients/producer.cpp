@@ -216,34 +216,6 @@ void Producer::work_on(std::uint32_t partition) {
     }
 }
 
-Producer::Batch* Producer::next_batch(std::uint32_t partition, Linger linger) {
-    Partition& state = partitions_[partition];
-    auto const waits_for_earlier = [&](std::size_t place) {
-        return producer_.flavour == ProducerFlavour::implicit_ack
-                   ? retry_would_overtake(state.batches, place, cluster_.leader(partition))
-                   : memory_.accepts_any_sequence && !state.is_known;
-    };
-    for (std::size_t i = 0;; ++i) {
-        if (i == state.batches.size() && !form_batch(partition, linger)) {
-            return nullptr;
-        }
-        if (i > 0 && producer_.idempotent && waits_for_earlier(i)) {
-            return nullptr;
-        }
-        Batch& batch = state.batches[i];
-        bool const waits = batch.state == BatchState::backing_off && batch.retry_at > now();
-        if (waits && producer_.idempotent && !batch.is_outlived) {
-            return nullptr;  // no batch may overtake it
-        }
-        if (batch.state != BatchState::in_flight && batch.expires <= now()) {
-            return nullptr;  // batches are given up in order
-        }
-        if (batch.state != BatchState::in_flight && !waits) {
-            return &batch;
-        }
-    }
-}
-
 std::vector<Producer::Part> Producer::with_others(const Part& first, std::uint32_t broker) {
     // One for each partition: a second batch of it could move the first in memory.
     std::vector<Part> parts{first};
@@ -293,6 +265,7 @@ void Producer::send_batches(std::span<const Part> parts, std::uint32_t broker) {
                                                    .client_id = std::nullopt},
                              request);
     for (const Part& part : parts) {
+        partitions_[part.partition].retries.remove(*part.batch);
         part.batch->state = BatchState::in_flight;
         ++part.batch->attempts;
         bool const same_leader = part.batch->leader == broker;
@@ -311,14 +284,6 @@ void Producer::send_batches(std::span<const Part> parts, std::uint32_t broker) {
     for_each_part(tag, [this](const RequestTag& of, std::size_t) {
         finish(of.partition, of.batch, OpType::ok, -1);
     });
-}
-
-void Producer::retry(Batch& batch) {
-    batch.state = BatchState::backing_off;
-    batch.retry_at = now() + backoff(batch.attempts_at_leader);
-    if (batch.attempts >= producer_.retry_attempts) {
-        batch.expires = now();  // given up in order, like an expired batch
-    }
 }
 
 void Producer::answered(const Request& request, ByteSpan body) {
@@ -387,10 +352,10 @@ void Producer::on_part(const RequestTag& tag, const protocol::ProducePartitionRe
         if (unknown) {
             on_unknown_fate(partition, *batch);
         } else if (out_of_order && producer_.flavour == ProducerFlavour::naive_bump) {
-            retry(*batch);
+            retry(partition, *batch);
             bump_epoch(partition);
         } else {
-            retry(*batch);
+            retry(partition, *batch);
         }
         return;
     }
@@ -426,11 +391,8 @@ void Producer::finish(std::uint32_t partition, std::uint64_t cookie, OpType outc
     counts_.failed += outcome == OpType::fail ? at->messages.size() : 0;
     state.is_known = state.is_known || (outcome == OpType::ok && at->pid == state.pid);
     bool const is_given_up = outcome != OpType::ok && at->pid == pid_ && !at->is_outlived;
-    if (at == state.batches.begin()) {
-        state.batches.pop_front();  // much cheaper than erase()
-    } else {
-        state.batches.erase(at, at + 1);
-    }
+    state.retries.remove(*at);
+    state.batches.erase(at);
     if (producer_.idempotent && is_given_up) {
         begin_anew(partition);  // the sequence of a batch given up must not name another one
     }
@@ -457,35 +419,6 @@ void Producer::give_up(std::uint32_t partition) {
 void Producer::on_deleted(std::uint32_t partition) {
     give_up(partition);
     Client::on_deleted(partition);
-}
-
-Time Producer::own_deadline() const {
-    Time deadline = Time::never();
-    if (open_messages_ == 0) {
-        return deadline;
-    }
-    for (const Partition& state : partitions_) {
-        if (!state.queued.empty()) {
-            Time const accepted = state.queued.front().accepted;
-            deadline = std::min(deadline, accepted + producer_.delivery_timeout);
-            if (accepted + producer_.linger > now()) {
-                deadline = std::min(deadline, accepted + producer_.linger);
-            }
-        }
-        for (const Batch& batch : state.batches) {
-            if (batch.state == BatchState::backing_off && batch.retry_at > now()) {
-                deadline = std::min(deadline, batch.retry_at);
-            }
-            if (batch.state != BatchState::in_flight && batch.expires > now()) {
-                deadline = std::min(deadline, batch.expires);
-            }
-        }
-    }
-    if (producer_.idempotent && pid_ < 0 && !pid_request_.is_asked &&
-        pid_request_.retry_at > now()) {
-        deadline = std::min(deadline, pid_request_.retry_at);
-    }
-    return deadline;
 }
 
 }  // namespace brokersim

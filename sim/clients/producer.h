@@ -42,6 +42,7 @@
 #include "sim/clients/producer_pauses.h"
 #include "sim/clients/recorder.h"
 #include "sim/clients/retry_budget.h"
+#include "sim/clients/retry_queue.h"
 #include "sim/clients/send_history.h"
 
 #include <deque>
@@ -112,6 +113,7 @@ private:
     struct Partition {
         std::deque<Queued> queued;
         OpenBatches batches;
+        RetryQueue retries;               // empty with idempotence, which keeps `batches` short
         std::int32_t next_sequence = 0;   // of the idempotent producer; wraps to 0
         std::int64_t next_unwrapped = 0;  // the same without the wrap, for the history
         std::int64_t pid = -1;            // the id its next batch will carry
@@ -134,7 +136,7 @@ private:
     void work_on(std::uint32_t partition);
     enum class Linger : std::uint8_t { holds, is_over };
     bool form_batch(std::uint32_t partition, Linger linger);
-    /// The batch of the partition that can be sent now; nullptr: none.
+    /// The batch of the partition that the caller must send now; nullptr: none.
     Batch* next_batch(std::uint32_t partition, Linger linger);
     /// Gives a batch the next sequences of its partition.
     void name_batch(Partition& state, Batch& batch) const;
@@ -153,7 +155,7 @@ private:
     void send_batches(std::span<const Part> parts, std::uint32_t broker);
     /// part: of the answer; nullptr: it says nothing about this batch.
     void on_part(const RequestTag& tag, const broker::protocol::ProducePartitionResponse* part);
-    void retry(Batch& batch);
+    void retry(std::uint32_t partition, Batch& batch);
     void finish(std::uint32_t partition, std::uint64_t cookie, reports::OpType outcome,
                 std::int64_t base_offset);
     /// No further batch of the partition continues the present sequence.

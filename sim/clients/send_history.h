@@ -61,7 +61,7 @@ struct ProducerBatch {
     bool may_be_copied = false;            // see allow_copies_with_first()
 };
 
-/// The batches of one partition that have no outcome yet, oldest first.
+/// The batches of one partition that have no outcome yet, oldest first. Their cookies ascend.
 using OpenBatches = broker::Fifo<ProducerBatch>;
 
 /// A broker lets an expired producer begin anew at sequence 0, even if it remembers that producer.

@@ -95,6 +95,10 @@ struct Connection {
     [[nodiscard]] bool reaches(std::uint32_t process) const {
         return incarnation == process && !closed_by_broker && !dead;
     }
+    /// Once false, it stays false.
+    [[nodiscard]] bool carries_answers() const {
+        return !dead && !answers_lost && !closed_by_broker && !closed_by_client;
+    }
 };
 
 /// Under which terms a response was made for one of its partitions: leader_epoch is the broker's

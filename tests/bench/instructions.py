@@ -39,6 +39,8 @@ LONG_RUNS = {
         "workload": {"payload": "2KiB", "lookup_every": "50ms"},
         # Else only the longer run would read its records back from the disk.
         "tuning": {"wal.segment_bytes": "4KiB", "broker.hot_buffer_bytes": "64KiB"}},
+    "with a broken connection for each message": {
+        "faults": {"random": {"reset": {"every": "50ms"}}}},
     "with retention, crashes and wipes": {
         "tuning": {"partition.retention_bytes": "4KiB", "wal.segment_bytes": "4KiB",
                    "raft.snapshot_threshold": 10, "raft.trailing": 5},

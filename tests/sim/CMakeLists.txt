@@ -27,6 +27,7 @@ brokersim_test(test_sim SIM_HEADERS
             run/story_messages_test.cpp
             world/accounting_test.cpp world/check_place_test.cpp world/core_heal_test.cpp
             clients/batch_compression_test.cpp clients/send_history_test.cpp
+            clients/retry_queue_test.cpp
             command/slab_arena_test.cpp oracle/offset_lookups_test.cpp
             oracle/in_sync_rule_test.cpp oracle/long_polls_test.cpp oracle/produce_waits_test.cpp
             oracle/watched_cluster.cpp ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp

@@ -36,7 +36,7 @@ Folds DiskLog::link(Segment& segment, bool durably) {
     // A fresh segment states where its predecessor ends: entries that were folded behind that are
     // gone. After a rotation there are none, and the folds only continue. A chain that begins anew
     // may have ids below those of files that are gone.
-    auto const place = static_cast<std::size_t>(&segment - files_.segments.data());
+    auto const place = static_cast<std::size_t>(&segment - files_.segments.begin());
     const Segment* const previous = files_.segment_with(segment.header.previous);
     bool const is_passed = place < written_.segment || place < durable_.segment;
     bool const cuts = previous != nullptr && !previous->frames().empty() &&
@@ -58,20 +58,16 @@ void DiskLog::link(BaseFile& base, bool durably) {
 }
 
 void DiskLog::unlink_segment(SegmentId id, bool durably) {
-    std::vector<Segment>& segments = files_.segments;
-    auto const at = std::find_if(segments.begin(), segments.end(), [id](const Segment& segment) {
-        return segment.header.segment == id;
-    });
-    if (at == segments.end()) {
+    Segment* const at = files_.segment_with(id);
+    if (at == nullptr) {
         return;
     }
     if (!durably) {
         files_.note_removal(*at);
     }
     // A segment that still awaits its name must survive the removal of a former file with its id.
-    bool const was_linked = std::exchange(durably ? at->linked_durably : at->linked, false);
-    files_.forget_chain_ends();
-    auto const place = static_cast<std::size_t>(at - segments.begin());
+    bool const was_linked = files_.unlink(*at, durably);
+    auto const place = static_cast<std::size_t>(at - files_.segments.begin());
     // What a base makes superfluous may go: the fold has it already.
     bool const has_base = files_.newest_base(durably) != nullptr;
     if (!has_base) {
@@ -83,7 +79,7 @@ void DiskLog::unlink_segment(SegmentId id, bool durably) {
     // Removed in the page cache and on media, and passed by both folds: nothing looks at it again.
     if (was_linked && !at->linked && !at->linked_durably && place < written_.segment &&
         place < durable_.segment) {
-        segments.erase(at);
+        files_.segments.erase(at);
         --written_.segment;
         --durable_.segment;
     }
@@ -108,7 +104,7 @@ void DiskLog::lose_power() {
     for (Segment& segment : files_.segments) {
         segment.lose_power();
     }
-    files_.forget_chain_ends();
+    files_.forget_chains();
     files_.bases.clear();
     files_.newest_base_begun = LogIndex{};
     files_.early_removals.clear();
@@ -119,7 +115,7 @@ void DiskLog::lose_power() {
 
 void DiskLog::recover() {
     // Files without a name are gone.
-    std::erase_if(files_.segments, [](const Segment& segment) { return !segment.linked; });
+    files_.segments.erase_if([](const Segment& segment) { return !segment.linked; });
     for (bool const durably : {false, true}) {
         files_.pass_over(durably);
     }

@@ -12,7 +12,7 @@ namespace wal = broker::wal;
 
 namespace {
 
-auto first_not_before(std::vector<Segment>& segments, SegmentId id) {
+Segment* first_not_before(broker::Fifo<Segment>& segments, SegmentId id) {
     return std::ranges::lower_bound(segments, id, {},
                                     [](const Segment& segment) { return segment.header.segment; });
 }
@@ -32,19 +32,20 @@ std::optional<BaseFile> BaseFile::parse(ByteSpan data) {
 
 std::size_t ReplicaFiles::insert(Segment fresh) {
     ids_by_inode_.emplace(fresh.inode, fresh.header.segment);
-    auto at = first_not_before(segments, fresh.header.segment);
+    Segment* const at = first_not_before(segments, fresh.header.segment);
+    auto const place = static_cast<std::size_t>(at - segments.begin());
     if (at != segments.end() && at->header.segment == fresh.header.segment) {
         *at = std::move(fresh);
-        forget_chain_ends();
+        forget_chains();
     } else {
-        at = segments.insert(at, std::move(fresh));
+        segments.insert(at, std::move(fresh));
     }
-    return static_cast<std::size_t>(at - segments.begin());
+    return place;
 }
 
 Segment* ReplicaFiles::segment_with(SegmentId id) {
-    auto const at = first_not_before(segments, id);
-    return at != segments.end() && at->header.segment == id ? &*at : nullptr;
+    Segment* const at = first_not_before(segments, id);
+    return at != segments.end() && at->header.segment == id ? at : nullptr;
 }
 
 Segment* ReplicaFiles::segment_of(std::uint32_t inode) {
@@ -154,14 +155,21 @@ std::vector<const Segment*> ReplicaFiles::durable_chain() const {
 void ReplicaFiles::note_removal(const Segment& segment) {
     const BaseFile* const base = newest_base(true);
     LogIndex const covered = base == nullptr ? LogIndex{} : base->index;
-    auto const next = std::find_if(segments.begin(), segments.end(), [&](const Segment& other) {
-        return other.linked && other.header.previous == segment.header.segment;
-    });
+    const Segment* const next =
+        std::find_if(&segment, std::cend(segments), [&](const Segment& other) {
+            return other.linked && other.header.previous == segment.header.segment;
+        });
     LogIndex const last =
         next == segments.end() ? LogIndex{UINT64_MAX} : next->header.first_index.previous();
     if (segment.usable(false) && last > covered) {
         early_removals.push_back({segment.header.first_index, last, newest_base_begun > covered});
     }
+}
+
+bool ReplicaFiles::unlink(Segment& segment, bool durably) {
+    SegmentId& unlinked = chains_[durably ? 1 : 0].unlinked;
+    unlinked = std::max(unlinked, segment.header.segment);
+    return std::exchange(durably ? segment.linked_durably : segment.linked, false);
 }
 
 bool ReplicaFiles::pass_over(bool durably) {
@@ -184,14 +192,17 @@ bool ReplicaFiles::pass_over(bool durably) {
         changed = changed || passed == in_chain;
         passed = !in_chain;
     }
-    chain_ends_[durably ? 1 : 0] = awaits_header ? std::nullopt : newest;
+    chains_[durably ? 1 : 0] = {awaits_header ? std::nullopt : newest, SegmentId{}};
     return changed;
 }
 
 bool ReplicaFiles::pass_over_after_link(const Segment& segment, bool durably) {
-    std::optional<SegmentId>& end = chain_ends_[durably ? 1 : 0];
+    auto& [end, unlinked] = chains_[durably ? 1 : 0];
+    // Removing the oldest segments leaves the rest of the chain as it is.
+    const Segment* const oldest =
+        std::ranges::find(segments, true, durably ? &Segment::linked_durably : &Segment::linked);
     if (end == segment.header.previous && *end < segment.header.segment &&
-        segment.usable(durably)) {
+        segment.usable(durably) && oldest->header.segment > unlinked) {
         end = segment.header.segment;
         return false;
     }

@@ -4,6 +4,7 @@
 // entries up to its index, so the chain may begin anywhere at or before the entry behind it.
 #pragma once
 
+#include "broker_core/base/fifo.h"
 #include "broker_core/wal/hard_state.h"
 #include "sim/oracle/disk/segment.h"
 
@@ -48,10 +49,10 @@ struct EarlyRemoval {
 
 /// durably: as a power loss would leave them; else as a crash of the process would.
 struct ReplicaFiles {
-    std::vector<Segment> segments;  // ascending by id
-    std::vector<BaseFile> bases;    // ascending by index
-    broker::wal::SyncedEnd synced;  // the later one that the two slots of the hard state tell
-    LogIndex newest_base_begun;     // its file was created
+    broker::Fifo<Segment> segments;  // ascending by id
+    std::vector<BaseFile> bases;     // ascending by index
+    broker::wal::SyncedEnd synced;   // the later one that the two slots of the hard state tell
+    LogIndex newest_base_begun;      // its file was created
     std::vector<EarlyRemoval> early_removals;  // for post-mortems; recoveries make legal ones
 
     /// Adds a segment in its place by id, instead of a former one with that id. Returns the place.
@@ -77,14 +78,20 @@ struct ReplicaFiles {
     bool pass_over(bool durably);
     /// The same after this segment got its name, in constant time if it only extends the chain.
     bool pass_over_after_link(const Segment& segment, bool durably);
-    /// Call when a segment loses its name.
-    void forget_chain_ends() { chain_ends_ = {}; }
+    /// Takes the name of the segment. Returns whether it had one.
+    bool unlink(Segment& segment, bool durably);
+    /// Call when segments change in any other way.
+    void forget_chains() { chains_ = {}; }
 
 private:
     /// Each file with every segment that it has been.
     std::set<std::pair<std::uint32_t, SegmentId>> ids_by_inode_;
-    /// By `durably`: the newest segment of the chain, while only links can change the marks.
-    std::array<std::optional<SegmentId>, 2> chain_ends_;
+    /// What the last walk found, and what links and unlinks have changed since.
+    struct Chain {
+        std::optional<SegmentId> end;  // its newest segment; nothing: the next link needs a walk
+        SegmentId unlinked;            // the newest one that has lost its name
+    };
+    std::array<Chain, 2> chains_;  // by `durably`
 };
 
 }  // namespace brokersim

@@ -44,14 +44,13 @@ void LongPolls::look_at_all(std::uint32_t node, const broker::Node& broker, Time
         return;
     }
     waiting.first_end = Time::never();
+    waiting.wakes_at = broker.next_deadline();
     std::erase_if(waiting.fetches, [&](Fetch& fetch) { return !look(node, broker, fetch, clock); });
 }
 
 bool LongPolls::look(std::uint32_t node, const broker::Node& broker, Fetch& fetch, Time clock) {
     const Connection& connection = network_.connections().at(fetch.connection);
-    bool const is_over = connection.dead || connection.answers_lost ||
-                         connection.closed_by_broker || connection.closed_by_client;
-    if (connection.arrived == 0 || is_over ||
+    if (connection.arrived == 0 || !connection.carries_answers() ||
         connection.expected.front().correlation_id > fetch.correlation_id) {
         return false;
     }
@@ -163,7 +162,7 @@ void LongPolls::check(std::uint32_t node, const broker::Node& broker, const Requ
         complain("B18.late", "the records for it are committed");
     } else if (clock >= tag.wait_ends) {
         complain("B18.overdue", "its time is over");
-    } else if (broker.next_deadline() > tag.wait_ends) {
+    } else if (waiting_[node - 1].wakes_at > tag.wait_ends) {
         violations_.by({Mechanism::fetch_wakeup_wrong});
         complain("B18.asleep", "the broker asks for no wake-up when its time is over");
     }

@@ -55,6 +55,7 @@ private:
     struct Waiting {
         std::vector<Fetch> fetches;      // that the broker has not answered
         Time first_end = Time::never();  // of their times, by the clock of the broker
+        Time wakes_at;                   // the deadline of the broker at the last look
         bool is_new = false;             // one arrived in this step
     };
 

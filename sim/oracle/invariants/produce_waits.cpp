@@ -41,7 +41,7 @@ void ProduceWaits::check_newest(std::uint32_t node, const broker::Node& broker) 
 
 void ProduceWaits::check_overdue(std::uint32_t node, const broker::Node& broker, Time clock) {
     Waiting& waiting = waiting_[node - 1];
-    std::erase_if(waiting.requests, [this](const Request& each) { return is_answered(each); });
+    std::erase_if(waiting.requests, [this](const Request& each) { return is_over(each); });
     waiting.first_end = Time::never();
     for (const Request& each : waiting.requests) {
         waiting.first_end = std::min(waiting.first_end, each.ends);
@@ -54,17 +54,15 @@ void ProduceWaits::check_overdue(std::uint32_t node, const broker::Node& broker,
     }
 }
 
-bool ProduceWaits::is_answered(const Request& request) const {
+bool ProduceWaits::is_over(const Request& request) const {
     const Connection& connection = network_.connections().at(request.connection);
-    return connection.expected.empty() ||
+    return !connection.carries_answers() || connection.expected.empty() ||
            connection.expected.front().correlation_id > request.correlation_id;
 }
 
 const RequestTag* ProduceWaits::oldest(const Request& request) const {
     const Connection& connection = network_.connections().at(request.connection);
-    bool const is_over = connection.dead || connection.answers_lost ||
-                         connection.closed_by_broker || connection.closed_by_client;
-    return !is_over && connection.arrived > 0 &&
+    return connection.carries_answers() && connection.arrived > 0 &&
                    connection.expected.front().correlation_id == request.correlation_id
                ? &connection.expected.front()
                : nullptr;

@@ -55,7 +55,8 @@ private:
     void check_overdue(std::uint32_t node, const broker::Node& broker, Time clock);
     /// The tag of the request if it is the oldest one of a connection that still works.
     [[nodiscard]] const RequestTag* oldest(const Request& request) const;
-    [[nodiscard]] bool is_answered(const Request& request) const;
+    /// Whether it is answered, or never will be.
+    [[nodiscard]] bool is_over(const Request& request) const;
     /// Whether the leader may wait for its own disk.
     [[nodiscard]] static bool may_be_stored(const broker::Node& broker, const RequestTag& tag);
     void complain(const char* id, std::uint32_t node, const RequestTag& tag, const char* what);

@@ -123,7 +123,7 @@ Mechanisms wrong_read(const Evidence& evidence, const Scene& scene, const DiskAn
     std::optional<std::uint32_t> const inode = scene.disk->files().inode_named(read.name);
     for (const broker::PartitionInfo& info : evidence.topics.partitions()) {
         const broker::Replica* const replica = scene.serving(info.id);
-        const std::vector<Segment>& segments = evidence.truth.files(scene.number, info.id).segments;
+        const auto& segments = evidence.truth.files(scene.number, info.id).segments;
         auto const segment =
             std::ranges::find_if(segments, [&](const Segment& one) { return one.inode == inode; });
         if (replica == nullptr || segment == segments.end()) {

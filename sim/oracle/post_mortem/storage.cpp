@@ -192,7 +192,7 @@ Mechanism why_unreachable(const Missing& missing, const Segment& segment, const 
 }
 
 Mechanism why_missing(const Missing& missing) {
-    const std::vector<Segment>& segments = missing.files.segments;
+    const auto& segments = missing.files.segments;
     for (auto segment = segments.rbegin(); segment != segments.rend(); ++segment) {
         auto const frame = std::find_if(
             segment->frames().rbegin(), segment->frames().rend(), [&](const Frame& one) {

@@ -26,6 +26,10 @@ TEST_CASE("fifo: holds what a deque holds after any sequence of changes", "[base
         } else if (choice < 65 && !model.empty()) {
             fifo.pop_back();
             model.pop_back();
+        } else if (choice < 75 && !model.empty()) {
+            auto const place = static_cast<std::ptrdiff_t>(random.below(model.size()));
+            fifo.erase(fifo.begin() + place);
+            model.erase(model.begin() + place);
         } else if (choice < 95 && !model.empty()) {
             fifo.pop_front();
             model.pop_front();

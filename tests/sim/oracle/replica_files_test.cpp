@@ -26,6 +26,11 @@ TEST_CASE("replica files: a link marks the segments as a walk over all of them d
             Segment& segment = files.segments[files.insert(fresh)];
             files.segments[random.below(files.segments.size())].header_durable = true;
             for (bool const durably : {false, true}) {
+                // Retention removes the oldest segments, not always in order.
+                std::size_t const gone = random.below(8) == 0 ? random.below(newest) : newest / 2;
+                if (round % 2 == 0 && gone > 0 && gone < files.segments.size()) {
+                    files.unlink(files.segments[gone - 1], durably);
+                }
                 (durably ? segment.linked_durably : segment.linked) = true;
                 ReplicaFiles walked = files;
                 REQUIRE(files.pass_over_after_link(segment, durably) == walked.pass_over(durably));
