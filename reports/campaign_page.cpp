@@ -65,11 +65,11 @@ std::string list_of(const std::vector<std::string>& items) {
 
 std::string campaign_page(const Summary& summary) {
     constexpr double nanoseconds_per_hour = 3.6e12;
-    std::string body =
-        fmt::format("<h1><span class=\"verdict {}\">{}</span></h1>\n",
-                    summary.red() > 0 || !summary.bad_pins.empty() ? "bad" : "good",
-                    summary.red() > 0 ? fmt::format("red signatures: {}", summary.red())
-                                      : std::string{"no new finding"});
+    std::string body = fmt::format(
+        "<h1><span class=\"verdict {}\">{}</span></h1>\n",
+        summary.red() > 0 || !summary.bad_pins.empty() || summary.is_incomplete() ? "bad" : "good",
+        summary.red() > 0 ? fmt::format("red signatures: {}", summary.red())
+                          : std::string{summary.is_incomplete() ? "incomplete" : "no new finding"});
     for (const PinResult& pin : summary.bad_pins) {
         body += fmt::format("<p class=\"bad\">{}</p>\n", escape_xml(pin_text(pin)));
     }
@@ -91,6 +91,12 @@ std::string campaign_page(const Summary& summary) {
     if (!summary.holes.empty()) {
         body += fmt::format("<p class=\"bad\">{} ranges of chunks are missing.</p>\n",
                             summary.holes.size());
+    }
+    if (!summary.refused.empty()) {
+        body += html_section("Damaged or incomplete results", list_of(summary.refused));
+    }
+    if (!summary.stopped.empty()) {
+        body += html_section("Parts that stopped early", list_of(summary.stopped));
     }
     body += html_section("Faults", faults_of(summary));
     if (!summary.probes_missed.empty()) {

@@ -113,8 +113,12 @@ std::vector<std::pair<std::string, std::string>> other_reasons(const Summary& su
     for (const std::string& refused : summary.refused) {
         reasons.emplace_back("completeness", "refused: " + refused);
     }
-    if (summary.nothing_ran()) {
-        reasons.emplace_back("completeness", "nothing ran");
+    for (const std::string& stopped : summary.stopped) {
+        reasons.emplace_back("completeness", stopped);
+    }
+    if (summary.nothing_ran) {
+        reasons.emplace_back("completeness",
+                             summary.chunks == 0 ? "nothing ran" : "only canaries ran");
     }
     if (summary.proves_too_little()) {
         std::string text = fmt::format("{} of {} seeds were void, {} inconclusive", summary.voided,

@@ -17,7 +17,7 @@ constexpr std::size_t shortest_max = 4;
 
 void Merge::add_file(std::string_view name, std::string_view text) {
     std::size_t number = 0;
-    bool ended = false;
+    std::string ending;
     while (!text.empty()) {
         // The last line may lack its end: whether it is whole shows when it is read.
         std::size_t const end = text.find('\n');
@@ -34,7 +34,7 @@ void Merge::add_file(std::string_view name, std::string_view text) {
                 fmt::format("{}: belongs to other sources or another campaign", name));
             return;
         }
-        ended = result.type == "end";
+        ending = result.reason;
         if (result.type.empty() && last) {
             ++torn_;
         } else if (!add_line(result)) {
@@ -44,7 +44,7 @@ void Merge::add_file(std::string_view name, std::string_view text) {
                 name, number));
         }
     }
-    endings_[std::string{name}] = ended;
+    endings_[std::string{name}] = ending;
 }
 
 bool Merge::add_line(const ResultLine& line) {
@@ -103,9 +103,15 @@ void Merge::add_chunk(const ChunkResult& chunk) {
         return;
     }
     ++duplicates_;
-    const ChunkResult& first = at->second;
-    if (first.fold != chunk.fold || first.scenario_hash != chunk.scenario_hash ||
-        first.seeds != chunk.seeds || first.passed != chunk.passed) {
+    ChunkResult& first = at->second;
+    if (first.cut_off > 0 || chunk.cut_off > 0) {
+        // The result with more failures counts, and then the more complete one.
+        if (std::tie(first.failed, chunk.cut_off, chunk.fold, first.events) <
+            std::tie(chunk.failed, first.cut_off, first.fold, chunk.events)) {
+            first = chunk;
+        }
+    } else if (first.fold != chunk.fold || first.scenario_hash != chunk.scenario_hash ||
+               first.seeds != chunk.seeds || first.passed != chunk.passed) {
         conflicts_.push_back(
             fmt::format("chunk {} of {} ran twice and differs: {:016x} and {:016x}", chunk.chunk,
                         chunk.scenario, first.fold, chunk.fold));
@@ -117,8 +123,13 @@ void Merge::add_seed(const SeedResult& seed) {
     if (is_new) {
         return;
     }
-    const SeedResult& first = at->second;
-    if (first.trace_hash != seed.trace_hash || first.verdict != seed.verdict) {
+    SeedResult& first = at->second;
+    if (is_cut_off(first) || is_cut_off(seed)) {
+        if (std::pair{!is_cut_off(first), first.events} <
+            std::pair{!is_cut_off(seed), seed.events}) {
+            first = seed;
+        }
+    } else if (first.trace_hash != seed.trace_hash || first.verdict != seed.verdict) {
         conflicts_.push_back(
             fmt::format("seed {:#x} of {} ran twice and differs: {} {:016x} and "
                         "{} {:016x}",
@@ -130,11 +141,28 @@ void Merge::add_seed(const SeedResult& seed) {
 std::vector<SeedResult> Merge::seeds() const {
     std::vector<SeedResult> list;
     for (const auto& [key, seed] : seeds_) {
-        if (chunks_.contains(seed.k / seeds_per_chunk)) {
+        auto const chunk = chunks_.find(seed.k / seeds_per_chunk);
+        if (chunk != chunks_.end() && (!is_cut_off(seed) || chunk->second.inconclusive > 0)) {
             list.push_back(seed);
         }
     }
     return list;
+}
+
+std::set<std::uint64_t> Merge::begun_chunks() const {
+    std::set<std::uint64_t> begun;
+    for (const auto& [number, chunk] : chunks_) {
+        begun.insert(number);
+    }
+    for (const auto& [key, seed] : seeds_) {
+        begun.insert(seed.k / seeds_per_chunk);
+    }
+    for (const Trouble& trouble : troubles_) {
+        if (trouble.chunk) {
+            begun.insert(*trouble.chunk);
+        }
+    }
+    return begun;
 }
 
 std::vector<const ChunkResult*> Merge::chunks_without_finding() const {

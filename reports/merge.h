@@ -10,6 +10,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -61,9 +62,11 @@ public:
     [[nodiscard]] const std::vector<std::string>& conflicts() const { return conflicts_; }
     [[nodiscard]] const std::vector<std::string>& refused() const { return refused_; }
     [[nodiscard]] std::uint64_t torn() const { return torn_; }
-    /// Whether the writer of each file came to its last line, by the name of the file. Else it was
-    /// killed, it still runs, or the file is cut off.
-    [[nodiscard]] const std::map<std::string, bool>& endings() const { return endings_; }
+    /// The reason in the last line of each file, by the name of the file. Empty: its writer was
+    /// killed or still runs, or the file is cut off.
+    [[nodiscard]] const std::map<std::string, std::string>& endings() const { return endings_; }
+    /// The chunks that any line names, whether or not they have their own line.
+    [[nodiscard]] std::set<std::uint64_t> begun_chunks() const;
     /// Chunks of the product that count a failed seed which no line names: its finding is lost.
     [[nodiscard]] std::vector<const ChunkResult*> chunks_without_finding() const;
     [[nodiscard]] std::uint64_t duplicates() const { return duplicates_; }
@@ -92,7 +95,7 @@ private:
     std::map<std::string, PinResult> pins_;
     std::vector<std::string> conflicts_;
     std::vector<std::string> refused_;
-    std::map<std::string, bool> endings_;
+    std::map<std::string, std::string> endings_;
     std::uint64_t torn_ = 0;
     std::uint64_t duplicates_ = 0;
 };

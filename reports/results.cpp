@@ -114,6 +114,7 @@ ChunkResult chunk_of(const Json& json) {
     chunk.failed = json.at("fail").get<std::uint64_t>();
     chunk.voided = json.at("void").get<std::uint64_t>();
     chunk.inconclusive = json.at("inconclusive").get<std::uint64_t>();
+    chunk.cut_off = json.value("cut_off", std::uint64_t{0});
     chunk.expected = json.at("expected").get<std::uint64_t>();
     chunk.fold = from_hex(json.at("fold").get<std::string>());
     chunk.events = json.at("events").get<std::uint64_t>();
@@ -174,6 +175,7 @@ std::string to_json(const Manifest& manifest) {
                    {"note", manifest.note},
                    {"not_built", manifest.not_built},
                    {"known", manifest.known},
+                   {"directory", manifest.directory},
                    {"scenarios", scenarios}};
     if (manifest.timeout_ns) {
         object["timeout_ns"] = *manifest.timeout_ns;
@@ -205,6 +207,7 @@ tl::expected<Manifest, std::string> parse_manifest(std::string_view json) {
         manifest.note = object.value("note", std::string{});
         manifest.not_built = object.value("not_built", std::uint64_t{0});
         manifest.known = object.value("known", std::string{});
+        manifest.directory = object.value("directory", std::string{});
         if (object.contains("timeout_ns")) {
             manifest.timeout_ns = object.at("timeout_ns").get<std::int64_t>();
         }
@@ -309,6 +312,7 @@ void ChunkResult::add(const SeedResult& seed) {
     failed += seed.verdict == "fail" ? 1U : 0U;
     voided += seed.verdict == "void" ? 1U : 0U;
     inconclusive += seed.verdict == "inconclusive" ? 1U : 0U;
+    cut_off += is_cut_off(seed) ? 1U : 0U;
     expected += seed.expected ? 1U : 0U;
     fold = broker::fold64(fold, seed.trace_hash);
     events += seed.events;
@@ -336,6 +340,9 @@ std::string to_json(const ChunkResult& result, bool wall) {
     json["fail"] = result.failed;
     json["void"] = result.voided;
     json["inconclusive"] = result.inconclusive;
+    if (result.cut_off > 0) {
+        json["cut_off"] = result.cut_off;
+    }
     json["expected"] = result.expected;
     json["fold"] = fmt::format("{:016x}", result.fold);
     json["events"] = result.events;

@@ -66,6 +66,7 @@ struct Manifest {
     std::string known;
     std::optional<std::int64_t> timeout_ns;
     std::optional<std::uint64_t> memory_mib;
+    std::string directory;  // where relative paths begin; empty in older campaigns
 };
 /// Hashes of the scenarios that must not pass.
 std::set<std::string> canary_hashes(const Manifest& manifest);
@@ -110,6 +111,10 @@ struct SeedResult {
     std::vector<std::string> symptoms;     // RunResult::symptom_names()
     std::vector<std::string> resembles;    // RunResult::resemblances()
 };
+/// Whether the run reached its time limit, which another run of the seed may not.
+[[nodiscard]] inline bool is_cut_off(const SeedResult& seed) {
+    return seed.trace_hash == 0 && seed.verdict == "inconclusive";
+}
 /// wall: include the real time that the seed took, which differs between equal runs.
 std::string to_json(const SeedResult& result, bool wall = true);
 
@@ -149,6 +154,7 @@ struct ChunkResult {
     std::vector<std::uint32_t> probes;  // reached by some seed, ascending
     CheckCounts checks;
     std::vector<std::uint32_t> sometimes;  // indexes of the reached ones in the scenario's list
+    std::uint64_t cut_off = 0;             // of the inconclusive seeds
 
     void add(const SeedResult& seed);
 };

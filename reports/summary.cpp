@@ -19,10 +19,13 @@ namespace {
 SummaryFinding judged(SignatureRow row, const std::vector<KnownFinding>& known,
                       std::string_view today) {
     SummaryFinding finding;
-    auto const at = std::find_if(known.begin(), known.end(), [&](const KnownFinding& one) {
-        return one.signature == row.signature;
-    });
-    if (at != known.end()) {
+    const KnownFinding* at = nullptr;  // of several entries, the one that expires last
+    for (const KnownFinding& one : known) {
+        if (one.signature == row.signature && (at == nullptr || one.until > at->until)) {
+            at = &one;
+        }
+    }
+    if (at != nullptr) {
         finding.state =
             at->has_expired(today) ? SummaryFinding::State::expired : SummaryFinding::State::known;
         finding.note = fmt::format("{} until {} {}", at->issue, at->until, at->note);
@@ -218,6 +221,9 @@ Summary summarise(const Merge& merge, const Manifest& manifest,
     Summary summary;
     summary.manifest = manifest;
     add_chunks(merge, summary);
+    summary.nothing_ran = std::ranges::all_of(manifest.scenarios, &CampaignScenario::is_canary)
+                              ? summary.chunks == 0
+                              : summary.seeds == 0;
     for (SignatureRow& row : merge.signatures()) {
         if (row.planted) {
             for (Canary& canary : summary.canaries) {

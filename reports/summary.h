@@ -85,6 +85,8 @@ struct Summary {
     std::vector<Trouble> troubles;
     std::vector<PinResult> bad_pins;
     std::vector<std::string> refused;  // results that are damaged, or of another campaign
+    std::vector<std::string> stopped;  // parts that ended before their time was up
+    bool nothing_ran = false;          // or only canaries, although other scenarios were to run
     std::uint64_t findings_lost = 0;   // chunks with a failed seed that no line names
     std::uint64_t torn = 0;
     std::uint64_t duplicates = 0;
@@ -93,7 +95,9 @@ struct Summary {
     [[nodiscard]] std::uint64_t bugs() const;  // that they probably have
     [[nodiscard]] bool canaries_found() const;
     [[nodiscard]] bool has_planted_bugs() const;
-    [[nodiscard]] bool nothing_ran() const { return seeds == 0 && canaries.empty(); }
+    [[nodiscard]] bool is_incomplete() const {
+        return !holes.empty() || !refused.empty() || !stopped.empty();
+    }
     /// Whether more than 1 % of the seeds proved nothing, a kind of fault hardly ever took effect,
     /// or an entry of `sometimes` was never reached.
     [[nodiscard]] bool proves_too_little() const;

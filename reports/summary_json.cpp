@@ -159,6 +159,7 @@ std::string summary_json(const Summary& summary) {
                          {"holes", holes},
                          {"troubles", troubles},
                          {"refused", summary.refused},
+                         {"stopped", summary.stopped},
                          {"torn", summary.torn},
                          {"duplicates", summary.duplicates}};
     return object.dump(1, ' ', false, Json::error_handler_t::replace) + "\n";

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <span>
 
 namespace brokersim::reports {
@@ -50,11 +51,12 @@ std::string not_built_text(const Manifest& manifest) {
                              installed_files().empty() ? "; --all-canaries builds them" : "");
 }
 
-/// Empty if the results hold a seed of every scenario that must pass.
+/// Empty if the results hold a seed of every scenario.
 std::string without_seeds_text(const Summary& summary) {
     std::vector<std::string_view> names;
     for (const CampaignScenario& scenario : summary.manifest.scenarios) {
-        if (!scenario.is_canary() && !summary.scenarios.contains(scenario.name)) {
+        if (!summary.scenarios.contains(scenario.name) &&
+            std::ranges::count(summary.canaries, scenario.name, &Canary::scenario) == 0) {
             names.push_back(scenario.name);
         }
     }
@@ -125,6 +127,9 @@ std::string summary_markdown(const Summary& summary) {
         }
         head += summary.holes.size() > holes_shown ? ", and others\n\n" : "\n\n";
     }
+    for (const std::string& stopped : summary.stopped) {
+        head += "**Incomplete.** " + escape_markdown(stopped) + "\n\n";
+    }
     broker::append_text(
         head, "{} seeds/s per worker; {:.1f} virtual hours; {} messages acknowledged\n\n",
         seeds_per_second(summary), static_cast<double>(summary.virtual_ns) / 3.6e12, summary.acked);
@@ -135,9 +140,10 @@ std::string summary_markdown(const Summary& summary) {
         head += escape_markdown(summary.manifest.note) + "\n\n";
     }
     if (summary.failed == 0 && summary.passed > 0 && summary.bad_pins.empty()) {
-        broker::append_text(
-            head, "Nothing failed{}: at 95 % the chance per seed is below {:.2g}.\n\n",
-            summary.holes.empty() ? "" : " in what ran", 3.0 / static_cast<double>(summary.passed));
+        broker::append_text(head,
+                            "Nothing failed{}: at 95 % the chance per seed is below {:.2g}.\n\n",
+                            summary.is_incomplete() ? " in what ran" : "",
+                            1 - std::pow(0.05, 1 / static_cast<double>(summary.passed)));
     }
     // Good-Turing estimate: the share of unseen signatures is about the share of those seen once.
     auto const once = std::count_if(
@@ -355,6 +361,9 @@ std::string closing_text(const Summary& summary, std::string_view folder) {
     }
     for (const Hole& hole : summary.holes) {
         broker::append_text(text, "missing: {}\n", hole_text(summary.manifest, hole));
+    }
+    for (const std::string& stopped : summary.stopped) {
+        text += stopped + "\n";
     }
     for (const Trouble& trouble : summary.troubles) {
         broker::append_text(text, "trouble of the machine: {} at seed {:#x} of {}\n", trouble.what,

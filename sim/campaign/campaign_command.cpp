@@ -198,7 +198,7 @@ ExitCode campaign_command(const CampaignCommand& command) {
     }
     reports::Manifest played = manifest;
     for (reports::CampaignScenario& one : played.scenarios) {
-        one.path = kept_path(folder, one.path);
+        one.path = kept_path(folder, manifest, one.path);
     }
     Driver driver{played, results, std::move(driving)};
     std::int64_t const total_ns =

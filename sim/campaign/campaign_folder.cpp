@@ -8,7 +8,7 @@
 #include "sim/harness/seed_plan.h"
 #include "sim/harness/wall_clock.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
@@ -16,7 +16,7 @@
 #include <charconv>
 #include <filesystem>
 #include <map>
-#include <optional>
+#include <numeric>
 #include <set>
 #include <string_view>
 #include <unistd.h>
@@ -25,25 +25,6 @@ namespace brokersim {
 namespace {
 
 namespace files = std::filesystem;
-
-/// Where the chunks of a shard end in a campaign that only time limits: chunks are missing only
-/// between others of the shard or if trouble ended them, and a shard without any lacks at least its
-/// first.
-std::uint64_t end_of_shard(const reports::Merge& merge, const reports::Manifest& manifest,
-                           std::uint32_t shard) {
-    std::optional<std::uint64_t> last;
-    for (const auto& [chunk, result] : merge.chunks()) {
-        last = chunk % manifest.shards == shard ? chunk : last;
-    }
-    bool const nothing_ran = merge.chunks().empty();
-    std::uint64_t end = last.value_or(nothing_ran ? 0 : std::uint64_t{shard} + 1);
-    for (const reports::Trouble& trouble : merge.troubles()) {
-        if (trouble.chunk && *trouble.chunk % manifest.shards == shard) {
-            end = std::max(end, *trouble.chunk + 1);
-        }
-    }
-    return end;
-}
 
 /// The part and the attempt in the name of a result file: "shard-01-of-16", 2.
 struct Attempt {
@@ -151,16 +132,27 @@ bool add_results(const std::string& folder, reports::Merge& merge) {
     return !error;
 }
 
+std::vector<std::uint64_t> ends_of_shards(const reports::Merge& merge, std::uint32_t shards) {
+    std::vector<std::uint64_t> ends(shards);
+    if (!merge.chunks().empty()) {
+        std::iota(ends.begin(), ends.end(), std::uint64_t{1});
+    }
+    for (std::uint64_t const chunk : merge.begun_chunks()) {
+        ends[chunk % shards] = chunk + 1;
+    }
+    return ends;
+}
+
 std::vector<reports::Hole> holes_of(const reports::Merge& merge, const reports::Manifest& manifest,
                                     bool whole) {
     std::vector<reports::Hole> holes;
     SeedPlan const plan{manifest};
-    // If only time limits the campaign, chunks are missing only between others of the same shard.
+    std::vector<std::uint64_t> const ends = ends_of_shards(merge, manifest.shards);
     for (std::uint32_t shard = 0; shard < manifest.shards; ++shard) {
         if (!whole && shard != manifest.shard) {
             continue;
         }
-        std::uint64_t const end = plan.chunks().value_or(end_of_shard(merge, manifest, shard));
+        std::uint64_t const end = plan.chunks().value_or(ends[shard]);
         for (std::uint64_t chunk = shard; chunk < end; chunk += manifest.shards) {
             if (merge.chunks().contains(chunk)) {
                 continue;
@@ -186,7 +178,8 @@ std::vector<std::string> unended_shards(const reports::Merge& merge,
         bool ended = false;
     };
     std::map<std::string, Last> shards;
-    for (const auto& [path, ended] : merge.endings()) {
+    for (const auto& [path, reason] : merge.endings()) {
+        bool const ended = !reason.empty();
         Attempt const attempt = attempt_of(path);
         Last& last = shards[attempt.shard];
         if (last.path.empty() || attempt.number > last.number) {
@@ -202,6 +195,27 @@ std::vector<std::string> unended_shards(const reports::Merge& merge,
         }
     }
     return unended;
+}
+
+std::vector<std::string> stopped_shards(const reports::Merge& merge,
+                                        const reports::Manifest& manifest, bool whole) {
+    if (manifest.budget_ns == 0 || SeedPlan{manifest}.chunks()) {
+        return {};
+    }
+    std::map<std::string, std::set<std::string>> endings;  // by shard
+    for (const auto& [path, reason] : merge.endings()) {
+        if (!reason.empty()) {
+            endings[attempt_of(path).shard].insert(reason);
+        }
+    }
+    std::vector<std::string> stopped;
+    for (const auto& [shard, reasons] : endings) {
+        if (!reasons.contains("budget") && (whole || shard == shard_name(manifest))) {
+            stopped.push_back(fmt::format("{} stopped before its time was up: {}", shard,
+                                          fmt::join(reasons, ", ")));
+        }
+    }
+    return stopped;
 }
 
 }  // namespace brokersim

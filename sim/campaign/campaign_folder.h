@@ -34,6 +34,10 @@ bool is_result_file(const std::string& name);
 /// Adds every result file of a folder. Returns false if one cannot be read.
 bool add_results(const std::string& folder, reports::Merge& merge);
 
+/// By shard: its chunks below this number need results, however little time it has. These are the
+/// chunks up to the last one that it began, and its first once any shard has a result.
+std::vector<std::uint64_t> ends_of_shards(const reports::Merge& merge, std::uint32_t shards);
+
 /// The chunks of the manifest's plan that the results lack.
 std::vector<reports::Hole> holes_of(const reports::Merge& merge, const reports::Manifest& manifest,
                                     bool whole);
@@ -41,6 +45,11 @@ std::vector<reports::Hole> holes_of(const reports::Merge& merge, const reports::
 /// The file of the last attempt at each shard that did not come to its end; only of the manifest's
 /// shard, if `whole` is false.
 std::vector<std::string> unended_shards(const reports::Merge& merge,
+                                        const reports::Manifest& manifest, bool whole);
+
+/// A sentence for each shard that ended before its budget did, in a campaign that only time limits.
+/// In other campaigns, such a shard lacks chunks.
+std::vector<std::string> stopped_shards(const reports::Merge& merge,
                                         const reports::Manifest& manifest, bool whole);
 
 }  // namespace brokersim

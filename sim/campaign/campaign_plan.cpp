@@ -196,8 +196,10 @@ ExitCode make_manifest(const CampaignCommand& command, reports::Manifest& manife
     // If no scenario draws faults, all that must hold share the remaining budget.
     if (std::none_of(manifest.scenarios.begin(), manifest.scenarios.end(),
                      [](const auto& one) { return one.drawn; })) {
+        bool const only_canaries =
+            std::ranges::all_of(manifest.scenarios, &reports::CampaignScenario::is_canary);
         for (reports::CampaignScenario& one : manifest.scenarios) {
-            one.drawn = one.mutant.empty();
+            one.drawn = only_canaries ? !plants(one) : !one.is_canary();
         }
     }
     for (reports::CampaignScenario& one : manifest.scenarios) {
@@ -213,6 +215,8 @@ ExitCode make_manifest(const CampaignCommand& command, reports::Manifest& manife
     manifest.dirty = id.dirty;
     manifest.build = id.build;
     manifest.canaries = command.canaries;
+    std::error_code error;
+    manifest.directory = files::current_path(error).string();
     return ExitCode::ok;
 }
 

@@ -55,6 +55,13 @@ Driver::Driver(const reports::Manifest& manifest, ResultFile& results, DriverOpt
             again_.push_back(Job{plan_.at(chunk), std::nullopt, 0});
         }
     }
+    std::uint64_t const owed_below =
+        std::min(options_.owed_below, plan_.chunks().value_or(UINT64_MAX));
+    for (; next_chunk_ < owed_below; next_chunk_ += manifest.shards) {
+        if (!options_.done.contains(next_chunk_)) {
+            again_.push_back(Job{plan_.at(next_chunk_), std::nullopt, 0});
+        }
+    }
 }
 
 Driver::~Driver() = default;
@@ -181,11 +188,8 @@ void Driver::finish(Slot& slot) {
     Job const job = std::move(*slot.job);
     slot.job.reset();
     const reports::ChunkResult& chunk = slot.chunk;
-    auto const is_cut_off = [](const reports::SeedResult& seed) {
-        return seed.trace_hash == 0 && seed.verdict == "inconclusive";
-    };
     // Runs near the limit of time, of which only one may meet it, do not compare.
-    bool const compares = std::ranges::none_of(slot.seeds, is_cut_off);
+    bool const compares = chunk.cut_off == 0;
     if (job.first && !compares) {
         slot.process.stop();
         return;
@@ -221,7 +225,7 @@ void Driver::finish(Slot& slot) {
     for (const reports::SeedResult& seed : slot.seeds) {
         write(reports::to_json(seed));
         auto& signatures = seed.mutant.empty() ? state_.signatures : state_.planted;
-        if (seed.verdict == "fail" && ++signatures[seed.signature] == 1) {
+        if (reports::is_finding(seed) && ++signatures[seed.signature] == 1) {
             state_.last_new_ns = options_.before.elapsed_ns + wall_clock_ns() - began_ns_;
         }
     }

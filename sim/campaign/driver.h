@@ -55,6 +55,7 @@ struct DriverOptions {
     DriverState before;                 // what earlier attempts did
     std::set<std::uint64_t> done;       // chunks that they finished
     std::set<std::uint64_t> rechecked;  // chunks that they also ran twice
+    std::uint64_t owed_below = 0;       // missing chunks below it run even without time
     std::function<bool()> stop;         // polled a few times a second
 };
 

@@ -1,6 +1,8 @@
 // Adds up the results of one shard.
 #include "sim/campaign/earlier_attempts.h"
 
+#include "sim/campaign/campaign_folder.h"
+
 namespace brokersim {
 
 void continue_after(const reports::Merge& merge, const reports::Manifest& manifest,
@@ -13,6 +15,7 @@ void continue_after(const reports::Merge& merge, const reports::Manifest& manife
         again.insert(chunk->chunk);
     }
     std::set<std::string> const canaries = reports::canary_hashes(manifest);
+    options.owed_below = ends_of_shards(merge, manifest.shards)[manifest.shard];
     DriverState& before = options.before;
     before.elapsed_ns = spent_ns;
     before.pins = merge.pins();
@@ -34,7 +37,7 @@ void continue_after(const reports::Merge& merge, const reports::Manifest& manife
     }
     for (const reports::SeedResult& seed : merge.seeds()) {
         std::uint64_t const chunk = seed.k / reports::seeds_per_chunk;
-        if (seed.verdict == "fail" && options.done.contains(chunk)) {
+        if (reports::is_finding(seed) && options.done.contains(chunk)) {
             ++(seed.mutant.empty() ? before.signatures : before.planted)[seed.signature];
         }
     }

@@ -9,8 +9,8 @@
 
 namespace brokersim {
 
-/// Sets `before`, `done` and `rechecked` from the results of this part. spent_ns: the time that the
-/// attempts took.
+/// Sets `before`, `done`, `rechecked` and `owed_below` from the results of this part. spent_ns: the
+/// time that the attempts took.
 void continue_after(const reports::Merge& merge, const reports::Manifest& manifest,
                     std::int64_t spent_ns, DriverOptions& options);
 

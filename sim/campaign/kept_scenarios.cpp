@@ -14,7 +14,7 @@
 namespace brokersim {
 namespace {
 
-std::filesystem::path place_of(const std::string& folder, const std::string& path) {
+std::filesystem::path place_of(const std::string& folder, const std::filesystem::path& path) {
     std::error_code error;
     std::filesystem::path const whole = std::filesystem::absolute(path, error).lexically_normal();
     return std::filesystem::path{folder} / "scenarios" / whole.relative_path();
@@ -61,9 +61,11 @@ tl::expected<void, std::string> keep_scenarios(const std::string& folder,
     return {};
 }
 
-std::string kept_path(const std::string& folder, const std::string& path) {
+std::string kept_path(const std::string& folder, const reports::Manifest& manifest,
+                      const std::string& path) {
     ChildPath const child = split_child(path);
-    std::string const copy = place_of(folder, child.path).string();
+    std::string const copy =
+        place_of(folder, std::filesystem::path{manifest.directory} / child.path).string();
     std::error_code error;
     if (!std::filesystem::exists(copy, error)) {
         return path;

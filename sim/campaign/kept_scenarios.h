@@ -16,6 +16,7 @@ tl::expected<void, std::string> keep_scenarios(const std::string& folder,
                                                const reports::Manifest& manifest);
 
 /// The kept copy of a scenario; the path itself if there is none, as in campaigns of older builds.
-std::string kept_path(const std::string& folder, const std::string& path);
+std::string kept_path(const std::string& folder, const reports::Manifest& manifest,
+                      const std::string& path);
 
 }  // namespace brokersim

@@ -19,6 +19,7 @@
 namespace brokersim {
 namespace {
 
+constexpr const char* usual_path = "scenarios/known-findings.json";
 constexpr std::array<std::string_view, 5> keys = {"signature", "scenario", "issue", "until",
                                                   "note"};
 
@@ -189,12 +190,11 @@ private:
 }  // namespace
 
 tl::expected<std::vector<reports::KnownFinding>, ExitCode> read_known(const std::string& path) {
-    std::string const usual = "scenarios/known-findings.json";
     std::error_code error;
-    if (path.empty() && !std::filesystem::exists(usual, error)) {
+    if (path.empty() && !std::filesystem::exists(usual_path, error)) {
         return std::vector<reports::KnownFinding>{};
     }
-    const std::string& from = path.empty() ? usual : path;
+    std::string const from = path.empty() ? usual_path : path;
     auto read = read_text(from);
     if (!read) {
         say(fmt::format("brokersim: {} cannot be read: {}\n", from, read.error()));
@@ -209,7 +209,13 @@ tl::expected<std::vector<reports::KnownFinding>, ExitCode> read_known(const std:
 
 std::string known_path_of(const reports::Manifest& manifest) {
     std::error_code error;
-    if (manifest.known.empty() || std::filesystem::is_regular_file(manifest.known, error)) {
+    if (manifest.known.empty()) {
+        std::filesystem::path const there = std::filesystem::path{manifest.directory} / usual_path;
+        bool const is_only_there =
+            !std::filesystem::exists(usual_path, error) && std::filesystem::exists(there, error);
+        return is_only_there ? there.string() : "";
+    }
+    if (std::filesystem::is_regular_file(manifest.known, error)) {
         return manifest.known;
     }
     say(fmt::format("brokersim: the known findings of this campaign are no longer in {}\n",

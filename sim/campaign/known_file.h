@@ -16,7 +16,8 @@ namespace brokersim {
 /// mistake in it, also a signature that no finding can have, and a date that no calendar has.
 tl::expected<std::vector<reports::KnownFinding>, ExitCode> read_known(const std::string& path);
 
-/// The file that a campaign was given, if it is still there; else says so, and returns "".
+/// The file that a campaign was given, if it is still there; else says so, and returns "". If it
+/// was given none and the working directory has none: that of the directory where it began.
 std::string known_path_of(const reports::Manifest& manifest);
 
 }  // namespace brokersim

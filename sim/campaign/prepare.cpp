@@ -34,7 +34,8 @@ ExitCode check_resumed(const std::string& folder, const reports::Manifest& manif
         return ExitCode::usage;
     }
     for (const reports::CampaignScenario& one : manifest.scenarios) {
-        std::optional<Scenario> const scenario = load_scenario(kept_path(folder, one.path), false);
+        std::optional<Scenario> const scenario =
+            load_scenario(kept_path(folder, manifest, one.path), false);
         if (!scenario) {
             return ExitCode::scenario;
         }

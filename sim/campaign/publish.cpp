@@ -19,6 +19,7 @@
 #include "sim/harness/mutant.h"
 #include "sim/harness/regress.h"
 #include "sim/harness/scenario_files.h"
+#include "sim/harness/seed_plan.h"
 #include "sim/harness/source_id.h"
 #include "sim/harness/subject.h"
 #include "sim/harness/wall_clock.h"
@@ -101,7 +102,7 @@ void name_kept_copies(const std::string& folder, reports::Summary& summary) {
         }
         std::optional<Scenario> const now = parse_scenario(one.path).scenario;
         if (!now || fmt::format("{:016x}", now->hash) != one.hash) {
-            one.path = kept_path(folder, one.path);
+            one.path = kept_path(folder, summary.manifest, one.path);
         }
     }
 }
@@ -109,6 +110,58 @@ void name_kept_copies(const std::string& folder, reports::Summary& summary) {
 /// Whether this process sees to the bundle of a seed: the part that ran it does.
 bool is_own(const reports::SeedResult& seed, const reports::Manifest& manifest, bool whole) {
     return whole || seed.k / reports::seeds_per_chunk % manifest.shards == manifest.shard;
+}
+
+/// Returns whether a part had the bundle. A replay would need the build that found it.
+bool copy_bundle(const std::vector<std::string>& parts, const reports::SeedResult& seed,
+                 const files::path& target) {
+    for (const std::string& part : parts) {
+        files::path const source = files::path{part} / reports::bundle_path(seed);
+        std::error_code error;
+        if (!files::exists(source / "repro.json", error)) {
+            continue;
+        }
+        files::create_directories(target, error);
+        files::copy(source, target,
+                    files::copy_options::recursive | files::copy_options::overwrite_existing,
+                    error);
+        if (!error) {
+            return true;
+        }
+        files::remove(target / "repro.json", error);  // it marks a complete bundle
+    }
+    return false;
+}
+
+void replay_into_bundle(const files::path& folder, const std::string& kept_in,
+                        const reports::Manifest& manifest, const reports::SeedResult& seed) {
+    std::string path;
+    for (const reports::CampaignScenario& one : manifest.scenarios) {
+        bool const its = one.hash == seed.scenario_hash && one.name == seed.scenario;
+        path = its ? one.path : path;
+    }
+    if (path.empty()) {
+        return;
+    }
+    std::string const kept = kept_path(kept_in, manifest, path);
+    if (reports::is_unseen(seed)) {
+        write_bare_bundle((folder / reports::bundle_path(seed)).string(), manifest, seed, kept,
+                          path);
+        return;
+    }
+    // In another process, because the run may crash this one.
+    std::string const executable =
+        seed.mutant.empty() ? own_executable() : mutant_executable(seed.mutant);
+    std::vector<std::string> words = {"bundle", kept,
+                                      "--path", path,
+                                      "--seed", fmt::format("{:#x}", seed.seed),
+                                      "--out",  (folder / "findings").string()};
+    if (!seed.mutant.empty()) {
+        words.emplace_back("--repro-only");  // which is enough to see it again
+    }
+    if (!executable.empty()) {
+        run_executable(executable, words);
+    }
 }
 
 /// Returns how many bundles are missing because the time was over.
@@ -132,32 +185,8 @@ std::size_t write_bundles(const std::string& folder, const PublishOptions& optio
                 ++missing;
                 continue;
             }
-            std::string path;
-            for (const reports::CampaignScenario& one : manifest.scenarios) {
-                bool const its = one.hash == seed.scenario_hash && one.name == seed.scenario;
-                path = its ? one.path : path;
-            }
-            if (path.empty()) {
-                continue;
-            }
-            std::string const kept = kept_path(options.kept_in, path);
-            if (reports::is_unseen(seed)) {
-                write_bare_bundle(target.string(), manifest, seed, kept, path);
-                continue;
-            }
-            // In another process, because the run may crash this one.
-            std::string const executable =
-                seed.mutant.empty() ? own_executable() : mutant_executable(seed.mutant);
-            std::vector<std::string> words = {
-                "bundle", kept,
-                "--path", path,
-                "--seed", fmt::format("{:#x}", seed.seed),
-                "--out",  (files::path{folder} / "findings").string()};
-            if (row->planted) {
-                words.emplace_back("--repro-only");  // which is enough to see it again
-            }
-            if (!executable.empty()) {
-                run_executable(executable, words);
+            if (!copy_bundle(options.parts, seed, target)) {
+                replay_into_bundle(folder, options.kept_in, manifest, seed);
             }
             used += trim_bundle(target.string(),
                                 findings_bytes_max - std::min(used, findings_bytes_max));
@@ -205,13 +234,13 @@ void read_failures(const files::path& folder, reports::Summary& summary) {
 
 ExitCode code_of(const reports::Summary& summary) {
     ExitCode code = brokersim::code_of(summary.bad_pins);
-    if (summary.nothing_ran()) {
+    if (summary.nothing_ran) {
         code = worse(code, ExitCode::nothing_ran);
     }
     if (summary.proves_too_little()) {
         code = worse(code, ExitCode::inconclusive);
     }
-    if (!summary.holes.empty() || !summary.refused.empty()) {
+    if (summary.is_incomplete()) {
         code = worse(code, ExitCode::incomplete);
     }
     if (!summary.troubles.empty() && !summary.holes.empty()) {
@@ -246,6 +275,11 @@ reports::Summary summary_of(const reports::Merge& merge, const reports::Manifest
         summary.refused.push_back(path +
                                   ": its last line is missing: the campaign was killed or still "
                                   "runs, or the file is cut off");
+    }
+    summary.stopped = stopped_shards(merge, manifest, options.whole);
+    if (!options.whole) {  // the plan may give a part only canaries, or no chunk
+        summary.nothing_ran = summary.chunks == 0 &&
+                              manifest.shard < SeedPlan{manifest}.chunks().value_or(UINT64_MAX);
     }
     name_kept_copies(options.kept_in, summary);
     summary.not_simulated = what_is_missing(

@@ -18,7 +18,7 @@ namespace brokersim {
 struct PublishOptions {
     std::vector<reports::KnownFinding> known;
     std::string known_path;          // as given; empty: the usual one
-    std::vector<std::string> parts;  // merged folders, which may have shrunk their findings
+    std::vector<std::string> parts;  // merged folders, which may have the bundles
     std::string kept_in;  // the campaign's folder, which has the scenarios as they were played
     bool bundles = true;  // write the bundles of the shortest seeds
     /// Time for them; without the rest, the closing text says how to get it.

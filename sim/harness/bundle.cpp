@@ -1,6 +1,8 @@
 // Repeats a failed run twice: once for its events and state hashes, once for its story.
 #include "sim/harness/bundle.h"
 
+#include "broker_core/base/hash.h"
+#include "files/text_input.h"
 #include "files/write_file.h"
 #include "reports/escape.h"
 #include "reports/explain.h"
@@ -148,6 +150,24 @@ namespace {
 
 using BundleFiles = std::vector<std::pair<const char*, std::string>>;  // name and content
 
+/// Scenarios share their default seeds, and one bug fails many of them. So a bundle replaces only
+/// one of the same scenario, which may have been edited or moved.
+files::path folder_for(const files::path& root, const reports::Repro& repro) {
+    files::path folder =
+        root /
+        reports::signature_folder(repro.signature.empty() ? repro.verdict : repro.signature) /
+        fmt::format("{:016x}", repro.seed);
+    auto const text = read_text((folder / "repro.json").string());
+    auto const earlier = reports::parse_repro(text ? text->text : "");
+    if (earlier && (earlier->scenario_name != repro.scenario_name ||
+                    (earlier->scenario_path != repro.scenario_path &&
+                     earlier->scenario_hash != repro.scenario_hash))) {
+        folder +=
+            fmt::format("-{:016x}", broker::hash_text(repro.scenario_name + repro.scenario_path));
+    }
+    return folder;
+}
+
 /// All files but repro.json. Repeats the run for its events.
 BundleFiles files_of(const BundleOf& of, const RunResult& result, const reports::Timeline& timeline,
                      const std::string& history, const std::string& subject) {
@@ -196,10 +216,8 @@ tl::expected<std::string, std::string> write_bundle(const std::string& root, con
     options.plan = of.plan;
     RunResult const result = run_once(of.scenario, of.seed, options);
 
-    std::string const signature =
-        result.signature.empty() ? std::string{name_of(result.verdict)} : result.signature;
-    files::path const folder =
-        files::path{root} / reports::signature_folder(signature) / fmt::format("{:016x}", of.seed);
+    reports::Repro const recorded = make_repro(of, result, timeline);
+    files::path const folder = folder_for(root, recorded);
     std::error_code error;
     files::create_directories(folder, error);
     if (error) {
@@ -208,7 +226,7 @@ tl::expected<std::string, std::string> write_bundle(const std::string& root, con
     BundleFiles const written =
         of.repro_only ? BundleFiles{}
                       : files_of(of, result, timeline, history, subject_of(of, root, folder));
-    std::string const repro = reports::to_json(make_repro(of, result, timeline));
+    std::string const repro = reports::to_json(recorded);
     std::size_t used = repro.size();
     for (const auto& [name, text] : written) {
         if (text.empty() || used + text.size() > bundle_bytes_max) {

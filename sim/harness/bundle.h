@@ -40,9 +40,9 @@ std::string page_of(const BundleOf& of, const RunResult& result, const reports::
 /// The file of a bundle in which `locate` leaves its text for `report`.
 inline constexpr const char* suspects_file = "functions.txt";
 
-/// Writes the files to `root`/SIGNATURE/SEED, at most 8 MiB, and returns that folder. repro.json is
-/// written last, so a folder that has it is complete. Errors: why the folder cannot be written,
-/// such as a full disk.
+/// Writes the files to `root`/SIGNATURE/SEED, at most 8 MiB, and returns that folder. It gets a
+/// suffix if another scenario has it. repro.json is written last, so a folder that has it is
+/// complete. Errors: why the folder cannot be written, such as a full disk.
 tl::expected<std::string, std::string> write_bundle(const std::string& root, const BundleOf& of);
 
 /// If the bundle is larger than `room` bytes, removes all files but repro.json. Returns its size.

@@ -9,7 +9,8 @@ import shutil
 import subprocess
 import xml.etree.ElementTree as xml
 
-from support import EXE, SMALL, WORK, campaign, expect, main, run, stuck_scenario, summary
+from support import (EXE, SMALL, WORK, campaign, expect, main, merged, run, stuck_scenario, summary,
+                     wait_for_a_chunk)
 
 ALONE = SMALL[0] / "small-alone.json"
 
@@ -121,7 +122,102 @@ def test_parts_with_other_paths():
     expect("they merge", result.returncode == 0 and "100 pass" in result.stderr, result.stderr)
 
 
+def test_lost_line_of_last_chunk():
+    """Its failed seeds show that it ran, and --resume repeats it although the time is up."""
+    out = WORK / "last-line"
+    campaign(out, "--budget", "1ms", "-j", 2, scenarios=[ALONE, stuck_scenario()])
+    path = next(out.glob("shard-*.jsonl"))
+    path.write_text("".join(line for line in path.read_text().splitlines(keepends=True)
+                            if json.loads(line).get("chunk", 0) == 0))
+    result = run("merge", out)
+    expect("the chunk is missing", result.returncode == 7, result.stderr)
+    result = run("campaign", "--resume", "--out", out)
+    expect("and runs again", result.returncode == 1 and summary(out)["holes"] == [], result.stderr)
+
+
+def test_part_stopped_early():
+    out = WORK / "preempted"
+    process = subprocess.Popen([EXE, "campaign", ALONE, "--no-canaries", "--budget", "8h", "-j1",
+                                "--out", out], stderr=subprocess.DEVNULL)
+    wait_for_a_chunk(process, out)
+    process.terminate()
+    expect("the signal decides the exit code of the part", process.wait() == 143)
+    result = run("merge", out)
+    expect("the merge is incomplete", result.returncode == 7, result.stderr)
+    for report in ("summary.md", "summary.json", "junit.xml", "report.html"):
+        expect(f"{report} says why", "before its time was up" in (out / report).read_text())
+    result = run("campaign", "--resume", "--budget", "1ms", "--out", out)
+    expect("a shorter budget completes it", result.returncode == 0, result.stderr)
+
+
+def test_control_beside_the_product():
+    """A scenario that must fail proves nothing of the others, and takes none of their seeds."""
+    control = scenario("control", extends=stuck_scenario().name, tags=["demonstration"],
+                       expect={"holds": None, "violates": "liveness"})
+    out = WORK / "with-control"
+    campaign(out, "--seeds", 401, "--seed", 1, scenarios=[control, ALONE])
+    status = json.loads(run("status", out, "--json").stdout)
+    expect("it has one seed, and no finding", (status["seeds"], status["findings"]) == (400, {}),
+           status)
+    result = campaign(WORK / "only-control", "--budget", "1ms", "-j", 1, "--seed", 1,
+                      scenarios=[control, ALONE])
+    expect("alone, it is no pass", result.returncode == 5, result.stderr)
+
+
+def test_part_without_a_chunk():
+    result = campaign(WORK / "idle", "--seeds", 1, "--seed", 1, "--shard", "2/2", scenarios=[ALONE])
+    expect("it is green", result.returncode == 0 and not failed_cases(WORK / "idle"), result.stderr)
+    campaign(WORK / "idle", "--seeds", 1, "--seed", 1, "--shard", "1/2", scenarios=[ALONE])
+    expect("one seed proves little", "below 0.95" in (WORK / "idle/summary.md").read_text())
+
+
+def test_other_directory():
+    """Scenarios, bundles and known findings are found from anywhere. A renewed entry counts."""
+    home, out = WORK / "home", WORK / "home/night"
+    (home / "scenarios").mkdir(parents=True)
+    name = stuck_scenario().name
+    shutil.copy(stuck_scenario(), home)
+    subprocess.run([EXE, "campaign", name, "--no-canaries", "--seeds", "1", "--out", "night"],
+                   cwd=home, capture_output=True, timeout=600)
+    (finding,) = summary(out)["findings"]
+    bundle = finding["shortest"][0]["bundle"]
+    (home / "scenarios/known-findings.json").write_text(json.dumps([
+        {"signature": finding["signature"], "until": f"{year}-01-01"} for year in (2001, 2999)]))
+    (out / bundle / "functions.txt").write_text("no replay writes this")
+    for words in (("merge", out, "--out", "copied"), ("campaign", "--resume", "--out", out)):
+        result = subprocess.run([EXE, *words], cwd=WORK, capture_output=True, text=True,
+                                timeout=600)
+        expect(f"{words[0]} knows the finding", result.returncode == 0, result.stderr)
+    expect("merge copies the bundle", (WORK / "copied" / bundle / "functions.txt").exists())
+    shutil.rmtree(out / "findings")
+    run("merge", out)
+    expect("or writes it again", (out / bundle / "repro.json").exists())
+
+
+def test_chunk_cut_off_once():
+    """A slow machine is no nondeterminism: the complete result counts, in either order."""
+    long = scenario("long", extends="base-three-brokers", run={"virtual_time": "30m"})
+    late, timely = WORK / "late", WORK / "timely"
+    result = campaign(late, "--seeds", 1, "--seed", 1, "--timeout", "10ms", scenarios=[long])
+    expect("the first is cut off", result.returncode == 6, result.stderr)
+    campaign(timely, "--seeds", 1, "--seed", 1, scenarios=[long])
+    for folders in ((late, timely), (timely, late)):
+        result = run("merge", *folders, "--out", WORK / "both")
+        expect("they merge", result.returncode == 0 and merged(WORK / "both") == merged(timely),
+               result.stderr)
+
+
+def test_two_scenarios_with_one_failure():
+    twin = scenario("twin", extends=stuck_scenario().name)
+    for _ in range(2):
+        run("run", stuck_scenario(), twin, "--out", WORK / "twins")
+    bundles = list(WORK.glob("twins/*/*/repro.json"))
+    expect("each has one bundle", len(bundles) == 2, bundles)
+
+
 main([test_pin_is_back, test_last_chunk_given_up, test_expected_violation_is_missing,
       test_scripted_scenarios_beside_a_swarm, test_known_finding_does_not_stop,
-      test_parts_with_other_paths],
+      test_parts_with_other_paths, test_lost_line_of_last_chunk, test_part_stopped_early,
+      test_control_beside_the_product, test_part_without_a_chunk, test_other_directory,
+      test_chunk_cut_off_once, test_two_scenarios_with_one_failure],
      [])

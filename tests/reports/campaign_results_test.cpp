@@ -243,9 +243,12 @@ TEST_CASE("junit: a case fails if and only if the campaign is not green", "[summ
     CHECK(failures(chunk_lines(0), {}, {}) == 1);
     CHECK(failures(chunk_lines(0), {{"R16/x/none", "12", "2026-05-01", ""}}, {}) == 0);
     CHECK(failures(chunk_lines(0), {{"R16/x/none", "12", "2026-05-01", ""}}, {Hole{1, 2, 0}}) == 1);
-    CHECK(failures(to_json(found) + "\n" + to_json(canary) + "\n", {}, {}) == 1);
-    CHECK(failures(to_json(found) + "\n" + to_json(sound) + "\n", {}, {}) == 0);
-    CHECK(failures("", {}, {}) == 1);  // nothing ran
+    ChunkResult const product{.chunk = 1, .seeds = 1, .passed = 1};
+    std::string const both = to_json(product) + "\n" + to_json(found) + "\n";
+    CHECK(failures(both + to_json(canary) + "\n", {}, {}) == 1);
+    CHECK(failures(both + to_json(sound) + "\n", {}, {}) == 0);
+    CHECK(failures(to_json(found) + "\n" + to_json(sound) + "\n", {}, {}) == 1);  // only canaries
+    CHECK(failures("", {}, {}) == 1);                                             // nothing ran
 }
 
 TEST_CASE("summary: a known finding looks fixed after enough seeds of its scenario", "[summary]") {
