@@ -57,11 +57,18 @@ int check(const std::string& path, TextInput& in, CheckOutput output, std::ostre
         err << name << ": " << similar << "; if they are one, write them alike\n";
     }
     doubt(*history);
-    auto const judgement = judge_packed(*history);
+    auto judgement = judge_packed(*history);
     if (!judgement) {
         err << name << ": " << judgement.error().text << '\n';
         return judgement.error().kind == JudgeError::Kind::malformed ? exit_cannot_judge
                                                                      : exit_internal;
+    }
+    if (!cut.empty() && judgement->verdict == Verdict::pass &&
+        judgement->sums.drained < judgement->sums.keys) {
+        err << name
+            << ": that line may be a final read, which would show a loss; remove it if it is "
+               "none\n";
+        judgement->verdict = Verdict::inconclusive;
     }
     if (output == CheckOutput::json) {
         write_json(out, *judgement);

@@ -215,7 +215,9 @@ std::string closing_block(const Judgement& judgement, std::string_view path, std
     if (!judgement.anomalies.empty()) {
         what = code_name(judgement.anomalies.front().code);
     } else if (judgement.verdict == Verdict::inconclusive) {
-        what = judgement.count(Code::unseen) > 0 ? "UNSEEN" : "VACUOUS";
+        what = judgement.count(Code::unseen) > 0    ? "UNSEEN"
+               : judgement.count(Code::vacuous) > 0 ? "VACUOUS"
+                                                    : what;
     }
     std::string out =
         fmt::format("{}  {}   {}   ({} ops)\n", verdict_name(judgement.verdict), path, what, ops);

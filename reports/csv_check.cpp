@@ -23,11 +23,12 @@ namespace {
 constexpr int list_exit_internal = 70;
 constexpr int list_exit_unreadable = 125;
 
-/// Removes findings about skipped offsets, which lists do not have; notes repeated reads, and sets
+/// Removes findings about polls, which lists do not have; notes repeated reads, and sets
 /// the verdict again.
 void settle(Judgement& judgement, const CsvHistory& made, const CsvCheck& check) {
-    std::erase_if(judgement.anomalies,
-                  [](const Finding& finding) { return finding.code == Code::poll_skip; });
+    std::erase_if(judgement.anomalies, [](const Finding& finding) {
+        return finding.code == Code::poll_skip || finding.code == Code::poll_nonmonotonic;
+    });
     for (const auto& [value, times] : made.again) {
         judgement.notes.push_back(
             {Code::received_again,
@@ -101,8 +102,8 @@ private:
         const auto& sent = lists_.sent.messages;
         auto const acked = std::count_if(sent.begin(), sent.end(),
                                          [](const CsvMessage& message) { return message.acked; });
-        bool const has_answers =
-            lists_.sent.has(CsvField::answer) || lists_.sent.has(CsvField::offset);
+        bool const has_answers = lists_.sent.has(CsvField::answer) ||
+                                 lists_.sent.has(CsvField::offset) || acked < std::ssize(sent);
         line("sent        {}: {}{}; read as {}", sent.size(),
              has_answers ? fmt::format("{} acknowledged, {} not", acked,
                                        sent.size() - static_cast<std::size_t>(acked))
@@ -155,6 +156,7 @@ private:
         explain_foreign();
         explain_lost();
         explain_missing();
+        explain_removed();
         explain_copies();
         if (text_.size() == first) {
             line("answer      {}", judgement_.verdict == Verdict::pass
@@ -255,6 +257,16 @@ private:
             "            kcat -b HOST:PORT -C -t TOPIC -o beginning -e -q -f '%p %o %s\\n' -X "
             "auto.offset.reset=error > {}",
             check_.received == "-" ? "received.txt" : check_.received);
+    }
+
+    void explain_removed() {
+        if (count(Code::removed) > 0) {
+            line(
+                "answer      {} missing messages count as compacted, whatever their record keys "
+                "are.",
+                count(Code::removed));
+            line("            A history with \"record_key\" would tell whether each was replaced");
+        }
     }
 
     void explain_copies() {

@@ -14,8 +14,16 @@ namespace {
 
 using CsvPlace = std::pair<std::string, std::int64_t>;  // partition and offset
 
+/// Topic and value: programs send one id to several topics.
+using CsvId = std::pair<std::string, std::string>;
+CsvId id_of(const CsvMessage& message) {
+    return {message.topic, message.value};
+}
+
 /// The partition of messages whose partition is in neither list.
-const std::string nowhere = "-";
+std::string nowhere(const CsvMessage& message) {
+    return message.topic.empty() ? "-" : message.topic + "/-";
+}
 
 class Builder {
 public:
@@ -36,7 +44,7 @@ public:
         made_.open = static_cast<std::size_t>(std::count_if(
             lists_.sent.messages.begin(), lists_.sent.messages.end(),
             [this](const CsvMessage& message) {
-                return message.outcome == CsvOutcome::open && !received_.contains(message.value);
+                return message.outcome == CsvOutcome::open && !received_.contains(id_of(message));
             }));
         add_reads();
         (void)tell_apart(made_.history);
@@ -57,14 +65,20 @@ private:
     void find_partitions() {
         for (const CsvMessage& message : lists_.received.messages) {
             if (made_.places == CsvPlaces::received && message.offset == absent) {
-                unplaced_.insert(message.value);
+                unplaced_.insert(id_of(message));
+            }
+            if (check_.is_compacted && message.topic.empty()) {
+                without_topic_.insert(message.value);
             }
         }
         for (const CsvList* list : {&lists_.received, &lists_.sent}) {
             for (const CsvMessage& message : list->messages) {
                 if (!message.partition.empty()) {
-                    partition_of_.emplace(message.value, message.partition);
-                    partitions_.insert(message.partition);
+                    partition_of_.emplace(id_of(message), message.partition);
+                    partitions_[message.topic].insert(message.partition);
+                    partitions_[""].insert(message.partition);
+                    first_partition_.emplace(message.topic, message.partition);
+                    first_partition_.emplace("", message.partition);
                 }
             }
         }
@@ -74,11 +88,26 @@ private:
         if (!message.partition.empty()) {
             return message.partition;
         }
-        auto const known = partition_of_.find(message.value);
+        auto const known = partition_of_.find(id_of(message));
         if (known != partition_of_.end()) {
             return known->second;
         }
-        return partitions_.size() == 1 ? *partitions_.begin() : partitions_.empty() ? "0" : nowhere;
+        auto const all = partitions_.find(message.topic);
+        if (all == partitions_.end()) {
+            return partitions_.empty() ? "0" : nowhere(message);
+        }
+        // A record of any partition may have replaced a message without a place.
+        bool const any_will_do = check_.is_compacted && message.offset == absent;
+        return all->second.size() == 1 || any_will_do ? first_partition_.at(message.topic)
+                                                      : nowhere(message);
+    }
+
+    /// A record of any topic may have replaced a message of which neither list names the topic.
+    [[nodiscard]] const CsvMessage& stand_in(const CsvMessage& sent) const {
+        const std::vector<CsvMessage>& received = lists_.received.messages;
+        bool const any_will_do = check_.is_compacted && sent.topic.empty() && !received.empty() &&
+                                 !without_topic_.contains(sent.value);
+        return any_will_do ? received.front() : sent;
     }
 
     void add_sends() {
@@ -89,12 +118,13 @@ private:
             // Messages without a place stand apart, in no known order.
             bool const apart = made_.places == CsvPlaces::none ||
                                (made_.places == CsvPlaces::acked && !placed) ||
-                               unplaced_.contains(message.value);
-            std::string const partition = apart ? nowhere : partition_of(message);
+                               unplaced_.contains(id_of(message));
+            std::string const partition =
+                apart ? nowhere(stand_in(message)) : partition_of(message);
             if (made_.places == CsvPlaces::acked && placed) {
-                acked_places_[message.value].emplace_back(partition, message.offset);
+                acked_places_[id_of(message)].emplace_back(partition, message.offset);
             }
-            ++sent_[message.value];
+            ++sent_[id_of(message)];
             SendMop const mop{names.key(partition), names.value(std::string_view{message.value}),
                               placed && !apart ? message.offset : absent};
             made_.history.send_done(absent, producer, message.acked ? OpType::ok : OpType::info,
@@ -103,22 +133,22 @@ private:
     }
 
     void receive(const CsvMessage& message) {
-        std::size_t const before = received_[message.value]++;
-        if (made_.places == CsvPlaces::received && !unplaced_.contains(message.value)) {
+        std::size_t const before = received_[id_of(message)]++;
+        if (made_.places == CsvPlaces::received && !unplaced_.contains(id_of(message))) {
             bool const is_new =
                 records_[partition_of(message)].emplace(message.offset, message.value).second;
             made_.redelivered += is_new ? 0U : 1U;
             return;
         }
-        auto const acked = acked_places_.find(message.value);
+        auto const acked = acked_places_.find(id_of(message));
         if (acked != acked_places_.end() && before < acked->second.size()) {
             const CsvPlace& place = acked->second[before];
             records_[place.first].emplace(place.second, message.value);
             return;
         }
-        auto const sent = sent_.find(message.value);
+        auto const sent = sent_.find(id_of(message));
         if (before < (sent == sent_.end() ? 1 : sent->second)) {
-            records_[nowhere].emplace(next_++, message.value);
+            records_[nowhere(message)].emplace(next_++, message.value);
         } else {
             made_.again[message.value] = before + 1;
         }
@@ -156,12 +186,14 @@ private:
     const CsvCheck& check_;
     CsvHistory made_;
     bool acks_have_places_ = false;
-    std::set<std::string> partitions_;
-    std::set<std::string> unplaced_;                             // received without an offset
-    std::map<std::string, std::string> partition_of_;            // by message
-    std::map<std::string, std::vector<CsvPlace>> acked_places_;  // by message
-    std::map<std::string, std::size_t> sent_;                    // lines by message
-    std::map<std::string, std::size_t> received_;                // lines by message
+    std::map<std::string, std::set<std::string>> partitions_;  // by topic; "": of all
+    std::map<std::string, std::string> first_partition_;       // likewise; a received one, if any
+    std::set<std::string_view> without_topic_;                 // received values, if compacted
+    std::set<CsvId> unplaced_;                                 // received without an offset
+    std::map<CsvId, std::string> partition_of_;                // by message
+    std::map<CsvId, std::vector<CsvPlace>> acked_places_;      // by message
+    std::map<CsvId, std::size_t> sent_;                        // lines by message
+    std::map<CsvId, std::size_t> received_;                    // lines by message
     // By partition and offset. Two messages at one offset: the judge sees both.
     std::map<std::string, std::set<std::pair<std::int64_t, std::string>>> records_;
     std::int64_t next_ = 0;

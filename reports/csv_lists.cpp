@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <string_view>
@@ -151,7 +152,7 @@ bool clashes(const CsvList& list) {
     std::map<std::pair<std::string_view, std::int64_t>, std::string_view> messages;
     std::size_t clashing = 0;
     for (const CsvMessage& message : list.messages) {
-        if (message.offset != absent) {
+        if (message.offset != absent && message.outcome != CsvOutcome::failed) {
             auto const [at, first] =
                 messages.try_emplace({message.partition, message.offset}, message.value);
             clashing += !first && at->second != message.value ? 1U : 0U;
@@ -163,7 +164,8 @@ bool clashes(const CsvList& list) {
 /// Whether the offsets only number the lines from 1 on, as `nl` does.
 bool numbers_lines(const CsvList& list) {
     std::int64_t line = 0;
-    return !list.has_heading && !list.has(CsvField::partition) && !list.messages.empty() &&
+    return !list.has_heading && !list.is_named && !list.has(CsvField::partition) &&
+           !list.messages.empty() &&
            std::all_of(list.messages.begin(), list.messages.end(),
                        [&](const CsvMessage& message) { return message.offset == ++line; });
 }
@@ -246,16 +248,67 @@ bool may_be_answers(const CsvList& sent, const CsvList& received) {
                                               [](const auto& entry) { return !entry.second; });
 }
 
-/// Drops numbers that are no offsets.
-void drop_false_places(CsvList& sent, CsvList& received) {
-    for (CsvList* const list : {&sent, &received}) {
-        if (clashes(*list) || numbers_lines(*list)) {
-            forget_places(*list);
+bool has_whole_places(const CsvList& list) {
+    return list.has(CsvField::partition) && list.has(CsvField::offset);
+}
+
+/// Drops numbers that are no offsets. Those that are named with their partition stay, since a
+/// truncated log uses offsets again. Returns a question if several topics would do so, too.
+std::optional<std::string> drop_false_places(CsvList& list, const CsvSheet& sheet,
+                                             bool knows_topics, std::string_view option) {
+    if (!has_whole_places(list) || (!list.is_named && !names_places(sheet))) {
+        if (clashes(list) || numbers_lines(list)) {
+            forget_places(list);
+        }
+    } else if (!list.is_named && !knows_topics && clashes(list)) {
+        std::vector<std::string_view> names;
+        std::ranges::transform(list.roles, std::back_inserter(names), csv_field_name);
+        return fmt::format(
+            "many offsets have several messages. If the lists have several topics, add a column "
+            "`topic`. If they have one, records were overwritten: add --{}-columns={}",
+            option, fmt::join(names, ","));
+    }
+    return std::nullopt;
+}
+
+/// Decides what the numbers and answers beside the messages mean. Returns a question if it cannot.
+std::optional<std::string> decide_places(const CsvSheets& sheets, CsvLists& lists) {
+    CsvList& sent = lists.sent;
+    CsvList& received = lists.received;
+    auto const has_topic = [](const CsvMessage& message) { return !message.topic.empty(); };
+    bool const knows_topics = std::ranges::any_of(sent.messages, has_topic) ||
+                              std::ranges::any_of(received.messages, has_topic);
+    // An offset is an acknowledgement even if it is no place, for lack of its partition.
+    bool const offsets_answer = sent.has(CsvField::offset) &&
+                                (sent.is_named || has_heading_for(sheets.sent, CsvField::offset));
+    if (offsets_answer) {
+        decide_answers(sent);
+    }
+    separate_topics(lists);
+    if (auto question = drop_false_places(sent, sheets.sent, knows_topics, "sent")) {
+        return question;
+    }
+    if (auto question = drop_false_places(received, sheets.received,
+                                          knows_topics || (sent.is_named && has_whole_places(sent)),
+                                          "received")) {
+        return question;
+    }
+    auto const is_guessed = [](const CsvList& list) { return !list.has_heading && !list.is_named; };
+    if ((is_guessed(sent) || is_guessed(received)) && !agree(sent, received)) {
+        forget_places(is_guessed(sent) ? sent : received);
+    }
+    for (const auto& [sheet, is_used, name] :
+         {std::tuple{&sheets.sent, offsets_answer || !sent.ignores_places, "first"},
+          std::tuple{&sheets.received, !received.ignores_places, "second"}}) {
+        if (auto doubt = is_used ? doubt_offsets(*sheet, name) : std::nullopt) {
+            return doubt;
         }
     }
-    if (!(sent.has_heading && received.has_heading) && !agree(sent, received)) {
-        forget_places(sent.has_heading ? received : sent);
+    if (auto question = offsets_answer ? std::nullopt : decide_answers(sent)) {
+        return question;
     }
+    share_partitions(lists);
+    return std::nullopt;
 }
 
 std::vector<std::string> all_folded(std::vector<std::string> lines) {
@@ -338,18 +391,9 @@ tl::expected<CsvLists, std::string> read_lists(std::istream& sent, std::istream&
             "the columns: --sent-columns value,partition, or value,answer=0 if 0 means that the "
             "message was stored"}};
     }
-    separate_topics(lists);
-    drop_false_places(lists.sent, lists.received);
-    share_partitions(lists);
-    for (const auto& [sheet, list, name] :
-         {std::tuple{&sheets->sent, &lists.sent, "first"},
-          std::tuple{&sheets->received, &lists.received, "second"}}) {
-        auto const doubt = list->ignores_places ? std::nullopt : doubt_offsets(*sheet, name);
-        if (doubt) {
-            return tl::unexpected{*doubt};
-        }
-    }
-    if (auto const question = decide_answers(lists.sent)) {
+    lists.sent.is_named = !columns.sent.empty();
+    lists.received.is_named = !columns.received.empty();
+    if (auto const question = decide_places(*sheets, lists)) {
         return tl::unexpected{*question};
     }
     return lists;

@@ -30,6 +30,7 @@ struct CsvList {
     std::string separator;
     std::size_t empty = 0;  // lines without a message
     bool has_heading = false;
+    bool is_named = false;        // an option names its columns
     bool ignores_places = false;  // numbers that cannot be the offsets of these messages
     std::string question = {};    // about the first unknown answer
     bool has_questions = false;   // there are other unknown answers

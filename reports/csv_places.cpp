@@ -5,6 +5,8 @@
 #include "reports/csv_headings.h"
 
 #include <algorithm>
+#include <functional>
+#include <iterator>
 #include <map>
 #include <set>
 #include <string>
@@ -46,6 +48,14 @@ private:
     std::size_t taken_ = 0;
 };
 
+/// An acknowledged message must have a record, and the others get what is left.
+template <class Messages>
+auto acked_first(Messages& messages) {
+    std::vector<decltype(std::ref(messages.front()))> ordered(messages.begin(), messages.end());
+    std::ranges::stable_partition(ordered, [](const CsvMessage& message) { return message.acked; });
+    return ordered;
+}
+
 /// Gives each message that lacks this name the one that it has in the other list.
 void take_over(CsvList& list, const CsvList& other, PlaceName name) {
     auto const lacks = [&](const CsvMessage& message) { return (message.*name).empty(); };
@@ -63,25 +73,35 @@ void take_over(CsvList& list, const CsvList& other, PlaceName name) {
         return Key{message.value, place, by_offset ? message.offset : absent};
     };
     std::map<Key, Turns> by_key;
-    std::map<std::string_view, Turns> by_value;
+    auto const value_of = [&](const CsvMessage& message) {
+        return Key{message.value,
+                   name == &CsvMessage::partition ? message.topic : std::string_view{}, absent};
+    };
+    std::map<Key, Turns> by_value;
     // A record that was delivered again has only one turn.
     std::set<std::tuple<Key, std::string_view>> records;
-    for (const CsvMessage& message : other.messages) {
+    // Lines with an exact match come last for the others.
+    std::set<Key> wanted;
+    std::ranges::transform(list.messages, std::inserter(wanted, wanted.end()), key_of);
+    auto offered = acked_first(other.messages);
+    std::ranges::stable_partition(
+        offered, [&](const CsvMessage& message) { return !wanted.contains(key_of(message)); });
+    for (const CsvMessage& message : offered) {
         if (!lacks(message) &&
             (message.offset == absent ||
              records.emplace(Key{message.value, message.partition, message.offset}, message.topic)
                  .second)) {
             by_key[key_of(message)].add(message.*name);
-            by_value[message.value].add(message.*name);
+            by_value[value_of(message)].add(message.*name);
         }
     }
-    for (CsvMessage& message : list.messages) {
+    for (CsvMessage& message : acked_first(list.messages)) {
         if (!lacks(message)) {
             continue;
         }
         if (auto const same = by_key.find(key_of(message)); same != by_key.end()) {
             message.*name = same->second.take();
-        } else if (auto const equal = by_value.find(message.value); equal != by_value.end()) {
+        } else if (auto const equal = by_value.find(value_of(message)); equal != by_value.end()) {
             message.*name = equal->second.take();
         }
     }
@@ -89,13 +109,13 @@ void take_over(CsvList& list, const CsvList& other, PlaceName name) {
 
 }  // namespace
 
+bool has_heading_for(const CsvSheet& sheet, CsvField role) {
+    return sheet.has_heading &&
+           std::ranges::count(headings_in(sheet.table.rows.front()), std::optional{role}) > 0;
+}
+
 bool names_places(const CsvSheet& sheet) {
-    if (!sheet.has_heading) {
-        return false;
-    }
-    auto const named = headings_in(sheet.table.rows.front());
-    return std::count(named.begin(), named.end(), CsvField::partition) > 0 &&
-           std::count(named.begin(), named.end(), CsvField::offset) > 0;
+    return has_heading_for(sheet, CsvField::partition) && has_heading_for(sheet, CsvField::offset);
 }
 
 std::optional<std::size_t> topic_column(const CsvSheet& sheet) {

@@ -8,6 +8,7 @@
 
 namespace brokersim::reports {
 
+[[nodiscard]] bool has_heading_for(const CsvSheet& sheet, CsvField role);
 /// Whether headings name both partitions and offsets.
 [[nodiscard]] bool names_places(const CsvSheet& sheet);
 [[nodiscard]] std::optional<std::size_t> topic_column(const CsvSheet& sheet);

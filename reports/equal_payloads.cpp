@@ -27,7 +27,9 @@ struct Sent {
     std::uint32_t mop = 0;
     std::int64_t offset = absent;
     bool failed = false;
+    bool is_in_batch = false;
     ValueId name = no_value;
+    std::uint32_t spare = 0;  // further copies that its attempts explain
 };
 
 /// All messages with one payload in one partition, and the records that have it.
@@ -62,9 +64,13 @@ public:
             ++result.payloads;
             result.messages += group.sent.size();
             name_messages(payload.second, group);
+        }
+        rename_sends();
+        count_spare_copies();
+        for (auto& [payload, group] : groups_) {
             result.counted += share_out(group);
         }
-        rename();
+        rename_records();
         return result;
     }
 
@@ -156,7 +162,24 @@ private:
         }
     }
 
-    /// Gives every record of the payload to a message. Returns how many messages are only counted.
+    void count_spare_copies() {
+        Pairing pairing;
+        if (groups_.empty() || pair_sends(history_, pairing)) {
+            return;  // the judge reports a malformed history
+        }
+        for (auto& [payload, group] : groups_) {
+            for (Sent& sent : group.sent) {
+                std::uint32_t const message = pairing.find(payload.first, sent.name);
+                if (message != none && !sent.failed) {
+                    const Send& send = pairing.sends[pairing.messages[message].send];
+                    sent.spare = send.copies_max == unlimited ? unlimited : send.copies_max - 1;
+                    sent.is_in_batch = send.batch && send.message_count > 1;
+                }
+            }
+        }
+    }
+
+    /// Gives every record of the payload to a message. Returns how many messages have no offset.
     std::size_t share_out(Group& group) {
         std::vector<std::size_t> unplaced;
         std::map<std::int64_t, std::size_t> placed;
@@ -169,42 +192,78 @@ private:
             }
             placed.emplace(sent.offset, i);
             auto const record = group.reader_of.find(sent.offset);
-            if (record != group.reader_of.end() && record->second == unshared) {
-                record->second = i;
+            if (record != group.reader_of.end()) {
+                record->second = i;  // a later message overwrites an earlier one at its offset
             }
         }
         // An acknowledged message must be there, one of unknown outcome may be, a failed one not.
+        // Later ones come first, since a legal loss takes only messages that were sent before it.
         std::vector<std::size_t> takers;
         for (bool const acked : {true, false}) {
-            std::copy_if(unplaced.begin(), unplaced.end(), std::back_inserter(takers),
+            std::copy_if(unplaced.rbegin(), unplaced.rend(), std::back_inserter(takers),
                          [&](std::size_t i) {
                              return !group.sent[i].failed && is_acked(group.sent[i]) == acked;
                          });
         }
-        auto taker = takers.begin();
-        for (auto& [offset, reader] : group.reader_of) {
-            if (reader != unshared) {
-                continue;
+        // They take the last records, since retention and compaction remove the first ones.
+        std::vector<std::int64_t> left;
+        for (const auto& [offset, reader] : group.reader_of) {
+            if (reader == unshared) {
+                left.push_back(offset);
             }
-            if (taker != takers.end()) {
-                reader = *taker++;
-                continue;
-            }
-            // A retry is appended before the copy whose offset is acknowledged.
-            auto const next = placed.lower_bound(offset);
-            reader = next != placed.end() ? next->second
-                     : !placed.empty()    ? placed.rbegin()->second
-                     : !takers.empty()    ? takers.back()
-                                          : unplaced.back();
         }
+        for (auto taker = takers.begin(); taker != takers.end() && !left.empty(); ++taker) {
+            group.reader_of[left.back()] = *taker;
+            left.pop_back();
+        }
+        share_copies(group, left, takers, std::move(placed));
         return unplaced.size();
+    }
+
+    /// Gives further records to the messages that explain them best. placed: by offset.
+    void share_copies(Group& group, const std::vector<std::int64_t>& copies,
+                      const std::vector<std::size_t>& takers,
+                      std::map<std::int64_t, std::size_t> placed) {
+        // A retry is appended before the copy whose offset is acknowledged. Of the messages behind
+        // an offset, the one that was sent first fits there if any does.
+        std::vector<std::size_t> retried;
+        std::size_t first_sent = unshared;
+        for (auto at = placed.rbegin(); at != placed.rend(); ++at) {
+            const Sent& sent = group.sent[at->second];
+            if (sent.is_in_batch && !copies.empty() && copies.front() < at->first) {
+                history_.count_only(sent.name);  // a wrong guess would tear a copy of its batch
+            }
+            if (sent.spare != unlimited) {
+                retried.push_back(at->second);
+            } else {
+                at->second = first_sent = std::min(first_sent, at->second);
+            }
+        }
+        retried.insert(retried.end(), takers.begin(), takers.end());
+        for (std::int64_t const offset : copies) {
+            while (!retried.empty() && group.sent[retried.back()].spare == 0) {
+                retried.pop_back();
+            }
+            if (!retried.empty()) {
+                Sent& sent = group.sent[retried.back()];
+                --sent.spare;
+                history_.count_only(sent.name);
+                group.reader_of[offset] = retried.back();
+                continue;
+            }
+            auto const next = placed.lower_bound(offset);
+            group.reader_of[offset] = next != placed.end() ? next->second
+                                      : !placed.empty()    ? placed.rbegin()->second
+                                      : !takers.empty()    ? takers.back()
+                                                           : group.sent.size() - 1;
+        }
     }
 
     [[nodiscard]] bool is_acked(const Sent& sent) const {
         return sent.completed != none && history_.ops()[sent.completed].type == OpType::ok;
     }
 
-    void rename() {
+    void rename_records() {
         std::map<ValueId, ValueId> sent_elsewhere;  // for records in a wrong partition
         for (const auto& [payload, group] : groups_) {
             sent_elsewhere.emplace(payload.second, group.sent.front().name);
@@ -218,6 +277,9 @@ private:
                 record.value = elsewhere->second;
             }
         });
+    }
+
+    void rename_sends() {
         for (const auto& [payload, group] : groups_) {
             for (const Sent& sent : group.sent) {
                 for (std::uint32_t const position : {sent.invoked, sent.completed}) {

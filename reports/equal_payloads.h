@@ -6,7 +6,8 @@
 //   - A message whose acknowledged offset has that payload is that record.
 //   - Of the others, only their number is known. Each gets one of the remaining records, in order,
 //     and is marked as counted (History::count_only), so that no rule relies on which one.
-//   - What remains then are more records than messages: copies of the next one that was sent.
+//   - What remains then are more records than messages: copies of those whose attempts explain
+//     them, or else of the next one in the log.
 // So n messages of which k are found are n - k losses, whichever they are.
 #pragma once
 

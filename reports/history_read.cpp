@@ -1,6 +1,7 @@
 // Reads brokersim-history/1 line by line, and the ops of clients.
 #include "files/json_text.h"
 #include "files/text_lines.h"
+#include "reports/doubt.h"
 #include "reports/history_reader.h"
 #include "reports/pairing.h"
 
@@ -89,6 +90,7 @@ tl::expected<History, ReadError> HistoryReader::read(TextInput& in, FastPath fas
     }
     auto flaw = find_double_send(history_);
     if (flaw && equal_payloads_ != nullptr) {
+        doubt(history_);  // unknown retries explain further copies
         *equal_payloads_ = tell_apart(history_);
         flaw = find_double_send(history_);
     }
@@ -368,7 +370,8 @@ void HistoryReader::read_assign(const Json& json, OpKind kind) {
     for (const Json& name : list(required(json, "keys"), "keys")) {
         keys.push_back(key(name));
     }
-    bool const seeks = given(json, "seek") != nullptr;
+    const Json* const seek = given(json, "seek");  // true, or its target
+    bool const seeks = seek != nullptr && (!seek->is_boolean() || seek->boolean());
     history_.assign(time_, process_, type_, keys, seeks ? Choice::yes : Choice::no, kind);
 }
 

@@ -32,19 +32,22 @@
 //   J10 An offset is known if O or A has a value for it, or if a reader reported it as corrupt.
 //       low: the lowest offset of a message in V or A.
 //   J11 overtaken: an offset that a reader has already read past, in a log that cannot have lost
-//       records legally (no retention, no compaction, no exceeded budget). If rebalances are
-//       unknown: one that a consumer was carried over, because it may have begun behind the others.
+//       records legally (no retention, no compaction, no exceeded budget). A poll passes nothing
+//       below its `from`. If rebalances are unknown: one that a consumer was carried over, because
+//       it may have begun behind the others.
 //   J12 missing: an ACKED message that the drain lacks although it cannot be below the log start S;
 //       without a drain, one that was never read and whose offset was overtaken.
 //   J13 The position of a consumer in a key is the last offset that it received. An assign or
 //       subscribe without that key, or with a seek, clears it.
 //       If rebalances are unknown, one may have sent the consumer back before any poll; see
 //       Memberships in judge_order.cpp.
-//   J14 removed: a message of a compacted log that the drain lacks, and that a later record may
-//       have replaced: one with the same `record_key`, or, where that is not recorded, any.
-//       Deletions (records without value) are always removed in the end.
-//   J15 counted: a message whose payload equals others and whose offset is unknown. Only the number
-//       of copies is judged: rules 6, 10 and 11 leave it out.
+//   J14 removed: a message of a compacted log that the drain lacks, below H, and that a later
+//       record may have replaced: one with the same `record_key`, or, where that is not recorded,
+//       any. That record must be in the drain, be a deletion, or have its answer after the
+//       drain. A deletion (a record without value) is also removed if the drain has no record of
+//       its key. Of several lost messages with one record key, all but the last count as removed.
+//   J15 counted: a message whose payload equals others, and whose records are a guess. Only the
+//       number of copies is judged: rules 6, 10, 11 and 22 leave it out.
 // Deleting a topic removes its records: they are not lost, and no client has to read them. A topic
 // that is created again is another key, where a record of the old topic is in the wrong partition.
 //

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 
 namespace brokersim::reports {
 
@@ -170,6 +171,7 @@ void ack_offset_mismatch(const Tables& tables, Findings& findings) {
 }
 
 /// Rule 15: drained; a non-void poll observation (o, v), not foreign, o >= S, v not in the drain.
+/// Another copy of a counted message makes up for none, unless the log is compacted.
 void read_then_lost(const Tables& tables, Findings& findings) {
     findings.look(Code::read_then_lost, tables.ordinary_drained);
     for (const Message& message : tables.unusual) {
@@ -179,11 +181,15 @@ void read_then_lost(const Tables& tables, Findings& findings) {
             continue;
         }
         findings.look(Code::read_then_lost);
-        if (has(message, message_flag::in_drain | message_flag::removed)) {
+        if (has(message, message_flag::in_drain | message_flag::removed) &&
+            (tables.history.config.compacted || !tables.history.is_counted(message.value))) {
             continue;
         }
+        std::set<std::int64_t> drained;
+        tables.for_each_offset(message, sighting::drained,
+                               [&](std::int64_t offset) { drained.insert(offset); });
         for (std::int64_t const offset : tables.visible_offsets(message)) {
-            if (offset >= key.start) {
+            if (offset >= key.start && !drained.contains(offset)) {
                 findings.add(Code::read_then_lost,
                              {findings.key(message.key), findings.value("value", message.value),
                               Findings::number("offset", offset)});
@@ -200,6 +206,11 @@ void judge_batch(const Tables& tables, const Send& send, Findings& findings) {
     auto const elsewhere = [&](const Message& member) { return member.key != members[0].key; };
     if (std::any_of(members.begin(), members.end(), elsewhere)) {
         return;  // a completion replaced the list by one that is not a batch
+    }
+    if (std::ranges::any_of(members, [&](const Message& member) {
+            return tables.history.is_counted(member.value);
+        })) {
+        return;
     }
     const KeyTable& key = tables.key_of(members[0]);
     std::uint8_t const base = key.drained() ? sighting::drained : sighting::polled;

@@ -108,7 +108,7 @@ void raise_by_poll(const Tables& tables, const CompletedPoll& poll, Floors& floo
 
 namespace {
 
-/// Whether a consumer may go back without a seek, in a history whose rebalances are unknown: not if
+/// Whether a consumer may move without a seek, in a history whose rebalances are unknown: not if
 /// it chooses its partitions itself; and if it records what a rebalance assigns, only after that.
 class Memberships {
 public:
@@ -131,7 +131,7 @@ public:
         }
     }
     /// since: the op that set the consumer's position.
-    [[nodiscard]] bool may_rewind(ProcessId process, std::uint32_t since) const {
+    [[nodiscard]] bool may_move(ProcessId process, std::uint32_t since) const {
         if (of_process_.empty()) {
             return false;
         }
@@ -184,8 +184,8 @@ public:
     }
 
 private:
-    /// Between two records that a consumer was given.
-    enum class Elapsed : std::uint8_t { nothing, polls };
+    /// Whether one may lie between two records that a consumer was given.
+    enum class Rebalance : std::uint8_t { impossible, possible };
     struct Moved {
         KeyId key;
         std::int64_t offset;
@@ -227,7 +227,7 @@ private:
     std::int64_t after_rewind(const History::Op& op, const History::StoredPart& part,
                               std::int64_t position, std::uint32_t since) {
         std::int64_t const first = tables_.history.records(part.records).front().offset;
-        if (position == absent || first > position || !memberships_.may_rewind(op.process, since)) {
+        if (position == absent || first > position || !memberships_.may_move(op.process, since)) {
             return position;
         }
         rewinds.push_back({findings_.key(part.key), findings_.process(op.process),
@@ -236,7 +236,7 @@ private:
     }
 
     /// Whether a consumer had to be given the record at a known offset.
-    [[nodiscard]] bool is_due(std::uint32_t slot, Elapsed elapsed) const {
+    [[nodiscard]] bool is_due(std::uint32_t slot, Rebalance rebalance) const {
         const Config& config = tables_.history.config;
         std::uint8_t flags = 0;
         for (std::uint32_t index = slot; index != none;
@@ -244,10 +244,9 @@ private:
             flags |= tables_.sightings[index].flags;
         }
         // Compaction removes a record for one reader and not for an earlier one. In a rebalance,
-        // another consumer of the group may have read on, or retention have removed the position.
+        // another consumer of the group may have read on.
         bool const stayed = !config.compacted || (flags & sighting::drained) != 0;
-        bool const moved = config.unknown.rebalances == Choice::yes && elapsed == Elapsed::polls &&
-                           (config.retention || (flags & sighting::polled) != 0);
+        bool const moved = rebalance == Rebalance::possible && (flags & sighting::polled) != 0;
         return tables_.known(slot) && stayed && !moved;
     }
 
@@ -261,24 +260,32 @@ private:
         if (shows_void(tables_, poll, id, record)) {
             return;
         }
+        // Between two polls, a client may reset a position that retention has removed.
+        const Config& config = tables_.history.config;
+        if (since != poll.op && config.unknown.rebalances == Choice::yes && config.retention &&
+            (!key.drained() || previous + 1 < key.start)) {
+            return;
+        }
         std::uint32_t const first = tables_.lower_slot(key, previous + 1);
         std::uint32_t const last = tables_.lower_slot(key, record.offset);
         if (!any_known(id, first, last)) {
             return;
         }
+        ProcessId const process = tables_.history.ops()[poll.op].process;
+        bool const may_have_moved = since != poll.op && memberships_.may_move(process, since);
         std::vector<std::int64_t> skipped;
         for (std::uint32_t slot = first; slot < last; ++slot) {
-            if (is_due(slot, since == poll.op ? Elapsed::nothing : Elapsed::polls)) {
+            if (is_due(slot, may_have_moved ? Rebalance::possible : Rebalance::impossible)) {
                 skipped.push_back(tables_.offset_of(key, slot));
             }
         }
         if (skipped.empty()) {
             return;
         }
-        findings_.add(Code::poll_skip,
-                      {findings_.key(id), findings_.process(tables_.history.ops()[poll.op].process),
-                       Findings::number("from", previous), Findings::number("to", record.offset),
-                       Findings::numbers("skipped", skipped)});
+        findings_.add(
+            Code::poll_skip,
+            {findings_.key(id), findings_.process(process), Findings::number("from", previous),
+             Findings::number("to", record.offset), Findings::numbers("skipped", skipped)});
     }
 
     /// Long ranges use prefix sums, so that many readers that skip one large gap take linear time.

@@ -30,8 +30,10 @@ std::optional<Malformed> Tables::build() {
     lay_out_slots();
     see_drains();
     see_polls();
-    if (history.config.unknown.rebalances == Choice::yes) {
-        find_jumps();
+    if (std::ranges::any_of(keys, [](const KeyTable& key) {
+            return !key.drained() && key.ok_polled_max != absent;
+        })) {
+        find_passed();
     }
     see_messages();
     place_unseen();
@@ -467,12 +469,8 @@ void Tables::classify(Message& message) {
 
 std::vector<std::int64_t> Tables::visible_offsets(const Message& message) const {
     std::vector<std::int64_t> offsets;
-    for (std::uint32_t index = message.sightings; index != none;
-         index = sightings[index].next_of_message) {
-        if ((sightings[index].flags & sighting::observed) != 0) {
-            offsets.push_back(offset_of_sighting(index));
-        }
-    }
+    for_each_offset(message, sighting::observed,
+                    [&](std::int64_t offset) { offsets.push_back(offset); });
     std::sort(offsets.begin(), offsets.end());
     return offsets;
 }

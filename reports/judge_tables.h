@@ -169,18 +169,24 @@ public:
         return key.first_slot + static_cast<std::uint32_t>(place);
     }
 
+    /// Visits the offsets of the message's sightings that have one of `flags`, in any order.
+    template <class Visit>
+    void for_each_offset(const Message& message, std::uint8_t flags, Visit visit) const {
+        for (std::uint32_t index = message.sightings; index != none;
+             index = sightings[index].next_of_message) {
+            if ((sightings[index].flags & flags) != 0) {
+                visit(offset_of_sighting(index));
+            }
+        }
+    }
     /// V of the message, ascending.
     [[nodiscard]] std::vector<std::int64_t> visible_offsets(const Message& message) const;
     /// The lowest offset among sightings with one of `flags`; absent if there is none.
     [[nodiscard]] std::int64_t min_offset(const Message& message, std::uint8_t flags) const {
         std::int64_t least = absent;
-        for (std::uint32_t index = message.sightings; index != none;
-             index = sightings[index].next_of_message) {
-            if ((sightings[index].flags & flags) != 0) {
-                std::int64_t const offset = offset_of_sighting(index);
-                least = least == absent ? offset : std::min(least, offset);
-            }
-        }
+        for_each_offset(message, flags, [&](std::int64_t offset) {
+            least = least == absent ? offset : std::min(least, offset);
+        });
         return least;
     }
     /// J10: absent if the message was not read and no ack names an offset.
@@ -197,8 +203,7 @@ public:
     /// grown again, where readers may have passed the offset before that.
     [[nodiscard]] bool overtaken(const KeyTable& key, std::int64_t offset) const {
         return !history.config.retention && !history.config.compacted && key.first_budget == none &&
-               key.ok_polled_max > offset &&
-               (history.config.unknown.rebalances != Choice::yes || jumped_over(key, offset));
+               key.ok_polled_max > offset && was_passed(key, offset);
     }
     /// J4 for a message that was read: the copies that its attempts can explain.
     [[nodiscard]] std::uint32_t copies_allowed(const Message& message) const;
@@ -237,11 +242,12 @@ private:
     void place_unseen();
     // judge_unknown.cpp
     void find_last_sent();
-    void find_jumps();
+    void find_passed();
+    /// Whether a consumer got a record below the offset and then, next, one above it; or, if
+    /// rebalances are known, one poll covered it. Requires that the key has no drain.
+    [[nodiscard]] bool was_passed(const KeyTable& key, std::int64_t offset) const;
+    // judge_compaction.cpp
     void mark_removed();
-    [[nodiscard]] TextId record_key_of(const Message& message) const;
-    /// Whether a consumer got a record below the offset and then, next, one above it.
-    [[nodiscard]] bool jumped_over(const KeyTable& key, std::int64_t offset) const;
 
     [[nodiscard]] bool is_void_after_budget(const KeyTable& key, const Message& message,
                                             std::int64_t offset) const;
@@ -260,7 +266,7 @@ private:
     std::uint32_t slot_total_ = 0;
     // Only for histories in which something is unknown (judge_unknown.cpp):
     std::vector<std::uint32_t> last_sent_;  // by slot: the last invocation of any record below it
-    std::vector<std::vector<std::pair<std::int64_t, std::int64_t>>> jumps_;  // by key
+    std::vector<std::vector<std::pair<std::int64_t, std::int64_t>>> passed_;  // by key, exclusive
     std::uint32_t last_crash_ = none;
     std::uint32_t last_leader_all_ = none;
     std::uint32_t first_budget_all_ = none;

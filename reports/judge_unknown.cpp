@@ -1,21 +1,11 @@
-// What a history with missing knowledge changes: copies by uncounted retries, records
-// that compaction removed, and consumers that a rebalance moved.
+// What a history with missing knowledge changes: copies by uncounted retries, and consumers that a
+// rebalance or a seek moved.
 #include "reports/judge_tables.h"
 
 #include <algorithm>
 #include <map>
 
 namespace brokersim::reports {
-
-namespace {
-
-/// Messages that compaction replaces by each other: one partition, one key of the record.
-struct Replacements {
-    std::int64_t newest = absent;  // the highest offset that is known
-    std::uint32_t unplaced = 0;    // messages whose offset is not known: any may be the newest
-};
-
-}  // namespace
 
 void Tables::find_last_sent() {
     if (!history.config.realtime) {
@@ -58,69 +48,8 @@ std::uint32_t Tables::copies_allowed(const Message& message) const {
     return std::max(explained, 1U);
 }
 
-TextId Tables::record_key_of(const Message& message) const {
-    const Send& send = *send_of(message);
-    std::uint32_t const place =
-        static_cast<std::uint32_t>(&message - pairing.messages.data()) - send.first_message;
-    for (std::uint32_t const position : {send.completed, send.invoked}) {
-        if (position == none) {
-            continue;
-        }
-        const History::Op& op = history.ops()[position];
-        auto const mops = history.sends(op);
-        if (place < mops.size() && mops[place].value == message.value &&
-            history.record_key(op, place) != History::no_record_key) {
-            return history.record_key(op, place);
-        }
-    }
-    return History::no_record_key;
-}
-
-/// J14. The newest record of a key is never removed, unless it is a deletion. Without the key of
-/// the record, only the newest record of the whole partition is known to stay.
-void Tables::mark_removed() {
-    std::map<std::pair<KeyId, TextId>, Replacements> groups;
-    std::vector<std::int64_t> last_in_drain(keys.size(), absent);
-    auto const place_of = [this](const Message& message) {
-        return message.acked != absent ? message.acked : low(message);
-    };
-    for (const Message& message : pairing.messages) {
-        for (std::uint32_t index = message.sightings; index != none;
-             index = sightings[index].next_of_message) {
-            if ((sightings[index].flags & sighting::drained) != 0) {
-                last_in_drain[message.key] =
-                    std::max(last_in_drain[message.key], offset_of_sighting(index));
-            }
-        }
-        if (message.send == none || is_failed(message)) {
-            continue;
-        }
-        Replacements& group = groups[{message.key, record_key_of(message)}];
-        group.newest = std::max(group.newest, place_of(message));
-        group.unplaced += place_of(message) == absent ? 1U : 0U;
-    }
-    for (Message& message : pairing.messages) {
-        if (message.send == none || is_failed(message) || !key_of(message).drained() ||
-            (message.flags & (message_flag::in_drain | message_flag::below_start)) != 0) {
-            continue;
-        }
-        TextId const record_key = record_key_of(message);
-        const Replacements& group = groups[{message.key, record_key}];
-        std::int64_t const place = place_of(message);
-        bool const replaced = place == absent ? group.newest != absent || group.unplaced > 1
-                                              : group.newest > place || group.unplaced > 0;
-        bool const followed =
-            last_in_drain[message.key] != absent && last_in_drain[message.key] > place;
-        bool const deletion = history.names.value_text(message.value).starts_with(deletion_value);
-        if (deletion || (record_key == History::no_record_key ? followed : replaced)) {
-            message.flags &= static_cast<std::uint16_t>(~message_flag::missing);
-            message.flags |= message_flag::removed;
-        }
-    }
-}
-
-void Tables::find_jumps() {
-    jumps_.resize(keys.size());
+void Tables::find_passed() {
+    passed_.resize(keys.size());
     std::map<std::pair<ProcessId, KeyId>, std::int64_t> positions;
     auto const on_assign = [&](std::uint32_t position) {
         const History::Op& op = history.ops()[position];
@@ -142,30 +71,36 @@ void Tables::find_jumps() {
                 auto const [at, first] =
                     positions.try_emplace({op.process, part.key}, record.offset);
                 if (!first && record.offset > at->second + 1) {
-                    jumps_[part.key].push_back({at->second, record.offset});
+                    passed_[part.key].push_back({at->second, record.offset});
                 }
                 at->second = record.offset;
+            }
+            if (history.config.unknown.rebalances != Choice::yes && part.records.count != 0) {
+                auto const last =
+                    std::ranges::max(history.records(part.records), {}, &Record::offset);
+                passed_[part.key].emplace_back(part.from == absent ? absent : part.from - 1,
+                                               last.offset + 1);
             }
         }
     };
     each_consumer_op(on_poll, on_assign);
-    for (auto& jumps : jumps_) {
-        std::sort(jumps.begin(), jumps.end());
+    for (auto& ranges : passed_) {
+        std::sort(ranges.begin(), ranges.end());
         std::int64_t reached = absent;
-        for (auto& [before, behind] : jumps) {
+        for (auto& [before, behind] : ranges) {
             reached = std::max(reached, behind);
             behind = reached;
         }
     }
 }
 
-bool Tables::jumped_over(const KeyTable& key, std::int64_t offset) const {
-    // Of the jumps that begin before the offset, the last one has the farthest end of all of them.
-    const auto& jumps = jumps_[static_cast<std::size_t>(&key - keys.data())];
-    auto const behind = std::lower_bound(jumps.begin(), jumps.end(), offset,
-                                         [](const std::pair<std::int64_t, std::int64_t>& jump,
-                                            std::int64_t wanted) { return jump.first < wanted; });
-    return behind != jumps.begin() && (behind - 1)->second > offset;
+bool Tables::was_passed(const KeyTable& key, std::int64_t offset) const {
+    // Of the ranges that begin before the offset, the last one has the farthest end of all of them.
+    const auto& ranges = passed_[static_cast<std::size_t>(&key - keys.data())];
+    auto const behind = std::lower_bound(ranges.begin(), ranges.end(), offset,
+                                         [](const std::pair<std::int64_t, std::int64_t>& range,
+                                            std::int64_t wanted) { return range.first < wanted; });
+    return behind != ranges.begin() && (behind - 1)->second > offset;
 }
 
 }  // namespace brokersim::reports

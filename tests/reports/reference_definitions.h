@@ -296,12 +296,15 @@ struct Reference {
         return std::find(list.begin(), list.end(), Json(what)) != list.end();
     }
     Offset copies(const Msg& m) const;
+    bool is_gone(const Msg& m) const;
+    std::optional<Offset> place_of(const Msg& m) const;
+    bool is_replaced(const Msg& m) const;
     bool removed(const Msg& m) const;
     bool carried_over(const std::string& key, Offset x) const;
     bool may_rewind(const Json& process, int since, int now) const;
     bool overtaken(const std::string& key, Offset x) const {
         bool const forgot = budget_before(size(), key);
-        if (compacted() || (unknown("rebalances") && !carried_over(key, x))) {
+        if (compacted() || !carried_over(key, x)) {
             return false;
         }
         return !retention() && !forgot && std::any_of(obs.begin(), obs.end(), [&](const Obs& o) {

@@ -57,7 +57,7 @@ void Reference::poll_rules() {
             continue;
         }
         if ((op["f"] == "assign" || op["f"] == "subscribe") && op["type"] != "fail") {
-            bool const seek = !get(op, "seek").is_null();
+            bool const seek = get(op, "seek", false) != Json(false);
             std::erase_if(position, [&](const auto& entry) {
                 const auto& list = op["keys"];
                 bool const kept =
@@ -124,8 +124,10 @@ void Reference::poll_record(int pos, const Json& op, const Json& mop, const std:
         bool const read = std::any_of(obs.begin(), obs.end(), [&](const Obs& other) {
             return other.key == key && other.offset == k;
         });
+        bool const expired = retention() && (!drained(key) || *prev + 1 < start(key));
         return (compacted() && !stays) ||
-               (unknown("rebalances") && since != pos && (read || retention()));
+               (unknown("rebalances") && since != pos &&
+                (expired || (read && may_rewind(op["process"], since, pos))));
     });
     if (!skipped.empty() && !budget_after(since, key) &&
         !is_void({pos, op["type"], key, o, value})) {

@@ -64,7 +64,9 @@ void Reference::message_rules() {
         if (m.status == "INDETERMINATE" && there) {
             add(25, {{"key", m.key}, {"value", m.value}});
         }
-        if ((missing(m) && excused(m)) || (m.handed && drained(m.key) && !there)) {
+        bool const handed_loss = m.handed && drained(m.key) && !there && !removed(m) &&
+                                 (!low(m) || *low(m) >= start(m.key));
+        if ((missing(m) && excused(m)) || handed_loss) {
             add(26, {{"key", m.key}, {"value", m.value}});
         }
         if (m.status == "ACKED" && removed(m)) {

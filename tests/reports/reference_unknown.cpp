@@ -21,32 +21,67 @@ Offset Reference::copies(const Msg& m) const {
     return std::max<Offset>(explained, 1);
 }
 
-/// Whether the drain lacks a message that compaction may have removed.
-bool Reference::removed(const Msg& m) const {
+/// Whether the drain of a compacted log lacks a message that retention does not explain.
+bool Reference::is_gone(const Msg& m) const {
     if (!compacted() || m.status == "FAILED" || !drained(m.key) || value_in_drain(m.key, m.value)) {
         return false;
     }
     const std::set<Offset>& v = offsets_of(m.key, m.value);
     Offset const s = start(m.key);
     bool const acked = m.status == "ACKED";
-    if ((acked && m.a && *m.a < s) || (!v.empty() && *v.begin() < s) ||
-        (acked && !m.a && s > 0 && v.empty() && side(m) == -1)) {
-        return false;  // below the start of the log
+    bool const is_below_start = (acked && m.a && *m.a < s) || (!v.empty() && *v.begin() < s) ||
+                                (acked && !m.a && s > 0 && v.empty() && side(m) == -1);
+    return !is_below_start || (!v.empty() && *v.rbegin() >= s);
+}
+
+std::optional<Offset> Reference::place_of(const Msg& m) const {
+    const std::set<Offset>& v = offsets_of(m.key, m.value);
+    return is_acked(m) || v.empty() ? m.a : std::optional{*v.rbegin()};
+}
+
+/// Whether a record in the drain, or one that may be behind it, can be a later one of the same key.
+bool Reference::is_replaced(const Msg& m) const {
+    auto const mine = place_of(m);
+    if (mine && *mine >= end(m.key)) {
+        return false;
     }
-    auto const place = [this](const Msg& n) { return n.a ? n.a : low(n); };
-    auto const mine = place(m);
-    if (m.record_key.is_null()) {
-        const auto& records = drains.at(m.key)["records"];
-        return std::any_of(records.begin(), records.end(),
-                           [&](const Json& r) { return !mine || r[0].get<Offset>() > *mine; });
+    auto const may_share_key = [&](const Msg* n) {
+        return n == nullptr || n->record_key.is_null() || m.record_key.is_null() ||
+               n->record_key == m.record_key;
+    };
+    for (const Json& r : drains.at(m.key)["records"]) {
+        const Msg* const n = msg(m.key, r[1]);
+        bool const is_older = mine ? r[0].get<Offset>() <= *mine
+                                   : realtime && n != nullptr && n->status == "ACKED" &&
+                                         n->max == 1 && n->done < m.inv;
+        if (may_share_key(n) && !is_older) {
+            return true;
+        }
     }
+    auto const drained_at = std::find(ops.begin(), ops.end(), drains.at(m.key)) - ops.begin();
     return std::any_of(msgs.begin(), msgs.end(), [&](const Msg& n) {
-        return &n != &m && n.key == m.key && n.record_key == m.record_key && n.status != "FAILED" &&
-               (!mine || !place(n) || *place(n) > *mine);
+        bool const is_older = mine && n.max == 1 && place_of(n) && *place_of(n) <= *mine;
+        return n.key == m.key && n.status != "FAILED" && n.done > drained_at && n.done < size() &&
+               may_share_key(&n) && !is_older;
     });
 }
 
-/// Whether one consumer was given a record below x and then, next, one above it.
+/// Whether the drain lacks a message that compaction may have removed.
+bool Reference::removed(const Msg& m) const {
+    auto const is_lost = [&](const Msg& n) {
+        return (n.status == "ACKED" || place_of(n)) && is_gone(n) && !is_replaced(n);
+    };
+    if (!is_lost(m)) {
+        return is_gone(m) && is_replaced(m);
+    }
+    return !m.record_key.is_null() && std::any_of(msgs.begin(), msgs.end(), [&](const Msg& n) {
+        return n.key == m.key && n.record_key == m.record_key && is_lost(n) &&
+               std::pair{place_of(n), &n} > std::pair{place_of(m), &m};
+    });
+}
+
+/// Whether one consumer was given a record below x and then, next, one above it; or, if
+/// rebalances are known, one poll covered x.
 bool Reference::carried_over(const std::string& key, Offset x) const {
     std::map<Json, Offset> position;
     for (const Json& op : ops) {
@@ -56,7 +91,7 @@ bool Reference::carried_over(const std::string& key, Offset x) const {
         if ((op["f"] == "assign" || op["f"] == "subscribe") &&
             (op["type"] == "ok" || op["type"] == "info")) {
             const auto& list = op["keys"];
-            if (!get(op, "seek").is_null() ||
+            if (get(op, "seek", false) != Json(false) ||
                 std::find(list.begin(), list.end(), Json(key)) == list.end()) {
                 position.erase(op["process"]);
             }
@@ -71,7 +106,11 @@ bool Reference::carried_over(const std::string& key, Offset x) const {
                         continue;
                     }
                     Offset const o = r[0].get<Offset>();
-                    if (position.contains(op["process"]) && position[op["process"]] < x && o > x) {
+                    Offset const from =
+                        get(get(mop, "from", Json::object()), key.c_str(), x).get<Offset>();
+                    if ((position.contains(op["process"]) && position[op["process"]] < x &&
+                         o > x) ||
+                        (!unknown("rebalances") && from <= x && o >= x)) {
                         return true;
                     }
                     position[op["process"]] = o;

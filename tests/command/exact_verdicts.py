@@ -1,0 +1,157 @@
+"""`check` where compaction, retries, seeks or several topics could explain too much, or too little.
+
+usage: exact_verdicts.py BROKERSIM SOURCE_DIR [TEST...]
+"""
+
+import json
+
+from support import WORK, expect, main, run
+
+
+def send(value, offset=None, record_key=None, outcome="ok", **fields):
+    mop = {"f": "send", "key": "t/0", "value": value, "record_key": record_key}
+    return [{"process": 1, "type": kind, "f": "send", "mops": [mop | more], **fields}
+            for kind, more in (("invoke", {}), (outcome, {"offset": offset}))]
+
+
+def records(log):
+    """A letter for each offset; "-" for one without a record."""
+    return [[offset, value] for offset, value in enumerate(log) if value != "-"]
+
+
+def poll(log, process=2, start=None):
+    mop = {"f": "poll", "records": {"t/0": records(log)}}
+    return [{"process": process, "type": "ok", "f": "poll",
+             "mops": [mop if start is None else mop | {"from": {"t/0": start}}]}]
+
+
+def assign(seek):
+    return [{"process": 2, "type": "ok", "f": "assign", "keys": ["t/0"], "seek": seek}]
+
+
+def drain(log, start=0):
+    return [{"process": "drain", "type": "ok", "f": "drain", "key": "t/0", "start": start,
+             "hw": len(log), "records": records(log)}]
+
+
+def gives(what, wanted, done):
+    """wanted: the codes of the anomalies, or the verdict if there are none."""
+    found = json.loads(done.stdout) if done.stdout else {"verdict": "asks", "anomalies": []}
+    codes = " ".join(anomaly["code"] for anomaly in found["anomalies"])
+    expect(f"{what}: {wanted}", (codes or found["verdict"]) == wanted, done.stdout + done.stderr)
+
+
+def history(what, wanted, ops, cut=None, **config):
+    header = {"format": "brokersim-history/1",
+              "config": {"acks": "all", "idempotent": False, **config}}
+    gives(what, wanted,
+          run("check", "-", "--json", input="\n".join(map(json.dumps, [header, *ops]))[:cut]))
+
+
+def lists(what, wanted, sent, received, *options):
+    """A blank ends a line."""
+    for name, text in (("sent", sent), ("received", received)):
+        (WORK / name).write_text(text.replace(" ", "\n"))
+    gives(what, wanted, run("check", "--csv", WORK / "sent", WORK / "received", "--json", *options))
+
+
+ABC = send("a", 0) + send("b", 1) + send("c", 2)
+ELECTION = [{"process": "sim", "type": "info", "f": "leader", "node": 2}]
+
+
+def test_compaction():
+    unplaced = send("a", None, "k") + send("b", None, "k")
+    deleted = send("a", 0, "k") + send(None, 1, "k")
+    for what, wanted, ops in (
+            ("a timeout replaces nothing", "LOST_ACKED",
+             send("a", None, "k", "info") + send("b", 0, "k") + send("c", 1, "j") + drain("-c")),
+            ("a send during the drain may", "PASS", unplaced[:3] + drain("-") + unplaced[3:]),
+            ("the key is gone", "LOST_ACKED", unplaced + drain("")),
+            ("the older value stays", "LOST_ACKED", unplaced + drain("a-")),
+            ("the newer value stays", "PASS", unplaced + drain("-b")),
+            ("a deletion is removed", "PASS", deleted + drain("--")),
+            ("the deleted value stays", "LOST_ACKED", deleted + drain("a-")),
+            ("the log has no gap for a later deletion", "LOST_ACKED",
+             send(None, None, "k", "info") + send("a", 1, "k") + send("b", 2, "j") + drain("--b")),
+            ("three keys need three records", "LOST_ACKED LOST_ACKED",
+             [op for key in "ijk" for op in send("p", None, key)] + drain("p--")),
+            ("two keys need two", "PASS",
+             [op for key in "jjk" for op in send("p", None, key)] + drain("-pp")),
+            ("the log ends before the deletion", "LOST_ACKED", deleted + drain("-"))):
+        history(what, wanted, ops, compacted=True, idempotent=True)
+    retried = send("a", None, "k", "info")
+    history("a retry is the last record", "PASS",
+            retried + send("b", 1, "k") + poll("aba") + drain("--a"), compacted=True)
+    history("retention takes one copy and compaction the other", "PASS",
+            retried + send("b", 2, "k") + poll("aab") + drain("--b", start=1), compacted=True)
+    history("an election takes one copy and compaction the other", "PASS",
+            send("a", 1, "k") + poll("a") + ELECTION + send("b", 1, "k") + drain("-b"),
+            compacted=True, acks="1")
+    history("an equal payload may have either key", "PASS",
+            send("a", 0, "j") + send("p", None, "k", "info")
+            + send("p", None, "j", "info") + drain("-p"), compacted=True)
+
+
+def test_consumers():
+    skips = poll("a") + poll("--c")
+    history("retention removed nothing", "POLL_SKIP", ABC + skips + drain("abc"), retention=True)
+    history("it removed the position", "PASS", ABC + skips + drain("--c", 2), retention=True)
+    history("no rebalance moves it", "POLL_SKIP", ABC + assign(False) + poll("abc", 3) + skips)
+    history("it begins late", "INCONCLUSIVE", ABC + poll("--c", start=2))
+    history("it begins earlier", "LOST_ACKED POLL_SKIP", ABC + poll("--c", start=1))
+    for seek, wanted in ((True, "PASS"), ("beginning", "PASS"), (False, "POLL_NONMONOTONIC")):
+        history(f"seek {seek}", wanted, ABC + poll("abc") + assign(seek) + poll("abc"))
+
+
+def test_final_read_is_cut_off():
+    history("it may show a loss", "INCONCLUSIVE", ABC + poll("abc") + drain("a"), cut=-3)
+    history("a later line does not", "PASS", ABC + drain("abc") + send("d")[:1], cut=-3)
+
+
+def test_equal_payloads():
+    timeout = send("p", outcome="info")
+    history("sent again", "PASS", timeout + send("x", 2) + send("p", 3) + drain("ppxp"))
+    history("the last is retried", "PASS", send("p", 0) + send("x", 1) + timeout + drain("pxpp"))
+    for attempts, wanted in ((2, "PASS"), (1, "DUPLICATE")):
+        history(f"{attempts} attempts", wanted, send("p", outcome="info", attempts=attempts)
+                + send("p", 2, attempts=1) + drain("ppp"))
+    for offset in (0, None):
+        history(f"the first is lost legally, at {offset}", "PASS",
+                send("p", offset) + ELECTION + send("p", offset) + drain("p"), acks="1")
+    history("a copy makes up for no record that was read", "READ_THEN_LOST",
+            send("p") + poll("p") + send("p") + drain("-pp"))
+    history("a copy after all acknowledgements", "DUPLICATE",
+            send("p", 0) + send("p", 1) + send("x", 2) + drain("ppxp"))
+
+
+def test_lists_with_reused_offsets():
+    reused = "partition,offset,value 0,0,ma 0,1,mb 0,1,mc"
+    named = [f"--{name}-columns=partition,offset,value" for name in ("sent", "received")]
+    lists("they may be of two topics", "asks", reused, reused)
+    lists("the columns are named", "INCONSISTENT_OFFSET", reused, reused, named[0])
+    in_topic = "topic," + reused.replace(" ", " t,")
+    lists("the topic is named", "INCONSISTENT_OFFSET", in_topic, in_topic)
+    lists("no offset agrees", "ACK_OFFSET_MISMATCH ACK_OFFSET_MISMATCH", "0,0,ma 0,1,mb",
+          "0,5,ma 0,6,mb", "--idempotent", *named)
+    lists("offsets of two partitions are answers", "PASS", "value,offset ma,0 mc,-1 mb,0",
+          "partition,offset,value 0,0,ma 1,0,mb", "--complete")
+
+
+def test_lists_with_several_places():
+    sent = "topic,value,answer t,ma,timeout u,ma,ok t,mb,ok u,mb,ok"
+    for received in ("topic,value t,ma t,mb u,mb",
+                     "topic,partition,offset,value t,0,0,ma t,0,1,mb u,0,0,mb"):
+        lists("one id in two topics", "LOST_ACKED", sent, received, "--complete")
+    lists("acknowledged messages take the records", "PASS",
+          "value,answer ping,timeout ping,ok ping,ok mx,ok",
+          "partition,offset,value 0,0,ping 1,0,ping 1,1,mx", "--complete")
+    lists("an exact match keeps its topic", "PASS",
+          "topic,offset,answer,value t,,timeout,ma u,0,ok,mb u,1,ok,ma",
+          "partition,offset,value 0,0,ma 0,0,mb 0,1,ma", "--complete")
+    for received in ("partition,offset,value 0,1,mb 1,0,mc", "topic,value t,mb u,mc"):
+        lists("compaction in an unknown place", "PASS", "value ma mb mc", received, "--complete",
+              "--compacted")
+
+
+main([test_compaction, test_consumers, test_final_read_is_cut_off, test_equal_payloads,
+      test_lists_with_reused_offsets, test_lists_with_several_places], [])
