@@ -63,10 +63,11 @@ def drain(brokers: str, topic: str, before: dict[TopicPartition, int]) -> None:
     """before: the ends of the partitions before the first send(); older records are not read."""
     reader = KafkaConsumer(bootstrap_servers=brokers, enable_auto_commit=False,
                            auto_offset_reset="none")  # else it would jump to the end in silence
-    places = [TopicPartition(topic, each) for each in sorted(reader.partitions_for_topic(topic))]
+    numbers = reader.partitions_for_topic(topic) or sys.exit(f"topic {topic} no longer exists")
+    places = [TopicPartition(topic, each) for each in sorted(numbers)]
     while places:
         try:
-            drain_partition(reader, places[0], before[places[0]])
+            drain_partition(reader, places[0], before.get(places[0], 0))
             del places[0]
         except OffsetOutOfRangeError:
             print("retention has overtaken the read, which begins again", file=sys.stderr)

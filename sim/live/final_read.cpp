@@ -45,8 +45,8 @@ void FinalRead::ask(std::uint32_t partition) {
     // librdkafka offers it only as a call that waits, and the answer passes the proxies of this
     // thread.
     partitions_[partition].ends =
-        std::async(std::launch::async, [client = client_.get(), topic, index = info.index] {
-            constexpr int patience_ms = 1'000;
+        std::async(std::launch::async, [client = client_.get(), topic, index = info.index,
+                                        patience_ms = partitions_[partition].patience_ms] {
             std::int64_t start = -1;
             std::int64_t end = -1;
             bool const known =
@@ -65,6 +65,8 @@ bool FinalRead::work() {
         }
         std::tie(partition.start, partition.end) = partition.ends.get();
         if (partition.end < 0) {
+            constexpr int patience_max_ms = 16'000;
+            partition.patience_ms = std::min(2 * partition.patience_ms, patience_max_ms);
             ask(i);
             continue;
         }

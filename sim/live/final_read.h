@@ -33,6 +33,7 @@ private:
         std::future<std::pair<std::int64_t, std::int64_t>> ends;  // being asked for
         std::int64_t start = -1;                                  // unknown
         std::int64_t end = -1;
+        int patience_ms = 1'000;  // for the ends
         bool complete = false;
         std::vector<std::pair<std::int64_t, broker::Bytes>> records;  // not of earlier rounds
         std::vector<FinalLog::Record> messages;                       // of all rounds

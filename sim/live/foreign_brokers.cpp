@@ -2,6 +2,7 @@
 #include "sim/live/foreign_brokers.h"
 
 #include "sim/harness/scenario_files.h"
+#include "sim/live/broker_socket.h"
 #include "sim/live/kafka.h"
 #include "sim/live/live_error.h"
 
@@ -9,10 +10,8 @@
 
 #include <algorithm>
 #include <chrono>
-#include <netdb.h>
-#include <sys/socket.h>
-#include <sys/time.h>
-#include <unistd.h>
+#include <memory>
+#include <thread>
 #include <utility>
 
 namespace brokersim {
@@ -43,25 +42,20 @@ std::string why_silent(const std::string& trouble) {
     return trouble.substr(begin, trouble.find(" (after ", begin) - begin);
 }
 
-/// Whether a connection can be opened, within two seconds.
 bool accepts_connections(const BrokerAddress& broker) {
-    addrinfo wanted{};
-    wanted.ai_socktype = SOCK_STREAM;
-    addrinfo* found = nullptr;
-    if (::getaddrinfo(broker.host.c_str(), std::to_string(broker.port).c_str(), &wanted, &found) !=
-        0) {
-        return false;
+    return BrokerSocket{broker}.is_connected();
+}
+
+/// Whether the process at the other end still answers three seconds from now.
+bool survives(const BrokerSocket& socket) {
+    using namespace std::chrono_literals;
+    auto const until = std::chrono::steady_clock::now() + 3s;
+    for (; socket.answers(); std::this_thread::sleep_for(50ms)) {
+        if (std::chrono::steady_clock::now() > until) {
+            return true;
+        }
     }
-    bool accepts = false;
-    for (const addrinfo* one = found; one != nullptr && !accepts; one = one->ai_next) {
-        int const socket = ::socket(one->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
-        timeval const patience{2, 0};
-        ::setsockopt(socket, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience);
-        accepts = ::connect(socket, one->ai_addr, one->ai_addrlen) == 0;
-        ::close(socket);
-    }
-    ::freeaddrinfo(found);
-    return accepts;
+    return false;
 }
 
 }  // namespace
@@ -141,7 +135,21 @@ void ForeignBrokers::start(std::uint32_t broker) {
 void ForeignBrokers::end(std::string_view action, std::uint32_t broker) {
     State& state = states_[broker];
     state.life = State::Life::doubtful;
+    // Opened now, since a later connection might reach a process that a supervisor has restarted.
+    auto socket = std::async(std::launch::async,
+                             [&] { return std::make_unique<BrokerSocket>(brokers_[broker]); });
     act(action, broker, [&state] { state = State{.life = State::Life::down}; });
+    auto has_survived = std::async(std::launch::async, [&] { return survives(*socket.get()); });
+    while (work_ && has_survived.wait_for(std::chrono::seconds{0}) != std::future_status::ready) {
+        work_();
+    }
+    if (has_survived.get()) {
+        state.life = State::Life::doubtful;
+        throw LiveError{ExitCode::environment,
+                        fmt::format("broker {} still answers after its {} command, which must "
+                                    "return only when it has ended",
+                                    brokers_[broker].id, action)};
+    }
 }
 
 void ForeignBrokers::stop(std::uint32_t broker) {

@@ -9,7 +9,9 @@
 namespace brokersim {
 namespace {
 
-constexpr int answer_patience_ms = 500;
+// A silent broker blinds the watch for so long, so only a slow cluster gets more than the least.
+constexpr int patience_min_ms = 500;
+constexpr int patience_max_ms = 2000;
 constexpr std::chrono::milliseconds look_every{40};
 
 }  // namespace
@@ -42,9 +44,11 @@ std::optional<std::uint32_t> LeaderWatch::place_of(std::int32_t id) const {
 }
 
 void LeaderWatch::watch() {
+    int patience_ms = patience_min_ms;
+    bool has_answered = false;
     while (!stops_) {
         const struct rd_kafka_metadata* answer = nullptr;
-        if (rd_kafka_metadata(client_.get(), 1, nullptr, &answer, answer_patience_ms) ==
+        if (rd_kafka_metadata(client_.get(), 1, nullptr, &answer, patience_ms) ==
             RD_KAFKA_RESP_ERR_NO_ERROR) {
             std::vector<PartitionHolders> found(topics_.partitions().size());
             for (int i = 0; i < answer->topic_cnt; ++i) {
@@ -67,6 +71,9 @@ void LeaderWatch::watch() {
             rd_kafka_metadata_destroy(answer);
             std::scoped_lock const lock{mutex_};
             holders_ = std::move(found);
+            has_answered = true;
+        } else if (!has_answered) {
+            patience_ms = std::min(2 * patience_ms, patience_max_ms);
         }
         std::this_thread::sleep_for(look_every);
     }

@@ -161,11 +161,17 @@ void LiveProducer::hand_over(std::uint32_t partition) {
     rd_kafka_error_t* const refused =
         rd_kafka_produceva(client_.get(), message.data(), message.size());
     if (refused != nullptr) {
+        on_failure(rd_kafka_error_code(refused));
         rd_kafka_error_destroy(refused);
         observations_.done(setting_.now_ns(), name, {DeliveryReport::Result::refused, Duration{}});
         --open_[partition];
     }
     ++next_sequence_;
+}
+
+void LiveProducer::on_failure(rd_kafka_resp_err_t error) {
+    ++failed_;
+    too_large_ += error == RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE ? 1U : 0U;
 }
 
 bool LiveProducer::has_unanswered() const {
@@ -188,6 +194,7 @@ void LiveProducer::delivered(const rd_kafka_message_t& message) {
     --open_[name.partition];
     DeliveryReport const report = report_of(message);
     if (report.result != DeliveryReport::Result::acknowledged) {
+        on_failure(message.err);
         observations_.done(setting_.now_ns(), name, report);
         return;
     }
@@ -204,7 +211,10 @@ void LiveProducer::delivered(const rd_kafka_message_t& message) {
 
 LiveConsumer::LiveConsumer(const Setting& setting, const std::string& brokers, std::uint32_t client,
                            Observations& observations)
-    : setting_{setting}, client_number_{client}, observations_{observations} {
+    : setting_{setting},
+      client_number_{client},
+      observations_{observations},
+      positions_(setting.topics.partitions().size()) {
     client_ = connect_kafka(
         RD_KAFKA_CONSUMER, brokers, name_of_client(client),
         {{"check.crcs", "true"},
@@ -249,15 +259,20 @@ void LiveConsumer::take(const rd_kafka_message_t& message) {
         return;
     }
     bool const corrupt = message.err == RD_KAFKA_RESP_ERR__BAD_MSG;
+    Position& position = positions_[partition->value()];
     if (message.err == RD_KAFKA_RESP_ERR_NO_ERROR || corrupt) {
+        // Only retention may put a consumer's offset out of range. Else the judge sees the jump
+        // back; the round itself reports a log start that has moved.
+        if (position.is_reset &&
+            (deletes_records(setting_.config) || message.offset > position.offset)) {
+            observations_.sought(setting_.now_ns(), client_number_, partition->value());
+        }
+        position = {message.offset, false};
         broker::ByteSpan const value{static_cast<const std::byte*>(message.payload), message.len};
         observations_.read(setting_.now_ns(), client_number_, partition->value(), message.offset,
                            corrupt ? nullptr : &value);
     } else if (message.err == RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET) {
-        // Only retention may put a consumer's offset out of range. Else the judge sees the jump.
-        if (deletes_records(setting_.config)) {
-            observations_.sought(setting_.now_ns(), client_number_, partition->value());
-        }
+        position.is_reset = true;
         rd_kafka_consume_stop(message.rkt, message.partition);
         rd_kafka_consume_start_queue(message.rkt, message.partition, RD_KAFKA_OFFSET_BEGINNING,
                                      queue_.get());
@@ -303,6 +318,12 @@ void LiveClients::work() {
     }
     for (const std::unique_ptr<LiveConsumer>& consumer : consumers_) {
         consumer->work();
+    }
+}
+
+void LiveClients::count_failures(RunOutcome& outcome) const {
+    for (std::uint32_t i = 0; i < producers_count(); ++i) {
+        producers_[i]->count_failures(outcome);
     }
 }
 

@@ -7,6 +7,7 @@
 #include "sim/faults/client_control.h"
 #include "sim/live/kafka.h"
 #include "sim/live/observations.h"
+#include "sim/world/outcome.h"
 #include "sim/world/senders.h"
 #include "sim/world/setting.h"
 
@@ -44,6 +45,11 @@ public:
     std::uint64_t take_expired() { return std::exchange(expired_, 0); }
     /// Messages that a broker has acknowledged since the last call; with acks=0 none does.
     std::uint64_t take_acknowledged() { return std::exchange(acknowledged_, 0); }
+    /// Adds its messages that ended without an acknowledgement.
+    void count_failures(RunOutcome& outcome) const {
+        outcome.failed += failed_;
+        outcome.too_large += too_large_;
+    }
     [[nodiscard]] ProducerAcks acks() const { return config_.acks; }
 
     // KafkaReports
@@ -54,6 +60,7 @@ public:
 
 private:
     void hand_over(std::uint32_t partition);
+    void on_failure(rd_kafka_resp_err_t error);
 
     Setting setting_;
     std::uint32_t number_;  // 0-based
@@ -71,6 +78,8 @@ private:
     std::uint32_t next_sequence_ = 0;
     std::uint64_t expired_ = 0;
     std::uint64_t acknowledged_ = 0;
+    std::uint64_t failed_ = 0;
+    std::uint64_t too_large_ = 0;
 };
 
 /// Reads every partition from its beginning, and again when retention has overtaken it.
@@ -92,6 +101,11 @@ private:
     KafkaClient client_;
     std::vector<KafkaTopic> topics_;
     KafkaQueue queue_;
+    struct Position {
+        std::int64_t offset = -1;  // of the last record
+        bool is_reset = false;     // since then
+    };
+    std::vector<Position> positions_;  // by partition
 };
 
 class LiveClients final : public Senders, public ClientControl {
@@ -108,6 +122,8 @@ public:
     [[nodiscard]] std::uint32_t first_unanswered() const;
     /// The harness's own producer, with the number after the last one of the workload.
     [[nodiscard]] LiveProducer& settler() { return *producers_.back(); }
+    /// Of the producers of the workload.
+    void count_failures(RunOutcome& outcome) const;
     void stop_consumers() { consumers_.clear(); }
 
     // Senders

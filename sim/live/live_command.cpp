@@ -113,6 +113,7 @@ public:
     [[nodiscard]] Adapted first() const { return adapted(seeds().front()); }
 
     ExitCode play() {
+        remove_old_rounds();
         std::vector<std::uint64_t> const all = seeds();
         std::vector<std::thread> threads;
         // On one cluster, a round would suffer the faults of the others without knowing of them.
@@ -127,7 +128,9 @@ public:
         for (std::thread& thread : threads) {
             thread.join();
         }
-        return failed_ ? code_ : code_of(scenario_, outcome_);
+        bool const has_finding =
+            outcome_.failed > 0 && scenario_.expect.kind == ExpectSpec::Kind::holds;
+        return failed_ && !has_finding ? code_ : worse(code_, code_of(scenario_, outcome_));
     }
     /// How many rounds came to a verdict.
     [[nodiscard]] std::uint64_t played() const { return outcome_.runs; }
@@ -144,6 +147,9 @@ public:
         text += scenario_.expect.kind == ExpectSpec::Kind::holds
                     ? ""
                     : fmt::format("  found as expected in {}", outcome_.found);
+        text += outcome_.never_sent > 0 ? fmt::format("  {} of {} messages never sent",
+                                                      outcome_.never_sent, outcome_.asked)
+                                        : "";
         return text + fmt::format("  {}  {}\n", sums_text(sums_),
                                   code == ExitCode::ok ? "ok" : "NOT AS EXPECTED");
     }
@@ -230,7 +236,11 @@ private:
             source_.earlier.add(plan.config, std::move(played.logs));
         }
         if (makes_topics && !command_.keep) {
-            delete_topics(command_.cluster, plan.config.topics);
+            try {
+                delete_topics(command_.cluster, plan.config.topics);
+            } catch (const LiveError& error) {
+                fail(error.code, error.what());  // no further round begins, but this one counts
+            }
         }
         return played;
     }
@@ -289,9 +299,22 @@ private:
         outcome_.inconclusive += result.verdict == RunVerdict::inconclusive ? 1U : 0U;
         outcome_.found += expected && scenario_.expect.kind != ExpectSpec::Kind::holds ? 1U : 0U;
         outcome_.acked += static_cast<std::uint64_t>(result.judgement.sums.acked);
+        outcome_.asked += result.asked;
+        outcome_.never_sent += result.never_sent;
         sums_.add(result.judgement.sums);
         for (const NodeLife& life : result.lives) {
             probes_.add(life.probes);
+        }
+    }
+
+    void remove_old_rounds() const {
+        std::error_code ignored;  // a round reports it if it cannot have its folder
+        for (const auto& entry :
+             std::filesystem::directory_iterator{command_.out + "/" + scenario_.name, ignored}) {
+            std::string const name = entry.path().filename().string();
+            if (name.substr(0, name.find_last_not_of("0123456789") + 1) == "round-") {
+                std::filesystem::remove_all(entry.path(), ignored);
+            }
         }
     }
 

@@ -234,10 +234,17 @@ private:
             collect_probes(round_.scenario, false, result);
         }
         decide(result, Ending{drained_, balanced, false, false});
-        if (!deleted.empty() && result.verdict == RunVerdict::pass) {
+        RunOutcome workload;
+        workload.asked = result.asked;
+        workload.never_sent = result.never_sent;
+        parts_.clients.count_failures(workload);
+        std::string const doubt =
+            deleted.empty()
+                ? why_unstored(round_.scenario, workload)
+                : deleted + "; they are lost, unless the cluster's own retention explains it";
+        if (!doubt.empty() && result.verdict == RunVerdict::pass) {
             result.verdict = RunVerdict::inconclusive;
-            result.inconclusive_reasons.push_back(
-                deleted + "; they are lost, unless the cluster's own retention explains it");
+            result.inconclusive_reasons.push_back(doubt);
         }
         outcome.timeline = timeline_.take();
         outcome.logs = std::move(logs_);

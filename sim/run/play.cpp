@@ -45,22 +45,6 @@ void collect_outcome(const RunOptions& options, RunOutcome outcome, RunResult& r
     }
 }
 
-/// Why the workload proves nothing; empty if it does. The judge cannot tell, since the settle phase
-/// has messages of its own. A scenario may well be about faults that starve its workload, or demand
-/// refusals.
-std::string why_unstored(const Scenario& scenario, const RunOutcome& outcome) {
-    const FaultSpec& faults = scenario.faults;
-    bool const has_faults = faults.swarm || !faults.random.empty() || !faults.script.empty();
-    if (outcome.asked == 0 || outcome.never_sent + outcome.failed < outcome.asked ||
-        (has_faults && outcome.too_large == 0) ||
-        std::ranges::count(scenario.expect.reaches, name_of(broker::Probe::produce_refused)) > 0) {
-        return {};
-    }
-    return fmt::format("no message of the workload was stored: {} failed, {} were never sent{}",
-                       outcome.failed, outcome.never_sent,
-                       outcome.too_large > 0 ? "; brokers refused batches as too large" : "");
-}
-
 /// Requires the verdict, and the world as the run left it.
 void collect_symptoms(const Violations& violations, bool hung, RunResult& result) {
     if (!result.violations.empty()) {

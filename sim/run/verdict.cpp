@@ -161,6 +161,19 @@ void collect_violated(RunResult& result) {
     }
 }
 
+std::string why_unstored(const Scenario& scenario, const RunOutcome& outcome) {
+    const FaultSpec& faults = scenario.faults;
+    bool const has_faults = faults.swarm || !faults.random.empty() || !faults.script.empty();
+    if (outcome.asked == 0 || outcome.never_sent + outcome.failed < outcome.asked ||
+        (has_faults && outcome.too_large == 0) ||
+        std::ranges::count(scenario.expect.reaches, name_of(broker::Probe::produce_refused)) > 0) {
+        return {};
+    }
+    return fmt::format("no message of the workload was stored: {} failed, {} were never sent{}",
+                       outcome.failed, outcome.never_sent,
+                       outcome.too_large > 0 ? "; brokers refused batches as too large" : "");
+}
+
 void collect_probes(const Scenario& scenario, bool commit_before_own_sync, RunResult& result) {
     for (const std::string& name : scenario.expect.reaches) {
         std::optional<broker::Probe> const probe = broker::probe_named(name);

@@ -6,6 +6,7 @@
 #include "reports/history.h"
 #include "sim/faults/fault_engine.h"
 #include "sim/run/run.h"
+#include "sim/world/outcome.h"
 
 #include <cstdint>
 #include <string>
@@ -33,6 +34,11 @@ void collect_violated(RunResult& result);
 /// A probe that the scenario requires and no broker reached makes the run void.
 void collect_probes(const Scenario& scenario, bool commit_before_own_sync, RunResult& result);
 void decide(RunResult& result, const Ending& ending);
+
+/// Why the workload proves nothing; empty if it does. The judge cannot tell, since the settle phase
+/// has messages of its own. A scenario may well be about faults that starve its workload, or demand
+/// refusals.
+std::string why_unstored(const Scenario& scenario, const RunOutcome& outcome);
 
 void add_void(RunResult& result, VoidReason kind, std::string text);
 

@@ -1,0 +1,273 @@
+"""brokersim live --cluster: scenarios on other clusters, and on a wrong one.
+
+  foreign_test.py BROKERSIM BROKERD MOCK_CLUSTER SLOW_CONNECT
+"""
+
+import json
+import os
+import pathlib
+import signal
+import subprocess
+import sys
+import tarfile
+import time
+import unittest
+
+sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / "clients"))
+from cluster import Cluster, free_port, wait_for  # noqa: E402
+from live_case import BROKERD, MOCK, SLOW_CONNECT, TOP, Live, fault, scenario  # noqa: E402
+from lying_proxy import UNANSWERED, LyingProxy  # noqa: E402
+
+UNKNOWN_SERVER_ERROR, NOT_LEADER = -1, 6
+
+
+class OtherClusters(Live):
+    def hand_made(self, *flags, before_stop="true"):
+        """Starts brokers as a user would, and returns the options that hand them to `live`.
+
+        The start command leaves its broker in the background, with the output of its shell.
+        """
+        cluster = Cluster(BROKERD, flags=("--topic", "orders:2:3", *flags))
+        self.addCleanup(cluster.__exit__)
+        cluster.form()
+        lines = []
+        for broker, process in cluster.processes.items():
+            (self.folder / f"{broker}.pid").write_text(str(process.pid))
+            lines.append(f"if [ $1 = {broker} ]; then {' '.join(cluster.command(broker))} & fi")
+        start = self.folder / "start.sh"
+        start.write_text("\n".join([*lines, f"echo $! > {self.folder}/$1.pid"]) + "\n")
+        pid = f"$(cat {self.folder}/{{node}}.pid)"
+        for node in cluster.processes:
+            self.addCleanup(subprocess.run, ["sh", "-c", f"kill -9 {pid}".format(node=node)],
+                            check=False)
+        ended = f"while grep -qs '^State:.[^Z]' /proc/{pid}/status; do sleep 0.05; done"
+        commands = {"kill": f"kill -9 {pid}; {ended}", "start": f"sh {start} {{node}}",
+                    "stop": f"{before_stop}; kill {pid}; {ended}",
+                    "pause": f"kill -STOP {pid}", "resume": f"kill -CONT {pid}"}
+        return ["--cluster", cluster.brokers, "--topic", "orders",
+                *(word for pair in commands.items() for word in ("--on", "=".join(pair)))]
+
+    def send_times(self):
+        ops = map(json.loads, self.kept("history.jsonl").splitlines()[1:])
+        return [op["time"] / 1e9 for op in ops if (op["type"], op["f"]) == ("invoke", "send")]
+
+    def time_of(self, words):
+        return next(float(line.split()[0]) for line in self.kept("timeline.txt").splitlines()
+                    if words in line)
+
+    def test_hand_made_cluster(self):
+        """The user's commands play the faults, and each of them counts as effective."""
+        script = [fault("rest", "pause", target="follower(orders/0)", **{"for": "500ms"}),
+                  {"id": "kill", "at": "1s", "do": "crash", "target": "leader(orders/0)",
+                   "for": "1s"}]
+        text = self.live(scenario(workload={"messages": 400, "rate": "100/s"},
+                                  faults={"script": script}), *self.hand_made())
+        self.assertIn("402 acknowledged  0 lost  0 duplicated", text)
+
+    def test_slow_commands(self):
+        """Clients go on while a command runs, and the schedule of the faults waits for it."""
+        script = [fault("roll", "rolling_restart", target="all", args={"by": "500ms"}),
+                  {"id": "rest", "at": "500ms", "do": "pause", "target": "n3", "for": "100ms"}]
+        self.live(scenario(workload={"messages": 1000, "rate": "100/s"}, faults={"script": script},
+                           run={"virtual_time": "1s"}),
+                  *self.hand_made(before_stop="sleep 1"), "--keep")
+        begun, stopped = self.time_of("n1 stop command"), self.time_of("n1/1 SIGTERM")
+        self.assertGreater(stopped - begun, 0.99)
+        self.assertGreater(sum(begun < sent < stopped for sent in self.send_times()), 50)
+        self.assertGreater(self.time_of("n3 pause command") - stopped, 0.15)
+        self.assertGreater(self.time_of("n1 start command") - stopped, 0.49)
+        self.assertLessEqual(self.time_of("n3/2 accepts clients"), self.time_of("-- heal"))
+
+    def test_distant_broker(self):
+        """A restarted broker counts as started, although a connection to it takes 300 ms."""
+        script = [fault("kill", "crash", target="n2", **{"for": "100ms"})]
+        self.live(scenario(faults={"script": script}, expect={"holds": ["safety", "liveness"]}),
+                  *self.hand_made(), "--keep", env={**os.environ, "LD_PRELOAD": SLOW_CONNECT})
+        waited = self.time_of("n2/2 accepts clients") - self.time_of("n2 start command")
+        self.assertGreater(waited, 0.29)
+
+    def test_interrupted_command(self):
+        """Ctrl-C lets a command finish, and starts the broker that it has stopped."""
+        begun = self.folder / "begun"
+        words = self.hand_made(before_stop=f"touch {begun}; sleep 1")
+        first = (self.folder / "2.pid").read_text()
+        script = [fault("stop", "shutdown", target="n2", **{"for": "10s"})]
+        with subprocess.Popen(self.words(scenario(faults={"script": script}), *words), cwd=TOP,
+                              stderr=subprocess.DEVNULL, start_new_session=True) as process:
+            wait_for("the stop command", begun.exists)
+            os.killpg(process.pid, signal.SIGINT)  # as a terminal does
+            self.assertEqual(process.wait(30), 130)
+        self.assertNotEqual((self.folder / "2.pid").read_text(), first)
+
+    def test_failing_command(self):
+        """It has killed its broker, which is started again. The next scenario is not played."""
+        words = self.hand_made(before_stop=f"kill -9 $(cat {self.folder}/2.pid); sleep 1; "
+                                           "echo connection lost; exit 255")
+        first = (self.folder / "2.pid").read_text()
+        script = [fault("stop", "shutdown", target="n2", **{"for": "1s"})]
+        text = self.live(scenario(faults={"script": script}), "base-three-brokers", *words, code=75)
+        self.assertRegex(text, "exit code 255 of .*: connection lost")
+        self.assertNotIn("base-three-brokers", text)
+        self.assertNotEqual((self.folder / "2.pid").read_text(), first)
+
+    def test_command_misses_its_broker(self):
+        script = [fault("stop", "shutdown", target="n2", **{"for": "1s"})]
+        text = self.live(scenario(faults={"script": script}), *self.hand_made(before_stop="exit"),
+                         code=75)
+        self.assertIn("broker 2 still answers after its stop command", text)
+
+    def test_workload_is_refused(self):
+        """The messages of the settle phase prove nothing. Rounds of an earlier run do not stay."""
+        old = self.folder / "out/live/round-7"
+        old.mkdir(parents=True)
+        text = self.live(scenario(workload={"messages": 10, "payload": "8KiB"}),
+                         *self.hand_made("--message-bytes", "4KiB"), code=6)
+        self.assertIn("no message of the workload was stored: 10 failed", text)
+        self.assertFalse(old.exists())
+
+    def test_stop_of_paused_broker(self):
+        """The stop command waits for the end of its broker, which a paused one never reaches."""
+        script = [fault("rest", "pause", target="n2", **{"for": "1s"}),
+                  {"id": "stop", "at": "600ms", "do": "shutdown", "target": "n2", "for": "100ms"}]
+        self.live(scenario(faults={"script": script}), *self.hand_made(), "--keep")
+        self.assertLess(self.time_of("n2 resume command"), self.time_of("n2 stop command"))
+
+    def test_window_waits_for_command(self):
+        script = [fault("stop", "shutdown", target="n2", **{"for": "100ms"}),
+                  {"id": "kill", "when": {"event": "node_up", "not_after": "1s"}, "do": "crash",
+                   "target": "n2", "for": "100ms"}]
+        self.live(scenario(faults={"script": script}), *self.hand_made(before_stop="sleep 1"))
+
+    def test_role_beyond_the_topic(self):
+        """The scenario has four partitions, and the user's topic has two."""
+        two = {"brokers": 3, "topics": [{"name": name, "partitions": 2, "replication_factor": 3}
+                                        for name in ("orders", "payments")]}
+        script = [fault("kill", "crash", target="leader(payments/1)", **{"for": "100ms"})]
+        self.live(scenario(cluster=two, faults={"script": script}), *self.hand_made(), "--keep")
+        self.assertRegex(self.kept("timeline.txt"), r"(?s)(n\d) leads orders/1.*\1/1 SIGKILL")
+
+    def test_rounds_share_topic(self):
+        """The records of earlier rounds are no phantoms."""
+        text = self.live(scenario(workload={"messages": 50, "rate": "500/s"}), *self.hand_made(),
+                         "--rounds", "3", "-j", "2")
+        self.assertIn("3 pass  156 sent  156 acknowledged  0 lost  0 duplicated", text)
+
+    def test_earlier_round_is_lost(self):
+        """The broker returns with an empty disk, before the round has sent anything."""
+        cluster = self.enterContext(Cluster(BROKERD, 1, ("--topic", "orders"))).form()
+        pid = self.folder / "pid"
+        pid.write_text(str(cluster.processes[1].pid))
+        kill = f"kill -9 $(cat {pid})"
+        self.addCleanup(subprocess.run, ["sh", "-c", kill], check=False)
+        start = (f"rm -r {cluster.folder}/1; {' '.join(cluster.command(1))} --new-cluster & "
+                 f"echo $! > {pid}")
+        only_twice = f"echo >> {self.folder}/kills && [ $(wc -l < {self.folder}/kills) -le 2 ]"
+        late = {"id": "late", "at": "1s", "messages": 20, "rate": "200/s"}
+        wiped = scenario(cluster={"brokers": 1, "topics": [{"name": "orders"}]},
+                         workload={"steps": [late], "consumers": 0},
+                         faults={"script": [fault("kill", "crash", target="n1",
+                                                  **{"for": "500ms"})]})
+        text = self.live(wiped, "--cluster", cluster.brokers, "--topic", "orders", "--rounds", "3",
+                         "--on", f"kill={only_twice} && {kill}", "--on", f"start={start}", code=1)
+        self.assertIn("exit code 1 of", text)  # which must not hide the finding
+        self.assertIn("B2: orders/0 has lost or moved 21 records", text)
+
+    def test_rate_covers_all_steps(self):
+        steps = [{"id": f"s{i}", "at": "0s", "messages": 25, "rate": "1000/s"} for i in range(4)]
+        self.live(scenario(workload={"steps": steps}), *self.hand_made(), "--rate", "40", "--keep")
+        times = self.send_times()
+        self.assertEqual(len(times), 102)
+        self.assertGreater(min(last - first for first, last in zip(times, times[40:])), 0.999)
+
+    def test_unexplained_log_start(self):
+        """The cluster may have a retention of its own, but deleted messages prove nothing."""
+        text = self.live(scenario(workload={"messages": 200, "rate": "200/s", "consumers": 0}),
+                         *self.hand_made("--retention-time", "200ms"), code=6)
+        self.assertRegex(text, r"inconclusive: the log start has passed \d+ acknowledged")
+
+    def test_topic_must_be_empty(self):
+        cluster = Cluster(BROKERD, flags=("--topic", "orders"))
+        self.addCleanup(cluster.__exit__)
+        for broker in (1, 2, 3):
+            cluster.start(broker, "--new-cluster")
+            if broker > 1:
+                cluster.hear(broker, "accepts clients")
+        one = {"brokers": 3, "topics": [{"name": "orders", "replication_factor": 3}]}
+        words = ("--cluster", cluster.brokers, "--topic", "orders")
+        self.assertIn("201 acknowledged  0 lost  0 duplicated",
+                      self.live(scenario(cluster=one), *words))
+        self.assertIn("holds a record at offset 0;",
+                      self.live(scenario(cluster=one), *words, code=2))
+
+    def test_control_record_is_no_record(self):
+        """In a log of the first release, offset 0 is a record that no client sees."""
+        cluster = Cluster(BROKERD, 1, ("--topic", "orders:2"))
+        self.addCleanup(cluster.__exit__)
+        with tarfile.open(TOP / "tests/released/d0b4304/brokerd-clean.tar.xz") as archive:
+            archive.extractall(cluster.folder)
+        (cluster.folder / "clean").rename(cluster.folder / "1")
+        cluster.form()
+        one = {"brokers": 1, "topics": [{"name": "orders", "partitions": 2}]}
+        self.assertIn("holds a record at offset 1;", self.live(
+            scenario(cluster=one), "--cluster", cluster.brokers, "--topic", "orders", code=2))
+
+    def test_mock_cluster(self):
+        """An implementation that is not ours."""
+        with subprocess.Popen([MOCK, "3", "orders", "2"], stdin=subprocess.PIPE,
+                              stdout=subprocess.PIPE, text=True) as mock:
+            text = self.live(scenario(), "--cluster", mock.stdout.readline().strip(),
+                             "--topic", "orders")
+            mock.stdin.close()
+        self.assertIn("0 lost  0 duplicated", text)
+
+    def behind_proxy(self, error_for, workload, code):
+        """Plays the workload on one broker behind a LyingProxy."""
+        behind, front = free_port(), free_port()
+        cluster = Cluster(BROKERD, brokers=1, flags=(
+            "--topic", "orders", "--listen", f"127.0.0.1:{behind}",
+            "--listen-brokers", f"127.0.0.1:{free_port()}", "--advertise", f"127.0.0.1:{front}"))
+        self.addCleanup(cluster.__exit__)
+        self.proxy = LyingProxy(front, behind, error_for)
+        self.addCleanup(self.proxy.close)
+        cluster.form()
+        # More replicas than the cluster has must not excuse its refusals.
+        three = {"brokers": 3, "topics": [{"name": "orders", "partitions": 1,
+                                           "replication_factor": 3, "min_insync_replicas": 2}]}
+        text = self.live(scenario(cluster=three, workload=workload), "--topic", "orders",
+                         "--cluster", f"127.0.0.1:{front}", code=code)
+        self.assertGreater(self.proxy.dropped, 0)
+        return text
+
+    def test_lying_broker(self):
+        """Acknowledged and dropped: the verdict names the loss."""
+        once = {"messages": 200, "rate": "200/s", "idempotent": False, "retry_attempts": 0,
+                "max_in_flight": 1}
+        self.assertIn("LOST_ACKED", self.behind_proxy(lambda n: None if n % 50 else 0, once, 1))
+
+    def test_first_batch_overtaken(self):
+        """If brokerd stored the second batch, librdkafka would report the first as delivered."""
+        def refuse_first(number):
+            time.sleep(0.3 if number == 1 else 0)  # until the second is on its way
+            return NOT_LEADER if number == 1 else None
+
+        pipelined = {"producers": 1, "messages": 50, "rate": "100/s", "max_in_flight": 5}
+        self.assertIn("51 acknowledged  0 lost", self.behind_proxy(refuse_first, pipelined, 0))
+
+    def test_request_timeout(self):
+        """A batch whose response never comes is sent again, long before its delivery timeout."""
+        workload = {"producers": 1, "messages": 20, "rate": "100/s", "request_timeout": "1s",
+                    "ack_timeout": "700ms"}
+        text = self.behind_proxy(lambda n: UNANSWERED if n == 5 else None, workload, 0)
+        self.assertIn("21 sent  21 acknowledged  0 lost  0 duplicated", text)
+        self.assertEqual(self.proxy.timeouts_ms[0], 700)
+
+    def test_refusal_does_not_settle(self):
+        """The harness sends fresh messages until one is acknowledged."""
+        ten = {"producers": 1, "messages": 10, "rate": "100/s", "idempotent": False,
+               "batch_records": 1}
+        text = self.behind_proxy(lambda n: UNKNOWN_SERVER_ERROR if n == 11 else None, ten, 0)
+        self.assertIn("12 sent  11 acknowledged", text)
+
+
+if __name__ == "__main__":
+    unittest.main(argv=[sys.argv[0], *sys.argv[5:]])
