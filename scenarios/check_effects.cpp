@@ -1,5 +1,6 @@
 // Warns of keys that a run ignores, or does not play as they are written (SCN109). Format 1 accepts
 // them, so they are no errors.
+#include "faults/kinds.h"
 #include "scenarios/draw_streams.h"
 #include "scenarios/meaning.h"
 #include "scenarios/scalar.h"
@@ -24,7 +25,9 @@ void check_setup_effects(Meaning& m) {
         warn_of_key(m, "/cluster/image", "cluster.image has no effect: the disks start empty",
                     "remove the key");
     }
-    std::int64_t const stagger = scenario.cluster.start_stagger.smallest();
+    const Distribution& drawn = scenario.cluster.start_stagger;
+    std::int64_t const stagger =
+        scenario.run.warm_up.largest() == 0 ? drawn.largest() : drawn.smallest();
     std::int64_t const last_start = stagger * (m.most_brokers() - 1);
     if (m.good({"/cluster/brokers", "/run/warm_up"}) && last_start > 0 &&
         stagger > scenario.run.warm_up.largest()) {
@@ -72,6 +75,13 @@ void check_scripted_effects(Meaning& m, const Element& element, const std::strin
 void check_random_effects(Meaning& m, const RandomFault& fault, const std::string& at) {
     check_crash_kind(m, fault.kind, fault.arguments, fault.lasts ? Restarts::yes : Restarts::no,
                      at);
+    // A resolved scenario states the default, which is 1.
+    if (rules_of(fault.kind).placement == Placement::per_message &&
+        m.written(at + "/args", "probability") &&
+        fault.arguments.probability.parts_per_billion < 1'000'000'000) {
+        warn_of_key(m, at + "/args/probability", "args.probability has no effect in a random fault",
+                    R"(set "probability" beside "args")");
+    }
     if (!fault.every || !m.good({"/run/virtual_time", "/faults/limits"})) {
         return;
     }
