@@ -80,6 +80,12 @@ private:
 
 }  // namespace
 
+std::string without_workload_key(std::string_view scenario_json, const std::string& key) {
+    Json scenario = Json::parse(scenario_json);
+    scenario.at("workload").erase(key);
+    return scenario.dump(2);
+}
+
 std::string canonical_json(std::string_view json) {
     return Json::parse(json, nullptr, false).dump(-1, ' ', false, Json::error_handler_t::replace);
 }

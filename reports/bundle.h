@@ -62,6 +62,8 @@ struct Repro {
 
 /// The same JSON with normalised spacing, for comparing.
 std::string canonical_json(std::string_view json);
+/// Requires a Repro::scenario_json that has a workload.
+std::string without_workload_key(std::string_view scenario_json, const std::string& key);
 
 std::string to_json(const Repro& repro);
 /// Comments are allowed. Errors: what follows "FILE:", as "3:5: a comma is missing" or a sentence,

@@ -362,7 +362,7 @@ void check_limits(Meaning& m) {
         bool const everybody = rules_of(element.kind).target == TargetUse::none;
         std::int64_t const down = everybody ? m.fewest_brokers() : least_down(m, element.target);
         std::string const at = pointer_to("/faults/script", i);
-        if (!downs || !m.good({"/cluster/brokers", at, "/faults/limits"})) {
+        if (!downs || element.may_miss || !m.good({"/cluster/brokers", at, "/faults/limits"})) {
             continue;
         }
         if (limits.keep_quorum && down > (m.fewest_brokers() - 1) / 2) {

@@ -102,7 +102,11 @@ std::string write_workload(const WorkloadSpec& workload, bool everything) {
     object.drawn("producers", workload.producers);
     object.drawn("consumers", workload.consumers);
     object.drawn("acks", workload.acks);
-    object.drawn("idempotent", workload.idempotent);
+    // Without acks=all, the parser accepts idempotence only as the default (SCN208).
+    if (!everything || workload.idempotent.largest() == 0 ||
+        workload.acks.largest() == static_cast<int>(ProducerAcks::all)) {
+        object.drawn("idempotent", workload.idempotent);
+    }
     object.drawn("messages", workload.messages);
     object.drawn("rate", workload.rate_mhz);
     object.drawn("payload", workload.payload);

@@ -16,6 +16,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <charconv>
 #include <cstdio>
 #include <filesystem>
@@ -45,6 +46,9 @@ std::string summary_line(const Scenario& scenario, const ScenarioOutcome& outcom
     }
     for (const std::string& name : outcome.missed) {
         text += fmt::format("  never reached: {}", name);
+    }
+    if (outcome.has_only_idle_faults) {
+        text += "  no fault took effect";
     }
     if (outcome.never_sent > 0) {
         text += fmt::format("  {} of {} messages never sent", outcome.never_sent, outcome.asked);
@@ -77,6 +81,12 @@ Seeds seeds_for(const RunCommand& command, const Scenario& scenario, Alone alone
     seeds.is_endless =
         command.until_fail && !command.seeds && alone == Alone::yes && !expects_share;
     seeds.all = seeds_of(scenario, command.seed, seeds.is_endless ? long_enough : command.seeds);
+    if (seeds.is_endless && !command.seed) {
+        const std::vector<std::uint64_t>& listed = scenario.run.seed_list;
+        std::erase_if(seeds.all,
+                      [&](std::uint64_t seed) { return std::ranges::count(listed, seed) > 0; });
+        seeds.all.insert(seeds.all.begin(), listed.begin(), listed.end());
+    }
     seeds.asked = seeds.all.size();
     if (command.seeds && !command.seed && scenario.expect.kind == ExpectSpec::Kind::violates) {
         std::vector<std::uint64_t> own = seeds_of(scenario, std::nullopt, std::nullopt);
@@ -344,6 +354,7 @@ ExitCode run_command(const RunCommand& command, const std::vector<std::string>& 
     build_planted(scenarios);
     ExitCode code = ExitCode::ok;
     std::vector<std::string> unexpected;
+    std::size_t played = 0;
     std::size_t skipped = 0;
     for (const LoadedScenario& one : scenarios) {
         ExitCode const ended =
@@ -353,6 +364,7 @@ ExitCode run_command(const RunCommand& command, const std::vector<std::string>& 
             ++skipped;
             continue;
         }
+        ++played;
         if (ended != ExitCode::ok) {
             unexpected.push_back(one.path);
         }
@@ -363,8 +375,7 @@ ExitCode run_command(const RunCommand& command, const std::vector<std::string>& 
         }
     }
     if (alone == Alone::no) {
-        say(fmt::format("{} scenarios, {} not as expected\n", scenarios.size() - skipped,
-                        unexpected.size()));
+        say(fmt::format("{} scenarios, {} not as expected\n", played, unexpected.size()));
         for (const std::string& path : unexpected) {
             say("  " + path + "\n");
         }

@@ -164,6 +164,9 @@ void Tally::print_findings(const ScenarioOutcome& outcome) const {
         say(first_unexpected_.empty() ? "" : unexpected_.text() + first_unexpected_);
         return;
     }
+    if (outcome.code == ExitCode::inconclusive) {
+        return;  // the summary names the probes that were missed
+    }
     std::size_t const own_seeds = seeds_of(scenario, std::nullopt, std::nullopt).size();
     bool const is_cut_short = has_given_up_ && !seeds_.is_endless && outcome.runs < seeds_.asked;
     std::uint64_t const planned = is_cut_short ? seeds_.asked : outcome.runs;

@@ -3,6 +3,7 @@
 
 #include "broker_core/base/hash.h"
 #include "reports/diagnosis.h"
+#include "scenarios/properties.h"
 #include "sim/engine/check_tripped.h"
 #include "sim/harness/mutant.h"
 #include "sim/harness/wall_clock.h"
@@ -17,6 +18,10 @@ namespace brokersim {
 namespace {
 
 constexpr std::uint64_t sometimes_after = 50;  // seeds, if the file asks for more
+
+bool is_of_liveness(std::string_view rule) {
+    return std::ranges::count(ids_of_property("liveness"), rule) > 0;
+}
 
 }  // namespace
 
@@ -33,21 +38,24 @@ ExitCode code_of(const Scenario& scenario, const ScenarioOutcome& outcome) {
     if (outcome.runs == 0) {
         return ExitCode::nothing_ran;
     }
+    // A planted bug may keep the broker from the probes of the scenario that it extends.
+    bool const has_missed = !outcome.missed.empty() && scenario.plant.empty();
+    ExitCode const met = has_missed ? ExitCode::inconclusive : ExitCode::ok;
     switch (scenario.expect.kind) {
         case ExpectSpec::Kind::holds:
             if (outcome.failed > 0) {
                 return ExitCode::finding;
             }
             return reports::prove_too_little(outcome.voided + outcome.inconclusive, outcome.runs) ||
-                           !outcome.missed.empty()
+                           outcome.has_only_idle_faults
                        ? ExitCode::inconclusive
-                       : ExitCode::ok;
+                       : met;
         case ExpectSpec::Kind::violates:
             return outcome.found >= findings_needed(scenario.expect, outcome.runs)
-                       ? ExitCode::ok
+                       ? met
                        : ExitCode::finding;
         case ExpectSpec::Kind::voids:
-            return outcome.found == outcome.runs ? ExitCode::ok : ExitCode::finding;
+            return outcome.found == outcome.runs ? met : ExitCode::finding;
     }
     return ExitCode::internal;
 }
@@ -58,20 +66,28 @@ std::vector<std::uint64_t> seeds_of(const Scenario& scenario, std::optional<std:
         return {*seed};
     }
     std::vector<std::uint64_t> seeds;
+    std::set<std::uint64_t> pinned;
     if (!seed) {
         for (const Regression& regression : scenario.regressions) {
-            seeds.push_back(regression.seed);
+            if (pinned.insert(regression.seed).second) {
+                seeds.push_back(regression.seed);
+            }
         }
     }
+    auto const add = [&](std::uint64_t next) {
+        if (!pinned.contains(next)) {
+            seeds.push_back(next);
+        }
+    };
     if (!seed && !count && !scenario.run.seed_list.empty()) {
-        seeds.insert(seeds.end(), scenario.run.seed_list.begin(), scenario.run.seed_list.end());
+        std::ranges::for_each(scenario.run.seed_list, add);
         return seeds;
     }
     bool const measured = scenario.expect.in_seeds_of > 0;
     std::uint64_t const runs =
         count.value_or(measured ? scenario.expect.in_seeds_of : scenario.run.seed_count);
     for (std::uint64_t k = 0; k < runs; ++k) {
-        seeds.push_back(broker::mix64(seed.value_or(0) + k));
+        add(broker::mix64(seed.value_or(0) + k));
     }
     return seeds;
 }
@@ -82,10 +98,13 @@ bool is_expected(const Scenario& scenario, const RunOptions& options, const RunR
             return result.verdict == RunVerdict::pass;
         case ExpectSpec::Kind::violates: {
             // With one kind of check switched off, the other one reports the bug under another
-            // rule.
+            // rule. A standstill shows no breach of safety, however.
             bool const half = !options.judge || !options.checks.invariants;
+            const std::string& property = scenario.expect.violates;
             return result.verdict == RunVerdict::fail &&
-                   (half || result.violates(scenario.expect.violates));
+                   (result.violates(property) ||
+                    (half && (!std::ranges::all_of(result.violated, is_of_liveness) ||
+                              std::ranges::any_of(ids_of_property(property), is_of_liveness))));
         }
         case ExpectSpec::Kind::voids:
             return result.verdict == RunVerdict::void_run &&
@@ -162,6 +181,8 @@ ScenarioOutcome run_seeds(const Scenario& scenario, const std::vector<std::uint6
                           const std::function<bool(const RunResult&)>& on_result) {
     ScenarioOutcome outcome;
     std::set<std::string> hit;
+    std::uint64_t with_faults = 0;
+    bool has_effect = false;
     for (std::uint64_t const seed : seeds) {
         std::optional<RunResult> const one = run(seed);
         if (!one) {
@@ -169,6 +190,10 @@ ScenarioOutcome run_seeds(const Scenario& scenario, const std::vector<std::uint6
         }
         const RunResult& result = *one;
         ++outcome.runs;
+        with_faults += result.plan.empty() ? 0U : 1U;
+        has_effect = has_effect || std::ranges::any_of(
+                                       result.fault_counts,
+                                       [](const FaultCount& count) { return count.effective > 0; });
         outcome.beyond += result.excesses.empty() ? 0U : 1U;
         outcome.events += result.events;
         outcome.virtual_ns += result.virtual_ns;
@@ -203,11 +228,13 @@ ScenarioOutcome run_seeds(const Scenario& scenario, const std::vector<std::uint6
     }
     if (outcome.runs >= std::min(scenario.run.seed_count, sometimes_after)) {
         for (const std::string& name : scenario.expect.sometimes) {
-            if (!hit.contains(name)) {
+            if (!hit.contains(name) && (options.judge || broker::probe_named(name))) {
                 outcome.missed.push_back(name);
             }
         }
     }
+    outcome.has_only_idle_faults =
+        !scenario.faults.random.empty() && with_faults >= sometimes_after && !has_effect;
     outcome.code = code_of(scenario, outcome);
     return outcome;
 }

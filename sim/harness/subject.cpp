@@ -69,8 +69,9 @@ std::optional<std::vector<Element>> read_plan(const Scenario& scenario,
     bare.faults.random.clear();
     bare.faults.swarm = false;
     bare.regressions.clear();
+    bare.plant.clear();
     bare.expect = ExpectSpec{};
-    bare.expect.holds = {"no_lost_acks"};
+    bare.expect.holds = {"safety"};  // unlike a property, it suits every workload and plan
     std::string text = write_scenario(bare);
     std::string script;
     for (const reports::Repro::PlanElement& element : repro.plan) {
@@ -107,6 +108,17 @@ bool same_plan(const std::vector<Element>& drawn, const reports::Repro& repro) {
     return true;
 }
 
+/// Older bundles state `idempotent` also where it has no effect, which the parser refuses.
+ParseOutcome parse_recorded(const std::string& path, const std::string& text) {
+    ParseOutcome outcome = parse_scenario_text(path, text);
+    if (std::ranges::none_of(outcome.diagnostics, [](const Diagnostic& found) {
+            return found.code == "SCN208" && found.pointer == "/workload/idempotent";
+        })) {
+        return outcome;
+    }
+    return parse_scenario_text(path, reports::without_workload_key(text, "idempotent"));
+}
+
 tl::expected<Subject, ExitCode> bundle_subject(const std::string& name) {
     files::path const path = repro_of(name);
     auto const read = read_text(path.string());
@@ -124,7 +136,7 @@ tl::expected<Subject, ExitCode> bundle_subject(const std::string& name) {
         repro->scenario_path.empty()
             ? (path.parent_path() / (repro->scenario_name + ".json")).string()
             : split_child(repro->scenario_path).path;
-    ParseOutcome outcome = parse_scenario_text(origin, repro->scenario_json);
+    ParseOutcome outcome = parse_recorded(origin, repro->scenario_json);
     if (!outcome.scenario) {
         say(fmt::format("brokersim: this build cannot read the scenario in {}\n{}", path.string(),
                         render_text(outcome.diagnostics, 1)));

@@ -1,7 +1,11 @@
 // States explicitly what a drawn fault leaves open until it fires.
 #include "sim/run/scripted_plan.h"
 
+#include "scenarios/parser.h"
 #include "scenarios/run_config.h"
+#include "scenarios/writer.h"
+
+#include <fmt/core.h>
 
 namespace brokersim {
 namespace {
@@ -17,6 +21,31 @@ Element as_scripted(Element element) {
     element.may_miss = element.may_miss || !element.scripted;
     element.scripted = true;
     return element;
+}
+
+ExpectSpec of_one_seed(ExpectSpec expect) {
+    // The parser refuses a property that no fault of the plan threatens. A run checks all anyway.
+    if (expect.kind == ExpectSpec::Kind::holds) {
+        expect.holds = {"safety", "liveness"};
+    }
+    expect.sometimes.clear();
+    expect.in_seeds_at_least_ppb = ExpectSpec{}.in_seeds_at_least_ppb;
+    expect.in_seeds_of = 0;
+    return expect;
+}
+
+/// The parser refuses a fault that the drawn cluster rules out, such as the crash of a follower of
+/// the only broker.
+void let_impossible_faults_miss(Scenario& scenario) {
+    std::vector<ScriptElement>& script = scenario.faults.script;
+    for (const Diagnostic& found :
+         parse_scenario_text(scenario.path, write_scenario(scenario)).diagnostics) {
+        for (std::size_t i = 0; i < script.size() && found.severity == Severity::error; ++i) {
+            if ((found.pointer + "/").starts_with(fmt::format("/faults/script/{}/", i))) {
+                script[i].may_miss = true;
+            }
+        }
+    }
 }
 
 }  // namespace
@@ -41,6 +70,10 @@ Scenario with_script(const Scenario& scenario, const std::vector<Element>& plan,
     scripted.run.seed_list = {seed};
     scripted.run.seed_count = 1;
     scripted.regressions.clear();
+    scripted.expect = of_one_seed(scenario.expect);
+    if (scenario.cluster.brokers.smallest() != scenario.cluster.brokers.largest()) {
+        let_impossible_faults_miss(scripted);
+    }
     return scripted;
 }
 

@@ -178,14 +178,15 @@ Scenario as_starting_point(const Scenario& scenario, const std::vector<Element>&
     first.name = "shrunk";
     first.why = "Shrunk: fails with " + signature;
     first.why.resize(std::min<std::size_t>(first.why.size(), 200));
-    first.tags.clear();
+    std::erase_if(first.tags, [](const std::string& tag) { return tag != "demonstration"; });
     first.covers.clear();
     // The probes that the original had to reach say nothing about the failure, and would void a
     // small run.
     first.expect.reaches.clear();
-    first.expect.sometimes.clear();
-    first.expect.in_seeds_at_least_ppb = 1'000'000'000;
-    first.expect.in_seeds_of = 0;
+    if (first.expect.kind == ExpectSpec::Kind::voids) {  // the run failed instead
+        first.expect.kind = ExpectSpec::Kind::violates;
+        first.expect.violates = "safety";  // finish() corrects it
+    }
     return first;
 }
 

@@ -42,6 +42,8 @@ brokersim_command_test("campaign: it finds the planted bugs, and no others" 140
     campaign.py --planted)
 brokersim_command_test("hangs: every command that meets one ends, and says so" 40
     hangs.py --planted)
+brokersim_command_test("run: expectations, and the files made of a failure" 3 expectations.py)
+brokersim_command_test("replay: the recorded plan of a planted bug" 1 expectations.py --planted)
 brokersim_command_test("findings: the story of a run agrees with its history" 2 stories.py)
 brokersim_command_test("findings: replay and exports" 5 findings.py)
 brokersim_command_test("findings: shrunk, explained and pinned" 15 findings.py --planted)

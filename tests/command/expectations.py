@@ -1,0 +1,106 @@
+"""`run` is green only if a file's expectation is met, and files made of a failure are valid.
+
+usage: expectations.py BROKERSIM SOURCE_DIR [--planted | TEST...]
+"""
+
+import json
+
+from support import WORK, expect, main, run
+
+STUCK = {"virtual_time": "2s", "settle": "0s"}
+DEMONSTRATION = {"tags": ["demonstration"], "run": STUCK}
+CRASHES = {"random": {"crash": {"every": "300ms", "target": ["all", "one"], "for": "5s"}}}
+NEVER = "snapshot_installed"
+
+
+def scenario(name, **keys):
+    path = WORK / f"{name}.json"
+    path.write_text(json.dumps({
+        "format": 1, "name": name, "why": "A test.", "expect": {"holds": ["no_lost_acks"]},
+        "cluster": {"brokers": 3, "topics": [{"name": "orders"}]}, "faults": CRASHES,
+        "workload": {"messages": 40, "rate": "20/s"}, "run": {"virtual_time": "2s"}, **keys}))
+    return path
+
+
+def ends(code, words, path, *options):
+    done = run("run", path, "-q", "--out", WORK / path.stem, *options)
+    expect(f"{path.stem} {options}: {code}", done.returncode == code and words in done.stderr,
+           done.stderr)
+
+
+def bundle_of(path):
+    run("run", path, "--seed", 1, "--out", WORK / path.stem)
+    return next(WORK.glob(f"{path.stem}/*/*/repro.json")).parent
+
+
+def test_nothing_is_proved():
+    ends(6, f"never reached: {NEVER}",
+         scenario("blind", **DEMONSTRATION, expect={"violates": "liveness", "sometimes": [NEVER]}))
+    ends(6, "no fault took effect",
+         scenario("idle", faults={"random": {"crash": {"every": "500ms", "events": [NEVER]}}}),
+         "--seeds", 50)
+
+
+def test_one_checker():
+    ends(1, "found in 0", scenario("stalls", **DEMONSTRATION, expect={"violates": "no_duplicates"}),
+         "--net", "history")
+    noted = scenario("noted", expect={"holds": ["safety"],
+                                      "sometimes": ["judge.duplicate_allowed"]})
+    ends(0, "ok", noted, "--net", "invariants")
+
+
+def test_seeds():
+    listed = {"seeds": {"list": ["0x7", "0x8"]}}
+    ends(0, " 2 runs", scenario("pinned", run=listed, regressions=[{"seed": "0x8"}] * 2))
+    stuck = scenario("listed", run=STUCK | listed)
+    ends(1, "0007", stuck, "--until-fail")
+    ends(1, "1 scenarios, 1 not", stuck, scenario("later"), "--until-fail")
+
+
+def test_probability_in_arguments():
+    for probability in (0.5, 1):
+        done = run("scenario", "check", scenario("drops", expect={"holds": ["safety"]}, faults={
+            "random": {"drop": {"probability": 0.1, "args": {"probability": probability}}}}))
+        expect(f"args.probability {probability}",
+               ("SCN109" in done.stdout + done.stderr) == (probability != 1), done.stderr)
+
+
+def test_every_failure_shrinks():
+    follower = {"id": "c", "at": "1s", "do": "crash", "target": "follower(orders/0)"}
+    for name, keys in {
+            "refused": {"faults": CRASHES | {"limits": {"max_down": 1}}},
+            "no-plan": {"faults": {"random": {"crash": {"enabled": 0.001, "every": "1s"}}}},
+            "alone": {"faults": {"script": [follower]}, "cluster": {
+                "brokers": {"choice": [1, 3], "weights": [99, 1]}, "topics": [{"name": "orders"}]}},
+            "acks-one": {"workload": {"acks": "1"}},
+            "violates": DEMONSTRATION | {"expect": {"violates": "liveness"}},
+            "voids": DEMONSTRATION | {"expect": {"voids": "fault_refused"}}}.items():
+        bundle = bundle_of(scenario(name, **{"run": STUCK, **keys}))
+        ends(0 if name == "violates" else 1, "1 fail", bundle / "scenario.json")
+        done = run("shrink", bundle)
+        expect(f"{name} shrinks", (bundle / "shrunk.json").exists(), done.stderr)
+
+
+def replays_with_another_plan(path):
+    """As if another build had drawn it."""
+    stored = bundle_of(path) / "repro.json"
+    repro = json.loads(stored.read_text())
+    repro["scenario"]["workload"]["idempotent"] = True  # as the first release wrote it
+    stored.write_text(json.dumps(repro | {"source": "0" * 16, "plan": repro["plan"][:-1]}))
+    done = run("replay", stored)
+    expect(f"the plan of {path.stem} is played", done.returncode in (0, 1), done.stderr)
+
+
+def test_recorded_plan():
+    replays_with_another_plan(scenario("no-acks", run=STUCK, expect={"holds": ["safety"]},
+                                       workload={"messages": 40, "rate": "20/s", "acks": "0"}))
+
+
+def test_recorded_plan_of_planted_bug():
+    replays_with_another_plan(scenario("planted", plant=["ack-on-write"],
+                                       expect={"violates": "safety"}))
+
+
+main([test_nothing_is_proved, test_one_checker, test_seeds, test_probability_in_arguments,
+      test_every_failure_shrinks, test_recorded_plan],
+     [test_recorded_plan_of_planted_bug])
