@@ -45,6 +45,7 @@ void print_json(const Scenario& scenario, const EnumerateCommand& command,
     line["scenario"] = scenario.name;
     line["seed"] = seed_text(command.seed);
     line["records"] = report.records;
+    line["written"] = report.written;
     line["instants"] = report.instants;
     line["states"] = report.states;
     line["played"] = report.played;
@@ -66,6 +67,12 @@ void say_report(const Scenario& scenario, const EnumerateCommand& command,
                     report.played, report.undecided, report.hash));
     say(fmt::format("  {} ms: {} states/s, {} runs/s on one core\n", took_ns / 1'000'000,
                     rate(report.states, took_ns), rate(report.played, took_ns)));
+    if (report.written < report.records) {
+        say(
+            fmt::format("  only {} records were written by the end of the run phase, where the "
+                        "instants end; the scenario's faults are not played\n",
+                        report.written));
+    }
     say_findings(findings, "of the states played");
 }
 
@@ -123,8 +130,10 @@ ExitCode enumerate_cluster(const EnumerateCommand& command, const Scenario& scen
     if (code != ExitCode::ok) {
         return code;
     }
-    return reports::prove_too_little(report->undecided, report->played) ? ExitCode::inconclusive
-                                                                        : ExitCode::ok;
+    bool const is_vacuous = report->written == 0 && report->clean();
+    return is_vacuous || reports::prove_too_little(report->undecided, report->played)
+               ? ExitCode::inconclusive
+               : ExitCode::ok;
 }
 
 }  // namespace brokersim

@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <set>
 
 namespace brokersim::enumeration {
 namespace {
@@ -20,6 +21,16 @@ const std::vector<Element> no_faults;
 
 std::string_view code_of(const RunResult& run) {
     return run.verdict == RunVerdict::fail ? std::string_view{run.violated.front()} : "";
+}
+
+std::uint64_t written_by(const reports::Timeline& timeline, std::uint64_t event) {
+    std::set<std::uint32_t> messages;
+    for (const reports::Rung& rung : timeline.rungs) {
+        if (rung.step == reports::Step::written && rung.event <= event) {
+            messages.insert(rung.message);
+        }
+    }
+    return messages.size();
 }
 
 }  // namespace
@@ -66,10 +77,11 @@ RunResult ClusterEnumeration::play(const ClusterState& state) const {
     return run_once(scenario_, seed_, options);
 }
 
-std::vector<std::uint64_t> ClusterEnumeration::instants() const {
+std::vector<std::uint64_t> ClusterEnumeration::instants(reports::Timeline* timeline) const {
     std::vector<std::uint64_t> events;
     RunOptions options;
     options.disk_events = &events;
+    options.timeline = timeline;
     options.plan = &no_faults;
     options.watch = watch_;
     options.diagnose = false;
@@ -104,8 +116,10 @@ tl::expected<ClusterReport, std::string> ClusterEnumeration::run() {
         return tl::unexpected{
             fmt::format("{} records, at most {}", report.records, cluster_records_max)};
     }
-    std::vector<std::uint64_t> const events = instants();
+    reports::Timeline timeline;
+    std::vector<std::uint64_t> const events = instants(&timeline);
     report.instants = events.size();
+    report.written = events.empty() ? 0 : written_by(timeline, events.back());
     for (std::uint64_t const event : events) {
         visit(event, config.brokers, report);
     }

@@ -38,6 +38,7 @@ std::optional<ClusterState> parse_cluster_state(std::string_view text);
 
 struct ClusterReport {
     std::uint64_t records = 0;    // records of the workload
+    std::uint64_t written = 0;    // of them, those that a broker wrote by the last instant
     std::uint64_t instants = 0;   // instants of I/O until the end of the run phase
     std::uint64_t states = 0;     // instants x four variants of each disk
     std::uint64_t played = 0;     // states that differ, which were played
@@ -70,7 +71,7 @@ public:
     [[nodiscard]] ClusterState shrink(const ClusterState& state, std::string_view code) const;
 
 private:
-    [[nodiscard]] std::vector<std::uint64_t> instants() const;
+    [[nodiscard]] std::vector<std::uint64_t> instants(reports::Timeline* timeline = nullptr) const;
     void visit(std::uint64_t event, std::uint32_t brokers, ClusterReport& report) const;
     static void note(const ClusterState& state, const RunResult& run, ClusterReport& report);
 

@@ -143,6 +143,7 @@ def clean_clusters():
         expect("small-cluster: nothing is found", line["findings"] == [], out)
         expect("small-cluster: every run says something", line["undecided"] == 0, out)
         expect("small-cluster: 64 states an instant", line["states"] == 64 * line["instants"], out)
+        expect("small-cluster: all records are covered", line["written"] == line["records"], out)
         expect("small-cluster: many instants", line["instants"] > 100, out)
         expect("small-cluster: equal disks are played once", 1000 < line["played"] < line["states"],
                out)
@@ -153,6 +154,9 @@ def clean_clusters():
 def cluster_refusals():
     with tempfile.TemporaryDirectory() as scratch:
         scenario = writer_of("small-cluster", scratch)
+        lingering = scenario(workload={"batch_records": 16, "linger": "3s"})
+        got, _, err = run("enumerate", lingering, "--cluster")
+        expect("cluster, no record is written: exit 6", got == 6 and "only 0 records" in err, err)
 
         cases = [
             ("too many brokers", scenario(cluster={"brokers": 4}), "4 brokers"),
