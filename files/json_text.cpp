@@ -177,10 +177,13 @@ JsonMistake comma_missing(std::string_view text, std::size_t at) {
     if (before == text.npos) {
         return {.at = at, .message = "a comma is missing before this"};
     }
+    // "1 500" may be one number.
+    bool const is_doubtful =
+        begin == before + 2 && is_word_character(text[before]) && is_word_character(text[begin]);
     return {.at = before,
             .message = "a comma is missing behind this",
             .help = "write a comma",
-            .replacement = std::string{text[before]} + ","};
+            .replacement = is_doubtful ? "" : std::string{text[before]} + ","};
 }
 
 /// A NUL byte, which no text has.
@@ -238,6 +241,27 @@ JsonMistake character_mistake(std::string_view text, std::size_t at) {
 
 }  // namespace
 
+std::string blank_comments(std::string_view text) {
+    std::string bare{text};
+    bool is_in_string = false;
+    for (std::size_t at = 0; at < text.size(); ++at) {
+        std::string_view const two = text.substr(at, 2);
+        if (text[at] == '"') {
+            is_in_string = !is_in_string;
+        } else if (is_in_string) {
+            at += text[at] == '\\' ? 1U : 0U;
+        } else if (two == "//" || two == "/*") {
+            std::string_view const closing = two == "//" ? "\n" : "*/";
+            std::size_t const found = text.find(closing, at + 2);
+            std::size_t const size =
+                (found == text.npos ? text.size() : found + closing.size()) - at;
+            bare.replace(at, size, size, ' ');
+            at += size - 1;
+        }
+    }
+    return bare;
+}
+
 JsonMistake explain_json(std::string_view text, std::size_t at, std::string_view says) {
     auto const said = [&](std::string_view words) { return says.find(words) != says.npos; };
     if (text.find_first_not_of(" \t\r\n") == text.npos) {
@@ -280,7 +304,7 @@ JsonMistake explain_json(std::string_view text, std::size_t at, std::string_view
     }
     bool const in_list = said("; expected '}'") || said("; expected ']'");
     if (in_list && std::string_view{"]}:"}.find(text[at]) == text.npos) {
-        return comma_missing(text, at);
+        return comma_missing(blank_comments(text), at);
     }
     std::size_t const wanted = says.rfind("; expected ");
     return {.at = at,

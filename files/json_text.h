@@ -31,6 +31,9 @@ JsonMistake explain_json(std::string_view text, std::size_t at, std::string_view
 /// of the right one, such as typographic quotation marks and no-break spaces.
 std::vector<JsonMistake> foreign_characters(std::string_view text);
 
+/// The text with blanks in place of its comments, so that all positions stay.
+std::string blank_comments(std::string_view text);
+
 /// "LINE:COLUMN: message: help", counted in characters from 1.
 std::string in_words(const JsonMistake& mistake, std::string_view text);
 

@@ -102,7 +102,7 @@ void ObjectReader::report_unknown(const JsonMember& member) {
                     fmt::format("unknown {} {}", knob ? "knob" : "key", quote_json(member.key))};
     if (std::optional<std::string> const near = nearest(member.key, here)) {
         made.help = fmt::format("did you mean \"{}\"?", *near);
-        made.replacement = quote_json(*near);
+        made.replacement = value_->find(*near) == nullptr ? quote_json(*near) : "";
     } else {
         for (const KeyRow& row : key_table()) {
             if (row.key == member.key && row.place != place_ && row.place != "distribution") {

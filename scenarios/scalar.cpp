@@ -221,10 +221,12 @@ Outcome read_size(const KeyRow& row, const JsonValue& value) {
             }
         }
     }
-    bool const decimal_unit = decimal && decimal->rest.size() == 2 && decimal->rest[1] == 'B';
+    bool const decimal_unit = decimal && decimal->rest.size() == 2 && decimal->rest[1] == 'B' &&
+                              decimal->rest.find_first_of("kKMG") == 0;
     if (decimal_unit) {
-        std::string const fixed = fmt::format(
-            "\"{}{}iB\"", value.text.substr(0, value.text.size() - 2), decimal->rest[0]);
+        std::string const fixed =
+            fmt::format("\"{}{}iB\"", value.text.substr(0, value.text.size() - 2),
+                        decimal->rest[0] == 'k' ? 'K' : decimal->rest[0]);
         return wrong("SCN019", fmt::format("\"{}\" is ambiguous", std::string{decimal->rest}),
                      "write " + fixed, fixed);
     }

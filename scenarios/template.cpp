@@ -9,6 +9,16 @@
 #include <fmt/format.h>
 
 namespace brokersim {
+namespace {
+
+/// A fault that waits for a sync needs a later message.
+bool sends_for_over_a_second(const WorkloadSpec& workload) {
+    constexpr std::int64_t milli = 1000;
+    return workload.steps.empty() &&
+           (workload.messages.smallest() - 1) * milli > workload.rate_mhz.largest();
+}
+
+}  // namespace
 
 std::string new_scenario(const NewScenario& what, const Scenario& from) {
     // A power loss of the leader during a sync: the most common source of broker bugs.
@@ -27,11 +37,12 @@ std::string new_scenario(const NewScenario& what, const Scenario& from) {
     text += fmt::format(
         "  \"faults\": {{\n"
         "    \"script\": [\n"
-        "      {{\"id\": \"power\", \"at\": \"1s\", \"arm\": {{\"on\": \"sync\"}}, \"do\": "
+        "      {{\"id\": \"power\", \"at\": \"{}\", \"arm\": {{\"on\": \"sync\"}}, \"do\": "
         "\"crash\", \"target\": {}, \"for\": \"1s\",\n"
         "        \"args\": {{\"kind\": \"power\"}}}}\n"
         "    ]\n"
         "  }},\n",
+        sends_for_over_a_second(from.workload) ? "1s" : "0s",
         quote_json(fmt::format("leader({}/0)", topic)));
     text +=
         "  \"expect\": {\"holds\": [\"no_lost_acks\", \"recovery_sound\", \"recovers\"], "

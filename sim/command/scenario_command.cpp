@@ -11,6 +11,7 @@
 #include "scenarios/parser.h"
 #include "scenarios/run_config.h"
 #include "scenarios/schema.h"
+#include "scenarios/suggest.h"
 #include "scenarios/template.h"
 #include "sim/harness/preview.h"
 #include "sim/harness/scenario_files.h"
@@ -110,6 +111,12 @@ bool write_back(const std::string& path, const Text& edited) {
     return written.has_value();
 }
 
+/// Two edits can reverse a word or drop its unit: "unpause", "min_events", "linger_ms".
+bool is_guess(const Diagnostic& diagnostic, std::string_view token) {
+    return diagnostic.help.starts_with("did you mean") && token.starts_with('"') &&
+           edit_distance(token, diagnostic.replacement) > 1;
+}
+
 /// Applies the replacements to the files. Returns a line for each; nothing if a file cannot be
 /// written.
 std::optional<std::vector<std::string>> make_edits(std::vector<Diagnostic> diagnostics) {
@@ -132,6 +139,9 @@ std::optional<std::vector<std::string>> make_edits(std::vector<Diagnostic> diagn
         std::string& text = known->second.text;
         std::size_t const begin = byte_at(text, one->line, one->column);
         std::size_t const end = byte_at(text, one->line, one->end_column);
+        if (is_guess(*one, text.substr(begin, end - begin))) {
+            continue;
+        }
         made.push_back(fmt::format("{}:{}:{}: {} is now {}\n", one->file, one->line, one->column,
                                    text.substr(begin, end - begin), one->replacement));
         text.replace(begin, end - begin, one->replacement);

@@ -2,6 +2,7 @@
 #include "sim/harness/regress.h"
 
 #include "files/installation.h"
+#include "files/json_text.h"
 #include "files/text_input.h"
 #include "files/write_file.h"
 #include "reports/bundle.h"
@@ -26,27 +27,31 @@ namespace files = std::filesystem;
 
 /// Adds an entry to the front of `regressions` in the text of a scenario file; keeps the rest as it
 /// is.
-std::string with_regression(const std::string& text, const std::string& entry) {
+std::string with_regression(std::string text, const std::string& entry) {
     constexpr std::string_view key = "\"regressions\"";
+    constexpr std::string_view blanks = " \r\n\t";
+    std::string const bare = blank_comments(text);
     auto const token_from = [&](std::size_t at) {
-        return std::min(text.find_first_not_of(" \r\n\t", at), text.size());
+        return std::min(bare.find_first_not_of(blanks, at), bare.size());
     };
-    for (std::size_t at = text.find(key); at != std::string::npos; at = text.find(key, at + 1)) {
+    for (std::size_t at = bare.find(key); at != std::string::npos; at = bare.find(key, at + 1)) {
         std::size_t const colon = token_from(at + key.size());
         std::size_t const open = token_from(colon + 1);
-        if (text[colon] == ':' && text[open] == '[') {  // else it is a value, such as a tag
-            std::size_t const next = token_from(open + 1);
-            return text.substr(0, open + 1) + entry + (text[next] == ']' ? "" : ", ") +
-                   text.substr(next);
+        if (bare[colon] == ':' && bare[open] == '[') {  // else it is a value, such as a tag
+            std::size_t const next = text.find_first_not_of(blanks, open + 1);
+            return text.replace(open + 1, next - open - 1,
+                                entry + (bare[token_from(open + 1)] == ']' ? "" : ", "));
         }
     }
-    std::size_t const end = text.rfind('}');
+    std::size_t const end = bare.rfind('}');
     std::size_t const last =
-        end == std::string::npos ? end : text.find_last_not_of(" \r\n\t", end - 1);
+        end == std::string::npos ? end : bare.find_last_not_of(blanks, end - 1);
     if (last == std::string::npos) {
         return text;
     }
-    return text.substr(0, last + 1) + fmt::format(",\n  {}: [{}]\n", key, entry) + text.substr(end);
+    std::size_t const behind_comments = text.find_last_not_of(blanks, end - 1) + 1;
+    text.replace(behind_comments, end - behind_comments, fmt::format("\n  {}: [{}]\n", key, entry));
+    return text.insert(last + 1, ",");
 }
 
 /// Adds the pinned seed to the scenario's own file, so that `run` plays it first. If that file has
@@ -62,7 +67,7 @@ void add_to_scenario(const reports::Repro& repro, const files::path& pinned) {
         R"({{"seed": "{:#x}", "signature": {}, "commit": {}, "repro": {}}})", repro.seed,
         quote_json(repro.signature), quote_json(repro.commit), quote_json(beside));
     auto const old = read_text(path);
-    if (old && old->text.find(quote_json(beside)) != std::string::npos) {
+    if (old && blank_comments(old->text).find(quote_json(beside)) != std::string::npos) {
         return;  // it was pinned before
     }
     bool const usable = old && !old->text.empty() && !old->form.compressed;

@@ -4,8 +4,9 @@ usage: expectations.py BROKERSIM SOURCE_DIR [--planted | TEST...]
 """
 
 import json
+import subprocess
 
-from support import WORK, expect, main, run
+from support import EXE, WORK, expect, main, run
 
 STUCK = {"virtual_time": "2s", "settle": "0s"}
 DEMONSTRATION = {"tags": ["demonstration"], "run": STUCK}
@@ -29,7 +30,8 @@ def ends(code, words, path, *options):
 
 
 def bundle_of(path):
-    run("run", path, "--seed", 1, "--out", WORK / path.stem)
+    done = run("run", path, "--seed", 1, "--out", WORK / path.stem)
+    expect(f"{path.stem} fails", "1 fail" in done.stderr, done.stderr)
     return next(WORK.glob(f"{path.stem}/*/*/repro.json")).parent
 
 
@@ -81,6 +83,20 @@ def test_every_failure_shrinks():
         expect(f"{name} shrinks", (bundle / "shrunk.json").exists(), done.stderr)
 
 
+def test_pin_beside_comments():
+    for number, end in ((1, ' // "regressions": [],\n}'),
+                        (2, ', "regressions" /* old */: [{"seed": "7"}]}')):
+        path = scenario(f"commented-{number}", run=STUCK)
+        path.write_text(path.read_text()[:-1] + end)
+        subprocess.run([EXE, "regress", "--pin", bundle_of(path)], cwd=WORK, capture_output=True)
+        ends(1, f"{number} of them pinned", path)
+
+
+def test_new_scenario_has_its_fault():
+    run("scenario", "new", "of-one-broker", "--from", "base-one-broker", "--in", WORK)
+    ends(0, "ok", WORK / "of-one-broker.json")
+
+
 def replays_with_another_plan(path):
     """As if another build had drawn it."""
     stored = bundle_of(path) / "repro.json"
@@ -102,5 +118,6 @@ def test_recorded_plan_of_planted_bug():
 
 
 main([test_nothing_is_proved, test_one_checker, test_seeds, test_probability_in_arguments,
-      test_every_failure_shrinks, test_recorded_plan],
+      test_every_failure_shrinks, test_pin_beside_comments, test_new_scenario_has_its_fault,
+      test_recorded_plan],
      [test_recorded_plan_of_planted_bug])

@@ -102,6 +102,13 @@ def check_outputs(folder):
     expect("check --fix: understands Kafka's -1, and names its edits",
            '"acks": "all", "linger": "3s"}' in text and ': -1 is now "all"' in err
            and ': 3 is now "3s"' in err, text + err)
+    start = '{"format": 1, "name": "fixable", "why": "x", "workload": {'
+    for doubtful in ('"linger_ms": 5', '"nonidempotent": true',
+                     '"messages": 3, "message": 5', '"messages": {"choice": [1 500]}'):
+        code, text, err = after_fix(folder, start + doubtful + "}}")
+        expect(f"check --fix: leaves {doubtful}", code == 3 and doubtful in text, text + err)
+    _, text, err = after_fix(folder, start + '"payload": "1kB" // "a" note\n"messages": 3}}')
+    expect("check --fix: keeps a comment", '"1KiB", // "a" note\n' in text, text + err)
     code, out, err = run("check", "scenarios/library", "scenarios/regressions")
     expect("check: the library is clean", code == 0 and "checked" in err and out == "", err)
 
