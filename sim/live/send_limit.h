@@ -13,12 +13,12 @@ public:
     /// per_second: at least 1.
     explicit SendLimit(std::uint64_t per_second) : per_second_{per_second} {}
 
-    /// The earliest time for the next message.
+    /// The earliest time for the next message, also on a schedule that lags behind count().
     [[nodiscard]] broker::Time next() const {
         return sent_.size() < per_second_ ? broker::Time{} : sent_.front() + second;
     }
     void count(broker::Time now) {
-        while (!sent_.empty() && sent_.front() + second <= now) {
+        if (sent_.size() == per_second_) {
             sent_.pop_front();
         }
         sent_.push_back(now);
@@ -28,7 +28,7 @@ private:
     static constexpr broker::Duration second{1'000'000'000};
 
     std::uint64_t per_second_;
-    std::deque<broker::Time> sent_;  // within a second before the last message
+    std::deque<broker::Time> sent_;  // the last per_second_ messages
 };
 
 }  // namespace brokersim
