@@ -17,7 +17,8 @@
 namespace brokersim {
 namespace {
 
-constexpr std::uint64_t sometimes_after = 50;  // seeds, if the file asks for more
+/// Fewer seeds may miss a probe, or the effect of a fault, by chance.
+constexpr std::uint64_t seeds_to_judge_reach = 50;
 
 bool is_of_liveness(std::string_view rule) {
     return std::ranges::count(ids_of_property("liveness"), rule) > 0;
@@ -226,7 +227,7 @@ ScenarioOutcome run_seeds(const Scenario& scenario, const std::vector<std::uint6
             break;
         }
     }
-    if (outcome.runs >= std::min(scenario.run.seed_count, sometimes_after)) {
+    if (outcome.runs >= std::min(scenario.run.seed_count, seeds_to_judge_reach)) {
         for (const std::string& name : scenario.expect.sometimes) {
             if (!hit.contains(name) && (options.judge || broker::probe_named(name))) {
                 outcome.missed.push_back(name);
@@ -234,7 +235,7 @@ ScenarioOutcome run_seeds(const Scenario& scenario, const std::vector<std::uint6
         }
     }
     outcome.has_only_idle_faults =
-        !scenario.faults.random.empty() && with_faults >= sometimes_after && !has_effect;
+        !scenario.faults.random.empty() && with_faults >= seeds_to_judge_reach && !has_effect;
     outcome.code = code_of(scenario, outcome);
     return outcome;
 }
