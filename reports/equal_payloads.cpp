@@ -11,6 +11,7 @@
 #include <iterator>
 #include <map>
 #include <set>
+#include <span>
 #include <string_view>
 #include <tuple>
 #include <utility>
@@ -39,6 +40,8 @@ struct Group {
 };
 
 using Payload = std::pair<KeyId, ValueId>;
+/// The messages of a group by acknowledged offset.
+using Placed = std::map<std::int64_t, std::size_t>;
 
 class PayloadSeparator {
 public:
@@ -159,6 +162,7 @@ private:
         for (std::size_t i = 0; i < group.sent.size(); ++i) {
             group.sent[i].name = history_.names.value(
                 std::string_view{fmt::format("{} [{} of {}]", text, i + 1, group.sent.size())});
+            history_.set_payload(group.sent[i].name, payload);
         }
     }
 
@@ -182,7 +186,7 @@ private:
     /// Gives every record of the payload to a message. Returns how many messages have no offset.
     std::size_t share_out(Group& group) {
         std::vector<std::size_t> unplaced;
-        std::map<std::int64_t, std::size_t> placed;
+        Placed placed;
         for (std::size_t i = 0; i < group.sent.size(); ++i) {
             const Sent& sent = group.sent[i];
             if (sent.offset == absent) {
@@ -216,46 +220,61 @@ private:
             group.reader_of[left.back()] = *taker;
             left.pop_back();
         }
-        share_copies(group, left, takers, std::move(placed));
+        if (!left.empty()) {
+            count_batches_behind(group, placed, left.front());
+            auto const unexplained = share_among_retries(group, left, placed, takers);
+            share_among_neighbours(group, unexplained, std::move(placed),
+                                   takers.empty() ? group.sent.size() - 1 : takers.back());
+        }
         return unplaced.size();
     }
 
-    /// Gives further records to the messages that explain them best. placed: by offset.
-    void share_copies(Group& group, const std::vector<std::int64_t>& copies,
-                      const std::vector<std::size_t>& takers,
-                      std::map<std::int64_t, std::size_t> placed) {
-        // A retry is appended before the copy whose offset is acknowledged. Of the messages behind
-        // an offset, the one that was sent first fits there if any does.
-        std::vector<std::size_t> retried;
-        std::size_t first_sent = unshared;
-        for (auto at = placed.rbegin(); at != placed.rend(); ++at) {
-            const Sent& sent = group.sent[at->second];
-            if (sent.is_in_batch && !copies.empty() && copies.front() < at->first) {
-                history_.count_only(sent.name);  // a wrong guess would tear a copy of its batch
-            }
-            if (sent.spare != unlimited) {
-                retried.push_back(at->second);
-            } else {
-                at->second = first_sent = std::min(first_sent, at->second);
+    /// A wrong guess about the copy at `offset` could tear a batch that is acknowledged behind it.
+    void count_batches_behind(const Group& group, const Placed& placed, std::int64_t offset) {
+        for (auto at = placed.upper_bound(offset); at != placed.end(); ++at) {
+            if (group.sent[at->second].is_in_batch) {
+                history_.count_only(group.sent[at->second].name);
             }
         }
-        retried.insert(retried.end(), takers.begin(), takers.end());
-        for (std::int64_t const offset : copies) {
-            while (!retried.empty() && group.sent[retried.back()].spare == 0) {
-                retried.pop_back();
+    }
+
+    /// Gives further copies to the messages whose attempts explain them. Returns the other copies.
+    std::span<const std::int64_t> share_among_retries(Group& group,
+                                                      std::span<const std::int64_t> copies,
+                                                      const Placed& placed,
+                                                      const std::vector<std::size_t>& takers) {
+        std::vector<std::size_t> candidates(takers.rbegin(), takers.rend());
+        for (const auto& [offset, index] : placed) {
+            if (group.sent[index].spare != unlimited) {
+                candidates.push_back(index);
             }
-            if (!retried.empty()) {
-                Sent& sent = group.sent[retried.back()];
-                --sent.spare;
+        }
+        for (std::size_t const index : candidates) {
+            for (Sent& sent = group.sent[index]; sent.spare > 0 && !copies.empty(); --sent.spare) {
                 history_.count_only(sent.name);
-                group.reader_of[offset] = retried.back();
-                continue;
+                group.reader_of[copies.front()] = index;
+                copies = copies.subspan(1);
             }
+        }
+        return copies;
+    }
+
+    /// Gives each copy to a message that is acknowledged behind it, since a broker appends a retry
+    /// after the first attempt. Among messages with unknown attempts, the one that was sent first
+    /// fits there if any does. fallback: the message for all copies if none has an offset.
+    static void share_among_neighbours(Group& group, std::span<const std::int64_t> copies,
+                                       Placed placed, std::size_t fallback) {
+        std::size_t first_sent = unshared;
+        for (auto at = placed.rbegin(); at != placed.rend(); ++at) {
+            if (group.sent[at->second].spare == unlimited) {
+                first_sent = std::min(first_sent, at->second);
+                at->second = first_sent;
+            }
+        }
+        std::size_t const last = placed.empty() ? fallback : placed.rbegin()->second;
+        for (std::int64_t const offset : copies) {
             auto const next = placed.lower_bound(offset);
-            group.reader_of[offset] = next != placed.end() ? next->second
-                                      : !placed.empty()    ? placed.rbegin()->second
-                                      : !takers.empty()    ? takers.back()
-                                                           : group.sent.size() - 1;
+            group.reader_of[offset] = next == placed.end() ? last : next->second;
         }
     }
 

@@ -260,6 +260,13 @@ void History::count_only(ValueId value) {
     counted_[value] = true;
 }
 
+void History::set_payload(ValueId name, ValueId payload) {
+    while (payloads_.size() <= name) {
+        payloads_.push_back(static_cast<ValueId>(payloads_.size()));
+    }
+    payloads_[name] = payload;
+}
+
 void History::reserve(std::size_t sends, std::size_t records) {
     reserve_large(ops_, 2 * sends + records / 8);
     reserve_large(sends_, 2 * sends);

@@ -341,6 +341,11 @@ public:
     [[nodiscard]] bool is_counted(ValueId value) const {
         return value < counted_.size() && counted_[value];
     }
+    void set_payload(ValueId name, ValueId payload);
+    /// The value that a message had before it was renamed.
+    [[nodiscard]] ValueId payload_of(ValueId name) const {
+        return name < payloads_.size() ? payloads_[name] : name;
+    }
 
     /// Reserves room for that many sends and records read, so that recording them does not
     /// allocate.
@@ -384,6 +389,7 @@ private:
     std::vector<ReplicaEntry> entries_;
     std::vector<TextId> record_keys_;  // by place in sends_; as long as the last one needs
     std::vector<bool> counted_;        // by value
+    std::vector<ValueId> payloads_;    // by value
     // Ops share these instead of repeating them.
     std::vector<std::uint32_t> latest_fields_;  // by process: of an invocation, of a completion
     std::uint32_t empty_part_ = none;           // of polls without a result

@@ -1,10 +1,10 @@
 // J14: which of the messages that the drain lacks compaction may have removed.
 #include "reports/judge_tables.h"
+#include "reports/matching.h"
 
 #include <algorithm>
 #include <limits>
 #include <map>
-#include <set>
 
 namespace brokersim::reports {
 
@@ -35,16 +35,16 @@ struct Replacements {
     }
 };
 
-/// The drained records of one partition whose messages are a guess (J15), and so their record keys.
+/// The drained records of one payload whose messages are a guess (J15), and so their record keys.
 struct GuessedRecords {
-    std::int64_t count = 0;
+    std::uint64_t count = 0;
     std::int64_t last = absent;
+    Matching::SupplyId supply = 0;
 };
 
 class Compaction {
 public:
-    explicit Compaction(Tables& tables)
-        : tables_{tables}, of_partition_(tables.keys.size()), guessed_(tables.keys.size()) {}
+    explicit Compaction(Tables& tables) : tables_{tables}, of_partition_(tables.keys.size()) {}
 
     void mark_removed() {
         for (const KeyTable& key : tables_.keys) {
@@ -94,11 +94,13 @@ private:
         std::uint32_t const position =
             is_single && tables_.is_acked(message) ? send->completed : none;
         RecordKey const key = record_key_of(message);
+        ValueId const payload = tables_.history.payload_of(message.value);
         Replacements own;
         tables_.for_each_offset(message, sighting::drained, [&](std::int64_t offset) {
             if (is_counted(message) && offset != message.acked) {
-                ++guessed_[message.key].count;
-                guessed_[message.key].last = std::max(guessed_[message.key].last, offset);
+                GuessedRecords& records = guessed_[{message.key, payload}];
+                ++records.count;
+                records.last = std::max(records.last, offset);
                 of_partition_[message.key].drained.widen({offset, none});
             } else {
                 own.drained.widen({offset, position});
@@ -114,8 +116,10 @@ private:
             if (is_deletion(message)) {
                 own.deletions = {std::min(last, last_gap_[message.key]), position};
             }
-            if (is_guess(message)) {
-                may_have_guessed_.insert(key);
+            bool const is_retried = !is_single && send->copies_max != unlimited;
+            if (is_guess(message) || (payload != message.value && is_retried)) {
+                std::uint32_t& latest = payloads_of_[key][payload];
+                latest = std::max(latest, position);
             }
         }
         of_partition_[message.key].widen(own);
@@ -134,16 +138,22 @@ private:
                 invoked = none;
             }
         }
+        if (has(message, message_flag::void_ack) && has(message, message_flag::visible) &&
+            tables_.history.payload_of(message.value) != message.value) {
+            key.second = History::no_record_key;  // an equal payload may have taken its offset
+        }
         bool const has_key = key.second != History::no_record_key;
         if (has(message, message_flag::in_drain)) {
             if (is_guess(message) && has_key && !has(message, message_flag::excused) &&
-                !may_be_replaced(message, key, {place, invoked}) &&
-                needs_guessed_.insert(key).second) {
-                --guessed_[message.key].count;
+                !may_be_replaced(message, key, {place, invoked})) {
+                require_record(key, {place, invoked});
             }
         } else if (may_be_replaced(message, key, {place, invoked})) {
             remove(message);
         } else if (has_key && was_stored(message)) {
+            if (must_stay(message)) {
+                require_record(key, {place, invoked});
+            }
             // Only the last record of the key had to stay.
             auto const [last, is_first] = lost_.try_emplace(key, &message);
             if (!is_first) {
@@ -177,23 +187,55 @@ private:
                (!deletes && is_later(others.deletions));
     }
 
-    /// Each guessed record may be the last one of one record key.
+    /// The key must have a guessed record behind this offset and invocation.
+    void require_record(RecordKey key, Reach earliest) {
+        bool const has_order = earliest.position != none && tables_.history.config.realtime;
+        required_[key].widen({earliest.offset, has_order ? earliest.position : 0});
+    }
+
+    /// Each guessed record may be the last one of one record key that was sent with its payload.
     void share_guessed_records() {
-        for (const auto& [key, message] : lost_) {
-            GuessedRecords& records = guessed_[key.first];
-            bool const may_have_one =
-                may_have_guessed_.contains(key) ||
-                may_have_guessed_.contains({key.first, History::no_record_key});
-            if (!may_have_one ||
-                records.last <= (is_guess(*message) ? absent : place_of(*message))) {
-                continue;
+        Matching matching;
+        for (auto& [payload, records] : guessed_) {
+            records.supply = matching.add_supply(records.count);
+        }
+        for (const auto& [key, earliest] : required_) {
+            if (!lost_.contains(key)) {  // the guess has given it a record, so this succeeds
+                matching.add_demand(supplies_for(key, earliest));
             }
-            bool const would_fail = has(*message, message_flag::missing | message_flag::visible) &&
-                                    !has(*message, message_flag::excused);
-            if (!would_fail || needs_guessed_.contains(key) || records.count-- > 0) {
+        }
+        for (const auto& [key, message] : lost_) {
+            auto const required = required_.find(key);
+            if (required == required_.end()
+                    ? !supplies_for(key, {is_guess(*message) ? absent : place_of(*message)}).empty()
+                    : matching.add_demand(supplies_for(key, required->second))) {
                 remove(*message);
             }
         }
+    }
+
+    [[nodiscard]] std::vector<Matching::SupplyId> supplies_for(RecordKey key,
+                                                               Reach earliest) const {
+        std::vector<Matching::SupplyId> supplies;
+        for (TextId const record_key : {key.second, History::no_record_key}) {
+            auto const payloads = payloads_of_.find({key.first, record_key});
+            if (payloads == payloads_of_.end()) {
+                continue;
+            }
+            for (const auto& [payload, latest] : payloads->second) {
+                auto const records = guessed_.find({key.first, payload});
+                if (records != guessed_.end() && records->second.last > earliest.offset &&
+                    latest >= earliest.position) {
+                    supplies.push_back(records->second.supply);
+                }
+            }
+        }
+        return supplies;
+    }
+
+    [[nodiscard]] static bool must_stay(const Message& message) {
+        return has(message, message_flag::missing | message_flag::visible) &&
+               !has(message, message_flag::excused);
     }
 
     [[nodiscard]] bool is_counted(const Message& message) const {
@@ -258,12 +300,13 @@ private:
 
     Tables& tables_;
     std::vector<Replacements> of_partition_;
-    std::vector<GuessedRecords> guessed_;  // by partition
-    std::vector<std::int64_t> last_gap_;   // by partition
+    std::vector<std::int64_t> last_gap_;  // by partition
     std::map<RecordKey, Replacements> of_key_;
     std::map<RecordKey, Message*> lost_;  // unless a guessed record has replaced it
-    std::set<RecordKey> may_have_guessed_;
-    std::set<RecordKey> needs_guessed_;  // and has got one
+    std::map<std::pair<KeyId, ValueId>, GuessedRecords> guessed_;  // by partition and payload
+    /// The payloads that a guessed record of the key may have, and how late in the history.
+    std::map<RecordKey, std::map<ValueId, std::uint32_t>> payloads_of_;
+    std::map<RecordKey, Reach> required_;
 };
 
 }  // namespace

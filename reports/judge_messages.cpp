@@ -128,8 +128,7 @@ void read_before_send(const Tables& tables, Findings& findings) {
     }
     findings.look(Code::read_before_send, tables.ordinary);
     for (const Message& message : tables.unusual) {
-        if (!has(message, message_flag::visible) || has(message, message_flag::foreign) ||
-            tables.history.is_counted(message.value)) {
+        if (!has(message, message_flag::visible) || has(message, message_flag::foreign)) {
             continue;
         }
         findings.look(Code::read_before_send);

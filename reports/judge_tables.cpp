@@ -36,6 +36,7 @@ std::optional<Malformed> Tables::build() {
         find_passed();
     }
     see_messages();
+    recount_early_reads();
     place_unseen();
     if (history.config.unknown.retries == Choice::yes) {
         find_last_sent();

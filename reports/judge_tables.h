@@ -248,6 +248,8 @@ private:
     [[nodiscard]] bool was_passed(const KeyTable& key, std::int64_t offset) const;
     // judge_compaction.cpp
     void mark_removed();
+    // judge_counted.cpp
+    void recount_early_reads();
 
     [[nodiscard]] bool is_void_after_budget(const KeyTable& key, const Message& message,
                                             std::int64_t offset) const;

@@ -92,6 +92,33 @@ def test_compaction():
             + send("p", None, "j", "info") + drain("-p"), compacted=True)
 
 
+def test_equal_payloads_in_a_compacted_log():
+    def sends(pairs, outcome="ok"):
+        return [op for key, value in pairs.split() for op in send(value, None, key, outcome)]
+
+    for what, wanted, ops in (
+            ("another payload replaces nothing", "LOST_ACKED",
+             sends("jp jp kq kq") + drain("pp--")),
+            ("each key has its payload", "PASS", sends("jp jp kq kq") + drain("-p-q")),
+            ("only an older payload stays", "LOST_ACKED", sends("kp kp kq kq") + drain("-p--")),
+            ("a timeout frees a record for the other key", "PASS",
+             sends("jp kp") + sends("jq iq", "info") + drain("-pq"))):
+        history(what, wanted, ops, compacted=True, idempotent=True)
+    history("another key takes the offset of a legal loss", "PASS",
+            send("p", 0, "j") + ELECTION + sends("kp", "info") + poll("p") + send("q", 1, "k")
+            + drain("-q"), compacted=True, acks="1")
+
+
+def test_equal_payloads_read_early():
+    for offsets in ((0, 2), (None, None)):
+        for attempts, wanted in ((1, "READ_BEFORE_SEND"), (2, "PASS")):
+            history(f"two copies after {attempts} attempts, acknowledged at {offsets}", wanted,
+                    send("p", offsets[0], attempts=attempts) + poll("pp")
+                    + send("p", offsets[1], attempts=2) + drain("ppp"))
+    history("the guess alone is no early read", "PASS",
+            send("p") + poll("p") + send("p", outcome="info") + drain("pp"), idempotent=True)
+
+
 def test_consumers():
     skips = poll("a") + poll("--c")
     history("retention removed nothing", "POLL_SKIP", ABC + skips + drain("abc"), retention=True)
@@ -154,4 +181,5 @@ def test_lists_with_several_places():
 
 
 main([test_compaction, test_consumers, test_final_read_is_cut_off, test_equal_payloads,
+      test_equal_payloads_in_a_compacted_log, test_equal_payloads_read_early,
       test_lists_with_reused_offsets, test_lists_with_several_places], [])

@@ -118,6 +118,10 @@ def processor_seconds():
 
 def main(tests, of_planted_bugs):
     """Runs the tests that the command line asks for, and exits; with 77 if nothing is built."""
+    listed = {test.__name__ for test in tests + of_planted_bugs}
+    unlisted = [name for name in vars(sys.modules["__main__"])
+                if name.startswith("test_") and name not in listed]
+    expect("every test of the file is listed", not unlisted, " ".join(unlisted))
     wanted = sys.argv[3:]
     if wanted == ["--planted"]:
         tests = of_planted_bugs if MUTANTS.is_dir() and any(MUTANTS.iterdir()) else []
