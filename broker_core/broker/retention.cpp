@@ -95,8 +95,8 @@ void Replica::enforce_retention(Instant now, const TopicConfig& topic) {
         std::int64_t const latest_ms = partition::RecordBatchView{entry.payload}.latest_ms();
         // An earlier version may have stored a batch without any time, whose age is unknown.
         bool const old = latest_ms != partition::no_timestamp && latest_ms < oldest_ms;
-        if (excess == 0 && !old) {
-            break;
+        if (excess < entry.size_bytes() && !old) {
+            break;  // a batch stays while a part of it is within the limit
         }
         excess -= std::min(excess, entry.size_bytes());
         keep = index.next();

@@ -19,6 +19,7 @@ set(mutant_names
     append-time-ignored
     appends-postpone-heartbeats
     backlog-waits-for-heartbeat
+    batch-across-the-limit
     big-batch-never-fetched
     boot-trusts-the-cache
     cache-believed-twice

@@ -109,20 +109,19 @@ void RetentionRules::check_limits(std::uint32_t node, PartitionId partition, Log
         index = index.previous();
     }
     index = limits.bytes == 0 ? committed.index_of(start - 1) : index;
-    // Each batch that goes is too old, or too much together with all behind it. Control entries go
-    // with the records behind them.
+    // Each batch that goes is too old, or those behind it fill the limit by themselves. Control
+    // entries go with the records behind them.
     for (; index > LogIndex{} && committed.at(index)->end_offset > former;
          index = index.previous()) {
         const EntryInfo& gone = *committed.at(index);
-        kept += gone.batch_bytes;
-        if (limits.bytes != 0 && kept > limits.bytes) {
+        if (limits.bytes != 0 && kept >= limits.bytes) {
             return;
         }
         if (!gone.control && !is_old(gone, limits.time, wall)) {
             violations_.about(partition, index).add("B11.early", node, [&] {
                 return fmt::format(
                     "entry {} deleted the records of {} up to offset {}: the batch before offset "
-                    "{} was {} ms old, of {} ms, and with all behind it had {} bytes, of {} (0: no "
+                    "{} was {} ms old, of {} ms, and those behind it had {} bytes, of {} (0: no "
                     "limit)",
                     entry.value(), topics_.label(partition), start, gone.end_offset,
                     wall.nanoseconds() / 1'000'000 - gone.latest_ms,
@@ -130,6 +129,7 @@ void RetentionRules::check_limits(std::uint32_t node, PartitionId partition, Log
             });
             return;
         }
+        kept += gone.batch_bytes;
     }
 }
 

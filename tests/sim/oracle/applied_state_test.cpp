@@ -104,9 +104,9 @@ TEST_CASE("B11: more records are removed than the limit requires", "[sim]") {
 
     CHECK_FALSE(delete_one_of_two(0, false));
     CHECK(delete_one_of_two(0, true));
-    // Both exceeded the limit, so one had to be removed.
-    CHECK_FALSE(delete_one_of_two(2 * batch - 1, true));
-    CHECK(delete_one_of_two(2 * batch, true));
+    // The first batch may go only if the second one fills the limit.
+    CHECK_FALSE(delete_one_of_two(batch, true));
+    CHECK(delete_one_of_two(batch + 1, true));
 }
 
 TEST_CASE("R22: a snapshot beyond the commit index", "[sim]") {
