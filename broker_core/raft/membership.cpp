@@ -219,10 +219,7 @@ void Raft::advance_change(Time now) {
             if (!leads_with_own_commit()) {
                 return;
             }
-            // It has informed the others that the change is committed (thesis 4.2.2).
-            send_heartbeats(now);
-            probes_.reached(Probe::leader_left_group);
-            become_follower(now, hard_state_.term, BrokerId{});
+            leave_group(now);
             return;
         }
         if (!maybe_promote(now)) {

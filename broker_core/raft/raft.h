@@ -259,7 +259,7 @@ public:
     [[nodiscard]] Term term() const { return hard_state_.term; }
     [[nodiscard]] HardState hard_state() const { return hard_state_; }
     [[nodiscard]] bool is_leader() const { return std::holds_alternative<Leader>(role_); }
-    /// False on a leader that is transferring its leadership.
+    /// False on a leader that is transferring its leadership, or is no voter.
     [[nodiscard]] bool accepts_proposals() const;
     [[nodiscard]] bool transferring() const;
     /// The leader of this term, if this node knows it; else 0.
@@ -421,7 +421,10 @@ private:
 
     // Leadership (leadership.cpp)
     void advance_transfer(Time now);
+    void send_timeout_now(const Member& successor);
     void on_timeout_now(Time now);
+    /// Steps down once a change without this leader is committed.
+    void leave_group(Time now);
     /// Gives up the leadership if only this node's own disk has stalled. Call once per heartbeat.
     void maybe_leave_stalled(Time now);
     void confirm_reads();
