@@ -25,6 +25,7 @@ std::uint64_t Connections::open_fetch_slot(ConnectionId connection, std::int32_t
     std::uint64_t const slot = open_slot(connection, correlation_id, api_version);
     Connection& entry = connections_[connection];
     entry.slots.back().is_fetch = true;
+    entry.slots.back().starved = entry.starved;
     ++entry.fetches;
     update_reading(connection, entry);
     return slot;

@@ -42,6 +42,7 @@ struct Slot {
     std::vector<ProduceResult> produce;  // empty for other requests
     std::uint32_t produce_open = 0;      // parts without a result yet
     Bytes frame;                         // the complete response, once known
+    std::optional<PartitionId> starved;  // of a fetch: the partition to serve first
     bool answered = false;
     bool is_fetch = false;
     bool is_deferred = false;  // until it is answered, `frame` holds the body of the request
@@ -77,6 +78,10 @@ public:
     /// Marks a connection as having a request that waits for admission; it is not read meanwhile.
     /// waiting = false is ignored if the connection is unknown, since it may have been closed.
     void set_waiting(ConnectionId connection, bool waiting);
+    /// Names the partition that later fetches of an open connection serve first.
+    void set_starved(ConnectionId connection, std::optional<PartitionId> partition) {
+        connections_.at(connection).starved = partition;
+    }
     /// Sets the response of a slot. Ignored if the connection is closed.
     void answer(ConnectionId connection, std::uint64_t slot, Bytes frame);
     /// Sets the result of one part of a produce request; the last part sends the response. Only the
@@ -106,6 +111,7 @@ private:
         std::uint32_t fetches = 0;  // among the slots
         bool waiting = false;       // one of its requests waits for admission
         bool read = true;           // the state last passed to Network::read()
+        std::optional<PartitionId> starved;
     };
 
     static constexpr std::uint32_t fetches_max = 4;
