@@ -13,6 +13,22 @@
 #include <span>
 
 namespace broker {
+namespace {
+
+/// Kafka lists live brokers only, and some clients fail unless they reach all that are listed. A
+/// broker that reaches no majority may be cut off itself, and its clients must not forget the
+/// others.
+std::vector<BrokerId> dead_brokers(const Network& network, std::uint32_t brokers) {
+    std::vector<BrokerId> dead;
+    for (std::uint32_t number = 1; number <= brokers; ++number) {
+        if (network.is_unreachable(BrokerId{number})) {
+            dead.emplace_back(number);
+        }
+    }
+    return 2 * dead.size() < brokers ? dead : std::vector<BrokerId>{};
+}
+
+}  // namespace
 
 void Node::on_metadata(ConnectionId connection, const protocol::RequestFrame& request) {
     std::int16_t const version = request.header.api_version;
@@ -38,13 +54,7 @@ Bytes Node::metadata_frame(Time now, const Slot& slot) const {
     Result<protocol::MetadataRequest> const metadata =
         protocol::decode_metadata_request(slot.frame, slot.api_version);
     protocol::MetadataResponse response;
-    std::span const brokers = response.brokers.start_with(topics_.brokers());
-    for (std::uint32_t broker = 1; broker <= brokers.size(); ++broker) {
-        protocol::MetadataBroker& entry = brokers[broker - 1];
-        entry.node_id = static_cast<std::int32_t>(broker);
-        entry.host = config_.brokers[broker - 1].host;
-        entry.port = config_.brokers[broker - 1].port;
-    }
+    std::vector<BrokerId> omitted = dead_brokers(network_, topics_.brokers());
     std::string const cluster =
         fmt::format(FMT_COMPILE("{:016x}"), config_.identity.cluster.value());
     response.cluster_id = cluster;
@@ -85,6 +95,7 @@ Bytes Node::metadata_frame(Time now, const Slot& slot) const {
                 partition.error = KafkaError::leader_not_available;
             } else {
                 partition.leader_id = static_cast<std::int32_t>(leadership.leader.value());
+                std::erase(omitted, leadership.leader);
             }
         }
     };
@@ -100,6 +111,15 @@ Bytes Node::metadata_frame(Time now, const Slot& slot) const {
     } else {
         for (std::string_view const name : *metadata->topics) {
             describe(name, existing_topic(name, now));
+        }
+    }
+    response.brokers.reserve(topics_.brokers());
+    for (std::uint32_t broker = 1; broker <= topics_.brokers(); ++broker) {
+        if (std::ranges::find(omitted, BrokerId{broker}) == omitted.end()) {
+            protocol::MetadataBroker& entry = response.brokers.add();
+            entry.node_id = static_cast<std::int32_t>(broker);
+            entry.host = config_.brokers[broker - 1].host;
+            entry.port = config_.brokers[broker - 1].port;
         }
     }
     return frame_of({.api_version = slot.api_version, .correlation_id = slot.correlation_id},

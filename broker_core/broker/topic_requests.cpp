@@ -51,10 +51,12 @@ std::vector<Setting> settings_of(const TopicConfig& topic, const BrokerTuning& t
         {"min.insync.replicas", std::to_string(std::max(topic.min_insync_replicas, 1U)),
          topic.min_insync_replicas == 0},
         {"retention.bytes",
-         !expires ? "-1" : limit_text(own_bytes ? topic.retention_bytes : tuning.retention_bytes),
+         !expires || topic.retention_bytes == TopicConfig::unlimited_bytes
+             ? "-1"
+             : limit_text(own_bytes ? topic.retention_bytes : tuning.retention_bytes),
          !own_bytes},
         {"retention.ms",
-         !expires
+         !expires || topic.retention_time == TopicConfig::unlimited_time
              ? "-1"
              : limit_text(milliseconds(own_time ? topic.retention_time : tuning.retention_time)),
          !own_time}};
@@ -164,6 +166,8 @@ void Node::on_describe_configs(Time now, ConnectionId connection,
             own_source = protocol::source_topic;
         } else if (resource.type == protocol::resource_broker && resource.name == own_id) {
             texts.push_back(settings_of(config_.identity.node, config_.tuning.broker));
+        } else if (resource.type == protocol::resource_broker && resource.name.empty()) {
+            continue;  // the dynamic defaults of the cluster: there are none
         } else {
             described.error = KafkaError::invalid_request;
             described.error_message = "this broker describes topics and itself";
@@ -171,7 +175,8 @@ void Node::on_describe_configs(Time now, ConnectionId connection,
         }
         for (const Setting& setting : texts.back()) {
             const auto& names = resource.settings;
-            if (names && std::find(names->begin(), names->end(), setting.name) == names->end()) {
+            if (names && !names->empty() &&
+                std::find(names->begin(), names->end(), setting.name) == names->end()) {
                 continue;
             }
             protocol::DescribedSetting& each = described.settings.add();

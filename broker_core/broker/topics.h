@@ -13,6 +13,11 @@
 namespace broker {
 
 struct TopicConfig {
+    /// Limits that nothing reaches. Unlike 0, they override those of the broker, as -1 does in
+    /// Kafka.
+    static constexpr std::uint64_t unlimited_bytes = INT64_MAX;
+    static constexpr Duration unlimited_time{INT64_MAX / 1'000'000 * 1'000'000};
+
     std::string name;
     std::uint32_t partitions = 1;
     std::uint32_t replication_factor = 1;

@@ -28,6 +28,9 @@ public:
     /// yes.
     enum class Reading : std::uint8_t { no, yes };
     virtual void read(ConnectionId connection, Reading reading) = 0;
+    /// Whether connections to this peer have failed for seconds. A hint for the metadata of
+    /// clients; replication does not depend on it.
+    [[nodiscard]] virtual bool is_unreachable(BrokerId /*peer*/) const { return false; }
 };
 
 }  // namespace broker

@@ -73,8 +73,10 @@ Tuning fitted_tuning(const DaemonConfig& config) {
     tuning.broker.hot_buffer_bytes = hot_buffer_share(tuning.broker, partitions_formed(config));
     bool const by_time =
         tuning.broker.retention_time != Duration{} ||
-        std::any_of(config.topics.begin(), config.topics.end(),
-                    [](const TopicConfig& topic) { return topic.retention_time != Duration{}; });
+        std::any_of(config.topics.begin(), config.topics.end(), [](const TopicConfig& topic) {
+            return topic.retention_time != Duration{} &&
+                   topic.retention_time != TopicConfig::unlimited_time;
+        });
     bool const by_size =
         tuning.broker.retention_bytes != 0 ||
         std::any_of(config.topics.begin(), config.topics.end(),

@@ -22,6 +22,7 @@ constexpr std::size_t link_bytes_max = 32 << 20;
 // Unsent bytes; beyond this, the requests of a client wait.
 constexpr std::size_t client_bytes_max = 256 << 10;
 constexpr std::chrono::milliseconds reconnect_after{100};
+constexpr std::chrono::seconds unreachable_after{3};
 constexpr std::chrono::milliseconds accept_after{100};  // an error such as too many open files
 
 // TCP doubles its pause after each retransmission, up to two minutes, and gives up after fifteen.
@@ -61,6 +62,9 @@ bool SocketNetwork::Connection::is_backed_up() const {
 SocketNetwork::SocketNetwork(BrokerId self, const std::vector<Address>& brokers) : self_{self} {
     for (const Address& broker : brokers) {
         links_.emplace_back(broker);
+        if (links_.size() != self.value()) {
+            links_.back().down_since = Clock::now();
+        }
     }
 }
 
@@ -153,11 +157,9 @@ void SocketNetwork::send(BrokerId to, Bytes datagram) {
     append_datagram(link.stream, datagram);
 }
 
-void SocketNetwork::connect_back(BrokerId peer) {
-    Link& link = links_[peer.value() - 1];
-    if (link.stream.descriptor < 0 && peer != self_) {
-        connect(link);
-    }
+bool SocketNetwork::is_unreachable(BrokerId peer) const {
+    const std::optional<Clock::time_point>& since = links_[peer.value() - 1].down_since;
+    return since && Clock::now() >= *since + unreachable_after;
 }
 
 void SocketNetwork::connect(Link& link) {
@@ -192,9 +194,22 @@ void SocketNetwork::connect(Link& link) {
 }
 
 void SocketNetwork::drop(Link& link) {
+    link.down_since = link.down_since.value_or(Clock::now());
     link.stream.close();
     link.host.forget();
     link.not_before = Clock::now() + reconnect_after;
+}
+
+void SocketNetwork::send_to_peer(Link& link) {
+    if (link.stream.descriptor < 0) {
+        return;
+    }
+    std::size_t const unsent = link.stream.unsent();
+    if (link.stream.ended || !link.stream.flush()) {
+        drop(link);
+    } else if (link.stream.unsent() < unsent) {
+        link.down_since.reset();
+    }
 }
 
 void SocketNetwork::respond(ConnectionId connection, Bytes frame) {
@@ -274,6 +289,9 @@ void SocketNetwork::wait(Duration patience, int wakes) {
                                    stream.unread().size() <= frame_bytes_max);
     }
     for (Link& link : links_) {
+        if (link.down_since && link.stream.descriptor < 0) {
+            connect(link);  // two followers may have nothing to send to each other
+        }
         if (link.stream.descriptor >= 0) {
             ask(link.stream, true);  // peers send nothing on it, but may close it
         }
@@ -296,9 +314,7 @@ void SocketNetwork::wait(Duration patience, int wakes) {
         }
     }
     for (Link& link : links_) {
-        if (link.stream.descriptor >= 0 && (link.stream.ended || !link.stream.flush())) {
-            drop(link);
-        }
+        send_to_peer(link);
     }
     send_out();
     if (accepts) {
@@ -394,7 +410,6 @@ std::optional<Event> SocketNetwork::next_of(std::map<std::uint64_t, Connection>:
     if (known && frame && *frame) {
         given_ = protocol::frame_length_size_bytes + (*frame)->size();
         if (connection.peer != BrokerId{}) {
-            connect_back(connection.peer);
             return DatagramReceived{connection.peer, **frame};
         }
         return RequestReceived{id, **frame};

@@ -4,9 +4,9 @@
 // A broker that connects first identifies itself, with bytes that cannot start a Kafka frame. So a
 // broker that is not able to answer clients yet, but needs its peers to become so, turns clients
 // away although both use one port: they try another broker at once, instead of waiting here. Each
-// pair of brokers uses one connection per direction. It is opened when there is something to send
-// or the peer has sent something, and reopened after a pause when it broke or the peer acknowledged
-// nothing for seconds; datagrams in it are then lost, as env/network.h permits.
+// pair of brokers uses one connection per direction. It is opened at the start, and reopened
+// after a pause when it broke or the peer acknowledged nothing for seconds; datagrams in it are
+// then lost, as env/network.h permits.
 //
 // All work happens in wait(), which sends and receives bytes, and next(), which returns the
 // received frames. So the owner of the event loop decides where it blocks, and no call from a node
@@ -54,6 +54,7 @@ public:
     /// Responses given before the close are still sent.
     void close(ConnectionId connection) override;
     void read(ConnectionId connection, Reading reading) override;
+    [[nodiscard]] bool is_unreachable(BrokerId peer) const override;
 
     /// Sends and receives as much as the sockets accept without blocking. If they are idle, waits
     /// for data, for the descriptor `wakes` to become readable, or for at most `patience`.
@@ -104,7 +105,8 @@ private:
 
         HostLookup host;
         Stream stream;
-        Clock::time_point not_before;  // of the next attempt to connect
+        Clock::time_point not_before;                 // of the next attempt to connect
+        std::optional<Clock::time_point> down_since;  // until a connection is established
     };
     struct Door {
         Port port;
@@ -114,10 +116,9 @@ private:
     SocketNetwork(BrokerId self, const std::vector<Address>& brokers);
 
     void accept_all();
-    /// So that a peer gets the introduction although the node has nothing to send to it.
-    void connect_back(BrokerId peer);
     void connect(Link& link);
     static void drop(Link& link);
+    static void send_to_peer(Link& link);
     /// Sends what the sockets accept, and closes connections that are finished. Returns whether a
     /// connection is no longer backed up.
     bool send_out();

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <charconv>
-#include <limits>
 #include <optional>
 
 namespace broker::posix {
@@ -23,6 +22,10 @@ std::optional<std::uint64_t> number_of(std::string_view text, std::uint64_t most
     return whole && number >= 1 && number <= most ? std::optional{number} : std::nullopt;
 }
 
+std::optional<std::uint64_t> retention_limit_of(std::string_view text, std::uint64_t unlimited) {
+    return text == "-1" ? unlimited : number_of(text, unlimited);
+}
+
 /// Takes the text before the next colon.
 std::string_view next_word(std::string_view& rest) {
     std::string_view const word = rest.substr(0, rest.find(':'));
@@ -35,16 +38,16 @@ bool set(TopicConfig& topic, std::string_view setting) {
     std::size_t const equals = std::min(setting.find('='), setting.size());
     std::string_view const name = setting.substr(0, equals);
     std::string_view const value = setting.substr(std::min(equals + 1, setting.size()));
-    constexpr std::uint64_t longest_ms = std::numeric_limits<std::int64_t>::max() / ns_per_ms;
+    constexpr std::uint64_t longest_ms = TopicConfig::unlimited_time.nanoseconds() / ns_per_ms;
     std::optional<std::uint64_t> number;
     if (name == min_insync) {
         number = number_of(value, topic.replication_factor);
         topic.min_insync_replicas = static_cast<std::uint32_t>(number.value_or(0));
     } else if (name == retention_bytes) {
-        number = number_of(value, std::numeric_limits<std::int64_t>::max());
+        number = retention_limit_of(value, TopicConfig::unlimited_bytes);
         topic.retention_bytes = number.value_or(0);
     } else if (name == retention_ms) {
-        number = number_of(value, longest_ms);
+        number = retention_limit_of(value, longest_ms);
         topic.retention_time = Duration{static_cast<std::int64_t>(number.value_or(0)) * ns_per_ms};
     }
     return number.has_value();
@@ -78,9 +81,10 @@ tl::expected<TopicConfig, std::string> parse_topic(std::string_view text, std::u
     while (!rest.empty()) {
         std::string_view const setting = next_word(rest);
         if (!set(topic, setting)) {
-            return tl::unexpected{fmt::format(
-                "'{}' is none of {}=NUMBER (at most the replicas), {}=NUMBER, {}=NUMBER", setting,
-                min_insync, retention_bytes, retention_ms)};
+            return tl::unexpected{
+                fmt::format("'{}' is none of {}=NUMBER (at most the replicas), {}=NUMBER, "
+                            "{}=NUMBER (-1: no limit)",
+                            setting, min_insync, retention_bytes, retention_ms)};
         }
     }
     return topic;
@@ -96,7 +100,7 @@ std::string topic_text(const TopicConfig& topic) {
         text += fmt::format(":{}={}", retention_bytes, topic.retention_bytes);
     }
     if (topic.retention_time != Duration{}) {
-        std::int64_t const ms = (topic.retention_time.nanoseconds() + ns_per_ms - 1) / ns_per_ms;
+        std::int64_t const ms = (topic.retention_time.nanoseconds() - 1) / ns_per_ms + 1;
         text += fmt::format(":{}={}", retention_ms, ms);
     }
     return text;

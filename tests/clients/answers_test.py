@@ -110,6 +110,53 @@ class Answers(Cases):
                 [*kcat.words, "-b", cluster.addresses[broker - 1], "-L", "-J"]))
             self.assertIn(listing["controllerid"], (2, 3, 4))
 
+    def test_dead_brokers(self):
+        """Metadata omits a broker that is down, unless the broker that answers may be cut off."""
+        kcat = client("kcat")
+        cluster = self.cluster("--topic", "orders:1", brokers=3)
+
+        def lists(broker, wanted):
+            words = [*kcat.words, "-b", cluster.addresses[broker - 1], "-L", "-J"]
+            wait_for(f"n{broker} lists {wanted}", lambda: wanted == [
+                each["id"] for each in json.loads(programs.run(words))["brokers"]])
+
+        cluster.end(3, signal.SIGKILL)
+        for broker in (1, 2):
+            lists(broker, [1, 2])
+        cluster.end(2, signal.SIGKILL)
+        lists(1, [1, 2, 3])
+        cluster.start(3)
+        for broker in (1, 3):
+            lists(broker, [1, 3])
+
+    def test_fetches_starve_no_partition(self):
+        """kafka-python asks for partitions in one order, and each of them can fill a response."""
+        kcat = client("kcat")
+        cluster = self.cluster("--topic", "orders:3")
+        for partition in "012":
+            programs.run([*kcat.words, "-b", cluster.brokers, "-P", "-t", "orders",
+                          "-p", partition], partition * 600_000)
+        fetch = struct.pack(">hhih iiiib ih6si", 1, 4, 0, -1, -1, 0, 1, 50 * MIB, 0,
+                            1, 6, b"orders", 3)
+        fetch += b"".join(struct.pack(">iqi", partition, 0, MIB) for partition in range(3))
+        with socket.create_connection(cluster.brokers.split(":"), PATIENCE) as connection:
+            connection.sendall((struct.pack(">i", len(fetch)) + fetch) * 4)
+            with connection.makefile("rb") as reader:
+                self.assertEqual(bytes(response(reader)[1000] for _ in range(4)), b"0120")
+
+    def test_batch_beyond_retention(self):
+        """Retention by size keeps the newest batch, however large it is; -1 keeps everything."""
+        kcat = client("kcat")
+        cluster = self.cluster("--topic", "orders:1:1:retention.bytes=1000:retention.ms=-1",
+                               "--retention-time", "1ms")
+        for letter in "ab":
+            programs.run([*kcat.words, "-b", cluster.brokers, "-P", "-t", "orders"], letter * 5000)
+        wait_for("retention", lambda: kcat.offset(cluster.brokers, "orders", 0, -2) > 0)
+        time.sleep(1)
+        self.assertEqual(kcat.consume(cluster.brokers, "orders"), ["b" * 5000])
+        self.assertIn("retention.ms=-1",
+                      client("kafkajs").ask("settings", cluster.brokers, "orders"))
+
     def test_administrator(self):
         """Settings are shown, and what the broker cannot do is refused at once."""
         admin = client("kafkajs")

@@ -97,11 +97,14 @@ TEST_CASE("topic requests: settings are those that the broker uses", "[broker]")
     one.type = protocol::resource_topic;
     one.name = "orders";
     one.settings.emplace().push_back("retention.bytes");
+    request.resources.push_back({.type = protocol::resource_broker, .name = ""});
+    request.resources[1].settings.emplace();  // an empty list asks for all settings
 
     auto const answered = ask(bench, request, 1, protocol::decode_describe_configs_response);
 
     const auto& resources = answered.response.resources;
-    REQUIRE(resources.size() == 5);
+    REQUIRE(resources.size() == 6);
+    CHECK(resources[5].error == protocol::KafkaError::none);
     CHECK(value_of(resources[0], "max.message.bytes") == "5000");
     CHECK(value_of(resources[0], "retention.ms") == "60000");
     CHECK(value_of(resources[0], "retention.bytes") == "-1");
