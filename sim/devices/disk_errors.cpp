@@ -49,6 +49,11 @@ bool is_no_error(FaultKind kind) {
 
 }  // namespace
 
+bool DiskErrors::has(std::uint32_t element) const {
+    return std::ranges::any_of(errors_,
+                               [=](const Active& one) { return one.error.element == element; });
+}
+
 void DiskErrors::remove(std::uint32_t element) {
     std::erase_if(errors_, [=](const Active& one) { return one.error.element == element; });
 }

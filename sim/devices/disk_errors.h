@@ -51,6 +51,7 @@ class DiskErrors {
 public:
     void add(const DiskError& error) { errors_.push_back(Active{error, {}}); }
     void remove(std::uint32_t element);
+    [[nodiscard]] bool has(std::uint32_t element) const;
     [[nodiscard]] bool any() const { return !errors_.empty(); }
 
     /// An operation of this kind completes, on this file if it has one: what strikes it.

@@ -78,11 +78,12 @@ void Links::lift_all() {
 }
 
 std::int64_t Links::slowed(std::uint32_t ends, std::uint32_t word) {
+    constexpr std::int64_t factor_max = 1'000'000'000'000;
     std::int64_t factor = 1;
     for (MessageFault& fault : faults_) {
         if (fault.kind == FaultKind::slow_link && fault.strikes(ends, word) && fault.factor > 1) {
             ++fault.chances;
-            factor *= fault.factor;
+            factor = std::min<std::int64_t>(factor * fault.factor, factor_max);
             mark_effective(fault.element);
         }
     }

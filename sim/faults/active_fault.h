@@ -73,6 +73,8 @@ public:
         (void)scene;
         return true;
     }
+    /// A `heal` is about to end it.
+    virtual void skip_later_stages() {}
     /// After every step of a host, if watches_steps().
     virtual void on_step(FaultScene& scene, std::uint32_t host) {
         (void)scene;

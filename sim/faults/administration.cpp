@@ -101,7 +101,7 @@ Hosts pick_broker(FaultScene& scene, std::uint32_t partition, const Hosts& from)
         std::uint64_t const at = scene.random.below(from.size());
         return {from[at]};
     }
-    if (has_partition(target)) {
+    if (has_partition(target) && is_by_chance(scene.element)) {
         target.partition = partition;
     }
     Hosts meant = scene.targets.hosts(target);
@@ -294,9 +294,9 @@ public:
         return goes_on ? std::optional{wait} : std::nullopt;
     }
     void on_leader(FaultScene& scene, std::uint32_t host, std::uint32_t partition) override {
-        if (transfers_ == partition && !scene.hosts.empty() && scene.hosts.front() == host) {
+        if (transfers_ == partition) {
             transfers_.reset();
-            scene.effective = true;
+            scene.effective = !scene.hosts.empty() && scene.hosts.front() == host;
         }
     }
     [[nodiscard]] bool watches_leaders() const override { return true; }
@@ -310,7 +310,7 @@ public:
 
 private:
     std::optional<Time> asked_since_;         // no leader has accepted it yet
-    std::optional<std::uint32_t> transfers_;  // the partition, until the successor leads it
+    std::optional<std::uint32_t> transfers_;  // the partition, until it has a new leader
 };
 
 }  // namespace

@@ -37,6 +37,7 @@ public:
             scene.end_in(*scene.element.lasts);
         }
     }
+    void skip_later_stages() override { served_ = true; }
     bool end(FaultScene& scene) override {
         scene.downtimes.end_of_element(scene.index);
         for (std::uint32_t const host : scene.hosts) {

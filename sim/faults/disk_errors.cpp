@@ -20,7 +20,17 @@ public:
         for (std::uint32_t const host : scene.hosts) {
             scene.disks.disk(host).faults().errors.add(error_of(scene));
         }
+        if (may_stop_brokers() && kind_ != FaultKind::disk_full) {
+            scene.downtimes.doom(scene.index, scene.hosts);
+        }
         return !scene.hosts.empty();
+    }
+    void on_host_down(const FaultScene& scene, std::uint32_t host) override {
+        VirtualDisk& disk = scene.disks.disk(host);
+        if (!disk.faults().errors.has(scene.index) &&
+            !disk.files().owed_errors().owes(scene.index)) {
+            scene.downtimes.spare(scene.index, host);  // the error is spent
+        }
     }
     bool end(FaultScene& scene) override {
         bool owed = false;
@@ -32,9 +42,8 @@ public:
             latent_ = latent_ || disk.files().owed_errors().forgave(scene.index);
         }
         latent_ = latent_ || owed;
-        bool const stops = kind_ != FaultKind::short_write && kind_ != FaultKind::short_read;
         for (std::uint32_t const host : scene.hosts) {
-            if (scene.running && stops) {
+            if (scene.running && may_stop_brokers()) {
                 scene.restart(host);
             }
         }
@@ -44,6 +53,9 @@ public:
             constexpr Duration patience{50'000'000};
             scene.end_in(patience);
             return false;
+        }
+        for (std::uint32_t const host : scene.hosts) {
+            scene.downtimes.spare(scene.index, host);
         }
         return true;
     }
@@ -62,6 +74,9 @@ public:
     }
 
 private:
+    [[nodiscard]] bool may_stop_brokers() const {
+        return kind_ != FaultKind::short_write && kind_ != FaultKind::short_read;
+    }
     [[nodiscard]] DiskError error_of(const FaultScene& scene) const {
         const Element& element = scene.element;
         return DiskError{scene.index,     kind_,          element.full_at,

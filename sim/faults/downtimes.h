@@ -1,4 +1,5 @@
-// Downtimes: the brokers that a scripted crash or shutdown keeps down for a stated time.
+// Downtimes: the brokers that a scripted crash or shutdown keeps down for a stated time, and those
+// that a disk error may still stop.
 //
 // Many faults start their brokers when they end. They must not shorten such a downtime, or the run
 // would not play what its scenario says.
@@ -7,6 +8,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <span>
+#include <utility>
 #include <vector>
 
 namespace brokersim {
@@ -29,12 +31,30 @@ public:
         return std::ranges::find(downtimes_, host, &Downtime::host) != downtimes_.end();
     }
 
+    /// The element may stop these hosts at any time, until it spares them.
+    void doom(std::uint32_t element, std::span<const std::uint32_t> hosts) {
+        for (std::uint32_t const host : hosts) {
+            doomed_.emplace_back(element, host);
+        }
+    }
+    void spare(std::uint32_t element, std::uint32_t host) {
+        std::erase(doomed_, std::pair{element, host});
+    }
+    [[nodiscard]] std::vector<std::uint32_t> doomed() const {
+        std::vector<std::uint32_t> hosts;
+        for (const auto& [element, host] : doomed_) {
+            hosts.push_back(host);
+        }
+        return hosts;
+    }
+
 private:
     struct Downtime {
         std::uint32_t element;
         std::uint32_t host;
     };
     std::vector<Downtime> downtimes_;
+    std::vector<std::pair<std::uint32_t, std::uint32_t>> doomed_;  // element and host
 };
 
 }  // namespace brokersim

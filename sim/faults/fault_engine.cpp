@@ -3,10 +3,8 @@
 #include "sim/faults/fault_engine.h"
 
 #include "faults/kinds.h"
-#include "sim/faults/cut.h"
+#include "sim/faults/down_limits.h"
 #include "sim/oracle/observer.h"
-
-#include <fmt/core.h>
 
 #include <algorithm>
 #include <utility>
@@ -174,7 +172,9 @@ bool FaultEngine::try_armed(std::uint32_t element, std::uint32_t host) {
     if (std::ranges::find(hosts, host) == hosts.end()) {
         return false;
     }
-    state.hosts = std::move(hosts);
+    if (rules_of(state.element.kind).target != TargetUse::none) {
+        state.hosts = std::move(hosts);
+    }
     watchers_.remove(element);
     trigger(element);
     return true;
@@ -197,43 +197,33 @@ void FaultEngine::on_event(std::string_view event, std::uint32_t host, std::uint
         if (!trigger_of.awaits_at(now - began_)) {
             continue;
         }
-        if (trigger_of.target) {
-            std::vector<std::uint32_t> const hosts = resolve(*trigger_of.target, state.random);
-            if (std::find(hosts.begin(), hosts.end(), host) == hosts.end()) {
-                continue;
-            }
+        std::optional<std::uint32_t> const source = source_of(trigger_of, host, of, state.random);
+        if (!source) {
+            continue;
         }
         state.seen += times;
         if (state.seen >= trigger_of.nth) {
             bool const has_host =
                 !event.starts_with("fault_") || !resolved(std::string{of}).empty();
-            state.source = has_host ? std::optional{host} : std::nullopt;
+            state.source = has_host ? source : std::nullopt;
             reach_.scheduler.push(now + trigger_of.after, Work{WorkKind::fault_fire, i, 0, 0});
         }
     }
 }
 
-std::string FaultEngine::limit_of(const ElementState& state) const {
-    Downs const downs = rules_of(state.element.kind).downs;
-    if (downs == Downs::none || (!limits_.keep_quorum && !limits_.max_down)) {
-        return "";
+std::optional<std::uint32_t> FaultEngine::source_of(const Trigger& trigger, std::uint32_t host,
+                                                    std::string_view of, broker::Random& random) {
+    if (!trigger.target) {
+        return host;
     }
-    std::vector<std::uint32_t> const taken =
-        downs == Downs::all ? state.hosts : std::vector<std::uint32_t>{};
-    std::uint32_t const next = downs == Downs::one_by_one ? 1 : 0;  // whichever it is
-    std::uint32_t const quorum = reach_.cluster.brokers() / 2 + 1;
-    if (limits_.keep_quorum &&
-        largest_group(reach_.cluster, reach_.network, taken, {}) < quorum + next) {
-        return "keep_quorum: no majority would be up and connected";
+    std::vector<std::uint32_t> const wanted = finder(random).hosts(*trigger.target);
+    std::vector<std::uint32_t> hosts;
+    if (trigger.event.starts_with("fault_")) {
+        hosts = resolved(std::string{of});
     }
-    std::uint32_t down = next;
-    for (std::uint32_t host = 0; host < reach_.cluster.brokers(); ++host) {
-        bool const goes = std::find(taken.begin(), taken.end(), host) != taken.end();
-        down += goes || !reach_.cluster.is_up(host) ? 1U : 0U;
-    }
-    return !limits_.max_down || down <= *limits_.max_down
-               ? ""
-               : fmt::format("max_down: {} brokers would be down at a time", down);
+    hosts.push_back(host);
+    auto const found = std::ranges::find_first_of(hosts, wanted);
+    return found == hosts.end() ? std::nullopt : std::optional{*found};
 }
 
 void FaultEngine::trigger(std::uint32_t element) {
@@ -276,7 +266,8 @@ void FaultEngine::trigger(std::uint32_t element) {
         state.done = true;
         return;
     }
-    if (std::string limit = limit_of(state); !limit.empty()) {
+    std::string limit = exceeded_limit(limits_, reach_, downtimes_, what.kind, state.hosts);
+    if (!limit.empty()) {
         state.fate = ElementFate::refused;
         state.refusal = std::move(limit);
         state.done = true;
@@ -287,18 +278,12 @@ void FaultEngine::trigger(std::uint32_t element) {
 
 FaultScene FaultEngine::scene_of(std::uint32_t element) {
     ElementState& state = states_[element];
-    return FaultScene{reach_,
-                      state.element,
-                      element,
-                      state.hosts,
-                      finder(state.random, state.source),
-                      state.random,
-                      downtimes_,
-                      seed_,
-                      state.name,
-                      limits_.keep_quorum,
-                      limit_of(state).empty(),
-                      running_};
+    bool const allowed =
+        exceeded_limit(limits_, reach_, downtimes_, state.element.kind, state.hosts).empty();
+    return FaultScene{
+        reach_,       state.element, element, state.hosts, finder(state.random, state.source),
+        state.random, downtimes_,    seed_,   state.name,  limits_.keep_quorum,
+        allowed,      running_};
 }
 
 void FaultEngine::settle(const FaultScene& scene) {
@@ -382,16 +367,22 @@ void FaultEngine::end_at_once(std::uint32_t element) {
 }
 
 void FaultEngine::on_leader(std::uint32_t host, std::uint32_t partition) {
+    // A leader accepts a further transfer only after it has abandoned the one before.
+    std::optional<std::uint32_t> latest;
     leader_watchers_.for_each([&](std::uint32_t i) {
-        if (states_[i].fate == ElementFate::fired) {
-            FaultScene scene = scene_of(i);
-            states_[i].fault->on_leader(scene, host, partition);
-            settle(scene);
-        }
         if (states_[i].fate == ElementFate::effective) {
             leader_watchers_.remove(i);
+        } else if (states_[i].fate == ElementFate::fired) {
+            FaultScene scene = scene_of(i);
+            states_[i].fault->on_leader(scene, host, partition);
+            if (scene.effective && (!latest || states_[i].fired_at > states_[*latest].fired_at)) {
+                latest = i;
+            }
         }
     });
+    if (latest) {
+        mark_effective(*latest);
+    }
 }
 
 void FaultEngine::on_end(std::uint32_t element) {
@@ -444,7 +435,9 @@ void FaultEngine::on_host_down(std::uint32_t down) {
 bool FaultEngine::heal(const std::string& id) {
     bool ended = false;
     active_.for_each([&](std::uint32_t i) {
-        if (id.empty() || states_[i].element.id == id) {
+        // A fault with an age is active from its image on, and strikes when it ends.
+        if (id.empty() ? states_[i].element.age == Duration{} : states_[i].element.id == id) {
+            states_[i].fault->skip_later_stages();
             finish(i);
             ended = true;
         }

@@ -103,6 +103,10 @@ public:
     std::vector<std::uint32_t> resolve(const Target& target, broker::Random& random) {
         return finder(random).hosts(target);
     }
+    /// The host of an event that fits the target of a trigger. The event of a fault `of` happens on
+    /// all its hosts.
+    std::optional<std::uint32_t> source_of(const Trigger& trigger, std::uint32_t host,
+                                           std::string_view of, broker::Random& random);
 
 private:
     /// Triggers an armed element if the host is its target and has made enough disk operations.
@@ -123,8 +127,6 @@ private:
     [[nodiscard]] std::uint64_t chances_now(std::uint32_t element);
     /// Returns whether anything in force was ended.
     bool heal(const std::string& id);
-    /// The limit that forbids taking the hosts of an element down; empty if none does.
-    [[nodiscard]] std::string limit_of(const ElementState& state) const;
     [[nodiscard]] std::vector<std::uint32_t> resolved(const std::string& id) const;
 
     std::uint64_t seed_;

@@ -314,8 +314,8 @@ std::uint32_t largest_group(const ClusterView& cluster, const VirtualNetwork& ne
 }
 
 bool Cut::make(FaultScene& scene) {
-    if (scene.keep_quorum &&
-        largest_group(scene.cluster, scene.network, {}, pairs_) < scene.cluster.brokers() / 2 + 1) {
+    if (scene.keep_quorum && largest_group(scene.cluster, scene.network, scene.downtimes.doomed(),
+                                           pairs_) < scene.cluster.brokers() / 2 + 1) {
         scene.refusal = "keep_quorum: no majority would be up and connected";
         return false;
     }

@@ -3,6 +3,8 @@
 #include "sim/engine/host_clock.h"
 #include "sim/faults/active_fault.h"
 
+#include <algorithm>
+
 namespace brokersim {
 namespace {
 
@@ -59,6 +61,11 @@ public:
     }
     [[nodiscard]] bool ends_with_hosts() const override { return true; }
 
+protected:
+    [[nodiscard]] bool holds(std::uint32_t host) const {
+        return std::ranges::count(held_, host, &Held::host) > 0;
+    }
+
 private:
     struct Held {
         std::uint32_t host;
@@ -79,8 +86,8 @@ public:
         if (!Pause::begin(scene)) {
             return false;
         }
-        if (!scene.element.counts_suspend) {
-            for (std::uint32_t const host : scene.hosts) {
+        for (std::uint32_t const host : scene.hosts) {
+            if (stops_clock(scene, host)) {
                 scene.machines.clock(host).begin(scene.now(),
                                                  ClockChange{scene.index, {}, 0, 0, false, true});
                 scene.machines.clock_changed(host);
@@ -88,15 +95,27 @@ public:
         }
         return true;
     }
+    void on_host_down(const FaultScene& scene, std::uint32_t host) override {
+        resume_clock(scene, host);
+        Pause::on_host_down(scene, host);
+    }
     bool end(FaultScene& scene) override {
         // The clock runs again before the first deferred event is handled.
-        if (!scene.element.counts_suspend) {
-            for (std::uint32_t const host : scene.hosts) {
-                scene.machines.clock(host).end(scene.now(), scene.index);
-                scene.machines.clock_changed(host);
-            }
+        for (std::uint32_t const host : scene.hosts) {
+            resume_clock(scene, host);
         }
         return Pause::end(scene);
+    }
+
+private:
+    [[nodiscard]] bool stops_clock(const FaultScene& scene, std::uint32_t host) const {
+        return !scene.element.counts_suspend && holds(host);
+    }
+    void resume_clock(const FaultScene& scene, std::uint32_t host) const {
+        if (stops_clock(scene, host)) {
+            scene.machines.clock(host).end(scene.now(), scene.index);
+            scene.machines.clock_changed(host);
+        }
     }
 };
 

@@ -117,7 +117,7 @@ public:
         }
         bool const comes = scene.cluster.is_running(host) && !scene.cluster.is_serving(host) &&
                            scene.element.waits;
-        if (comes) {
+        if (comes || (next_ + 1 < scene.hosts.size() && !scene.allowed)) {
             scene.stage_in(until_stopped);
             return;
         }

@@ -52,11 +52,8 @@ void Workload::on_step_event(std::uint32_t step, std::string_view event, std::ui
         !trigger.awaits_at(setting_.now() - began_)) {
         return;
     }
-    if (trigger.target) {
-        std::vector<std::uint32_t> const hosts = faults_.resolve(*trigger.target, state.random);
-        if (std::find(hosts.begin(), hosts.end(), host) == hosts.end()) {
-            return;
-        }
+    if (!faults_.source_of(trigger, host, of, state.random)) {
+        return;
     }
     state.seen += times;
     if (state.seen >= trigger.nth) {

@@ -12,11 +12,12 @@ namespace {
 using namespace broker::literals;
 
 /// Three brokers; `more`: other keys of the file, each with a comma before it.
-RunResult run_script(const std::string& script, const std::string& more = "") {
+RunResult run_script(const std::string& script, const std::string& more = "",
+                     const std::string& limits = "{}") {
     std::string const text =
         R"({"format": 1, "name": "interplay", "why": "A test.", "run": {"virtual_time": "8s"},
             "extends": "base-three-brokers.json", "faults": {"script": [)" +
-        script + "]}" + more + "}";
+        script + R"(], "limits": )" + limits + "}" + more + "}";
     return run_once(test::written_scenario("interplay", text), 1);
 }
 
@@ -53,6 +54,90 @@ TEST_CASE("interplay: heal starts the broker that a rolling restart has stopped"
     CHECK(downtime_of_n1(R"(
         {"id": "roll", "at": "1s", "do": "rolling_restart", "target": "all", "args": {"by": "3s"}},
         {"id": "heal", "at": "2s", "do": "heal"})") == 1_s);
+}
+
+TEST_CASE("interplay: heal sets off no later part of a fault", "[sim]") {
+    std::string const fault =
+        GENERATE(R"("crash", "at": "1s", "for": "5s", "args": {"kind": "serve_then_power"})",
+                 R"("stale_image", "at": "6s", "args": {"age": "5s"})");
+
+    RunResult const run = run_script(R"({"id": "it", "target": "n1", "do": )" + fault + R"(},
+        {"id": "heal", "at": "2s", "do": "heal"},
+        {"id": "mark", "do": "clock_forward", "target": "n2",
+         "when": {"event": "fault_ended", "id": "it"}})");
+
+    Duration const after_heal = run.faults[2].fired_at - run.faults[1].fired_at;
+    CHECK((fault.starts_with(R"("crash)") ? after_heal == 0_s : after_heal >= 4_s));
+}
+
+TEST_CASE("interplay: an armed partition has the brokers of its first group", "[sim]") {
+    RunResult const run = run_script(R"json(
+        {"id": "cut", "do": "partition", "at": "1s", "for": "1s", "arm": {"on": "sync"},
+         "topology": [["n3"], ["rest"]]},
+        {"id": "down", "do": "crash", "at": "1500ms", "for": "1s", "target": "same(cut)"})json",
+                                     "", R"({"max_down": 1})");
+
+    CHECK(run.faults[1].fate == ElementFate::effective);
+}
+
+TEST_CASE("interplay: the limits count a broker whose disk is about to fail", "[sim]") {
+    std::string const limits = GENERATE(R"({"max_down": 1})", R"({"keep_quorum": true})");
+
+    RunResult const run = run_script(R"(
+        {"id": "disk", "do": "sync_error", "at": "1s", "target": "n1",
+         "args": {"nth": 10}},
+        {"id": "early", "do": "crash", "at": "1010ms", "for": "1s", "target": "n2"},
+        {"id": "late", "do": "crash", "at": "5s", "for": "1s", "target": "n2"},
+        {"id": "back", "do": "restart", "at": "3s", "target": "n1"})",
+                                     "", limits);
+
+    CHECK(run.faults[1].fate == ElementFate::refused);
+    CHECK(run.faults[2].fate == ElementFate::effective);
+}
+
+TEST_CASE("interplay: a rolling restart waits for a quorum", "[sim]") {
+    RunResult const run = run_script(R"(
+        {"id": "roll", "do": "rolling_restart", "at": "1s", "target": "all", "args": {"by": "1s"}},
+        {"id": "cut", "do": "partition", "at": "1500ms", "for": "3s",
+         "topology": [["n1"], ["rest"]]},
+        {"id": "mark", "do": "clock_forward", "target": "n3",
+         "when": {"event": "node_down", "target": "n2"}})",
+                                     "", R"({"keep_quorum": true})");
+
+    CHECK(run.faults[2].fired_at >= run.faults[1].fired_at + 3_s);
+}
+
+TEST_CASE("interplay: a failed transfer gets no credit for a later one", "[sim]") {
+    RunResult const run = run_script(R"(
+        {"id": "pause", "do": "pause", "at": "1s", "for": "3s", "target": "n3"},
+        {"id": "fails", "do": "transfer_leader", "at": "1100ms", "target": "n3",
+         "args": {"partition": "orders/0"}},
+        {"id": "works", "do": "transfer_leader", "at": "6s", "target": "n3",
+         "args": {"partition": "orders/0"}})");
+
+    CHECK(run.faults[1].fate == ElementFate::fired);
+    CHECK(run.faults[2].fate == ElementFate::effective);
+}
+
+TEST_CASE("interplay: the clock of a suspended machine runs again after a crash", "[sim]") {
+    RunResult const run = run_script(R"(
+        {"id": "sleep", "do": "suspend", "at": "1s", "for": "6s", "target": "all"},
+        {"id": "down", "do": "crash", "at": "2s", "for": "100ms", "target": "majority",
+         "args": {"kind": "process"}},
+        {"id": "mark", "do": "clock_forward", "target": "source",
+         "when": {"event": "leader_elected"}})");
+
+    REQUIRE(run.faults[2].fate == ElementFate::effective);
+    CHECK(run.faults[2].fired_at < run.faults[1].fired_at + 2_s);
+}
+
+TEST_CASE("interplay: a fault ends on each of its brokers", "[sim]") {
+    RunResult const run = run_script(R"(
+        {"id": "pause", "do": "pause", "at": "1s", "for": "1s", "target": "all"},
+        {"id": "mark", "do": "clock_forward", "target": "source",
+         "when": {"event": "fault_ended", "id": "pause", "target": "n2"}})");
+
+    CHECK(run.faults[1].fate == ElementFate::effective);
 }
 
 TEST_CASE("interplay: a step can wait for the start and the end of any fault", "[sim]") {
