@@ -57,6 +57,8 @@ bool Raft::apply_append(const Message& message, std::span<const EntryView> entri
     LogIndex at = before.next();
     std::size_t skip = 0;
     while (skip < entries.size() && (at <= log_.start() || log_.matches(at, entries[skip].term))) {
+        // A leader contradicts the snapshot only if a quorum has lost committed entries.
+        CHECK_KEPT(log_.may_match(at, entries[skip].term));
         ++skip;
         ++at;
     }

@@ -82,6 +82,10 @@ public:
     [[nodiscard]] bool matches(LogIndex index, Term term) const {
         return index >= start() && index <= last_index() && term_at(index) == term;
     }
+    /// The same, or the snapshot may have replaced such an entry.
+    [[nodiscard]] bool may_match(LogIndex index, Term term) const {
+        return index < start() ? term <= snapshot().term : matches(index, term);
+    }
     /// Whether a candidate's last entry is at least as up to date as the last one here (Raft paper
     /// 5.4.1).
     [[nodiscard]] bool up_to_date(LogIndex index, Term term) const {

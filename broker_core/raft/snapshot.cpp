@@ -98,6 +98,7 @@ void Raft::on_snapshot(Time now, const Received& received) {
     if (message.index <= anchor() || log_.matches(message.index, message.log_term)) {
         // The log already holds the committed entries that the snapshot covers. Nothing needs to be
         // installed, and the entries after it must be kept (Raft paper, figure 13, step 6).
+        CHECK_KEPT(log_.may_match(message.index, message.log_term));
         incoming_.reset();
         verified_ = std::max(verified_, message.index);
         commit_to(message.index);

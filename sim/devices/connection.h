@@ -54,6 +54,7 @@ struct RequestTag {
     std::int64_t arrival_epoch = -1;
     broker::LogIndex arrival_end;     // the end of the broker's log of the partition at that time
     broker::LogIndex arrival_commit;  // and its commit index
+    broker::LogIndex arrival_base;    // and the index of its snapshot
     Time arrived_at;
     std::uint64_t batch = 0;          // produce: what the producer calls the batch
     std::int64_t producer_id = -1;    // produce: of the batch; -1: not idempotent

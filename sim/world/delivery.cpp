@@ -277,6 +277,7 @@ const RequestTag* Delivery::note_arrival(Connection& connection, const Host& hos
             part.arrival_epoch = static_cast<std::int64_t>(replica->raft().term().value());
             part.arrival_end = replica->raft().log().last_index();
             part.arrival_commit = replica->raft().commit();
+            part.arrival_base = replica->raft().log().start();
         }
     });
     return &tag;

@@ -66,6 +66,8 @@ void OffsetLookups::on_answer(const RequestTag& tag,
     const EntryInfo* const compacted = committed.at(leader.raft().log().start());
     bool const lost_a_move =
         compacted != nullptr && compacted->end_offset > committed.at(last)->log_start;
+    // The answer may have waited for its turn while the leader moved on from such a start.
+    std::int64_t const earlier_start = committed.end_offset(std::min(tag.arrival_base, commit));
     Answer const given{part.offset.value(), part.timestamp_ms};
     Answer right;
     violations_.checked(Rule::b17);
@@ -82,6 +84,9 @@ void OffsetLookups::on_answer(const RequestTag& tag,
         std::optional<Answer> by_then = right_answer(partition, tag.timestamp_ms, index, start);
         if (by_then && *by_then != given && lost_a_move) {
             by_then = right_answer(partition, tag.timestamp_ms, index, compacted->end_offset);
+        }
+        if (by_then && *by_then != given && earlier_start > start) {
+            by_then = right_answer(partition, tag.timestamp_ms, index, earlier_start);
         }
         if (!by_then || *by_then == given) {
             check_epoch(tag, part, node, leader, first, first_term);
