@@ -26,6 +26,8 @@ Volume volume_of(const Setting& setting, const DiskTruth& truth, const Hosts& ho
             volume.longest_log = std::max(
                 volume.longest_log, truth.stored_log(host.number, info.id).last_index().value());
             if (const broker::Replica* const replica = host.serving(info.id)) {
+                volume.longest_log =  // with the entries of an open group
+                    std::max(volume.longest_log, replica->raft().log().last_index().value());
                 volume.largest_snapshot = std::max<std::uint64_t>(
                     volume.largest_snapshot, replica->raft().log().snapshot().state.size());
             }
@@ -36,6 +38,16 @@ Volume volume_of(const Setting& setting, const DiskTruth& truth, const Hosts& ho
         volume.unread_requests += connections.at(id).unread.size();
     }
     return volume;
+}
+
+/// How long a timer of that length takes.
+Duration on_slowest_clock(const RunConfig& config, Duration length) {
+    constexpr std::int64_t million = 1'000'000;
+    std::int64_t pace = million;
+    for (const NodeClock& clock : config.clocks) {
+        pace = std::min(pace, million + clock.drift_ppm);
+    }
+    return length * million / pace;
 }
 
 /// How long work that a fault has delayed still takes on the healed hosts.
@@ -82,7 +94,7 @@ Duration settle_budget(const Setting& setting, const DiskTruth& truth, const Hos
     Duration const sync = slowest(config, config.disk_sync);
     Duration const read = slowest(config, read_times(config));
     Duration const exchange = setting.network.largest_latency() * 2 + write + sync + read;
-    Duration const round = exchange + config.tuning.wal.group_window;
+    Duration const round = exchange + on_slowest_clock(config, config.tuning.wal.group_window);
     auto const files = static_cast<std::int64_t>(volume.files);
     // Boot: moving tails and hard state to fresh files, six operations deep.
     Duration budget = (write + sync) * 6 + exchange * files;
