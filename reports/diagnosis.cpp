@@ -314,6 +314,16 @@ void put_affected_first(const Timeline& timeline, const Failure& failure,
     }
 }
 
+bool is_lost_acked(const Timeline& timeline, const Judgement& judgement, std::uint32_t message) {
+    std::string const id = "/" + timeline.message_id(message);
+    bool is_lost = false;
+    judgement.for_each(Code::lost_acked, [&](const Finding& finding) {
+        const Field* const value = finding.field("value");
+        is_lost = is_lost || (value != nullptr && value->values.front().text.ends_with(id));
+    });
+    return is_lost;
+}
+
 std::string signature_of(const Diagnosis& diagnosis, const Failure& failure) {
     return fmt::format("{}{}{}/{}/{}", failure.mutant, failure.mutant.empty() ? "" : ":",
                        failure.violated, diagnosis.cause, diagnosis.context);
@@ -368,6 +378,13 @@ Diagnosis diagnose(const Timeline& timeline, const Failure& failure, const Judge
     put_affected_first(timeline, failure, judged, diagnosis);
     if (failure.stuck_event > 0) {
         place_at_the_standstill(timeline, failure, diagnosis);
+    }
+    if (!diagnosis.messages.empty()) {
+        std::uint32_t const first = diagnosis.messages.front();
+        diagnosis.is_harmless_to_clients =
+            failure.event > 0 && failure.stuck_event == 0 && std::ranges::count(judged, first) == 0;
+        diagnosis.is_acked_implicitly = build_ladder(timeline, first).promise() == nullptr &&
+                                        is_lost_acked(timeline, judgement, first);
     }
     diagnosis.circumstances = circumstances(timeline, failure, diagnosis.event, diagnosis.time_ns);
     return diagnosis;

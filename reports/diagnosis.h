@@ -63,6 +63,10 @@ struct Diagnosis {
     std::string circumstances;  // circumstances.h
     std::string lanes;          // the last lines of lanes.h, up to the failure
     std::string mechanism;      // "NAME: words", by the post-mortem; empty: it found none
+    /// No anomaly names the first message, so only an acknowledgement in `event` can be at fault.
+    bool is_harmless_to_clients = false;
+    /// LOST_ACKED names the first message, although no broker sent success for it.
+    bool is_acked_implicitly = false;
 };
 
 /// Removes the fault from the signature, for a failure that also occurs without faults of that

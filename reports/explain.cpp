@@ -75,23 +75,13 @@ void rung_lines(std::string& text, const Timeline& timeline, const Ladder& ladde
     const TracedMessage& message = timeline.messages[ladder.message];
     const Rung* const promise = ladder.promise();
     std::uint32_t const quorum = timeline.partitions[message.partition].quorum();
-    auto const passed = [&](Step step, std::uint64_t until) {
-        std::vector<std::uint32_t> nodes;
-        for (const Rung& rung : rungs) {
-            if (rung.step == step && rung.event <= until &&
-                std::find(nodes.begin(), nodes.end(), rung.node) == nodes.end()) {
-                nodes.push_back(rung.node);
-            }
-        }
-        return nodes.size();
-    };
+    Copy const all{.rungs = rungs};
     auto const missing = [&](Step step, std::size_t needed, std::uint64_t until, bool ever) {
-        std::size_t const have = passed(step, until);
+        std::size_t const have = all.holders(step, until);
         if (have >= needed) {
             return;
         }
-        std::size_t const later = passed(step, std::numeric_limits<std::uint64_t>::max());
-        if (have == 0 && later == 0) {
+        if (all.first(step) == nullptr) {
             never(text, step, "");
         } else if (!ever) {
             broker::append_text(
@@ -122,8 +112,9 @@ void rung_lines(std::string& text, const Timeline& timeline, const Ladder& ladde
 std::vector<Rung> merged(const std::vector<Rung>& requests, const Copy& copy) {
     std::vector<Rung> all = requests;
     all.insert(all.end(), copy.rungs.begin(), copy.rungs.end());
-    std::stable_sort(all.begin(), all.end(), [](const Rung& a, const Rung& b) {
-        return a.event != b.event ? a.event < b.event : a.step < b.step;
+    // Within an event: the request, the stations of the entry in their order, then the answer.
+    std::ranges::stable_sort(all, {}, [](const Rung& rung) {
+        return std::pair{rung.event, rung.step == Step::ack_sent || rung.step == Step::acked};
     });
     return all;
 }
@@ -247,6 +238,21 @@ const Rung* furthest_station(const Ladder& ladder) {
     return furthest;
 }
 
+std::string storage_text(const Timeline& timeline, const Ladder& ladder, std::uint64_t event) {
+    std::uint32_t synced = 0;
+    std::uint32_t written = 0;
+    for (const Copy& copy : ladder.copies) {
+        synced = std::max(synced, copy.holders(Step::synced, event));
+        written = std::max(written, copy.holders(Step::written, event));
+    }
+    synced = std::min(synced, written);  // a disk still holds an entry whose truncation is unsynced
+    const Partition& partition = timeline.partitions[timeline.messages[ladder.message].partition];
+    // The partition may have got more members than it began with.
+    bool const has_grown = written > partition.replicas;
+    return fmt::format("written on {} and synced on {} {}brokers", written, synced,
+                       has_grown ? "" : fmt::format("of {} ", partition.replicas));
+}
+
 }  // namespace
 
 std::string ladder_text(const Timeline& timeline, std::uint32_t message) {
@@ -279,27 +285,21 @@ std::string cause_sentence(const Timeline& timeline, const Diagnosis& diagnosis)
         return fmt::format("it was appended as entry {} at event {} and as entry {} at event {}",
                            first.index, first.event, second.index, second.event);
     }
-    if (promise != nullptr) {
-        std::uint32_t synced = 0;
-        std::uint32_t written = 0;
-        for (const Copy& copy : ladder.copies) {
-            synced = std::max(synced, copy.brokers(Step::synced, promise->event));
-            written = std::max(written, copy.brokers(Step::written, promise->event));
-        }
-        const Partition& partition =
-            timeline.partitions[timeline.messages[ladder.message].partition];
-        // The partition may have got more members than it began with.
-        bool const has_grown = std::max(written, synced) > partition.replicas;
-        text = fmt::format(
-            "n{} sent success at event {}; by then the message was written on {} and synced on {} "
-            "{}brokers",
-            promise->node, promise->event, written, synced,
-            has_grown ? "" : fmt::format("of {} ", partition.replicas));
+    if (diagnosis.is_harmless_to_clients &&
+        (promise == nullptr || promise->event != diagnosis.event)) {
+        text = fmt::format("at event {} the message was {}", diagnosis.event,
+                           storage_text(timeline, ladder, diagnosis.event));
+    } else if (promise != nullptr) {
+        text =
+            fmt::format("n{} sent success at event {}; by then the message was {}", promise->node,
+                        promise->event, storage_text(timeline, ladder, promise->event));
     } else if (const Rung* const furthest = furthest_station(ladder)) {
-        text = fmt::format("no broker sent success; the message got as far as \"{}\"{} at event {}",
-                           name_of(furthest->step),
-                           furthest->node == 0 ? "" : fmt::format(" on n{}", furthest->node),
-                           furthest->event);
+        text = fmt::format(
+            "no broker sent success{}; the message got as far as \"{}\"{} at event {}",
+            diagnosis.is_acked_implicitly ? ", but the producer inferred it from a later sequence"
+                                          : "",
+            name_of(furthest->step),
+            furthest->node == 0 ? "" : fmt::format(" on n{}", furthest->node), furthest->event);
     }
     for (const Copy& copy : ladder.copies) {
         for (Step const step : {Step::truncated, Step::lost}) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <limits>
+#include <set>
 
 namespace brokersim::reports {
 namespace {
@@ -44,6 +45,18 @@ std::uint32_t Copy::brokers(Step step, std::uint64_t event) const {
         }
     }
     return static_cast<std::uint32_t>(seen.size());
+}
+
+std::uint32_t Copy::holders(Step step, std::uint64_t event) const {
+    std::set<std::uint32_t> nodes;
+    for (auto rung = rungs.begin(); rung != rungs.end() && rung->event <= event; ++rung) {
+        if (rung->step == step) {
+            nodes.insert(rung->node);
+        } else if (rung->step == Step::truncated || rung->step == Step::lost) {
+            nodes.erase(rung->node);
+        }
+    }
+    return static_cast<std::uint32_t>(nodes.size());
 }
 
 const Rung* Ladder::first(Step step) const {

@@ -20,6 +20,8 @@ struct Copy {
     [[nodiscard]] const Rung* first(Step step, std::uint32_t node = 0) const;
     /// The number of brokers that passed `step` at or before `event`.
     [[nodiscard]] std::uint32_t brokers(Step step, std::uint64_t event) const;
+    /// The same, without those that have truncated or lost it since.
+    [[nodiscard]] std::uint32_t holders(Step step, std::uint64_t event) const;
 };
 
 struct Ladder {

@@ -81,6 +81,12 @@ std::string deciding_lines(const Subject& subject, const reports::FutureCurve& c
     return sink.lines.empty() ? faults_between(subject, before, after) : sink.lines;
 }
 
+/// A future that changes voters has no log ends in its history, not even those of its past.
+bool needs_log_ends(reports::Code code) {
+    return code == reports::Code::hw_ahead || code == reports::Code::ack_before_durable ||
+           code == reports::Code::committed_truncated;
+}
+
 std::string next_command(const Subject& subject, const reports::FutureCurve& curve) {
     if (curve.step == 0) {
         return fmt::format("to explain it:\n    {} explain {}\n", program_call(),
@@ -101,9 +107,10 @@ reports::FutureCurve find_decision(const Subject& subject, const RunResult& resu
     options.plan = subject.recorded_plan();
     // What clients lost counts, if they lost anything: a rule may be broken long before that.
     const std::vector<reports::Finding>& anomalies = result.judgement.anomalies;
+    bool const counts_damage = !anomalies.empty() && !needs_log_ends(anomalies.front().code);
     options.fails = [&](const RunResult& future) {
-        return anomalies.empty() ? future.violates(result.violated.front())
-                                 : future.judgement.count(anomalies.front().code) > 0;
+        return counts_damage ? future.judgement.count(anomalies.front().code) > 0
+                             : future.violates(result.violated.front());
     };
     // A future that hangs is only left out, so it need not get the whole limit of the scenario.
     constexpr std::int64_t ns_per_event_max = 20'000;
@@ -124,8 +131,8 @@ reports::FutureCurve find_decision(const Subject& subject, const RunResult& resu
     options.stops = [&] { return stop.asked(); };
     reports::FutureCurve curve = draw_futures(subject.scenario, subject.seed, options);
     curve.deciding_lines = deciding_lines(subject, curve);
-    curve.failure = anomalies.empty() ? failure_sentence(result)
-                                      : reports::worst_client_damage(result.judgement);
+    curve.failure =
+        counts_damage ? reports::worst_client_damage(result.judgement) : failure_sentence(result);
     return curve;
 }
 

@@ -258,6 +258,9 @@ ExitCode shrink_command(const ShrinkCommand& command, const std::vector<std::str
             result.after.virtual_ns, result.tries, ms, result.finished));
     }
     say(faults_text(result));
+    if (!original.judgement.anomalies.empty() && written->judgement.anomalies.empty()) {
+        say("  it breaks the same rule, but only the original run shows the damage to clients\n");
+    }
     if (result.scenario.run.settle != subject->scenario.run.settle) {
         say("  it fails in this way only with a short run.settle: remove that once the bug is "
             "fixed\n");

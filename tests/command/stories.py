@@ -1,6 +1,6 @@
 """The story of a run agrees with its history, and its stations come in a possible order.
 
-usage: stories.py BROKERSIM SOURCE_DIR [TEST...]
+usage: stories.py BROKERSIM SOURCE_DIR [--planted | TEST...]
 """
 
 import collections
@@ -10,6 +10,7 @@ import re
 from support import expect, main, run
 
 ORDER = ["appended", "written", "synced"]
+PLANTED_SEED = "0xd8121accbf8b8a0e"
 
 
 def stations(scenario, seed):
@@ -70,5 +71,20 @@ def test_cut_off_leader():
            and all(line.count("~") <= 1 for line in lanes.splitlines()), lanes)
 
 
+def test_failure_in_the_past_is_certain():
+    """Also in futures that change voters, whose histories have no log ends."""
+    curve = json.loads(run("replay", "leader-counts-unsynced-self", "--seed", PLANTED_SEED,
+                           "--inevitable", "--json").stdout)
+    expect("all futures fail", curve["points"][-1]["failed"] == curve["points"][-1]["runs"]
+           and curve["failure"].startswith("R7"), curve)
+
+
+def test_causes():
+    for bug, words in (("forgotten-producer-overtakes", "inferred it from a later sequence"),
+                       ("wiped-voter-accepted", "for the former disk of")):
+        told = run("replay", bug, "--seed", PLANTED_SEED).stderr
+        expect(f"{bug}: {words}", words in told, told)
+
+
 main([test_order_of_stations, test_deleted_is_not_lost, test_offset_within_batch,
-      test_cut_off_leader], [])
+      test_cut_off_leader], [test_failure_in_the_past_is_certain, test_causes])

@@ -184,6 +184,29 @@ TEST_CASE("diagnosis: of the messages of one event, the affected one is explaine
     CHECK(cause_sentence(timeline, other).empty());
 }
 
+TEST_CASE("explain: a copy that is truncated and appended again is not stored", "[ladder]") {
+    Timeline const timeline = timeline_with({at(3, Step::appended, 1), at(4, Step::written, 1),
+                                             at(5, Step::synced, 1), at(7, Step::truncated, 1),
+                                             at(7, Step::appended, 1), at(9, Step::ack_sent, 1)});
+
+    Diagnosis const diagnosis = diagnose(timeline, {.violated = "R16", .event = 9, .node = 1}, {});
+
+    CHECK(cause_sentence(timeline, diagnosis).find("written on 0 and synced on 0") !=
+          std::string::npos);
+    std::string const text = ladder_text(timeline, 0);
+    CHECK(text.find("was truncated") < text.rfind("in memory"));
+}
+
+TEST_CASE("diagnosis: a sound acknowledgement is not the cause of an early commit", "[ladder]") {
+    Timeline const timeline =
+        timeline_with({at(3, Step::appended, 1), at(4, Step::written, 1), at(5, Step::committed, 1),
+                       at(6, Step::synced, 1), at(7, Step::synced, 2), at(9, Step::ack_sent, 1)});
+    Failure const failure{.violated = "R7", .event = 5, .node = 1, .index = 5};
+
+    CHECK(cause_sentence(timeline, diagnose(timeline, failure, {})) ==
+          "at event 5 the message was written on 1 and synced on 0 of 3 brokers");
+}
+
 TEST_CASE("diagnosis: the circumstances name the rarest probes and the last fault", "[ladder]") {
     Timeline timeline = timeline_with({});
     auto const hit = [&](std::uint64_t event, std::uint32_t node, broker::Probe probe) {

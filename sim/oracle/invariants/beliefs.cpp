@@ -213,6 +213,13 @@ void Beliefs::check_matches(std::uint32_t node, const broker::Replica& replica, 
         violations_.checked(Rule::r12);
         if (own == nullptr || !losses_.was_stored_by(peer.member, partition, match, own->chain)) {
             violations_.about(partition, match).add("R12", node, [&] {
+                if (truth_.disk_of(follower) != peer.member.disk) {
+                    return fmt::format(
+                        "n{} leads {} in term {} and counts index {} for the former disk of n{}, "
+                        "which never stored it",
+                        node, topics_.label(partition), raft.term().value(), match.value(),
+                        follower);
+                }
                 return fmt::format(
                     "n{} leads {} in term {} and counts index {} of n{}, whose disk has a log to "
                     "{}{}",
