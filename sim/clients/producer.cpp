@@ -152,7 +152,11 @@ bool Producer::form_batch(std::uint32_t partition, Linger linger) {
         (producer_.idempotent && pid_ < 0)) {
         return false;
     }
-    bool const full = state.queued.size() >= producer_.batch_records;
+    std::size_t count = std::min<std::size_t>(state.queued.size(), producer_.batch_records);
+    while (state.queued[count - 1].accepted > now()) {
+        --count;  // it waits for the end of a pause
+    }
+    bool const full = count == producer_.batch_records;
     if (!full && linger == Linger::holds &&
         state.queued.front().accepted + producer_.linger > now()) {
         return false;
@@ -178,7 +182,6 @@ bool Producer::form_batch(std::uint32_t partition, Linger linger) {
     ++next_cookie_;
     batch.cookie = next_cookie_;
     batch.expires = state.queued.front().accepted + producer_.delivery_timeout;
-    std::size_t const count = std::min<std::size_t>(state.queued.size(), producer_.batch_records);
     batch.formed = now();
     for (std::size_t i = 0; i < count; ++i) {
         batch.messages.push_back(state.queued.front().message);

@@ -11,7 +11,7 @@ void Producer::retry(std::uint32_t partition, Batch& batch) {
     retries.remove(batch);
     batch.state = BatchState::backing_off;
     batch.retry_at = now() + backoff(batch.attempts_at_leader);
-    if (batch.attempts >= producer_.retry_attempts) {
+    if (batch.attempts > producer_.retry_attempts) {
         batch.expires = now();  // given up in order, like an expired batch
     }
     if (!producer_.idempotent) {
@@ -81,6 +81,9 @@ Time Producer::own_deadline() const {
             deadline = std::min(deadline, accepted + producer_.delivery_timeout);
             if (accepted + producer_.linger > now()) {
                 deadline = std::min(deadline, accepted + producer_.linger);
+                // A batch may be full when a pause ends.
+                Time const resumes = state.queued.back().accepted;
+                deadline = resumes > now() ? std::min(deadline, resumes) : deadline;
             }
         }
         if (!producer_.idempotent) {

@@ -86,7 +86,10 @@ ClientConfig next_client(const Setting& setting, std::uint32_t id, Duration requ
     client.seed = setting.config.seed;
     client.first_contact = client.id % setting.config.brokers;
     client.request_timeout = request_timeout;
-    client.retry_backoff = backoff;
+    // Without latency and backoff, a client would retry forever at one virtual time.
+    constexpr Duration shortest_retry{100'000};
+    client.retry_backoff =
+        std::max(backoff, shortest_retry - Duration{setting.config.client_latency.largest()});
     return client;
 }
 

@@ -43,8 +43,10 @@ brokersim_command_test("campaign: it finds the planted bugs, and no others" 140
 brokersim_command_test("hangs: every command that meets one ends, and says so" 40
     hangs.py --planted)
 brokersim_command_test("run: expectations, and the files made of a failure" 3 expectations.py)
+brokersim_command_test("run: producers follow their workload" 1 workloads.py)
 brokersim_command_test("replay: the recorded plan of a planted bug" 1 expectations.py --planted)
 brokersim_command_test("findings: the story of a run agrees with its history" 2 stories.py)
+brokersim_command_test("findings: the stories of planted bugs" 3 stories.py --planted)
 brokersim_command_test("findings: replay and exports" 5 findings.py)
 brokersim_command_test("findings: shrunk, explained and pinned" 15 findings.py --planted)
 brokersim_command_test("findings: each mechanism explains a planted bug" 10 mechanisms.py --planted)
