@@ -186,6 +186,15 @@ void check_elections(Meaning& m, std::int64_t timeout) {
                         "on its slowest disk, and raft.election_timeout is {}",
                         write_duration(round), write_duration(timeout)),
             "raise raft.election_timeout, or make the disk faster");
+    } else if (std::int64_t const vote = round + 2 * cluster.latency.smallest();
+               m.good({"/cluster", "/tuning"}) && cluster.brokers.largest() > 1 &&
+               vote >= timeout) {
+        m.findings.warn(
+            m.span("/cluster/network"), "/cluster/network", "SCN111",
+            fmt::format("the cluster may never have a leader: a vote takes at least {}, and "
+                        "raft.election_timeout is {}",
+                        write_duration(vote), write_duration(timeout)),
+            "raise raft.election_timeout, or lower the latency");
     }
 }
 

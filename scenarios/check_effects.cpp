@@ -30,7 +30,7 @@ void check_setup_effects(Meaning& m) {
         scenario.run.warm_up.largest() == 0 ? drawn.largest() : drawn.smallest();
     std::int64_t const last_start = stagger * (m.most_brokers() - 1);
     if (m.good({"/cluster/brokers", "/run/warm_up"}) && last_start > 0 &&
-        stagger > scenario.run.warm_up.largest()) {
+        last_start > scenario.run.warm_up.largest()) {
         warn_of_key(m, "/cluster/start/stagger",
                     "stagger is cut short: all brokers start by the end of the warm-up",
                     fmt::format("set run.warm_up to at least {}", write_duration(last_start)));
@@ -62,9 +62,36 @@ void check_crash_kind(Meaning& m, FaultKind kind, const Element& arguments, Rest
     }
 }
 
+void check_awaited(Meaning& m, const Element& element, const std::string& at) {
+    const Trigger& trigger = element.trigger;
+    if (trigger.event == "node_down" && trigger.target &&
+        trigger.target->kind == TargetKind::leader) {
+        warn_of_key(m, at + "/when/target", "this never fires: a broker that is down leads nothing",
+                    "wait for fault_started of the fault that stops the leader");
+    }
+    for (const Element& other : m.scenario.faults.script) {
+        if (other.kind == FaultKind::heal && trigger.event.starts_with("fault_") &&
+            trigger.of == other.id) {
+            warn_of_key(m, at + "/when/id", "this never fires: a heal is no fault",
+                        "wait for fault_ended of a fault that it heals");
+        }
+        if (element.target.kind == TargetKind::same && element.target.id == other.id &&
+            rules_of(other.kind).target == TargetUse::links &&
+            other.target.kind == TargetKind::all && other.trigger.kind != Trigger::Kind::arm) {
+            warn_of_key(m, at + "/target", "this matches no broker: that fault acts on all links",
+                        R"(write "all")");
+        }
+    }
+}
+
 void check_scripted_effects(Meaning& m, const Element& element, const std::string& at) {
     bool const is_timed = m.written(at, "for");
     check_crash_kind(m, element.kind, element, is_timed ? Restarts::yes : Restarts::no, at);
+    check_awaited(m, element, at);
+    if (element.kind == FaultKind::flap && element.by == Duration{}) {
+        warn_of_key(m, at + "/args/by", "the links would flap without any time passing",
+                    R"(write a time such as "100ms")");
+    }
     const Trigger& trigger = element.trigger;
     if (trigger.kind == Trigger::Kind::arm && trigger.nth > 1 && !trigger.counts_operations()) {
         warn_of_key(m, at + "/arm/nth", "nth has no effect: only io_submit and io_done are counted",

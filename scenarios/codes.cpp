@@ -72,7 +72,7 @@ constexpr std::array table = {
             "Format 1 accepts the key, but a run ignores it or does not play it as written. For "
             "instance, no run reads cluster.image.",
             "", ""},
-    CodeRow{"SCN111", "a disk that is too slow for the election timeout",
+    CodeRow{"SCN111", "a disk or network that is too slow for the election timeout",
             "A voter syncs its vote before it replies; by then the candidate has timed out.", "",
             ""},
     CodeRow{"SCN201", "replication_factor above the smallest number of brokers",

@@ -80,14 +80,16 @@ constexpr Row table[] = {
     key("args", "by", duration,
         "delay: added time; reorder, late_timer: mean delay; slow_cpu: time per step; clock "
         "jumps: size of the jump; rolling_restart: time down; all_down, start_order: longest gap "
-        "between starts")
+        "between starts, where 0 means one election timeout, for start_order five; flap: mean time "
+        "of each state")
         .range(0, 24 * hour).drawn(),
     key("args", "offset", duration, "clock_skew: how far the wall clock is ahead")
         .range(-24 * hour, 24 * hour),
     key("args", "ppm", integer,
         "clock_drift, monotonic_drift: how much faster, in parts per million")
         .range(-500'000, 1'000'000),
-    key("args", "times", integer, "crash_loop: number of crashes").range(2, 100).or_else("3"),
+    key("args", "times", integer, "crash_loop: number of crashes after the first one")
+        .range(2, 100).or_else("3"),
     key("args", "counts_suspend", boolean,
         "suspend: whether the monotonic clock keeps running meanwhile")
         .or_else("false"),

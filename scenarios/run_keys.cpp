@@ -56,7 +56,9 @@ constexpr Row table[] = {
     key("regressions[]", "comment", any, "free text, ignored"),
 
     key("distribution", "uniform", list, "[low, high], both inclusive"),
-    key("distribution", "log_uniform", list, "[low, high], with a uniform logarithm"),
+    key("distribution", "log_uniform", list,
+        "[low, high]: each number of binary digits is equally likely, so [512, 1024] is 1024 "
+        "in half of the draws"),
     key("distribution", "exponential", object, "exponential distribution with mean and max"),
     key("distribution", "choice", list, "one of these values"),
     key("distribution", "weights", list, "weights of the values of choice"),

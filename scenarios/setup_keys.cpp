@@ -131,7 +131,8 @@ constexpr Row table[] = {
         .range(1, 10'000'000).or_else("100").drawn(),
     key("workload", "rate", rate, "messages per second or minute, of all producers together")
         .range(1, 10'000'000'000).or_else("100/s").drawn(),
-    key("workload", "payload", size, "size of a message value, drawn per message")
+    key("workload", "payload", size,
+        "size of a message value, drawn per message; a value has at least its 20B of identity")
         .range(1, 524'288).or_else("100B").drawn(),
     key("workload", "payload_content", word,
         "content of a message value: random bytes, zeros, or both in turn")
@@ -174,7 +175,8 @@ constexpr Row table[] = {
         "one returns with a batch of the old epoch")
         .range(0, hour).or_else("0s").drawn(),
     key("workload", "retry_backoff", duration,
-        "wait before a retry; it doubles with each failure at one leader, up to 1 s")
+        "wait before a retry; it doubles with each failure at one leader, up to 1 s; with "
+        "the client latency it takes at least 100us")
         .range(0, minute).or_else("100ms").drawn(),
     key("workload", "retry_attempts", integer, "retries of one batch")
         .range(0, 2'147'483'647).or_else("2147483647").drawn(),
@@ -183,14 +185,15 @@ constexpr Row table[] = {
         "least 1KiB a batch; beyond that it gives such batches up. 0B: no limit")
         .range(0, 1'073'741'824).or_else("0B").drawn(),
     key("workload", "request_timeout", duration,
-        "time after which a client gives up a request without a response")
+        "time after which a producer gives up a request without a response")
         .range(ms, 10 * minute).or_else("1s").drawn(),
     key("workload", "ack_timeout", duration,
         "time after which brokers answer a producer whose batch too few replicas have stored; "
         "0s: as request_timeout")
         .range(0, 10 * minute).or_else("0s").drawn(),
     key("workload", "delivery_timeout", duration,
-        "time after which a producer gives up a batch without an ack")
+        "time after which a producer gives up a batch without an ack; it still waits for a "
+        "request in flight")
         .range(ms, hour).or_else("30s").drawn(),
     key("workload", "fetch_bytes", size,
         "maximum bytes per partition that a consumer fetches at once")
