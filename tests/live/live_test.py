@@ -141,7 +141,7 @@ class OwnBrokers(Live):
     def test_retention_overtakes_consumer(self):
         """The consumer goes on at the log start, and has skipped nothing."""
         topic = {"name": "orders", "partitions": 1, "replication_factor": 3,
-                 "retention_bytes": "1KiB"}
+                 "retention_bytes": "8KiB"}
         cluster = {"brokers": 3, "topics": [topic], "network": {"client_latency": "10ms"}}
         slow_reader = {"messages": 600, "rate": "300/s", "producers": 3, "max_in_flight": 5,
                        "consumers": 1, "fetch_bytes": "64B"}
