@@ -167,8 +167,8 @@ void check_length(Meaning& m, std::int64_t heartbeat) {
     }
 }
 
-/// Whether a leader can be elected and stay: each round needs a write and a sync within the
-/// election timeout (Raft paper, 5.6). timeout: the shortest one.
+/// Whether a leader can be elected and stay: a vote needs a round trip, a write and a sync within
+/// the election timeout (Raft paper, 5.6). timeout: the shortest one.
 void check_elections(Meaning& m, std::int64_t timeout) {
     const ClusterSpec& cluster = m.scenario.cluster;
     std::int64_t slowness = 1;
@@ -179,22 +179,24 @@ void check_elections(Meaning& m, std::int64_t timeout) {
     }
     std::int64_t const round =
         (cluster.disk_write.smallest() + cluster.disk_sync.smallest()) * slowness;
-    if (m.good({"/cluster", "/tuning"}) && cluster.brokers.largest() > 1 && round >= timeout) {
+    std::int64_t const vote = round + 2 * cluster.latency.smallest();
+    if (!m.good({"/cluster", "/tuning"}) || cluster.brokers.largest() <= 1 || vote < timeout) {
+        return;
+    }
+    auto const warn = [&](const char* at, const std::string& why, const std::string& remedy) {
         m.findings.warn(
-            m.span("/cluster/disk"), "/cluster/disk", "SCN111",
-            fmt::format("the cluster may never have a leader: a write and a sync take at least {} "
-                        "on its slowest disk, and raft.election_timeout is {}",
-                        write_duration(round), write_duration(timeout)),
-            "raise raft.election_timeout, or make the disk faster");
-    } else if (std::int64_t const vote = round + 2 * cluster.latency.smallest();
-               m.good({"/cluster", "/tuning"}) && cluster.brokers.largest() > 1 &&
-               vote >= timeout) {
-        m.findings.warn(
-            m.span("/cluster/network"), "/cluster/network", "SCN111",
-            fmt::format("the cluster may never have a leader: a vote takes at least {}, and "
-                        "raft.election_timeout is {}",
-                        write_duration(vote), write_duration(timeout)),
-            "raise raft.election_timeout, or lower the latency");
+            m.span(at), at, "SCN111",
+            fmt::format("the cluster may never have a leader: {}, and raft.election_timeout is {}",
+                        why, write_duration(timeout)),
+            "raise raft.election_timeout, or " + remedy);
+    };
+    if (round >= timeout) {
+        warn("/cluster/disk",
+             "a write and a sync take at least " + write_duration(round) + " on its slowest disk",
+             "make the disk faster");
+    } else {
+        warn("/cluster/network", "a vote takes at least " + write_duration(vote),
+             "lower the latency");
     }
 }
 
