@@ -27,6 +27,7 @@
 #include "broker_core/raft/log.h"
 #include "broker_core/raft/message.h"
 #include "broker_core/raft/progress.h"
+#include "broker_core/raft/role.h"
 
 #include <cstdint>
 #include <optional>
@@ -136,71 +137,6 @@ struct Ready {
         reads.clear();
     }
 };
-
-struct Follower {
-    BrokerId leader;  // 0: unknown
-    Time election_deadline;
-    Time leader_heard = Time{INT64_MIN / 2};  // last message from the leader of this term
-};
-/// Requests pre-votes for `term() + 1` without increasing the term.
-struct PreCandidate {
-    std::vector<Member> granted;  // by member, so that a duplicated reply counts once
-    Time election_deadline;
-};
-struct Candidate {
-    std::vector<Member> granted;
-    Time election_deadline;
-    bool asked = false;  // its leader wants to hand over
-};
-struct Leader {
-    struct Peer {
-        Member member;
-        Progress progress;
-    };
-    struct Transfer {
-        Member to;
-        Time deadline;
-        bool told = false;  // timeout_now was sent
-    };
-    /// A change of members whose new voters catch up as learners first.
-    struct Joining {
-        Configuration target;
-        LogIndex round_end;  // the index they must reach
-        Time round_deadline;
-    };
-    struct Read {
-        std::uint64_t id;
-        LogIndex index;
-        std::uint64_t round;
-    };
-    /// How long the next entry has been waiting for this node's own log.
-    struct OwnLog {
-        LogIndex stable;
-        std::int64_t heartbeats = 0;    // sent while it waited
-        std::optional<Time> leaves_at;  // it tries to transfer its leadership until then
-    };
-    std::vector<Peer> peers;  // all members except this one, ascending
-    LogIndex first_own;       // index of the no-op that started the term
-    LogIndex in_sync_end;     // voters in sync store the log up to here
-    LogIndex end_at_check;    // of this log, when the quorum was last checked
-    /// Until the first check of the quorum: the leader that it replaced, and whether that one fell
-    /// silent. Nothing: it cannot tell how the voters were before.
-    struct Former {
-        BrokerId leader;
-        bool silent = false;
-    };
-    std::optional<Former> former;
-    Time next_heartbeat;
-    Time quorum_check;
-    std::optional<Transfer> transfer;
-    std::optional<Joining> joining;
-    /// Heartbeats carry it, and replies echo it. Each read, probe and chunk begins a new round, so
-    /// that a reply shows whether its heartbeat left after them.
-    std::uint64_t round = 0;
-    std::vector<Read> reads;  // ascending by round
-    OwnLog own_log;
-};
-using Role = std::variant<Follower, PreCandidate, Candidate, Leader>;
 
 class Raft {
 public:
