@@ -48,8 +48,8 @@ RunChecks::RunChecks(const RunConfig& config, const broker::Topics& topics,
     : topics_{topics},
       enabled_{checks.invariants},
       truth_{config.brokers, static_cast<std::uint32_t>(topics.partitions().size()),
-             [this](PartitionId partition, broker::LogIndex last) {
-                 return logs_.committed_links(partition, last);
+             [this](PartitionId partition, broker::LogIndex last, broker::Term term) {
+                 return logs_.committed_links(partition, last, term);
              },
              config.tuning.wal.durability},
       losses_{config.brokers, static_cast<std::uint32_t>(topics.partitions().size()),

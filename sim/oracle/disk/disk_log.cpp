@@ -140,10 +140,12 @@ void DiskLog::spill(SpillFile& file) const {
     }
 }
 
-void DiskLog::begin_with_base(Fold& fold, LogIndex base, std::size_t segment) const {
+void DiskLog::begin_with_base(Fold& fold, const BaseFile& base, LogIndex last,
+                              std::size_t segment) const {
     fold.restart_at(segment);
-    if (*committed_ && base != LogIndex{}) {
-        fold.log = (*committed_)(partition_, base);
+    if (*committed_ && last != LogIndex{}) {
+        fold.log = (*committed_)(partition_, base.index, base.term);
+        fold.log.truncate(last.next());
     }
 }
 
@@ -177,11 +179,11 @@ void DiskLog::refold(Fold& fold, bool durably) const {
     LogIndex const before = start < files_.segments.size()
                                 ? files_.segments[start].header.first_index.previous()
                                 : base->index;
-    begin_with_base(fold, before, start);
+    begin_with_base(fold, *base, before, start);
     advance(fold, durably);
     if (base->installed && !meets(*base, fold, durably)) {
         // The log contradicts the base or ends before it: void, until a chain begins behind it.
-        begin_with_base(fold, base->index, files_.chain_behind(base->index));
+        begin_with_base(fold, *base, base->index, files_.chain_behind(base->index));
     }
 }
 

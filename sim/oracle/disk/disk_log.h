@@ -15,9 +15,9 @@ namespace brokersim {
 
 using broker::PartitionId;
 
-/// The committed log of a partition up to an index, fewer entries if fewer are committed: what a
+/// The committed log of a partition up to an entry, fewer entries if fewer are committed: what a
 /// base stands for.
-using CommittedLinks = std::function<FoldedLog(PartitionId, LogIndex)>;
+using CommittedLinks = std::function<FoldedLog(PartitionId, LogIndex, Term)>;
 
 struct Folds {
     bool written = true;
@@ -78,7 +78,9 @@ private:
     void advance(Fold& fold, bool durably) const;
     void refold(Fold& fold, bool durably) const;
     [[nodiscard]] bool meets(const BaseFile& base, const Fold& fold, bool durably) const;
-    void begin_with_base(Fold& fold, LogIndex base, std::size_t segment) const;
+    /// Begins with the entries up to `last` of the history that `base` stands for.
+    void begin_with_base(Fold& fold, const BaseFile& base, LogIndex last,
+                         std::size_t segment) const;
 
     PartitionId partition_;
     const CommittedLinks* committed_;

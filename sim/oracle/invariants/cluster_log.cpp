@@ -136,6 +136,7 @@ ClusterLog::ClusterLog(const broker::Topics& topics)
         memory_.insert(memory_.end(), committed_.begin(), committed_.end());
     }
     cut_.resize(memory_.size());
+    abandoned_.resize(partitions_);
     lineages_.resize(partitions_);
     acknowledged_.resize(partitions_);
     endings_.resize(partitions_);
@@ -154,9 +155,28 @@ bool ClusterLog::was_cut(std::uint32_t node, PartitionId partition, std::int64_t
     return cut_[(node - 1) * partitions_ + partition.value()].contains({offset, batch_crc});
 }
 
-FoldedLog ClusterLog::committed_links(PartitionId partition, LogIndex last) {
-    const InfoLog& log = committed(partition);
-    FoldedLog& links = links_[partition.value()];
+const InfoLog& ClusterLog::history_of(PartitionId partition, LogIndex last, Term term) const {
+    for (const InfoLog& log : abandoned_[partition.value()]) {
+        if (log.holds(last, term) && !committed(partition).holds(last, term)) {
+            return log;
+        }
+    }
+    return committed(partition);
+}
+
+void ClusterLog::abandon(PartitionId partition, const InfoLog& log, LogIndex last) {
+    std::vector<InfoLog>& abandoned = abandoned_[partition.value()];
+    std::erase_if(abandoned, [&](const InfoLog& prefix) {
+        LogIndex const end = prefix.last_index();
+        return end <= last && log.holds(end, prefix.at(end)->term);
+    });
+    abandoned.emplace_back().begin_with(log, last);
+}
+
+FoldedLog ClusterLog::committed_links(PartitionId partition, LogIndex last, Term term) {
+    const InfoLog& log = history_of(partition, last, term);
+    FoldedLog uncached;
+    FoldedLog& links = &log == &committed(partition) ? links_[partition.value()] : uncached;
     while (links.last_index() < std::min(last, log.last_index())) {
         const EntryInfo& entry = *log.at(links.last_index().next());
         links.append(Link{entry.term, entry.chain});

@@ -47,6 +47,10 @@ public:
         std::uint64_t const position = index.value() - 1;  // index 0 wraps around
         return position < entries_.size() ? &entries_[position] : nullptr;
     }
+    [[nodiscard]] bool holds(LogIndex index, Term term) const {
+        const EntryInfo* const entry = at(index);
+        return entry != nullptr && entry->term == term;
+    }
     [[nodiscard]] std::int64_t end_offset() const { return end_offset(last_index()); }
     /// The Kafka offset after the entry at `index`; 0: before the first entry.
     [[nodiscard]] std::int64_t end_offset(LogIndex index) const {
@@ -152,8 +156,14 @@ public:
     [[nodiscard]] const InfoLog& committed(PartitionId partition) const {
         return committed_[partition.value()];
     }
-    /// The committed log up to `last`, or all of it if it is shorter.
-    [[nodiscard]] FoldedLog committed_links(PartitionId partition, LogIndex last);
+    /// The history that a snapshot at (`last`, `term`) stands for: an abandoned one if only that
+    /// has this entry, else the committed log.
+    [[nodiscard]] const InfoLog& history_of(PartitionId partition, LogIndex last, Term term) const;
+    /// That history up to `last`, or all of it if it is shorter.
+    [[nodiscard]] FoldedLog committed_links(PartitionId partition, LogIndex last, Term term);
+    /// Keeps `log` up to `last` as an abandoned history: a quorum had committed it, and the cluster
+    /// continued without it. Nodes may still hold snapshots of it.
+    void abandon(PartitionId partition, const InfoLog& log, LogIndex last);
     /// Remembers the batches of a node's log from `first` on, which it is about to truncate.
     void remember_cut(std::uint32_t node, PartitionId partition, LogIndex first);
     /// Whether the batch with this checksum was at `offset` of the node's log and was truncated.
@@ -205,7 +215,8 @@ private:
     std::vector<InfoLog> memory_;
     std::vector<std::set<std::pair<std::int64_t, std::uint32_t>>> cut_;  // as memory_
     std::vector<InfoLog> committed_;
-    std::vector<FoldedLog> links_;  // of committed_, as far as they were asked for
+    std::vector<FoldedLog> links_;                 // of committed_, as far as they were asked for
+    std::vector<std::vector<InfoLog>> abandoned_;  // by partition
     std::vector<Term> lineages_;
     std::vector<LogIndex> acknowledged_;  // by partition
     std::vector<Ending> endings_;         // by partition

@@ -106,10 +106,18 @@ bool CommitRules::on_installed(std::uint32_t node, const broker::Replica& curren
     return legal;
 }
 
-void CommitRules::begin_behind(std::uint32_t node, PartitionId partition, LogIndex start) {
-    logs_.memory(node, partition).begin_with(logs_.committed(partition), start);
+void CommitRules::begin_behind(std::uint32_t node, PartitionId partition,
+                               const broker::raft::Snapshot& snapshot) {
+    logs_.memory(node, partition)
+        .begin_with(logs_.history_of(partition, snapshot.index, snapshot.term), snapshot.index);
     LogIndex& commit = commit_of(node, partition);
-    commit = std::max(commit, start);
+    commit = std::max(commit, snapshot.index);
+}
+
+void CommitRules::maybe_abandon(PartitionId partition, const InfoLog& log, LogIndex last) {
+    if (losses_.silently_exceeded() && last != LogIndex{}) {
+        logs_.abandon(partition, log, last);
+    }
 }
 
 void CommitRules::on_deleted(std::uint32_t node, PartitionId partition) {
@@ -176,6 +184,7 @@ LogIndex CommitRules::on_committed(std::uint32_t node, const broker::Replica& cu
     // The node reports a history that is over, or one that its leader has yet to make the valid
     // one.
     if (term < logs_.lineage(partition) || (diverged != LogIndex{} && !decides)) {
+        maybe_abandon(partition, memory, commit);
         known = std::max(known, commit);
         return {};
     }
@@ -327,6 +336,7 @@ LogIndex CommitRules::legal_divergence(std::uint32_t node, PartitionId partition
 
 void CommitRules::replace_committed(std::uint32_t node, PartitionId partition, LogIndex first,
                                     LogIndex commit, Term term) {
+    maybe_abandon(partition, logs_.committed(partition), logs_.committed(partition).last_index());
     logs_.cut_committed(partition, first);
     for (LogIndex index = first; index <= commit; ++index) {
         commit_first(node, partition, index);

@@ -37,8 +37,9 @@ public:
     /// The node took a snapshot from a leader. Returns whether it replaces entries that the node
     /// had applied and that may legally be lost.
     bool on_installed(std::uint32_t node, const broker::Replica& current);
-    /// The node's log begins behind this entry, which is committed.
-    void begin_behind(std::uint32_t node, PartitionId partition, LogIndex start);
+    /// The node's log begins behind this snapshot.
+    void begin_behind(std::uint32_t node, PartitionId partition,
+                      const broker::raft::Snapshot& snapshot);
     /// The node deleted its replica.
     void on_deleted(std::uint32_t node, PartitionId partition);
     /// The node's memory is gone, and of its disk there may be less.
@@ -46,6 +47,10 @@ public:
     void spill(SpillFile& file) const;
 
 private:
+    /// Snapshots cover only entries that a quorum has synced, so only silent damage beyond the
+    /// budget can leave one of an abandoned history. After other losses it violates R22.
+    void maybe_abandon(PartitionId partition, const InfoLog& log, LogIndex last);
+
     /// The first report that an entry is committed.
     struct Source {
         std::uint32_t node = 0;

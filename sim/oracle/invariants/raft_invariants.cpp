@@ -129,7 +129,7 @@ void RaftInvariants::on_committed(std::uint32_t node, const broker::Node& broker
 
 void RaftInvariants::begin_with_snapshot(std::uint32_t node, const broker::Replica& current) {
     snapshots_.check(node, current);
-    commits_.begin_behind(node, current.partition(), current.raft().log().start());
+    commits_.begin_behind(node, current.partition(), current.raft().log().snapshot());
 }
 
 void RaftInvariants::on_down(std::uint32_t node) {

@@ -43,7 +43,7 @@ void SnapshotRules::check(std::uint32_t node, const broker::Replica& current) {
     if (snapshot.index == LogIndex{}) {
         return;
     }
-    const InfoLog& committed = logs_.committed(partition);
+    const InfoLog& committed = logs_.history_of(partition, snapshot.index, snapshot.term);
     const EntryInfo* const truth = committed.at(snapshot.index);
     violations_.checked(Rule::r22);
     if (truth == nullptr || truth->term != snapshot.term) {
@@ -61,6 +61,9 @@ void SnapshotRules::check(std::uint32_t node, const broker::Replica& current) {
                 "n{} has a snapshot of {} at index {} with other members than the log has there",
                 node, topics_.label(partition), snapshot.index.value());
         });
+    }
+    if (&committed != &logs_.committed(partition)) {
+        return;  // the hashes and the order of producers describe only the current history
     }
     std::uint64_t const hash = broker::hash_bytes(broker::raft::encode_snapshot(snapshot));
     auto const [at, fresh] =

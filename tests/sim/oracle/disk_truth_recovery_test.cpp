@@ -38,7 +38,7 @@ class WatchedRun {
 public:
     explicit WatchedRun(std::uint64_t seed)
         : random_{seed, "test.truth"},
-          truth_{1, 1, [this](PartitionId, LogIndex last) { return committed_to(last); }},
+          truth_{1, 1, [this](PartitionId, LogIndex last, Term) { return committed_to(last); }},
           disk_{seed, 1, truth_, spec_drawn(seed)} {
         broker::Random more{seed, "test.truth.disk", 1};
         tuning_.pad_groups = more.below(2) == 0;

@@ -206,7 +206,7 @@ TEST_CASE("disk truth: truncated entries are not owed, even if the truncation is
 TEST_CASE("disk truth: an installed base replaces a log that has truncated its last entry",
           "[sim]") {
     std::vector<Link> const committed{{Term{1}, 11}, {Term{1}, 12}, {Term{1}, 13}};
-    DiskTruth truth{1, 1, [&](PartitionId, LogIndex last) {
+    DiskTruth truth{1, 1, [&](PartitionId, LogIndex last, Term) {
                         FoldedLog log;
                         while (log.last_index() < last) {
                             log.append(committed.at(log.last_index().value()));
