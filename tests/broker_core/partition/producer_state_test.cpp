@@ -367,6 +367,26 @@ TEST_CASE("producer state: a producer lives for the expiry and one interval of l
     }
 }
 
+TEST_CASE("producer state: a producer that begins anew has no former batches", "[partition]") {
+    ProducerState state{{.expiry = 1_s, .idle_max = 10}};
+    LogIndex index;
+    auto const append_new = [&](const Sent& sent) {
+        Bytes const bytes = encode(sent);
+        RecordBatchView const batch{bytes};
+        REQUIRE(state.check(range_of(batch)).verdict == ProducerVerdict::append);
+        ++index;
+        state.apply(batch, Offset{2 * static_cast<std::int64_t>(index.value())}, index);
+    };
+    for (int life = 0; life < 2; ++life) {
+        append_new({.pid = 1, .count = 1 + life});
+        for (std::int32_t first = 1 + life; first < 6; ++first) {
+            append_new({.pid = 1, .first = first});
+        }
+        ++index;
+        state.advance_clock(2'000, index);
+    }
+}
+
 TEST_CASE("producer state: an old snapshot stays valid, whatever log time clients had set",
           "[partition]") {
     struct Row {
