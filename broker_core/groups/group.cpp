@@ -79,7 +79,7 @@ void Group::join(Time now, JoinRequest request, std::string new_member, const Ca
         refuse(caller, std::move(request.member), KafkaError::unknown_member_id, answers);
         return;
     }
-    bool const fits = !request.protocols.empty() &&
+    bool const fits = !request.protocols.empty() && !request.protocol_type.empty() &&
                       (members_.empty() || (request.protocol_type == protocol_type_ &&
                                             shares_protocol(request.protocols)));
     if (!fits && is_resumed_ && is_new && request.protocol_type == protocol_type_) {

@@ -353,6 +353,9 @@ TEST_CASE("groups: what a consumer may not do", "[groups]") {
     bench.coordinator.join(bench.now, "g", JoinRequest{{}, "c", Duration{}, 60_s, "consumer", {}},
                            bench.caller(1));
     CHECK(refused() == KafkaError::invalid_session_timeout);
+    bench.coordinator.join(bench.now, "g", JoinRequest{{}, "c", 10_s, 60_s, "", {{"range", {}}}},
+                           bench.caller(1));
+    CHECK(refused() == KafkaError::inconsistent_group_protocol);
     bench.join(1, "stranger");
     CHECK(refused() == KafkaError::unknown_member_id);
     std::vector<JoinAnswer> const old = bench.form(1);
