@@ -1,7 +1,10 @@
 // Encodes, decodes and compares layouts.
 #include "broker_core/posix/cluster_layout.h"
 
+#include "broker_core/broker/disk_notice.h"
 #include "broker_core/broker/leader_notice.h"
+#include "broker_core/broker/reassignment.h"
+#include "broker_core/broker/sync_notice.h"
 
 #include <fmt/core.h>
 
@@ -40,13 +43,35 @@ std::optional<ClusterLayout> decode_layout_notice(ByteSpan datagram) {
     return reader.ok() ? std::optional{layout} : std::nullopt;
 }
 
-bool Contradiction::permits(ByteSpan datagram, const Topics& topics) const {
+Bytes Contradiction::agreed_part(ByteSpan datagram, const Topics& topics) const {
     if (agreed_topics == 0 || datagram.size() < datagram_header_bytes) {
-        return false;
+        return {};
+    }
+    auto const is_agreed = [&](PartitionId partition) {
+        return partition.value() < topics.partitions().size() &&
+               topics.partition(partition).topic < agreed_topics;
+    };
+    auto const filter = [&](auto entries, auto encode) {
+        if (!entries) {
+            return Bytes{};
+        }
+        std::erase_if(*entries, [&](const auto& entry) { return !is_agreed(entry.partition); });
+        ClusterId const cluster{load_le<std::uint64_t>(datagram.data())};
+        return entries->empty() ? Bytes{} : encode(cluster, *entries);
+    };
+    if (is_leader_notice(datagram)) {
+        return filter(decode_leader_notice(datagram), encode_leader_notice);
+    }
+    if (is_sync_notice(datagram)) {
+        return filter(decode_sync_notice(datagram), encode_sync_notice);
+    }
+    if (is_reassignment_notice(datagram)) {
+        return filter(decode_reassignments(datagram), encode_reassignments);
     }
     PartitionId const partition{load_le<std::uint32_t>(datagram.data() + sizeof(std::uint64_t))};
-    return partition == no_partition || (partition.value() < topics.partitions().size() &&
-                                         topics.partition(partition).topic < agreed_topics);
+    return is_disk_notice(datagram) || is_agreed(partition)
+               ? Bytes{datagram.begin(), datagram.end()}
+               : Bytes{};
 }
 
 std::optional<Contradiction> contradiction(const ClusterLayout& own, const ClusterLayout& peer) {

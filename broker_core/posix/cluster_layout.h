@@ -36,8 +36,8 @@ struct Contradiction {
     std::string how;                // for the log
     std::size_t agreed_topics = 0;  // from the first one on
 
-    /// Whether this datagram of the peer means the same to both brokers.
-    [[nodiscard]] bool permits(ByteSpan datagram, const Topics& topics) const;
+    /// The part of the peer's datagram that means the same to both brokers; it may be empty.
+    [[nodiscard]] Bytes agreed_part(ByteSpan datagram, const Topics& topics) const;
 };
 
 /// nullopt: they agree. One of them may have appended topics.

@@ -52,7 +52,8 @@ bool is_complete(const std::vector<PartitionId>& missing, const DaemonConfig& co
     }
     if (!missing.empty()) {
         log.say(
-            "restore the files, or start on an empty directory with --new-disk. A partition "
+            "restore the files as they last were, never an older copy, or start on an empty "
+            "directory with --new-disk. A partition "
             "that never had another replica begins anew if you delete its other files and "
             "held-partitions");
     }
@@ -94,11 +95,20 @@ int serve(const DaemonConfig& config) {
             "no longer needs --new-cluster; remove it, or after the loss of this disk an empty "
             "directory would pass for it");
     }
+    // Before the label changes, so that a busy port leaves the list of topics as it was.
+    Result<std::unique_ptr<SocketNetwork>> const network =
+        SocketNetwork::open(BrokerId{config.id}, config.brokers, config.doors);
+    if (!network) {
+        return refuse(log, "", network.error());
+    }
     (*disk)->keep_reserve();  // an appended topic changes the label
     Result<DiskLabel> const label =
         label_disk(**disk, ClusterId{hash_text(config.cluster)}, BrokerId{config.id}, brokers,
                    labels_of(config.topics), config.new_disk);
     if (!label) {
+        if (label.error().code == ErrorCode::invalid) {
+            log.say("has these topics: {}", fmt::join(labelled_topics(config.directory), " "));
+        }
         return refuse(log, config.directory, label.error());
     }
     if (label->brokers != brokers) {
@@ -108,11 +118,6 @@ int serve(const DaemonConfig& config) {
             "form a new cluster and copy the topics to it",
             config.directory, label->brokers, brokers);
         return exit_machine;
-    }
-    Result<std::unique_ptr<SocketNetwork>> const network =
-        SocketNetwork::open(BrokerId{config.id}, config.brokers, config.doors);
-    if (!network) {
-        return refuse(log, "", network.error());
     }
     if (!(*network)->on_loopback()) {
         log.say(
@@ -139,6 +144,11 @@ int serve(const DaemonConfig& config) {
         InheritedTopics::read(**disk, topics, label->identity);
     if (!inherited) {
         return refuse(log, config.directory, inherited.error());
+    }
+    Result<DirectoryTokens> const tokens =
+        DirectoryTokens::read(**disk, BrokerId{config.id}, brokers, drawn_seed());
+    if (!tokens) {
+        return refuse(log, config.directory, tokens.error());
     }
     (*disk)->keep_reserve(reserve_size(config, *held));
     NodeConfig const node{label->identity,
@@ -168,6 +178,7 @@ int serve(const DaemonConfig& config) {
                                .signals = signals,
                                .layout = {label->identity.cluster, brokers, label->topics},
                                .lists = {*held, *sole, *inherited},
+                               .tokens = *tokens,
                                .watch = watch ? &*watch : nullptr});
     } catch (const PageLost& lost) {
         log.say("stopped at once: {}; see the kernel's log, then start again", lost.what());

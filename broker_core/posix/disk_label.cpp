@@ -120,6 +120,11 @@ Result<DiskLabel> label_disk(PosixDisk& disk, ClusterId cluster, BrokerId broker
             return label;
         }
     } else if (new_disk == NewDisk::refuse) {
+        if (has_hard_state(disk)) {
+            return fail(ErrorCode::damaged,
+                        "disk: has no label, but logs; restore that file, or start once with "
+                        "--new-cluster and exactly the former --topic flags, in their order");
+        }
         return fail(ErrorCode::not_found, "disk: has no label");
     } else if (new_disk == NewDisk::replaces) {
         if (has_hard_state(disk)) {

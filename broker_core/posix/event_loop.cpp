@@ -6,6 +6,7 @@
 #include "broker_core/posix/descriptors.h"
 #include "broker_core/posix/health.h"
 #include "broker_core/posix/log.h"
+#include "broker_core/posix/peer_screen.h"
 #include "broker_core/posix/unsupported_requests.h"
 
 #include <algorithm>
@@ -38,15 +39,16 @@ public:
           signals_{prepared.signals},
           identity_{node.identity},
           topics_{*node.topics},
-          layout_{std::move(prepared.layout)},
           disk_{prepared.disk},
           network_{prepared.network},
           lists_{std::move(prepared.lists)},
+          tokens_{std::move(prepared.tokens)},
+          peers_{log_, node, std::move(prepared.layout), network_, tokens_, lists_.inherited},
           watch_{prepared.watch},
           descriptors_{config.brokers.size()},
           node_{node, disk_, network_},
           health_{log_, topics_, config.brokers} {
-        network_.introduce_with(encode_layout_notice(layout_));
+        network_.introduce_with([this](BrokerId peer) { return peers_.introduction(peer); });
         reserve_descriptors(std::max(partitions_formed(config), lists_.held.count()));
         if (descriptors_.limit() <
             descriptors_.reserved(files_) + descriptors_.for_connections(files_)) {
@@ -62,6 +64,9 @@ public:
             log_.say(
                 "runs on a disk that replaced a lost one: votes on a partition once it has its "
                 "log");
+        }
+        if (!may_go_on(tokens_.store(disk_), "directory-tokens")) {  // before any peer hears it
+            return exit_failed;
         }
         // After the machine has started, this takes as long as the disk needs for the whole log. No
         // connection is accepted meanwhile: a client would wait for an answer that other brokers
@@ -98,6 +103,12 @@ public:
             bool const busy = handle_pending();
             if (!store_lists()) {
                 return exit_failed;
+            }
+            if (peers_.is_foreign()) {
+                log_.say(
+                    "stopped at once: its data directory belongs to another cluster than "
+                    "those of the majority");
+                return exit_machine;
             }
             if (!admits_clients_ && is_able_to_answer()) {
                 admits_clients_ = true;
@@ -146,7 +157,8 @@ private:
     bool store_lists() {
         return may_go_on(lists_.held.store(disk_), "held-partitions") &&
                may_go_on(lists_.sole.store(disk_), "moved-partitions") &&
-               may_go_on(lists_.inherited.store(disk_), "inherited-topics");
+               may_go_on(lists_.inherited.store(disk_), "inherited-topics") &&
+               may_go_on(tokens_.store(disk_), "directory-tokens");
     }
 
     /// stored: the result of writing that file.
@@ -235,32 +247,16 @@ private:
         reserve_descriptors(lists_.held.count());
     }
 
-    /// Whether the node is to see it.
-    bool screen(const DatagramReceived& datagram) {
-        if (std::optional<ClusterLayout> const layout = decode_layout_notice(datagram.bytes)) {
-            if (std::optional<Contradiction> const found = contradiction(layout_, *layout)) {
-                log_.say("disagrees with n{}: {}", datagram.from.value(), found->how);
-                std::erase_if(contradictions_,
-                              [this](const auto& each) { return !network_.is_open(each.first); });
-                contradictions_.insert_or_assign(network_.last_sender(), *found);
-            } else if (lists_.inherited.hear(datagram.from, layout->topics.size())) {
-                log_.say(
-                    "has heard all brokers: it votes at once on topics that are appended later");
-            }
-            return false;
-        }
-        auto const at = contradictions_.find(network_.last_sender());
-        return at == contradictions_.end() || at->second.permits(datagram.bytes, topics_);
-    }
-
     /// Returns whether there was anything to do.
     bool handle_pending() {
         bool busy = false;
         while (std::optional<Event> const event = network_.next()) {
             say_unsupported(*event);
             const auto* const datagram = std::get_if<DatagramReceived>(&*event);
-            if (datagram == nullptr || screen(*datagram)) {
+            if (datagram == nullptr) {
                 step(*event);
+            } else if (ByteSpan const part = peers_.screen(*datagram); !part.empty()) {
+                step(DatagramReceived{datagram->from, part});
             }
             busy = true;
         }
@@ -313,11 +309,11 @@ private:
     const StopSignals& signals_;
     wal::DiskIdentity identity_;
     const Topics& topics_;
-    ClusterLayout layout_;
-    std::map<ConnectionId, Contradiction> contradictions_;
     PosixDisk& disk_;
     SocketNetwork& network_;
     PartitionLists lists_;
+    DirectoryTokens tokens_;
+    PeerScreen peers_;
     WatchFile* watch_;  // nullptr: none
     Descriptors descriptors_;
     std::uint64_t files_ = 0;  // for which descriptors are reserved

@@ -3,6 +3,7 @@
 
 #include "broker_core/posix/cluster_layout.h"
 #include "broker_core/posix/daemon.h"
+#include "broker_core/posix/directory_tokens.h"
 #include "broker_core/posix/held_partitions.h"
 #include "broker_core/posix/inherited_topics.h"
 #include "broker_core/posix/sole_replicas.h"
@@ -29,6 +30,7 @@ struct Prepared {
     const StopSignals& signals;
     ClusterLayout layout;
     PartitionLists lists;
+    DirectoryTokens tokens;
     WatchFile* watch;  // nullptr: none
 };
 

@@ -188,8 +188,11 @@ void SocketNetwork::connect(Link& link) {
     link.stream.descriptor = descriptor;
     append_be(link.stream.out, greeting);
     append_be(link.stream.out, self_.value());
-    if (!introduction_.empty()) {
-        append_datagram(link.stream, introduction_);
+    if (introduction_) {
+        BrokerId const peer{static_cast<std::uint32_t>(&link - links_.data()) + 1};
+        for (const Bytes& datagram : introduction_(peer)) {
+            append_datagram(link.stream, datagram);
+        }
     }
 }
 

@@ -22,6 +22,7 @@
 #include "broker_core/protocol/long_request.h"
 
 #include <chrono>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -62,8 +63,9 @@ public:
     /// Returns the next received frame, from each connection in turn. Its bytes stay valid until
     /// the next call. nullopt: call wait() again.
     std::optional<Event> next();
-    /// Makes this the first datagram on every connection to another broker.
-    void introduce_with(Bytes datagram) { introduction_ = std::move(datagram); }
+    /// Gives the first datagrams of a connection to another broker.
+    using Introduction = std::function<std::vector<Bytes>(BrokerId)>;
+    void introduce_with(Introduction introduction) { introduction_ = std::move(introduction); }
     /// The connection of the frame that next() returned last.
     [[nodiscard]] ConnectionId last_sender() const { return ConnectionId{turn_}; }
     [[nodiscard]] bool is_open(ConnectionId connection) const {
@@ -135,7 +137,7 @@ private:
     std::uint64_t last_connection_ = 0;
     std::map<std::uint64_t, Connection> connections_;
     SpareBuffers spares_;
-    Bytes introduction_;
+    Introduction introduction_;
     std::vector<Link> links_;  // by broker - 1
     std::uint64_t turn_ = 0;   // the connection served last
     std::size_t given_ = 0;    // size of its frame, which the caller may still be reading

@@ -1,5 +1,9 @@
-// Tests of the notice by which brokers compare their lists of topics.
+// Tests of the notices by which brokers compare their flags.
 #include "broker_core/posix/cluster_layout.h"
+
+#include "broker_core/broker/reassignment.h"
+#include "broker_core/broker/sync_notice.h"
+#include "broker_core/posix/peer_notice.h"
 
 #include <catch2/catch.hpp>
 
@@ -36,6 +40,35 @@ TEST_CASE("cluster layout: brokers may differ only by appended topics", "[posix]
     CHECK(how({own.cluster, 3, {"a:2:3"}}) == "its topic number 1 is a:2:3, and here it is a:1:3");
     CHECK(how({own.cluster, 5, own.topics}) == "it names 5 brokers, and this one 3");
     CHECK(how({ClusterId{8}, 3, own.topics}) == "it has another --cluster");
+}
+
+TEST_CASE("cluster layout: notices lose the partitions on which brokers disagree", "[posix]") {
+    Topics const topics{{{.name = "a"}, {.name = "b"}}, 3};
+    Contradiction const found{"", 1};
+    auto const check_notice = [&](auto agreed, auto encode) {
+        auto other = agreed;
+        other.partition = PartitionId{1};
+        ClusterId const cluster{7};
+        CHECK(found.agreed_part(encode(cluster, std::vector{other, agreed}), topics) ==
+              encode(cluster, std::vector{agreed}));
+        CHECK(found.agreed_part(encode(cluster, std::vector{other}), topics).empty());
+    };
+    std::vector const brokers{BrokerId{1}};
+    check_notice(LedPartition{PartitionId{0}, Term{1}, brokers}, encode_leader_notice);
+    check_notice(OutOfSync{PartitionId{0}, Term{1}, 1, brokers}, encode_sync_notice);
+    check_notice(Reassignment{PartitionId{0}, 1, brokers, brokers}, encode_reassignments);
+}
+
+TEST_CASE("peer notice: it decodes as it was encoded, unless it is cut", "[posix]") {
+    PeerNotice const notice{BrokerId{2}, DiskUuid{9}, {11, 12}, {{-1, 60'000, 2}}};
+    Bytes const datagram = encode_peer_notice(ClusterId{7}, notice);
+
+    CHECK(decode_peer_notice(datagram) == notice);
+    CHECK_FALSE(decode_layout_notice(datagram));
+    for (std::size_t size = 0; size < datagram.size(); ++size) {
+        std::optional<PeerNotice> const cut = decode_peer_notice(ByteSpan{datagram}.first(size));
+        CHECK((!cut || cut->topics.empty()));
+    }
 }
 
 }  // namespace broker::posix

@@ -1,0 +1,83 @@
+"""What brokerd makes of an operator's mistakes with directories and flags.
+
+  mistakes_test.py BROKERD PRODUCER MODULES [CASE ..]     setting.py says what these are
+"""
+
+import shutil
+import signal
+import socket
+import unittest
+
+from cluster import PATIENCE, Cluster, wait_for
+from setting import BROKERD, run_cases
+
+REFUSED = 75
+
+
+class Cases(unittest.TestCase):
+    def cluster(self, brokers=3):
+        made = Cluster(BROKERD, brokers, ("--topic", "orders"))
+        self.addCleanup(made.__exit__)
+        made.form()
+        for path in made.folder.glob("*/directory-tokens"):
+            wait_for("the brokers have met", lambda path=path: "0" * 16 not in path.read_text())
+        return made
+
+    def assert_refused(self, cluster, words, *flags):
+        cluster.start(1, *flags)
+        self.assertEqual(cluster.processes[1].wait(PATIENCE), REFUSED)
+        self.assertIn(words, cluster.said(1))
+
+    def test_directory_of_another_cluster(self):
+        own, other = self.cluster(), self.cluster()
+        for cluster in (own, other):
+            cluster.end(1, signal.SIGKILL)
+        (own.folder / "1").rename(own.folder / "kept")
+        shutil.move(other.folder / "1", own.folder / "1")
+
+        self.assert_refused(own, "belongs to another cluster than those of the majority")
+
+        shutil.rmtree(own.folder / "1")
+        (own.folder / "kept").rename(own.folder / "1")
+        own.start(1)
+        own.hear(1, "accepts clients", times=2)
+        self.assertNotIn("without --new-disk", own.said(2))
+
+    def test_empty_directories(self):
+        """Neither counts as foreign, and only the one without --new-disk is reported."""
+        cluster = self.cluster()
+        for broker, flag in ((1, "--new-disk"), (2, "--new-cluster")):
+            cluster.end(broker)
+            shutil.rmtree(cluster.folder / str(broker))
+            cluster.start(broker, flag)
+            cluster.hear(1, "orders/0 has caught up")
+        cluster.hear(3, "n2 has another data directory without --new-disk")
+        self.assertNotRegex(cluster.said(3), "n1 has another|disagrees|other settings")
+
+    def test_other_flags(self):
+        cluster = self.cluster()
+        cluster.end(3)
+        cluster.start(3, "--retention-time", "7s")
+        cluster.hear(1, "n3 has other settings for orders: retention.bytes=-1:retention.ms=7000")
+        cluster.end(3, signal.SIGKILL)
+        cluster.addresses[:2] = cluster.addresses[1::-1]
+        cluster.start(3)
+        cluster.hear(1, "disagrees with n3: its --broker flags name this address as that of n2")
+
+    def test_label(self):
+        cluster = self.cluster(brokers=1)
+        cluster.end(1)
+        label = cluster.folder / "1/label"
+        host, port = cluster.brokers.split(":")
+        with socket.create_server((host, int(port))):
+            self.assert_refused(cluster, "did not start", "--topic", "typo")
+        self.assertNotIn("typo", label.read_text())
+
+        cluster.flags[1] = "other"
+        self.assert_refused(cluster, "has these topics: orders:1:1")
+        label.unlink()
+        self.assert_refused(cluster, "exactly the former --topic flags")
+
+
+if __name__ == "__main__":
+    run_cases()
