@@ -8,6 +8,9 @@
 namespace brokersim {
 
 BudgetAnswer within_budget(DamageClass damage, const CopiesView& view) {
+    if (damage == DamageClass::amnesia && view.founded_alone) {
+        return {false, "it would elect itself again in a term that it has led", true};
+    }
     for (const std::vector<std::uint32_t>& voters : view.voter_sets) {
         if (std::find(voters.begin(), voters.end(), view.target) == voters.end()) {
             continue;

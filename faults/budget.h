@@ -17,7 +17,8 @@
 //               voted: each has stored a higher term, or this one with a vote and is no candidate.
 //               No voter may have forgotten its votes before: otherwise two such voters could
 //               elect two leaders in one term. And the broker must not have lost entries to
-//               damage that it has detected: it would forget that it must not vote.
+//               damage that it has detected: it would forget that it must not vote. Nor may it
+//               be the only initial voter: it would elect itself in term 1 again.
 //
 // In a joint configuration the rules apply to both sets of voters. No other damage reverts term or
 // vote. No setting lifts the rule about votes: two leaders in one term are never legal.
@@ -44,6 +45,7 @@ struct CopiesView {
     /// For amnesia, by broker: may request or grant a vote in a term that the target has stored.
     std::vector<bool> vote_open = {};
     bool forgot_before = false;  // a broker has already forgotten its votes
+    bool founded_alone = false;  // the partition was created with the target as its only voter
 };
 
 struct BudgetAnswer {
@@ -52,7 +54,7 @@ struct BudgetAnswer {
     bool always = false;  // applies whatever the limits of the scenario are
 };
 
-/// If the target is not a voter, any damage is allowed.
+/// If the target is not a voter, any damage is allowed, except amnesia of the only initial voter.
 BudgetAnswer within_budget(DamageClass damage, const CopiesView& view);
 
 }  // namespace brokersim

@@ -33,6 +33,7 @@ struct FaultScene : FaultReach {
     bool running;            // false: the heal phase ends everything, and starts every node itself
     bool effective = false;  // set: something happened only because of this fault
     std::string refusal;     // set, and begin() false: the limits forbid it
+    bool refused_in_part = false;  // set with `refusal`: it struck only some of its hosts
 
     [[nodiscard]] Time now() const { return scheduler.now(); }
     /// Its own random stream, which changes no other draw.

@@ -286,7 +286,7 @@ public:
 
 private:
     static constexpr std::uint32_t retakes = 20;
-    static constexpr std::uint32_t waits = 200;  // for an entry to lose, and for the budget
+    static constexpr std::uint32_t waits = 200;  // for an entry to lose, the limits and the budget
 
     /// Puts the image back if the budget allows it. Returns whether the element is over; if not, it
     /// tries again later.
@@ -301,7 +301,7 @@ private:
         }
         bool const changed = !scene.disks.disk(host).files().is_like(image_);
         std::optional<BudgetAnswer> const answer =
-            changed ? before_power_loss(scene, host) : std::nullopt;
+            changed && scene.allowed ? before_power_loss(scene, host) : std::nullopt;
         if (!answer) {
             scene.stage_in(Duration{scene.random.between(1'000'000, 50'000'000)});
             return ++waited_ == waits;
@@ -342,13 +342,15 @@ public:
     bool begin(FaultScene& scene) override {
         bool const keeps = scene.element.keeps_identity;
         DamageClass const damage = keeps ? DamageClass::amnesia : DamageClass::detectable;
+        std::vector<std::uint32_t> wiped;
         for (std::uint32_t const host : scene.hosts) {
             if (scene.cluster.is_running(host) && allowed(scene, host, damage)) {
                 scene.disks.replace_disk(host, {}, !keeps);
                 scene.restart(host);
-                scene.effective = true;
+                wiped.push_back(host);
             }
         }
+        scene.effective = keep_struck(scene, wiped);
         return scene.effective;
     }
     [[nodiscard]] bool lasting() const override { return false; }
@@ -369,7 +371,7 @@ public:
         if (!replaced_.empty()) {
             scene.stage_in(between_looks);
         }
-        return !replaced_.empty();
+        return keep_struck(scene, replaced_);
     }
     void on_stage(FaultScene& scene) override {
         bool over = true;

@@ -72,6 +72,14 @@ protected:
             scene.disks.pass_budget(host, DamageClass::silent, scene.element.id, answer.why);
         }
     }
+    /// Narrows the hosts of the element to those that it struck. Returns whether there are any.
+    static bool keep_struck(FaultScene& scene, const std::vector<std::uint32_t>& hosts) {
+        if (!hosts.empty()) {
+            scene.refused_in_part = !scene.refusal.empty();
+            scene.hosts = hosts;
+        }
+        return !hosts.empty();
+    }
 
 private:
     std::uint32_t tried_ = 0;
@@ -84,6 +92,14 @@ public:
         for (std::uint32_t const host : struck_) {
             scene.restart(host);
         }
+        has_restarted_ = true;
+    }
+    /// The engine drops the stages of a fault that has ended.
+    bool end(FaultScene& scene) override {
+        if (scene.running && !has_restarted_) {
+            Striking::on_stage(scene);
+        }
+        return true;
     }
 
 protected:
@@ -93,7 +109,7 @@ protected:
     }
     /// Starts the hosts that were taken down. Returns whether there are any.
     bool stage_start(FaultScene& scene) const {
-        if (struck_.empty()) {
+        if (!keep_struck(scene, struck_)) {
             return false;
         }
         next_stage(scene);
@@ -101,6 +117,9 @@ protected:
     }
 
     std::vector<std::uint32_t> struck_;
+
+private:
+    bool has_restarted_ = false;
 };
 
 /// Damages the disk of each host and restarts its broker, so that the broker reads the damage: at
@@ -118,7 +137,7 @@ public:
                 }
             }
         }
-        if (scene.element.while_up && !struck_.empty()) {
+        if (scene.element.while_up && keep_struck(scene, struck_)) {
             constexpr std::int64_t longest_ns = 2'000'000'000;
             scene.stage_in(Duration{scene.random.between(1'000'000, longest_ns)});
             return true;
@@ -133,7 +152,7 @@ public:
             if (!scene.element.while_up || !unmet) {
                 continue;
             }
-            if (would_be_taken_back(scene, host)) {
+            if ((!scene.allowed && scene.cluster.is_up(host)) || would_be_taken_back(scene, host)) {
                 waits = true;
             } else if (scene.processes.crash(host, CrashKind::process)) {
                 restarts = true;
@@ -163,17 +182,18 @@ public:
             scene.disks.disk(host).faults().damage.lift(scene.index);
         }
     }
-    /// With a duration, the end means that an operator has repaired the disk. Without one, and if
-    /// healing begins before the broker has read the damage, a restart makes it read the damage
-    /// now. The final readers must not be the first to find it: no broker is restarted by then.
+    /// The end of its duration, or a `heal`, means that an operator has repaired the disk.
+    /// Otherwise, if the heal phase begins before the broker has read the damage, a restart makes
+    /// it read the damage now. The final readers must not be the first to find it: no broker is
+    /// restarted by then.
     bool end(FaultScene& scene) override {
-        if (scene.element.lasts) {
+        if (scene.element.lasts || scene.running) {
             for (std::uint32_t const host : struck_) {
                 scene.disks.disk(host).faults().damage.lift(scene.index);
                 scene.disks.repair(host);
                 scene.restart(host);
             }
-        } else if (scene.element.while_up && !scene.running) {
+        } else if (scene.element.while_up) {
             for (std::uint32_t const host : struck_) {
                 if (scene.disks.disk(host).faults().damage.chances(scene.index) == 0) {
                     scene.processes.crash(host, CrashKind::process);

@@ -292,6 +292,7 @@ void FaultEngine::settle(const FaultScene& scene) {
     }
     if (!scene.refusal.empty()) {
         states_[scene.index].refusal = scene.refusal;
+        states_[scene.index].refused_in_part |= scene.refused_in_part;
     }
 }
 

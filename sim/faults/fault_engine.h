@@ -52,6 +52,7 @@ struct ElementState {
     std::optional<Time> unresolved_since;  // its trigger came, and no host fitted its target
     std::optional<Time> looks_since;       // it began, and found nothing to act on
     std::string refusal;                   // refused: which limit forbade it
+    bool refused_in_part = false;          // it struck only `hosts` of its target
 };
 
 /// What an element does, for signatures and reports: "crash.power", "partition".

@@ -194,9 +194,9 @@ public:
         std::uint32_t const tries = is_by_chance(scene.element) ? 320 : 40;
         if (struck_) {
             WithRestart::on_stage(scene);
-        } else if (WithRestart::begin(scene)) {
+        } else if (scene.allowed && WithRestart::begin(scene)) {
             struck_ = true;
-        } else if (++tried_ < tries) {
+        } else if (!scene.allowed || ++tried_ < tries) {
             scene.stage_in(Duration{scene.random.between(1'000'000, 50'000'000)});
             return;
         }

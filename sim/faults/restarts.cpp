@@ -117,7 +117,8 @@ public:
         }
         bool const comes = scene.cluster.is_running(host) && !scene.cluster.is_serving(host) &&
                            scene.element.waits;
-        if (comes || (next_ + 1 < scene.hosts.size() && !scene.allowed)) {
+        is_held_ = !comes && next_ + 1 < scene.hosts.size() && !scene.allowed;
+        if (comes || is_held_) {
             scene.stage_in(until_stopped);
             return;
         }
@@ -129,6 +130,10 @@ public:
         scene.end_in(Duration{});
     }
     bool end(FaultScene& scene) override {
+        if (is_held_ && !scene.running) {
+            scene.refusal = "max_down or keep_quorum held it until the run phase ended";
+            scene.refused_in_part = true;
+        }
         // If it ends early, reports must not name the nodes that it has not reached.
         scene.hosts.resize(std::min(scene.hosts.size(), next_ + 1));
         if (!scene.running || next_ == scene.hosts.size() || started_) {
@@ -163,6 +168,7 @@ private:
     std::uint64_t turns_ = 0;
     bool taken_ = false;    // the current one was up
     bool started_ = false;  // and is restarting
+    bool is_held_ = false;  // the limits keep it from the next one
 };
 
 /// Crashes that each hit the recovery from the previous one, in any of its steps. With `mixed`,

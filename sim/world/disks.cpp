@@ -120,6 +120,8 @@ CopiesView Disks::copies_of(std::uint32_t target, PartitionId partition, DamageC
     }
     if (damage == DamageClass::amnesia) {
         view.forgot_before = losses_.votes_forgotten();
+        view.founded_alone = setting_.topics.partition(partition).replicas ==
+                             std::vector{broker::BrokerId{target + 1}};
         broker::Term const term = truth().hard_state(target + 1, partition).term;
         for (const Host& host : hosts) {
             view.vote_open.push_back(has_open_vote(host, partition, term));
@@ -173,22 +175,27 @@ BudgetAnswer Disks::peek_budget(std::uint32_t index, DamageClass damage) const {
     // A broker that forgets a change of members may decide with the former ones, beside those that
     // know the change: a term would have two leaders, which no limit allows.
     bool const always = damage != DamageClass::detectable && would_revert_members();
+    BudgetAnswer strictest;
     if (damage != DamageClass::detectable && lives_.any_deleted()) {
-        return {false, "a disk that reverts may bring back a topic that was deleted", always};
+        strictest = {false, "a disk that reverts may bring back a topic that was deleted", always};
     }
     for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
+        // Only the rules about votes can be stricter than a refusal that `beyond` lifts.
+        if (!strictest.allowed && (strictest.always || damage != DamageClass::amnesia)) {
+            break;
+        }
         if (!lives_.exists(info.id)) {
             continue;
         }
-        BudgetAnswer answer = within_budget(damage, copies_of(index, info.id, damage));
-        if (!answer.allowed) {
-            answer.always = answer.always || always;
-            answer.why = fmt::format("damage budget of {} on n{}: {}",
-                                     setting_.topics.label(info.id), index + 1, answer.why);
-            return answer;
+        BudgetAnswer const answer = within_budget(damage, copies_of(index, info.id, damage));
+        if (!answer.allowed && (strictest.allowed || answer.always)) {
+            strictest = {false,
+                         fmt::format("damage budget of {} on n{}: {}",
+                                     setting_.topics.label(info.id), index + 1, answer.why),
+                         answer.always || always};
         }
     }
-    return {};
+    return strictest;
 }
 
 BudgetAnswer Disks::ask_budget(std::uint32_t host, DamageClass damage, std::string_view by) {

@@ -4,6 +4,7 @@
 
 #include <catch2/catch.hpp>
 
+#include <algorithm>
 #include <string>
 
 namespace brokersim {
@@ -153,6 +154,65 @@ TEST_CASE("interplay: a step can wait for the start and the end of any fault", "
     CHECK(run.verdict == RunVerdict::pass);
     CHECK(run.judgement.sums.acked > 10);
     CHECK(run.never_sent == 0);
+}
+
+TEST_CASE("interplay: the restart that follows damage waits for the limits", "[sim]") {
+    std::string const damage =
+        GENERATE(R"("stale_read")", R"("read_flip", "args": {"while_up": true})",
+                 R"("stale_image", "for": "1s")");
+
+    RunResult const run = run_script(R"({"id": "it", "at": "1s", "target": "n1", "do": )" + damage +
+                                         R"(},
+        {"id": "down", "do": "crash", "at": "1001ms", "for": "3s", "target": "n2",
+         "args": {"kind": "process"}},
+        {"id": "mark", "do": "clock_forward", "target": "n3",
+         "when": {"event": "node_down", "target": "n1"}})",
+                                     "", R"({"max_down": 1, "budget": "beyond"})");
+
+    INFO(damage);
+    REQUIRE(run.faults[2].fate == ElementFate::effective);
+    CHECK(run.faults[2].fired_at >= run.faults[1].fired_at + 3_s);
+}
+
+TEST_CASE("interplay: a rolling restart that the limits hold for good voids the run", "[sim]") {
+    RunResult const run = run_script(R"(
+        {"id": "roll", "at": "1s", "do": "rolling_restart", "target": "all", "args": {"by": "1s"}},
+        {"id": "down", "when": {"event": "node_up"}, "do": "crash", "target": "n1"})",
+                                     "", R"({"max_down": 1})");
+
+    CHECK(run.verdict == RunVerdict::void_run);
+    CHECK(std::ranges::count(run.void_kinds, VoidReason::fault_refused) == 1);
+}
+
+TEST_CASE("interplay: no limit lets the only initial voter forget its term", "[sim]") {
+    RunResult const run = run_script(
+        R"({"id": "it", "at": "1s", "do": "wipe", "target": "n1", "args": {"keeps_identity": true}})",
+        R"(, "cluster": {"topics": [{"name": "pair", "partitions": 1, "replication_factor": 2},
+            {"name": "alone", "partitions": 3, "replication_factor": 1}]})",
+        R"({"budget": "beyond", "unsafe_wipe": true})");
+
+    CHECK(run.violated.empty());
+    REQUIRE(run.void_reasons.size() == 1);
+    CHECK(run.void_reasons[0].ends_with("in a term that it has led"));
+}
+
+TEST_CASE("interplay: damage that ends early starts its broker", "[sim]") {
+    CHECK(downtime_of_n1(R"({"id": "it", "at": "1s", "do": "lost_write", "target": "n1",
+        "for": "1ms", "args": {"lost_at": "tail"}})") == 1_ms);
+    CHECK(downtime_of_n1(R"({"id": "it", "at": "1s", "do": "sector_error", "target": "n1"},
+        {"id": "heal", "when": {"event": "fault_started", "id": "it", "after": "1ms"},
+         "do": "heal"})") == 1_ms);
+}
+
+TEST_CASE("interplay: damage that the budget refuses on one broker voids the run", "[sim]") {
+    std::string const kind = GENERATE("wipe", "replace", "bit_rot");
+
+    RunResult const run =
+        run_script(R"({"id": "it", "at": "1s", "target": "majority", "do": ")" + kind + "\"}");
+
+    CHECK(run.faults[0].target.find(',') == std::string::npos);
+    CHECK(run.verdict == RunVerdict::void_run);
+    CHECK(run.void_kinds == std::vector{VoidReason::fault_refused});
 }
 
 }  // namespace brokersim
