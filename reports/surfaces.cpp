@@ -70,7 +70,7 @@ std::string without_seeds_text(const Summary& summary) {
 std::string never_sent_text(const Summary& summary) {
     return summary.never_sent == 0
                ? ""
-               : fmt::format("{} of {} messages were never sent: the runs had no time for them\n",
+               : fmt::format("{} of {} messages were never sent: the runs ended first\n",
                              summary.never_sent, summary.asked);
 }
 

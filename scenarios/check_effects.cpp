@@ -35,6 +35,12 @@ void check_setup_effects(Meaning& m) {
                     "stagger is cut short: all brokers start by the end of the warm-up",
                     fmt::format("set run.warm_up to at least {}", write_duration(last_start)));
     }
+    // A resolved scenario states both keys, but has no base.
+    if (m.written("", "extends") && !scenario.workload.steps.empty() &&
+        m.written("/workload", "messages") && m.span("/workload/messages").file == 0) {
+        warn_of_key(m, "/workload/messages", "messages has no effect beside steps",
+                    "set the messages of each step");
+    }
     if (scenario.workload.read_via && scenario.workload.read_via->kind != TargetKind::node) {
         warn_of_key(m, "/workload/read_via",
                     "read_via has no effect: consumers start before any broker has a role",
@@ -84,10 +90,44 @@ void check_awaited(Meaning& m, const Element& element, const std::string& at) {
     }
 }
 
-void check_scripted_effects(Meaning& m, const Element& element, const std::string& at) {
+/// For faults that act when they end. ends: whether anything but the heal phase ends this one.
+void check_ending(Meaning& m, FaultKind kind, const Element& arguments, bool ends,
+                  const std::string& at) {
+    bool const has_age = arguments.age > Duration{};
+    if (kind == FaultKind::stale_image && !ends && !has_age) {
+        warn_of_key(m, at, "the image is never restored: this fault does not end",
+                    R"(add "for" or args.age)");
+    } else if (has_age && m.written(at, "for")) {
+        warn_of_key(m, at + "/for", R"("for" has no effect beside args.age)", "remove one of them");
+    } else if (arguments.then_power && !ends) {
+        warn_of_key(m, at + "/args/then_power", "power never fails: this fault does not end",
+                    R"(add "for")");
+    }
+}
+
+void check_image_target(Meaning& m, FaultKind kind, const Target& target, const std::string& at) {
+    bool const are_replicas =
+        target.kind == TargetKind::followers || target.kind == TargetKind::voters;
+    if (kind == FaultKind::stale_image && (are_replicas || least_down(m, target) > 1)) {
+        warn_of_key(m, at + "/target", "stale_image has no effect on several brokers at once",
+                    "use one fault for each broker");
+    }
+}
+
+void check_scripted_effects(Meaning& m, const ScriptElement& element, const std::string& at) {
     bool const is_timed = m.written(at, "for");
     check_crash_kind(m, element.kind, element, is_timed ? Restarts::yes : Restarts::no, at);
     check_awaited(m, element, at);
+    bool const is_healed = std::ranges::any_of(m.scenario.faults.script, [&](const Element& other) {
+        return other.kind == FaultKind::heal && (other.heals.empty() || other.heals == element.id);
+    });
+    check_ending(m, element.kind, element, is_timed || is_healed, at);
+    check_image_target(m, element.kind, element.target, at);
+    if (element.trigger.kind == Trigger::Kind::at && element.drawn.empty() &&
+        element.age > element.trigger.at) {
+        warn_of_key(m, at + "/args/age", "the image is younger: none precedes the run phase",
+                    R"(choose a later "at")");
+    }
     if (element.kind == FaultKind::flap && element.by == Duration{}) {
         warn_of_key(m, at + "/args/by", "the links would flap without any time passing",
                     R"(write a time such as "100ms")");
@@ -102,6 +142,10 @@ void check_scripted_effects(Meaning& m, const Element& element, const std::strin
 void check_random_effects(Meaning& m, const RandomFault& fault, const std::string& at) {
     check_crash_kind(m, fault.kind, fault.arguments, fault.lasts ? Restarts::yes : Restarts::no,
                      at);
+    check_ending(m, fault.kind, fault.arguments, fault.lasts.has_value(), at);
+    for (const Target& target : fault.targets) {
+        check_image_target(m, fault.kind, target, at);
+    }
     // A resolved scenario states the default, which is 1.
     if (rules_of(fault.kind).placement == Placement::per_message &&
         m.written(at + "/args", "probability") &&
@@ -114,7 +158,12 @@ void check_random_effects(Meaning& m, const RandomFault& fault, const std::strin
     }
     Duration const phase =
         Duration{m.scenario.run.virtual_time.smallest()} - m.scenario.faults.limits.stop_before_end;
-    Duration const gap = std::max(shortest_fault_gap, Duration{fault.every->largest()});
+    // Thousands of exponential gaps, each at least the shortest, stay below this mean.
+    const Distribution& every = *fault.every;
+    Duration gap = std::max(shortest_fault_gap, Duration{every.largest()});
+    if (every.kind() == Distribution::Kind::exponential && fault.kind != FaultKind::create_topic) {
+        gap = std::min(gap, Duration{every.low() + every.low() / 16} + shortest_fault_gap);
+    }
     std::int64_t const most =
         fault.kind == FaultKind::create_topic ? created_topics_at_most : faults_of_kind_at_most;
     if (gap * (most + 1) < phase) {

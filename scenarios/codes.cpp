@@ -75,6 +75,8 @@ constexpr std::array table = {
     CodeRow{"SCN111", "a disk or network that is too slow for the election timeout",
             "A voter syncs its vote before it replies; by then the candidate has timed out.", "",
             ""},
+    CodeRow{"SCN112", "a step of the workload that began in no seed",
+            "Only events of the run phase trigger a step; the first election precedes it.", "", ""},
     CodeRow{"SCN201", "replication_factor above the smallest number of brokers",
             "Checked over every value that can be drawn.",
             R"("cluster": {"brokers": 1, "topics": [{"name": "t", "replication_factor": 3}]})",

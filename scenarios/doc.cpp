@@ -143,7 +143,7 @@ std::string explain_kind(FaultKind kind) {
     std::string text =
         fmt::format("{}: a fault. {}\n    {}\n", name_of(kind),
                     fault_texts[static_cast<std::size_t>(kind)], target_text(rules.target));
-    text += rules.lasts ? "    for: duration; default: until a heal or restart, or the heal phase\n"
+    text += rules.lasts ? "    for: duration; default: until a heal or the heal phase\n"
                         : "    does not support \"for\"\n";
     if (rules.topology) {
         text +=
@@ -163,8 +163,8 @@ std::string explain_kind(FaultKind kind) {
                    fmt::format(
                        "    in faults.random: repeatedly, with the time between two in \"every\"\n"
                        "    such as \"faults\": {{\"random\": {{\"{}\": {{\"every\": "
-                       "\"1s\"}}}}}}\n",
-                       name_of(kind));
+                       "\"1s\"{}}}}}}}\n",
+                       name_of(kind), kind == FaultKind::stale_image ? R"(, "for": "500ms")" : "");
         case Placement::per_message:
             break;
     }

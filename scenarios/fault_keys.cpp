@@ -31,7 +31,7 @@ constexpr Row table[] = {
     key("faults.script[]", "do", text, "kind of the fault").needed(),
     key("faults.script[]", "target", target, "brokers or clients that the fault affects"),
     key("faults.script[]", "for", duration,
-        "duration; default: until a heal or restart, or the heal phase")
+        "duration; default: until a heal or the heal phase; a restart ends a downtime")
         .range(0, 24 * hour).drawn(),
     key("faults.script[]", "topology", any, "network partition: groups of brokers, or a shape"),
     key("faults.script[]", "direction", word,

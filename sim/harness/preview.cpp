@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 namespace brokersim {
@@ -181,6 +182,7 @@ Preview preview_scenario(const Scenario& scenario, const std::vector<std::uint64
     }
     std::set<std::uint64_t> hashes;
     std::set<FaultKind> effective;
+    std::map<std::string, std::uint64_t> unstarted;  // seeds, by step
     for (std::uint64_t const seed : seeds) {
         RunResult const result = run_once(scenario, seed);
         ++preview.runs;
@@ -194,6 +196,9 @@ Preview preview_scenario(const Scenario& scenario, const std::vector<std::uint64
                 effective.insert(count.kind);
             }
         }
+        for (const std::string& step : result.unstarted_steps) {
+            ++unstarted[step];
+        }
         preview.cut_off += result.events >= scenario.run.max_events ? 1U : 0U;
         preview.quorum_lost += result.probe(broker::Probe::quorum_lost) > 0 ? 1U : 0U;
         preview.acked += static_cast<std::uint64_t>(result.judgement.sums.acked);
@@ -201,6 +206,12 @@ Preview preview_scenario(const Scenario& scenario, const std::vector<std::uint64
         hashes.insert(result.trace_hash);
     }
     warn(preview, scenario, effective, hashes.size());
+    for (const auto& [step, times] : unstarted) {
+        if (times == preview.runs) {
+            preview.warnings.push_back(
+                {"SCN112", fmt::format("step {} never began: its trigger never occurred", step)});
+        }
+    }
     return preview;
 }
 

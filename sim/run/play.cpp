@@ -35,6 +35,7 @@ void collect_outcome(const RunOptions& options, RunOutcome outcome, RunResult& r
                  [](const std::string& excuse) { return !excuse.empty(); });
     result.asked = outcome.asked;
     result.never_sent = outcome.never_sent;
+    result.unstarted_steps = outcome.unstarted_steps;
     result.retries = outcome.retries;
     result.progress_windows = outcome.progress_windows;
     result.metrics = outcome.metrics;

@@ -94,6 +94,7 @@ struct RunResult {
     std::vector<std::string> notes_hit;  // judge.lost_excused and the like
     /// What went wrong, in order: the violations, a standstill, and the anomalies of the judge.
     std::vector<Symptom> symptoms;
+    std::vector<std::string> unstarted_steps = {};  // of the workload, by id
 
     [[nodiscard]] bool violates(std::string_view property) const;
     /// Those of the symptoms: "short_write_ignored", "R9.vote", "stuck", "LOST_ACKED".

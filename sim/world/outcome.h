@@ -68,8 +68,9 @@ struct RunOutcome {
     MetricsSummary metrics;
     std::uint64_t asked = 0;       // messages that the scenario asks for
     std::uint64_t never_sent = 0;  // of them, those that ran out of time before a first request
-    std::uint64_t failed = 0;      // of them, those that were sent and certainly not stored
-    std::uint64_t too_large = 0;   // batches that a broker refused for their size
+    std::vector<std::string> unstarted_steps;
+    std::uint64_t failed = 0;     // of them, those that were sent and certainly not stored
+    std::uint64_t too_large = 0;  // batches that a broker refused for their size
     std::uint64_t retries = 0;
     std::uint64_t progress_windows = 0;  // in which L6 applied
     std::size_t partitions = 0;          // that exist at the end

@@ -90,6 +90,16 @@ std::uint64_t Workload::left_over() const {
     return left;
 }
 
+std::vector<std::string> Workload::unstarted() const {
+    std::vector<std::string> ids;
+    for (std::size_t i = 0; i < steps_.size(); ++i) {
+        if (!steps_[i].started) {
+            ids.push_back(setting_.config.steps[i].id);
+        }
+    }
+    return ids;
+}
+
 void Workload::produce_next(std::uint32_t step) {
     ++turns_;
     Step& state = steps_[step];

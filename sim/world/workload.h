@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -36,6 +37,8 @@ public:
     /// hand to a producer. Those include the messages of a step whose event has not happened.
     [[nodiscard]] std::uint64_t asked() const { return next_message_ + left_over(); }
     [[nodiscard]] std::uint64_t left_over() const;
+    /// The ids of the steps that have not begun.
+    [[nodiscard]] std::vector<std::string> unstarted() const;
     /// How often a message was due, also while there was no topic for it.
     [[nodiscard]] std::uint64_t turns() const { return turns_; }
 

@@ -410,6 +410,7 @@ RunOutcome World::outcome() const {
     outcome.after_cut = power_cuts_.after_cut();
     outcome.metrics = summarize(metrics_, metrics_of(parts_.cluster.hosts()));
     outcome.asked = parts_.workload.asked();
+    outcome.unstarted_steps = parts_.workload.unstarted();
     outcome.never_sent = parts_.workload.left_over();
     for (const Producer* const producer : parts_.clients.producers()) {
         outcome.never_sent += producer->counts().never_sent;

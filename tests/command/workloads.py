@@ -42,4 +42,19 @@ def test_retries_take_time():
     expect("all are acknowledged", sum(op["type"] == "ok" for op in ops) == 30, ops)
 
 
-main([test_retries, test_pause_with_linger, test_retries_take_time], [])
+def test_steps_without_effect():
+    path = WORK / "steps.json"
+    path.write_text(json.dumps({
+        "format": 1, "name": "steps", "why": "A test.", "extends": "base-three-brokers",
+        "workload": {"messages": 7, "steps": [
+            {"id": "a", "at": "0s", "messages": 10},
+            {"id": "b", "when": {"event": "leader_elected", "nth": 99}, "messages": 10}]}}))
+    done = run("scenario", "check", path)
+    expect("check warns", "no effect beside steps" in done.stdout + done.stderr, done)
+    done = run("scenario", "preview", path, "--seeds", 2)
+    text = done.stdout + done.stderr
+    expect("preview names the step", done.returncode == 6 and "step b never began" in text
+           and "step a" not in text, text)
+
+
+main([test_retries, test_pause_with_linger, test_retries_take_time, test_steps_without_effect], [])
