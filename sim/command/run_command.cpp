@@ -41,6 +41,9 @@ std::string summary_line(const Scenario& scenario, const ScenarioOutcome& outcom
     if (outcome.beyond > 0) {
         text += fmt::format("  BUDGET_EXCEEDED in {}", outcome.beyond);
     }
+    if (outcome.unavailable > 0) {
+        text += fmt::format("  unavailable after damage in {}", outcome.unavailable);
+    }
     if (scenario.expect.kind != ExpectSpec::Kind::holds) {
         text += fmt::format("  found as expected in {}", outcome.found);
     }

@@ -94,9 +94,9 @@ bool Tally::add(const RunResult& result) {
     } else if (is_single() && expected && !expects_violation() && shows_findings()) {
         say(verdict_text(result));  // of other runs, print_findings() says it
     }
-    if (expects_violation() && !expected && !result.violated.empty()) {
+    if (!expected && !result.violated.empty()) {
         if (other_violations_.empty()) {
-            first_unexpected_.clear();  // a run that passed explains less
+            first_unexpected_.clear();  // a run without a violation explains less
         }
         ++other_violations_[result.violated.front()];
     }

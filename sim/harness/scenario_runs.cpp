@@ -196,6 +196,7 @@ ScenarioOutcome run_seeds(const Scenario& scenario, const std::vector<std::uint6
                                        result.fault_counts,
                                        [](const FaultCount& count) { return count.effective > 0; });
         outcome.beyond += result.excesses.empty() ? 0U : 1U;
+        outcome.unavailable += result.excuses.empty() ? 0U : 1U;
         outcome.events += result.events;
         outcome.virtual_ns += result.virtual_ns;
         outcome.wall_ns += result.wall_ns;

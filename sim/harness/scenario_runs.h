@@ -27,8 +27,9 @@ struct ScenarioOutcome {
     std::uint64_t failed = 0;
     std::uint64_t voided = 0;
     std::uint64_t inconclusive = 0;
-    std::uint64_t beyond = 0;  // runs with more damage than a correct broker survives
-    std::uint64_t found = 0;   // runs that violated what was expected to be violated
+    std::uint64_t beyond = 0;       // runs with more damage than a correct broker survives
+    std::uint64_t unavailable = 0;  // runs that ended with a partition that damage had stopped
+    std::uint64_t found = 0;        // runs that violated what was expected to be violated
     std::uint64_t events = 0;
     std::int64_t virtual_ns = 0;
     std::int64_t wall_ns = 0;
