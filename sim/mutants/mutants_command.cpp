@@ -5,6 +5,7 @@
 #include "files/output.h"
 #include "files/text_input.h"
 #include "files/write_file.h"
+#include "reports/escape.h"
 #include "reports/merge.h"
 #include "sim/harness/mutant.h"
 #include "sim/harness/mutant_build.h"
@@ -58,9 +59,10 @@ std::uint64_t campaigns_for(const PatchFile& patch, const MutantsCommand& comman
 
 std::string repro_of(const Prepared& prepared, std::uint64_t seed) {
     return prepared.patch.is_catalogued()
-               ? fmt::format("{} replay {} --seed {:#x}", program_call(), prepared.path, seed)
+               ? fmt::format("{} replay {} --seed {:#x}", program_call(),
+                             reports::shell_quoted(prepared.path), seed)
                : fmt::format("{} mutants run --patch {} --campaigns 1", program_call(),
-                             prepared.patch.path);
+                             reports::shell_quoted(prepared.patch.path));
 }
 
 /// The only folder inside `folder`; empty if there is none.

@@ -6,6 +6,7 @@
 #include "scenarios/library.h"
 #include "scenarios/parser.h"
 #include "scenarios/properties.h"
+#include "scenarios/writer.h"
 #include "sim/harness/mutant.h"
 #include "sim/harness/mutant_build.h"
 #include "sim/harness/scenario_files.h"
@@ -99,6 +100,17 @@ bool find_executable(Prepared& prepared, const std::string& clean) {
     return true;
 }
 
+bool write_or_refuse(Prepared& prepared, const files::path& path, const std::string& text) {
+    std::error_code error;
+    files::create_directories(path.parent_path(), error);
+    auto const written = write_file(path.string(), text);
+    if (!written) {
+        refuse(prepared, Readiness::unwritten,
+               fmt::format("{} cannot be written: {}", path.string(), written.error()));
+    }
+    return written.has_value();
+}
+
 /// Writes the scenario file for the mutant, unless the library's file already plants it.
 bool write_overlay(Prepared& prepared, const MutantsCommand& command) {
     ParseOutcome const under = parse_scenario(prepared.library_file);
@@ -113,23 +125,31 @@ bool write_overlay(Prepared& prepared, const MutantsCommand& command) {
         prepared.path = prepared.library_file;
         return true;
     }
+    // A folder for each scenario keeps the commands that earlier calls printed valid.
+    files::path out = command.out;
+    if (!command.scenario.empty()) {
+        out /= fmt::format("{:016x}", under.scenario->hash);
+    }
+    files::path base = prepared.library_file;
+    if (under.scenario->name.find('@') != std::string::npos) {  // `extends` drops a matrix
+        base = out / (prepared.patch.name + "-variant.json");
+        if (!write_or_refuse(prepared, base, write_scenario(*under.scenario))) {
+            return false;
+        }
+    }
     Overlay overlay;
     overlay.name = prepared.patch.name + "-planted";
-    overlay.base = files::absolute(prepared.library_file)
+    overlay.base = files::absolute(base)
                        .lexically_normal()
-                       .lexically_relative(files::absolute(command.out).lexically_normal())
+                       .lexically_relative(files::absolute(out).lexically_normal())
                        .string();
     overlay.under = &*under.scenario;
     bool const pinned = command.scenario.empty() && prepared.patch.scenario.empty();
     overlay.needs = pinned ? prepared.patch.needs : std::vector<std::string>{};
     overlay.plant = prepared.patch.is_catalogued() ? prepared.patch.name : "";
     overlay.violates = violated_by(prepared.patch);
-    prepared.path = (files::path{command.out} / (overlay.name + ".json")).string();
-    std::error_code error;
-    files::create_directories(command.out, error);
-    if (auto const written = write_file(prepared.path, overlay_text(overlay)); !written) {
-        refuse(prepared, Readiness::unwritten,
-               fmt::format("{} cannot be written: {}", prepared.path, written.error()));
+    prepared.path = (out / (overlay.name + ".json")).string();
+    if (!write_or_refuse(prepared, prepared.path, overlay_text(overlay))) {
         return false;
     }
     ParseOutcome const read = parse_scenario(prepared.path);
@@ -184,6 +204,17 @@ Prepared check(const PatchFile& patch, const MutantsCommand& command) {
     return prepared;
 }
 
+void warn_of_matrix(const std::string& scenario) {
+    for (const std::string& path : find_scenario(scenario, library_roots()).paths) {
+        std::vector<std::string> const children = parse_scenario(path).children;
+        if (children.size() > 1 && split_child(path).suffix.empty()) {
+            say(fmt::format(
+                "brokersim: of {} variants, only {}@{} runs; name another one likewise\n",
+                children.size(), scenario, children.front()));
+        }
+    }
+}
+
 }  // namespace
 
 tl::expected<std::vector<PatchFile>, ExitCode> read_catalogue() {
@@ -234,6 +265,9 @@ tl::expected<std::vector<PatchFile>, ExitCode> select(const std::vector<PatchFil
         bool const in_tier = tier == "all" || tier == name_of(patch.tier);
         if (named && in_tier && patch.tier != Tier::impossible && !only_outside) {
             chosen.push_back(patch);
+        } else if (named && !in_tier && !command.wanted.empty()) {
+            say(fmt::format("brokersim: --tier {} leaves out {}, whose tier is {}\n", tier,
+                            patch.id, name_of(patch.tier)));
         }
     }
     return chosen;
@@ -288,6 +322,9 @@ std::string scenario_of(const PatchFile& patch) {
 
 std::vector<Prepared> prepare(const std::vector<PatchFile>& patches, const MutantsCommand& command,
                               const std::string& clean) {
+    if (!command.scenario.empty()) {
+        warn_of_matrix(command.scenario);
+    }
     std::vector<Prepared> prepared;
     std::vector<std::string> to_build;
     for (const PatchFile& patch : patches) {
