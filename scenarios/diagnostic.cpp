@@ -99,4 +99,17 @@ std::string quote_json(std::string_view text) {
     return quoted + '"';
 }
 
+std::size_t byte_at(const std::string& text, std::uint32_t line, std::uint32_t column) {
+    std::size_t at = 0;
+    for (std::uint32_t i = 1; i < line; ++i) {
+        at = text.find('\n', at) + 1;
+    }
+    for (std::uint32_t i = 1; i < column && at < text.size(); ++i) {
+        do {
+            ++at;
+        } while (at < text.size() && (static_cast<unsigned char>(text[at]) & 0xc0U) == 0x80U);
+    }
+    return at;
+}
+
 }  // namespace brokersim

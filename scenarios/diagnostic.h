@@ -19,6 +19,9 @@ struct Span {
     friend bool operator==(const Span&, const Span&) = default;
 };
 
+/// The position in `text` of the character at this line and column of a Span.
+std::size_t byte_at(const std::string& text, std::uint32_t line, std::uint32_t column);
+
 enum class Severity : std::uint8_t { error, warning };
 
 /// Codes are stable: SCN0xx format errors, SCN2xx semantic errors, SCN1xx warnings.

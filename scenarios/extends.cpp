@@ -121,6 +121,25 @@ bool is_name(const std::string& text) {
     return !text.empty() && text.find_first_of("/.@") == std::string::npos;
 }
 
+/// Looks for a base of the file `from` in the library, unless it is a path.
+FoundScenarios find_by_name(const std::string& from, const std::string& written) {
+    return is_name(written) && !is_file(path_beside(from, written))
+               ? find_scenario(written, library_roots())
+               : FoundScenarios{};
+}
+
+std::vector<JsonValue const*> paths_of(const JsonValue& value) {
+    std::vector<JsonValue const*> paths;
+    if (value.is(JsonValue::Kind::list)) {
+        for (const JsonValue& item : value.items) {
+            paths.push_back(&item);
+        }
+    } else {
+        paths.push_back(&value);
+    }
+    return paths;
+}
+
 class Loader {
 public:
     explicit Loader(Findings& findings) : findings_{findings} {}
@@ -196,18 +215,6 @@ private:
         return merged;
     }
 
-    std::vector<JsonValue const*> paths_of(const JsonValue& value) {
-        std::vector<JsonValue const*> paths;
-        if (value.is(JsonValue::Kind::list)) {
-            for (const JsonValue& item : value.items) {
-                paths.push_back(&item);
-            }
-        } else {
-            paths.push_back(&value);
-        }
-        return paths;
-    }
-
     bool load_base(const std::string& path, const JsonValue& item, JsonValue& merged) {
         auto const refuse = [&](std::string code, std::string message, std::string help = "") {
             findings_.error(item.span, "/extends", std::move(code), std::move(message),
@@ -222,10 +229,7 @@ private:
         }
         std::string base = path_beside(path, item.text);
         std::error_code ignored;
-        FoundScenarios in_library;
-        if (is_name(item.text) && !fs::is_regular_file(base, ignored)) {
-            in_library = find_scenario(item.text, library_roots());
-        }
+        FoundScenarios const in_library = find_by_name(path, item.text);
         if (!in_library.paths.empty()) {
             base = in_library.paths.front();
         } else if (!is_inside(base, repository_of(path))) {
@@ -271,6 +275,31 @@ bool is_distribution(const JsonValue& value) {
 std::optional<JsonValue> load_tree(Findings& findings, const std::string& path,
                                    const std::optional<std::string>& text) {
     return Loader{findings}.load(path, text);
+}
+
+std::string with_paths_of_bases(const SourceFile& file) {
+    std::optional<JsonValue> const root = read_json(file, 0, true).root;
+    const JsonMember* const extends = root ? root->find("extends") : nullptr;
+    if (extends == nullptr) {
+        return file.text;
+    }
+    std::error_code ignored;
+    fs::path const folder = fs::absolute(file.path, ignored).lexically_normal().parent_path();
+    std::string text = file.text;
+    std::vector<const JsonValue*> items = paths_of(extends->value);
+    std::ranges::reverse(items);  // so that earlier positions stay valid
+    for (const JsonValue* const item : items) {
+        FoundScenarios const found = find_by_name(file.path, item->text);
+        if (found.paths.empty()) {
+            continue;
+        }
+        fs::path const base = fs::absolute(found.paths.front(), ignored).lexically_normal();
+        const Span& span = item->span;
+        std::size_t const begin = byte_at(text, span.line, span.column);
+        text.replace(begin, byte_at(text, span.line, span.column + span.length) - begin,
+                     quote_json(base.lexically_relative(folder).string()));
+    }
+    return text;
 }
 
 std::string stem_of(const std::string& path) {

@@ -18,6 +18,9 @@ namespace brokersim {
 std::optional<JsonValue> load_tree(Findings& findings, const std::string& path,
                                    const std::optional<std::string>& text);
 
+/// The text of the file, with a relative path in place of each name in its `extends`.
+std::string with_paths_of_bases(const SourceFile& file);
+
 /// Whether this object is a value that is drawn, such as {"uniform": ["1ms", "5ms"]}.
 bool is_distribution(const JsonValue& value);
 

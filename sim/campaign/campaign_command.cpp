@@ -241,6 +241,15 @@ ExitCode campaign_command(const CampaignCommand& command) {
     return code;
 }
 
+namespace {
+
+bool is_same_campaign(const reports::Manifest& one, const reports::Manifest& other) {
+    return one.campaign_seed == other.campaign_seed && one.source == other.source &&
+           one.shards == other.shards && have_same_scenarios(one, other);
+}
+
+}  // namespace
+
 ExitCode merge_command(const MergeCommand& command) {
     reports::Merge merge;
     std::optional<reports::Manifest> manifest;
@@ -249,11 +258,7 @@ ExitCode merge_command(const MergeCommand& command) {
         if (!read) {
             return read.error();
         }
-        bool const differs =
-            manifest &&
-            (manifest->campaign_seed != read->campaign_seed || manifest->source != read->source ||
-             manifest->shards != read->shards || !have_same_scenarios(*manifest, *read));
-        if (differs) {
+        if (manifest && !is_same_campaign(*manifest, *read)) {
             say(fmt::format("brokersim: {} belongs to another campaign or to other sources\n",
                             folder));
             return ExitCode::usage;
@@ -274,6 +279,12 @@ ExitCode merge_command(const MergeCommand& command) {
     }
     std::string const out = command.out.empty() ? command.folders.front() : command.out;
     std::error_code error;
+    if (files::exists(files::path{out} / "manifest.json", error)) {
+        if (auto const other = read_manifest(out); other && !is_same_campaign(*manifest, *other)) {
+            say(fmt::format("brokersim: --out {} holds another campaign\n", out));
+            return ExitCode::usage;
+        }
+    }
     files::create_directories(out, error);
     PublishOptions options;
     options.known = *known;

@@ -3,12 +3,13 @@
 
 #include "files/text_input.h"
 #include "files/write_file.h"
+#include "scenarios/extends.h"
 #include "scenarios/parser.h"
 
 #include <fmt/format.h>
 
 #include <filesystem>
-#include <set>
+#include <map>
 #include <vector>
 
 namespace brokersim {
@@ -20,12 +21,9 @@ std::filesystem::path place_of(const std::string& folder, const std::filesystem:
     return std::filesystem::path{folder} / "scenarios" / whole.relative_path();
 }
 
-/// Every file that is read with the scenario at `path`.
-std::vector<std::string> files_of(const std::string& path) {
+/// The files that the scenario at `path` names, other than its bases.
+std::vector<std::string> attachments_of(const std::string& path) {
     std::vector<std::string> paths;
-    for (const SourceFile& file : load_source(path).files) {
-        paths.push_back(file.path);
-    }
     ParseOutcome const outcome = parse_scenario(path);
     if (outcome.scenario) {
         for (const Regression& regression : outcome.scenario->regressions) {
@@ -41,21 +39,25 @@ std::vector<std::string> files_of(const std::string& path) {
 
 tl::expected<void, std::string> keep_scenarios(const std::string& folder,
                                                const reports::Manifest& manifest) {
-    std::set<std::string> kept;
+    std::map<std::string, tl::expected<std::string, std::string>> contents;  // by path
     for (const reports::CampaignScenario& scenario : manifest.scenarios) {
-        for (const std::string& path : files_of(scenario.path)) {
-            if (!kept.insert(path).second) {
-                continue;
+        for (const SourceFile& file : load_source(scenario.path).files) {
+            if (!contents.contains(file.path)) {  // a name would lead to the original of a base
+                contents.emplace(file.path, with_paths_of_bases(file));
             }
-            std::filesystem::path const copy = place_of(folder, path);
-            std::error_code error;
-            std::filesystem::create_directories(copy.parent_path(), error);
-            auto const content = read_bytes(path);
-            auto const written =
-                content ? write_file(copy.string(), *content) : tl::unexpected(content.error());
-            if (!written) {
-                return tl::unexpected(fmt::format("{}: {}", copy.string(), written.error()));
-            }
+        }
+        for (const std::string& path : attachments_of(scenario.path)) {
+            contents.emplace(path, read_bytes(path));
+        }
+    }
+    for (const auto& [path, content] : contents) {
+        std::filesystem::path const copy = place_of(folder, path);
+        std::error_code error;
+        std::filesystem::create_directories(copy.parent_path(), error);
+        auto const written =
+            content ? write_file(copy.string(), *content) : tl::unexpected(content.error());
+        if (!written) {
+            return tl::unexpected(fmt::format("{}: {}", copy.string(), written.error()));
         }
     }
     return {};

@@ -88,7 +88,7 @@ void write_bare_bundle(const std::string& folder, const reports::Manifest& manif
 }
 
 /// Lets the commands that reproduce a finding name the campaign's copy of a scenario that has been
-/// edited since.
+/// edited or removed since, or whose path does not lead to it from this directory.
 void name_kept_copies(const std::string& folder, reports::Summary& summary) {
     std::set<std::string> failed;
     for (const reports::SummaryFinding& finding : summary.findings) {
@@ -97,7 +97,7 @@ void name_kept_copies(const std::string& folder, reports::Summary& summary) {
         }
     }
     for (reports::CampaignScenario& one : summary.manifest.scenarios) {
-        if (!failed.contains(one.hash) || !files::exists(split_child(one.path).path)) {
+        if (!failed.contains(one.hash)) {
             continue;
         }
         std::optional<Scenario> const now = parse_scenario(one.path).scenario;

@@ -200,6 +200,9 @@ bool run_loudly(const Subject& subject, const ReplayCommand& command, const Even
         say(fmt::format(
             "stopped after event {}{}\n", left.event,
             command.log == LogKind::none ? "; --log full prints the events up to it" : ""));
+        if (command.json) {
+            print_line(fmt::format(R"({{"v":1,"type":"stopped","event":{}}})", left.event));
+        }
         return false;
     }
     events.end_event();
@@ -287,6 +290,25 @@ std::optional<EventWindow> window_asked(const ReplayCommand& command, const Filt
     return window;
 }
 
+void warn_of_ignored_options(const ReplayCommand& command) {
+    auto const warn_if = [](bool is_ignored, std::string_view option, std::string_view why) {
+        if (is_ignored) {
+            say(fmt::format("brokersim: {} has no effect {}\n", option, why));
+        }
+    };
+    const ReplayCommand::EventWords& words = command.words;
+    bool const branches = command.inevitable || !words.branch_at.empty();
+    bool const logs = command.log != LogKind::none;
+    std::string_view const beside = command.inevitable ? "with --inevitable" : "with --branch-at";
+    warn_if(command.inevitable && !words.branch_at.empty(), "--branch-at", beside);
+    warn_if(branches && !words.until.empty(), "--until", beside);
+    warn_if(branches && !words.break_at.empty(), "--break-at", beside);
+    warn_if(branches && logs, "--log", beside);
+    warn_if(!branches && command.branches, "--seeds", "without --branch-at or --inevitable");
+    warn_if(!logs && !command.window.empty(), "--window", "without --log");
+    warn_if(!logs && !command.filter.empty(), "--filter", "without --log");
+}
+
 /// Whether the text is a window for some event of the failure.
 bool is_window(const std::string& text) {
     return parse_window(text, 0) || parse_window(text, UINT64_MAX / 2);
@@ -355,6 +377,7 @@ ExitCode replay_command(const ReplayCommand& given, const std::vector<std::strin
     if (command.hung) {
         return replay_hung(*subject, command);
     }
+    warn_of_ignored_options(command);
     if (subject->has_crashed() ||
         (subject->is_unseen() && (command.inevitable || counts_from_failure(command.words)))) {
         return replay_unseen(*subject, command);
@@ -373,6 +396,8 @@ ExitCode replay_command(const ReplayCommand& given, const std::vector<std::strin
     std::optional<EventWindow> const part = part_asked(command, *filter);
     ExitCode const stopped_early = command.bisect ? ExitCode::cannot_judge : ExitCode::ok;
     if (part && !run_loudly(*subject, command, *part, std::nullopt)) {
+        say("a part of a run has no verdict and marks no violations; --window A..B without --until "
+            "does\n");
         return stopped_early;
     }
     if (subject->is_unseen()) {
@@ -420,8 +445,8 @@ ExitCode replay_command(const ReplayCommand& given, const std::vector<std::strin
         say(fmt::format("{}to explain it:\n    {} explain {}\n", failure_text(result),
                         program_call(), subject->as_typed()));
     } else if (compared.code != ExitCode::ok) {
-        std::string const path = subject->repro ? subject->repro->scenario_path : subject->name;
-        say(closing_block(result, path, subject->repro ? subject->name : ""));
+        say(closing_block(result, subject->reproducing_path(),
+                          subject->repro ? subject->name : ""));
     } else if (!command.json) {
         say(verdict_text(result));
     }

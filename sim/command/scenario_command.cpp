@@ -83,20 +83,6 @@ std::vector<Diagnostic> read_all(const std::vector<std::string>& paths, ExitCode
     return all;
 }
 
-/// The byte offset of a column, which is counted in characters from 1.
-std::size_t byte_at(const std::string& text, std::uint32_t line, std::uint32_t column) {
-    std::size_t at = 0;
-    for (std::uint32_t i = 1; i < line; ++i) {
-        at = text.find('\n', at) + 1;
-    }
-    for (std::uint32_t i = 1; i < column && at < text.size(); ++i) {
-        do {
-            ++at;
-        } while (at < text.size() && (static_cast<unsigned char>(text[at]) & 0xc0U) == 0x80U);
-    }
-    return at;
-}
-
 /// Writes an edited text in the form in which its file was saved. Returns false and says why if
 /// that fails.
 bool write_back(const std::string& path, const Text& edited) {

@@ -328,10 +328,19 @@ std::string failure_story(const RunResult& result, const reports::Timeline& time
     return reports::explain_text(timeline, result.diagnosis) + probes_alone(result);
 }
 
+namespace {
+
+/// The run as words of a command line. An empty path: only the bundle describes it.
+std::string run_or_bundle(const std::string& bundle, const std::string& path, std::uint64_t seed) {
+    return path.empty() ? reports::shell_quoted(bundle) : typed_run(path, seed);
+}
+
+}  // namespace
+
 std::string command_block(const std::string& bundle, const std::string& path, std::uint64_t seed) {
     std::string text;
     const std::string& call = program_call();
-    std::string const run = typed_run(path, seed);
+    std::string const run = run_or_bundle(bundle, path, seed);
     std::string const what = bundle.empty() ? run : reports::shell_quoted(bundle);
     broker::append_text(text, "to see what happened:\n    {} replay {} --log short\n", call, what);
     broker::append_text(text, "to explain it:\n    {} explain {}\n", call, what);
@@ -348,8 +357,9 @@ std::string command_block(const std::string& bundle, const std::string& path, st
 }
 
 /// For a run that can only be observed up to the event in which it hangs.
-std::string hang_commands(const std::string& path, const RunResult& result) {
-    std::string const run = typed_run(path, result.seed);
+std::string hang_commands(const std::string& bundle, const std::string& path,
+                          const RunResult& result) {
+    std::string const run = run_or_bundle(bundle, path, result.seed);
     return fmt::format(
         "to see what came before:\n    {3} replay {0} --log full --until {1}\n"
         "to stop there in a debugger:\n    {3} replay {0} --break-at {2}\n"
@@ -360,7 +370,7 @@ std::string hang_commands(const std::string& path, const RunResult& result) {
 
 /// For a run without a failure that could be explained or shrunk.
 std::string void_commands(const std::string& bundle, const std::string& path, std::uint64_t seed) {
-    std::string const run = typed_run(path, seed);
+    std::string const run = run_or_bundle(bundle, path, seed);
     return fmt::format(
         "to see what happened:\n    {0} replay {1} --log short\n"
         "to see it in a browser:\n    {0} report {1}\n"
@@ -438,7 +448,7 @@ std::string closing_block(const RunResult& result, const std::string& path,
         return verdict_text(result) + void_commands(bundle, path, result.seed);
     }
     return failure_text(result) + (result.ended_by_watch
-                                       ? hang_commands(path, result)
+                                       ? hang_commands(bundle, path, result)
                                        : command_block(bundle, path, result.seed));
 }
 

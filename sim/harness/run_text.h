@@ -59,7 +59,7 @@ std::string fate_table(const RunResult& result);
 std::string fate_text(ElementFate fate);
 
 /// The commands that show, explain, shrink and repeat a failure, each on its own line. bundle:
-/// empty if none was written.
+/// empty if none was written. path: empty if only the bundle describes the run.
 std::string command_block(const std::string& bundle, const std::string& path, std::uint64_t seed);
 
 /// "0x" and the hexadecimal digits.

@@ -200,6 +200,14 @@ ExitCode refuse_without_seed(const std::string& name, const std::string& path, b
 
 }  // namespace
 
+std::string Subject::reproducing_path() const {
+    if (!repro) {
+        return name;
+    }
+    std::optional<Scenario> const now = parse_scenario(repro->scenario_path).scenario;
+    return !plan && now && now->hash == scenario.hash ? repro->scenario_path : "";
+}
+
 std::string Subject::as_typed() const {
     return folder.empty() ? typed_run(name, seed) : reports::shell_quoted(name);
 }

@@ -35,6 +35,9 @@ struct Subject {
     }
     /// The words that name this run on a command line.
     [[nodiscard]] std::string as_typed() const;
+    /// The scenario file that gives this run with its seed. Empty: only the bundle does, since the
+    /// file has changed or this build draws another plan.
+    [[nodiscard]] std::string reproducing_path() const;
     /// The id under which this build knows a message that the bundle names.
     [[nodiscard]] std::string message_id(const std::string& recorded) const;
 };

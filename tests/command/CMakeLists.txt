@@ -44,6 +44,8 @@ brokersim_command_test("hangs: every command that meets one ends, and says so" 4
     hangs.py --planted)
 brokersim_command_test("run: expectations, and the files made of a failure" 3 expectations.py)
 brokersim_command_test("run: producers follow their workload" 1 workloads.py)
+brokersim_command_test("replay: printed commands repeat their run" 2 reproduction.py)
+brokersim_command_test("replay: the printed command of a planted bug" 1 reproduction.py --planted)
 brokersim_command_test("replay: the recorded plan of a planted bug" 1 expectations.py --planted)
 brokersim_command_test("findings: the story of a run agrees with its history" 2 stories.py)
 brokersim_command_test("findings: the stories of planted bugs" 3 stories.py --planted)
