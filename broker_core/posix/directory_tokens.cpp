@@ -1,47 +1,53 @@
-// The file has a hexadecimal token on each line, in the order of the brokers.
+// The file has a broker id and a token on each line.
 #include "broker_core/posix/directory_tokens.h"
 
-#include <fmt/format.h>
+#include <fmt/core.h>
+
+#include <algorithm>
 
 namespace broker::posix {
 
 Result<DirectoryTokens> DirectoryTokens::read(PosixDisk& disk, BrokerId self, std::uint32_t brokers,
                                               std::uint64_t random) {
     DirectoryTokens found;
-    found.tokens_.resize(brokers);
     auto const parse = [&](std::istream& lines) {
-        for (std::uint64_t& token : found.tokens_) {
-            lines >> std::hex >> token;
+        std::uint32_t broker = 0;
+        for (std::uint64_t number = 0; lines >> broker >> number;) {
+            found.tokens_.push_back({BrokerId{broker}, number});
         }
     };
     if (Result<void> const read = found.file_.read(disk, parse, [&] { return found.text(); });
         !read) {
         return tl::unexpected{read.error()};
     }
-    std::uint64_t& own = found.tokens_[self.value() - 1];
-    if (own == 0 && brokers > 1) {
-        own = random | 1U;
-        found.file_.mark_stale();
+    if (found.tokens_.empty() || found.tokens_.front().broker != self) {
+        found.tokens_ = {{self, random}};
+        if (brokers > 1) {
+            found.file_.mark_stale();
+        }
     }
-    found.own_ = own;
     return found;
 }
 
-TokenPair DirectoryTokens::for_peer(BrokerId peer) const {
-    return {own_, tokens_[peer.value() - 1]};
-}
-
-PeerDirectory DirectoryTokens::hear(BrokerId peer, TokenPair heard) {
-    std::uint64_t& known = tokens_[peer.value() - 1];
-    bool const has_changed = known != 0 && known != heard.sender;
-    if (has_changed && heard.receiver != 0 && heard.receiver != own_) {
+PeerDirectory DirectoryTokens::hear(std::span<const DirectoryToken> heard) {
+    constexpr std::ptrdiff_t of_broker_max = 16;
+    DirectoryToken const peer = heard.front();
+    if (std::ranges::count(tokens_, peer) > 0) {
+        return PeerDirectory::expected;
+    }
+    auto const met = std::ranges::count(tokens_, peer.broker, &DirectoryToken::broker);
+    if (met > 0 && std::ranges::count(heard, tokens_.front().broker, &DirectoryToken::broker) > 0 &&
+        std::ranges::find_first_of(tokens_, heard) == tokens_.end()) {
         return PeerDirectory::foreign;
     }
-    if (known != heard.sender) {
-        known = heard.sender;
-        file_.mark_stale();
+    if (met < of_broker_max) {
+        tokens_.push_back(peer);
+    } else {  // a stray process that restarts again and again displaces only itself
+        *std::ranges::find(tokens_.rbegin(), tokens_.rend(), peer.broker, &DirectoryToken::broker) =
+            peer;
     }
-    return has_changed ? PeerDirectory::replaced : PeerDirectory::expected;
+    file_.mark_stale();
+    return met > 0 ? PeerDirectory::replaced : PeerDirectory::expected;
 }
 
 Result<void> DirectoryTokens::store(PosixDisk& disk) {
@@ -49,7 +55,11 @@ Result<void> DirectoryTokens::store(PosixDisk& disk) {
 }
 
 std::string DirectoryTokens::text() const {
-    return fmt::format("{:016x}\n", fmt::join(tokens_, "\n"));
+    std::string lines;
+    for (const DirectoryToken& token : tokens_) {
+        lines += fmt::format("{} {}\n", token.broker.value(), token.number);
+    }
+    return lines;
 }
 
 }  // namespace broker::posix

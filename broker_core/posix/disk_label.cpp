@@ -122,7 +122,8 @@ Result<DiskLabel> label_disk(PosixDisk& disk, ClusterId cluster, BrokerId broker
     } else if (new_disk == NewDisk::refuse) {
         if (has_hard_state(disk)) {
             return fail(ErrorCode::damaged,
-                        "disk: has no label, but logs; restore that file, or start once with "
+                        "disk: has no label, but logs; restore that file. If it never had "
+                        "--new-disk, you may instead start once with "
                         "--new-cluster and exactly the former --topic flags, in their order");
         }
         return fail(ErrorCode::not_found, "disk: has no label");

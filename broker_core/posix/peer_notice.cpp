@@ -14,7 +14,10 @@ Bytes encode_peer_notice(ClusterId cluster, const PeerNotice& notice) {
     Bytes datagram;
     append_le(datagram, cluster.value(), no_partition.value(),
               std::to_integer<std::uint8_t>(peer_notice), notice.receiver.value(),
-              notice.disk.value(), notice.tokens.sender, notice.tokens.receiver);
+              notice.disk.value(), static_cast<std::uint32_t>(notice.tokens.size()));
+    for (const DirectoryToken& token : notice.tokens) {
+        append_le(datagram, token.broker.value(), token.number);
+    }
     for (const TopicSettings& topic : notice.topics) {
         append_le(datagram, topic.retention_bytes, topic.retention_ms, topic.min_insync_replicas);
     }
@@ -29,12 +32,14 @@ std::optional<PeerNotice> decode_peer_notice(ByteSpan datagram) {
     PeerNotice notice;
     notice.receiver = BrokerId{reader.le<std::uint32_t>()};
     notice.disk = DiskUuid{reader.le<std::uint64_t>()};
-    notice.tokens = {reader.le<std::uint64_t>(), reader.le<std::uint64_t>()};
+    for (auto left = reader.le<std::uint32_t>(); reader.ok() && left > 0; --left) {
+        notice.tokens.push_back({BrokerId{reader.le<std::uint32_t>()}, reader.le<std::uint64_t>()});
+    }
     while (reader.ok() && reader.remaining() > 0) {
         notice.topics.push_back(
             {reader.le<std::int64_t>(), reader.le<std::int64_t>(), reader.le<std::uint32_t>()});
     }
-    return reader.ok() ? std::optional{notice} : std::nullopt;
+    return reader.ok() && !notice.tokens.empty() ? std::optional{notice} : std::nullopt;
 }
 
 }  // namespace broker::posix

@@ -2,7 +2,7 @@
 // and how it has set up its topics. It follows the layout notice on every connection.
 //
 //   datagram := cluster u64, partition u32 = 2^32 - 1, kind u8 = 0xf9, receiver u32, disk u64,
-//               sender's token u64, receiver's token u64, topic*
+//               count u32, (broker u32, token u64) * count, topic*
 //   topic    := retention bytes i64, retention ms i64, min in-sync replicas u32
 //
 // All integers are little-endian. Brokers of versions that know no such notice ignore it.
@@ -30,7 +30,7 @@ struct TopicSettings {
 struct PeerNotice {
     BrokerId receiver;
     DiskUuid disk;
-    TokenPair tokens;
+    std::vector<DirectoryToken> tokens;  // DirectoryTokens::known(); not empty
     std::vector<TopicSettings> topics;
 
     friend bool operator==(const PeerNotice&, const PeerNotice&) = default;

@@ -48,7 +48,7 @@ PeerScreen::PeerScreen(const Log& log, const NodeConfig& node, ClusterLayout lay
 }
 
 std::vector<Bytes> PeerScreen::introduction(BrokerId peer) const {
-    PeerNotice const notice{peer, identity_.disk, tokens_.for_peer(peer), settings_};
+    PeerNotice const notice{peer, identity_.disk, tokens_.known(), settings_};
     return {encode_layout_notice(layout_), encode_peer_notice(layout_.cluster, notice)};
 }
 
@@ -61,7 +61,7 @@ ByteSpan PeerScreen::screen(const DatagramReceived& datagram) {
     bool const agrees = found == contradictions_.end();
     if (std::optional<PeerNotice> const notice = decode_peer_notice(datagram.bytes)) {
         std::size_t const agreed_topics = agrees ? settings_.size() : found->second.agreed_topics;
-        if (agreed_topics > 0) {
+        if (agreed_topics > 0 && notice->tokens.front().broker == datagram.from) {
             on_peer_notice(datagram.from, *notice, agreed_topics);
         }
         return {};
@@ -88,13 +88,13 @@ void PeerScreen::on_peer_notice(BrokerId peer, const PeerNotice& notice,
                                     notice.receiver.value())});
         return;
     }
-    PeerDirectory const directory = tokens_.hear(peer, notice.tokens);
+    PeerDirectory const directory = tokens_.hear(notice.tokens);
     if (directory == PeerDirectory::foreign) {
         foreign_.insert(peer);
         disagree(peer, {"the two data directories belong to different clusters"});
         return;
     }
-    foreign_.erase(peer);
+    has_met_own_cluster_ = true;
     if (directory == PeerDirectory::replaced && notice.disk == topics_.formed_with(peer).disk) {
         log_.say(
             "n{} has another data directory without --new-disk: it may lack records that it "

@@ -25,8 +25,11 @@ public:
     /// What the node is to see of the datagram that the network returned last; empty: nothing.
     /// Valid until the next call.
     ByteSpan screen(const DatagramReceived& datagram);
-    /// Whether a majority of the brokers belongs to another cluster than this data directory.
-    [[nodiscard]] bool is_foreign() const { return foreign_.size() > layout_.brokers / 2; }
+    /// Whether a majority of the brokers belongs to another cluster than this data directory, and
+    /// no peer of its own cluster has connected.
+    [[nodiscard]] bool is_foreign() const {
+        return !has_met_own_cluster_ && foreign_.size() > layout_.brokers / 2;
+    }
 
 private:
     void on_layout(BrokerId peer, const ClusterLayout& layout);
@@ -43,6 +46,7 @@ private:
     InheritedTopics& inherited_;
     std::map<ConnectionId, Contradiction> contradictions_;
     std::set<BrokerId> foreign_;
+    bool has_met_own_cluster_ = false;
     Bytes agreed_part_;
 };
 

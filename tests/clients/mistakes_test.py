@@ -3,6 +3,7 @@
   mistakes_test.py BROKERD PRODUCER MODULES [CASE ..]     setting.py says what these are
 """
 
+import re
 import shutil
 import signal
 import socket
@@ -20,7 +21,7 @@ class Cases(unittest.TestCase):
         self.addCleanup(made.__exit__)
         made.form()
         for path in made.folder.glob("*/directory-tokens"):
-            wait_for("the brokers have met", lambda path=path: "0" * 16 not in path.read_text())
+            wait_for("the brokers have met", lambda path=path: path.read_text().count("\n") == 3)
         return made
 
     def assert_refused(self, cluster, words, *flags):
@@ -42,6 +43,21 @@ class Cases(unittest.TestCase):
         own.start(1)
         own.hear(1, "accepts clients", times=2)
         self.assertNotIn("without --new-disk", own.said(2))
+
+    def test_strays_do_not_split(self):
+        """Two brokers that have each met a stranger with the other's id still belong together."""
+        cluster = self.cluster()
+        for broker, other in ((1, 2), (2, 1)):
+            cluster.end(broker, signal.SIGKILL)
+            path = cluster.folder / f"{broker}/directory-tokens"
+            path.write_text(re.sub(f"(?m)^{other} .*", f"{other} 7", path.read_text()))
+        cluster.end(3, signal.SIGKILL)
+        for broker in (1, 2):
+            cluster.start(broker)
+        cluster.hear(1, "n2 has another data directory")
+        self.assertNotIn("disagrees", cluster.said(1))
+        path = cluster.folder / "1/directory-tokens"
+        wait_for("n1 keeps both tokens", lambda: path.read_text().count("\n2 ") == 2)
 
     def test_empty_directories(self):
         """Neither counts as foreign, and only the one without --new-disk is reported."""

@@ -60,7 +60,8 @@ TEST_CASE("cluster layout: notices lose the partitions on which brokers disagree
 }
 
 TEST_CASE("peer notice: it decodes as it was encoded, unless it is cut", "[posix]") {
-    PeerNotice const notice{BrokerId{2}, DiskUuid{9}, {11, 12}, {{-1, 60'000, 2}}};
+    PeerNotice const notice{
+        BrokerId{2}, DiskUuid{9}, {{BrokerId{1}, 11}, {BrokerId{2}, 12}}, {{-1, 60'000, 2}}};
     Bytes const datagram = encode_peer_notice(ClusterId{7}, notice);
 
     CHECK(decode_peer_notice(datagram) == notice);
