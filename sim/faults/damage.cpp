@@ -286,7 +286,7 @@ public:
 
 private:
     static constexpr std::uint32_t retakes = 20;
-    static constexpr std::uint32_t waits = 200;  // for an entry to lose, the limits and the budget
+    static constexpr std::uint32_t waits = 200;  // for an entry to lose, and for the budget
 
     /// Puts the image back if the budget allows it. Returns whether the element is over; if not, it
     /// tries again later.
@@ -304,7 +304,10 @@ private:
             changed && scene.allowed ? before_power_loss(scene, host) : std::nullopt;
         if (!answer) {
             scene.stage_in(Duration{scene.random.between(1'000'000, 50'000'000)});
-            return ++waited_ == waits;
+            if (!scene.allowed) {
+                scene.refusal = "max_down or keep_quorum did not let its broker restart";
+            }
+            return scene.allowed && ++waited_ == waits;
         }
         // A vote in flight may have reached the media with the power loss.
         scene.processes.crash(host, CrashKind::power);

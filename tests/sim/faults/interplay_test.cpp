@@ -159,11 +159,11 @@ TEST_CASE("interplay: a step can wait for the start and the end of any fault", "
 TEST_CASE("interplay: the restart that follows damage waits for the limits", "[sim]") {
     std::string const damage =
         GENERATE(R"("stale_read")", R"("read_flip", "args": {"while_up": true})",
-                 R"("stale_image", "for": "1s")");
+                 R"("stale_image", "for": "100ms")");
 
     RunResult const run = run_script(R"({"id": "it", "at": "1s", "target": "n1", "do": )" + damage +
                                          R"(},
-        {"id": "down", "do": "crash", "at": "1001ms", "for": "3s", "target": "n2",
+        {"id": "down", "do": "crash", "at": "1001ms", "for": "6s", "target": "n2",
          "args": {"kind": "process"}},
         {"id": "mark", "do": "clock_forward", "target": "n3",
          "when": {"event": "node_down", "target": "n1"}})",
@@ -171,7 +171,7 @@ TEST_CASE("interplay: the restart that follows damage waits for the limits", "[s
 
     INFO(damage);
     REQUIRE(run.faults[2].fate == ElementFate::effective);
-    CHECK(run.faults[2].fired_at >= run.faults[1].fired_at + 3_s);
+    CHECK(run.faults[2].fired_at >= run.faults[1].fired_at + 6_s);
 }
 
 TEST_CASE("interplay: a rolling restart that the limits hold for good voids the run", "[sim]") {
