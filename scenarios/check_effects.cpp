@@ -41,6 +41,12 @@ void check_setup_effects(Meaning& m) {
         warn_of_key(m, "/workload/messages", "messages has no effect beside steps",
                     "set the messages of each step");
     }
+    if (m.good({"/workload/request_timeout"}) && 2 * scenario.cluster.client_latency.smallest() >=
+                                                     scenario.workload.request_timeout.largest()) {
+        warn_of_key(m, "/cluster/network/client_latency",
+                    "no response arrives in time: a round trip takes the whole request_timeout",
+                    "raise workload.request_timeout");
+    }
     if (scenario.workload.read_via && scenario.workload.read_via->kind != TargetKind::node) {
         warn_of_key(m, "/workload/read_via",
                     "read_via has no effect: consumers start before any broker has a role",

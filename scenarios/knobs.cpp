@@ -106,7 +106,8 @@ using enum ValueType;
 
 const KnobRow rows[] = {
     {key("wal.group_preset", word, 0, 5,
-         "sets window, batches, bytes and queue of group commit together",
+         "sets window, batches, bytes and queue of group commit together; tuning.swarm then varies "
+         "neither these nor wal.group_early",
          "immediate default medium high ultra incident"),
      set_preset,
      [](const Tuning&) { return std::int64_t{1}; },
@@ -147,7 +148,8 @@ const KnobRow rows[] = {
          "off sync"),
      BROKERSIM_KNOB(wal.frontier_slot), on_rare},
     {key("wal.pad_groups", boolean, 0, 1,
-         "pad each group of frames to whole sectors, so that no two groups share one"),
+         "pad each group of frames to a multiple of 512 bytes, so that no two groups share a "
+         "sector of that size"),
      BROKERSIM_KNOB(wal.pad_groups), on_rare},
     {key("wal.index_bytes", size, 1, gib,
          "a segment with at least this many bytes gets an index, so that a later start need not "

@@ -71,7 +71,7 @@ std::int64_t Random::exponential(std::int64_t mean, std::int64_t max) {
     CHECK(mean >= 0);
     std::uint64_t const bits = next();
     std::uint64_t const quantile = exponential_quantiles[bits >> 56U];
-    // The low bits vary each of the 256 steps by up to +-1/512 of the mean, so that equal delays
+    // The low bits vary each of the 256 steps by up to 1/65536 of the mean, so that equal delays
     // are rare.
     std::uint64_t const spread = (bits & 0xffU);
     Wide const scaled = (static_cast<Wide>(mean) * (quantile * 256 + spread)) >> 24U;

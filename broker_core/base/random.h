@@ -52,7 +52,7 @@ public:
         return below(1'000'000'000) < probability.parts_per_billion;
     }
     /// Exponentially distributed with the given mean, limited to `max`; uses an integer quantile
-    /// table.
+    /// table, which ends at 6.24 times the mean.
     std::int64_t exponential(std::int64_t mean, std::int64_t max);
     /// Uniform on a logarithmic scale in [low, high], 1 <= low <= high; integer arithmetic only.
     std::int64_t log_uniform(std::int64_t low, std::int64_t high);

@@ -117,8 +117,9 @@ std::string metrics_json(const MetricsSummary& summary) {
 }
 
 std::string metrics_text(const MetricsSummary& summary) {
-    std::string text = fmt::format("metrics of all brokers, {} samples, one in {} ms\n",
-                                   summary.samples, micros(summary.interval) / 1'000);
+    std::string text = fmt::format(
+        "metrics of all brokers, {} samples, one in {} ms; peaks between them are missed\n",
+        summary.samples, micros(summary.interval) / 1'000);
     auto const add = [&text](const char* name, const MetricsSummary::Gauge& gauge) {
         broker::append_text(text, "  {:<26} mean {:>9}   max {:>9}\n", name, gauge.mean, gauge.max);
     };

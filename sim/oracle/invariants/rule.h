@@ -80,7 +80,7 @@
 //     A snapshot is at a committed entry, with its term and the members of that place. It is byte
 //     for byte the same on every node that made it or received it, and its producers are those of
 //     the committed log. After silent damage beyond the budget, it may be at an entry that the
-//     cluster had committed and then lost.
+//     cluster had committed and then lost; only its place and members are checked then.
 // R23 LeaderNeverInstalls: snapshot_rules.h
 //     A leader takes no snapshot from another node.
 // R24 RecoverSound: recovery_rules.h
