@@ -174,6 +174,7 @@ void DiskTruth::durable(std::uint32_t node, std::uint32_t inode, std::uint64_t o
     }
     segment->read(offset, data, true);
     log.advance(true);
+    losses_->entries_written(node, entry.partition);  // now to the media
 }
 
 void DiskTruth::read_state(std::uint32_t node, const File& file) {

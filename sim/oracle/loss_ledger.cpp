@@ -128,9 +128,10 @@ void LossLedger::gave_up(std::uint32_t node, PartitionId partition, const Folded
 }
 
 void LossLedger::entries_written(std::uint32_t node, PartitionId partition) {
+    // A copy that does not count as stored yet may vanish again without a new excuse.
     for (auto& [entry, excuse] : replica(node, partition).excuses) {
         if (excuse.restored_in == any_term &&
-            truth_.written_log(node, partition).holds(entry.first, entry.second)) {
+            truth_.stored_log(node, partition).holds(entry.first, entry.second)) {
             excuse.restored_in = truth_.hard_state(node, partition).term;
         }
     }
