@@ -65,7 +65,8 @@ constexpr Row table[] = {
     key("distribution", "comment", any, "free text, ignored"),
 
     key("exponential", "mean", any, "mean").needed(),
-    key("exponential", "max", any, "upper limit; default: ten times the mean. No draw exceeds 6.24 times the mean"),
+    key("exponential", "max", any,
+        "upper limit; default: ten times the mean. No draw exceeds 6.24 times the mean"),
     key("exponential", "comment", any, "free text, ignored"),
 };
 // clang-format on

@@ -76,7 +76,8 @@ constexpr Row table[] = {
         "time of a message between clients and brokers, drawn per message")
         .range(0, minute).or_else(R"({"uniform": ["100us", "500us"]})").drawn(),
     key("cluster.network", "queue_capacity", integer,
-        "messages in flight from one broker to another, until the faults end; with one more, a random one is dropped; 0: no limit")
+        "messages in flight from one broker to another, until the faults end; with one more, "
+        "a random one is dropped; 0: no limit")
         .range(0, 1'000'000).or_else("0").drawn(),
     key("cluster.network", "comment", any, "free text, ignored"),
 

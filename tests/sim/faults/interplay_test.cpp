@@ -186,7 +186,8 @@ TEST_CASE("interplay: a rolling restart that the limits hold for good voids the 
 
 TEST_CASE("interplay: no limit lets the only initial voter forget its term", "[sim]") {
     RunResult const run = run_script(
-        R"({"id": "it", "at": "1s", "do": "wipe", "target": "n1", "args": {"keeps_identity": true}})",
+        R"({"id": "it", "at": "1s", "do": "wipe", "target": "n1",
+            "args": {"keeps_identity": true}})",
         R"(, "cluster": {"topics": [{"name": "pair", "partitions": 1, "replication_factor": 2},
             {"name": "alone", "partitions": 3, "replication_factor": 1}]})",
         R"({"budget": "beyond", "unsafe_wipe": true})");
