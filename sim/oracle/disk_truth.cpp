@@ -142,7 +142,7 @@ void DiskTruth::written(std::uint32_t node, std::uint32_t inode, std::uint64_t o
         segment->read(offset, data, false);
     }
     log.advance(false);
-    losses_->entries_written(node, entry.partition);
+    losses_->log_advanced(node, entry.partition);
 }
 
 void DiskTruth::durable(std::uint32_t node, std::uint32_t inode, std::uint64_t offset,
@@ -174,7 +174,7 @@ void DiskTruth::durable(std::uint32_t node, std::uint32_t inode, std::uint64_t o
     }
     segment->read(offset, data, true);
     log.advance(true);
-    losses_->entries_written(node, entry.partition);  // now to the media
+    losses_->log_advanced(node, entry.partition);
 }
 
 void DiskTruth::read_state(std::uint32_t node, const File& file) {
@@ -372,7 +372,7 @@ void DiskTruth::survivors_told(std::uint32_t node) {
         replica.log.recover();
         losses_->reverted(node, PartitionId{partition},
                           std::exchange(replica.before_loss, FoldedLog{}));
-        losses_->entries_written(node, PartitionId{partition});
+        losses_->log_advanced(node, PartitionId{partition});
     }
 }
 

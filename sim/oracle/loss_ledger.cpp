@@ -127,7 +127,7 @@ void LossLedger::gave_up(std::uint32_t node, PartitionId partition, const Folded
     }
 }
 
-void LossLedger::entries_written(std::uint32_t node, PartitionId partition) {
+void LossLedger::log_advanced(std::uint32_t node, PartitionId partition) {
     // A copy that does not count as stored yet may vanish again without a new excuse.
     for (auto& [entry, excuse] : replica(node, partition).excuses) {
         if (excuse.restored_in == any_term &&

@@ -161,7 +161,7 @@ public:
     void reverted(std::uint32_t node, PartitionId partition, const FoldedLog& before) override;
     void gave_up(std::uint32_t node, PartitionId partition, const FoldedLog& before,
                  bool under_repair) override;
-    void entries_written(std::uint32_t node, PartitionId partition) override;
+    void log_advanced(std::uint32_t node, PartitionId partition) override;
     void state_stored(std::uint32_t node, PartitionId partition) override;
     void replacing(std::uint32_t node) override;
 

@@ -29,7 +29,8 @@ public:
     /// knows that this was damage; otherwise it took the frame for the torn end of the log.
     virtual void gave_up(std::uint32_t /*node*/, PartitionId /*partition*/,
                          const FoldedLog& /*before*/, bool /*under_repair*/) {}
-    virtual void entries_written(std::uint32_t /*node*/, PartitionId /*partition*/) {}
+    /// Entries of the replica may have reached the page cache or the media.
+    virtual void log_advanced(std::uint32_t /*node*/, PartitionId /*partition*/) {}
     /// Term, vote and floor of the replica are durable.
     virtual void state_stored(std::uint32_t /*node*/, PartitionId /*partition*/) {}
     /// The node's disk is about to get another identity.

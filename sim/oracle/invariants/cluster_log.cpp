@@ -8,6 +8,7 @@
 #include "sim/oracle/search_from_end.h"
 
 #include <algorithm>
+#include <ranges>
 
 namespace brokersim {
 namespace {
@@ -194,6 +195,9 @@ void ClusterLog::spill(SpillFile& file) const {
         for (const InfoLog& log : *logs) {
             log.spill(file);
         }
+    }
+    for (const InfoLog& log : abandoned_ | std::views::join) {
+        log.spill(file);
     }
 }
 
