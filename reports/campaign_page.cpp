@@ -9,7 +9,23 @@
 namespace brokersim::reports {
 namespace {
 
-std::string findings_of(const Summary& summary) {
+std::string verdict_of(const Summary& summary) {
+    std::vector<Problem> const problems = problems_of(summary);
+    std::string verdict = "no new finding";
+    if (summary.red() > 0) {
+        verdict = fmt::format("red signatures: {}", summary.red());
+    } else if (!problems.empty()) {
+        verdict = summary.is_incomplete() ? "incomplete" : "not passed";
+    }
+    std::string out = fmt::format("<h1><span class=\"verdict {}\">{}</span></h1>\n",
+                                  summary.red() > 0 || !problems.empty() ? "bad" : "good", verdict);
+    for (const Problem& problem : problems) {
+        out += fmt::format("<p class=\"bad\">{}</p>\n", escape_xml(problem.line()));
+    }
+    return out;
+}
+
+std::string findings_of(const Summary& summary, const std::string& link_base) {
     if (summary.findings.empty()) {
         return "<p>No rule was violated in a scenario that must pass.</p>\n";
     }
@@ -24,7 +40,8 @@ std::string findings_of(const Summary& summary) {
             escape_xml(finding.note));
         for (const SeedResult& seed : finding.row.shortest) {
             out += fmt::format("<p>{} <a href=\"{}/report.html\">{} {:#x}</a></p>\n",
-                               escape_xml(seed.summary), escape_xml(bundle_path(seed)),
+                               escape_xml(seed.summary),
+                               escape_url_path(link_base) + escape_xml(bundle_path(seed)),
                                escape_xml(seed.scenario), seed.seed);
             out += html_command("to reproduce it", repro_command(summary.manifest, seed));
         }
@@ -63,16 +80,9 @@ std::string list_of(const std::vector<std::string>& items) {
 
 }  // namespace
 
-std::string campaign_page(const Summary& summary) {
+std::string campaign_page(const Summary& summary, const std::string& link_base) {
     constexpr double nanoseconds_per_hour = 3.6e12;
-    std::string body = fmt::format(
-        "<h1><span class=\"verdict {}\">{}</span></h1>\n",
-        summary.red() > 0 || !summary.bad_pins.empty() || summary.is_incomplete() ? "bad" : "good",
-        summary.red() > 0 ? fmt::format("red signatures: {}", summary.red())
-                          : std::string{summary.is_incomplete() ? "incomplete" : "no new finding"});
-    for (const PinResult& pin : summary.bad_pins) {
-        body += fmt::format("<p class=\"bad\">{}</p>\n", escape_xml(pin_text(pin)));
-    }
+    std::string body = verdict_of(summary);
     body += html_table(
         {"seeds", "passed", "failed", "void", "inconclusive", "virtual hours", "acknowledged"},
         {{fmt::format("{}", summary.seeds), fmt::format("{}", summary.passed),
@@ -80,23 +90,10 @@ std::string campaign_page(const Summary& summary) {
           fmt::format("{}", summary.inconclusive),
           fmt::format("{:.1f}", static_cast<double>(summary.virtual_ns) / nanoseconds_per_hour),
           fmt::format("{}", summary.acked)}});
-    body += html_section("Findings", findings_of(summary));
+    body += html_section("Findings", findings_of(summary, link_base));
     if (!summary.canaries.empty()) {
         body += html_section("Planted bugs that had to be found", canaries_of(summary),
                              summary.canaries_found());
-    }
-    if (!summary.differences.empty()) {
-        body += html_section("Runs that are not deterministic", list_of(summary.differences));
-    }
-    if (!summary.holes.empty()) {
-        body += fmt::format("<p class=\"bad\">{} ranges of chunks are missing.</p>\n",
-                            summary.holes.size());
-    }
-    if (!summary.refused.empty()) {
-        body += html_section("Damaged or incomplete results", list_of(summary.refused));
-    }
-    if (!summary.stopped.empty()) {
-        body += html_section("Parts that stopped early", list_of(summary.stopped));
     }
     body += html_section("Faults", faults_of(summary));
     if (!summary.probes_missed.empty()) {

@@ -7,7 +7,8 @@
 
 namespace brokersim::reports {
 
-/// Links are relative to the campaign's folder, which also has the bundles.
-std::string campaign_page(const Summary& summary);
+/// link_base: the path from the page to the campaign's folder, which has the bundles; it is empty
+/// or ends with a slash.
+std::string campaign_page(const Summary& summary, const std::string& link_base = "");
 
 }  // namespace brokersim::reports

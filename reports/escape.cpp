@@ -54,6 +54,17 @@ std::string escape_xml(std::string_view text) {
     return out;
 }
 
+std::string escape_url_path(std::string_view path) {
+    std::string out;
+    for (char const c : path) {
+        bool const is_plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
+                              (c >= '0' && c <= '9') ||
+                              std::string_view{"-._~/"}.find(c) != std::string_view::npos;
+        out += is_plain ? std::string{c} : fmt::format("%{:02X}", static_cast<unsigned char>(c));
+    }
+    return out;
+}
+
 std::string escape_markdown(std::string_view text) {
     std::string out;
     for (char const c : clean_utf8(text)) {

@@ -11,6 +11,8 @@ namespace brokersim::reports {
 std::string clean_utf8(std::string_view text);
 /// For XML text and attributes; removes characters that XML 1.0 forbids.
 std::string escape_xml(std::string_view text);
+/// For the path of a URL: percent-encodes all but the slash and the unreserved characters.
+std::string escape_url_path(std::string_view path);
 /// For one line of Markdown: escapes all markup and keeps the text on one line.
 std::string escape_markdown(std::string_view text);
 /// For a GitHub workflow command; property: between the words "::error" and "::".

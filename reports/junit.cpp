@@ -91,49 +91,6 @@ std::string case_text(const Summary& summary, const std::string& suite, const Ca
     return text + "  </testcase>\n";
 }
 
-/// The reasons besides findings why a campaign is not green: a name and a text.
-std::vector<std::pair<std::string, std::string>> other_reasons(const Summary& summary) {
-    std::vector<std::pair<std::string, std::string>> reasons;
-    for (const Canary& canary : summary.canaries) {
-        if (!canary.is_found()) {
-            reasons.emplace_back(
-                "canary " + canary.scenario,
-                fmt::format("found in {} of {} seeds", canary.found, canary.seeds));
-        }
-    }
-    for (const PinResult& pin : summary.bad_pins) {
-        reasons.emplace_back("pin " + pin.path, pin.text);
-    }
-    for (const std::string& difference : summary.differences) {
-        reasons.emplace_back("determinism", difference);
-    }
-    for (const Hole& hole : summary.holes) {
-        reasons.emplace_back("completeness", "missing: " + hole_text(summary.manifest, hole));
-    }
-    for (const std::string& refused : summary.refused) {
-        reasons.emplace_back("completeness", "refused: " + refused);
-    }
-    for (const std::string& stopped : summary.stopped) {
-        reasons.emplace_back("completeness", stopped);
-    }
-    if (summary.nothing_ran) {
-        reasons.emplace_back("completeness",
-                             summary.chunks == 0 ? "nothing ran" : "only canaries ran");
-    }
-    if (summary.proves_too_little()) {
-        std::string text = fmt::format("{} of {} seeds were void, {} inconclusive", summary.voided,
-                                       summary.seeds, summary.inconclusive);
-        for (const std::string& weak : summary.weak_faults) {
-            text += "\n" + weak;
-        }
-        for (const std::string& never : summary.never_reached) {
-            text += "\nnever reached: " + never;
-        }
-        reasons.emplace_back("proof", text);
-    }
-    return reasons;
-}
-
 }  // namespace
 
 std::string junit_xml(const Summary& summary, const Merge& merge) {
@@ -177,14 +134,14 @@ std::string junit_xml(const Summary& summary, const Merge& merge) {
         }
         xml += " </testsuite>\n";
     }
-    auto const reasons = other_reasons(summary);
-    if (!reasons.empty()) {
-        head("campaign", reasons.size(), reasons.size(), 0);
-        for (const auto& [name, text] : reasons) {
+    std::vector<Problem> const problems = problems_of(summary);
+    if (!problems.empty()) {
+        head("campaign", problems.size(), problems.size(), 0);
+        for (const Problem& problem : problems) {
             broker::append_text(xml,
                                 "  <testcase classname=\"campaign\" name=\"{}\"><failure "
                                 "message=\"{}\"/></testcase>\n",
-                                escape_xml(name), escape_xml(text));
+                                escape_xml(problem.name), escape_xml(problem.text));
         }
         xml += " </testsuite>\n";
     }

@@ -97,9 +97,9 @@ std::string first_broken(const RunPage& page) {
 std::string head(const RunPage& page) {
     const Repro& repro = page.repro;
     bool const failed = !repro.violated.empty();
-    std::string headline = page.damage.empty() ? repro.scenario_name : page.damage;
+    std::string headline = page.headline.empty() ? repro.scenario_name : page.headline;
     if (failed && page.is_harmless) {
-        headline = fmt::format("{} broken, {}", repro.violated.front(), page.damage);
+        headline = fmt::format("{} broken, {}", repro.violated.front(), page.headline);
     }
     std::string out = fmt::format("<h1><span class=\"verdict {}\">{}</span> {}</h1>\n",
                                   repro.verdict == "pass" ? "good" : "bad",
@@ -159,7 +159,8 @@ std::string picture(const RunPage& page, bool failed) {
 
 std::string commands(const RunPage& page) {
     std::string out =
-        html_command("repeat the run and compare it with this one",
+        html_command(fmt::format("repeat the run; the same run has the trace hash {:016x}",
+                                 page.repro.trace_hash),
                      fmt::format("{} replay {} --log short", program_call(), page.subject));
     if (page.repro.verdict == "fail") {  // otherwise there is nothing to explain or to shrink
         out +=

@@ -14,10 +14,10 @@ struct RunPage {
     const Repro& repro;
     const Timeline& timeline;
     const Diagnosis& diagnosis;
-    std::string story;    // explain_text(); empty if the run did not fail
-    std::string figures;  // the full text report
-    std::string subject;  // bundle, or scenario and seed, as typed on a command line
-    std::string damage;   // client_headline(); empty if the run was not judged
+    std::string story;     // explain_text(); empty if the run did not fail
+    std::string figures;   // the full text report
+    std::string subject;   // bundle, or scenario and seed, as typed on a command line
+    std::string headline;  // client_headline(), or why the run proves nothing; may be empty
     const FutureCurve* futures = nullptr;  // nullptr: not asked for
     std::string suspects;      // the functions that `locate` ranked; empty: it was not asked
     bool is_harmless = false;  // the judge found no anomaly

@@ -8,7 +8,7 @@
 #include "reports/escape.h"
 #include "reports/groups.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <set>
@@ -213,6 +213,52 @@ bool Summary::has_planted_bugs() const {
 bool Summary::proves_too_little() const {
     return prove_too_little(voided + inconclusive, seeds) || !weak_faults.empty() ||
            !never_reached.empty();
+}
+
+std::string Problem::line() const {
+    return name + ": " + text;
+}
+
+std::vector<Problem> problems_of(const Summary& summary) {
+    std::vector<Problem> problems;
+    for (const Canary& canary : summary.canaries) {
+        if (!canary.is_found()) {
+            problems.emplace_back(
+                "canary " + canary.scenario,
+                fmt::format("found in {} of {} seeds", canary.found, canary.seeds));
+        }
+    }
+    for (const PinResult& pin : summary.bad_pins) {
+        problems.emplace_back("pin " + pin.path, pin.text, pin.path);
+    }
+    for (const std::string& difference : summary.differences) {
+        problems.emplace_back("determinism", difference);
+    }
+    for (const Hole& hole : summary.holes) {
+        problems.emplace_back("completeness", "missing: " + hole_text(summary.manifest, hole));
+    }
+    for (const std::string& refused : summary.refused) {
+        problems.emplace_back("completeness", "refused: " + refused);
+    }
+    for (const std::string& stopped : summary.stopped) {
+        problems.emplace_back("completeness", stopped);
+    }
+    if (summary.nothing_ran) {
+        problems.emplace_back("completeness",
+                              summary.chunks == 0 ? "nothing ran" : "only canaries ran");
+    }
+    if (summary.proves_too_little()) {
+        std::vector<std::string> gaps = summary.weak_faults;
+        if (prove_too_little(summary.voided + summary.inconclusive, summary.seeds)) {
+            gaps.push_back(fmt::format("{} of {} seeds were void, {} inconclusive", summary.voided,
+                                       summary.seeds, summary.inconclusive));
+        }
+        for (const std::string& never : summary.never_reached) {
+            gaps.push_back("never reached: " + never);
+        }
+        problems.emplace_back("proof", fmt::to_string(fmt::join(gaps, "; ")));
+    }
+    return problems;
 }
 
 Summary summarise(const Merge& merge, const Manifest& manifest,

@@ -54,6 +54,7 @@ struct ScenarioCounts {
 
 struct Summary {
     Manifest manifest;
+    std::map<std::string, std::string> scenario_files;  // the originals, by hash; set by the caller
     std::uint64_t seeds = 0;  // of scenarios that must pass; so are the counts below
     std::uint64_t passed = 0;
     std::uint64_t failed = 0;
@@ -103,6 +104,16 @@ struct Summary {
     [[nodiscard]] bool proves_too_little() const;
 };
 
+/// A reason besides its findings why a campaign is red. Every report shows all of them.
+struct Problem {
+    std::string name;  // "canary NAME", "pin PATH", "determinism", "completeness" or "proof"
+    std::string text;
+    std::string file;  // that it concerns; may be empty
+
+    [[nodiscard]] std::string line() const;
+};
+std::vector<Problem> problems_of(const Summary& summary);
+
 /// today: "2026-03-31". holes: the missing chunks, from the caller, who knows the plan.
 Summary summarise(const Merge& merge, const Manifest& manifest,
                   const std::vector<KnownFinding>& known, std::string_view today,
@@ -116,7 +127,7 @@ std::string summary_json(const Summary& summary);
 /// JUnit: a suite per scenario, with a case for all seeds that passed. Each bug is one failed case,
 /// in the scenario of its shortest seed; in other scenarios it is skipped, as known findings are.
 /// The first line of a failure is the command that reproduces it.
-/// A last suite has a case for each other reason why a campaign is not green, so the file has a
+/// A last suite has a case for each problem, so the file has a
 /// failure if and only if the campaign is not green.
 std::string junit_xml(const Summary& summary, const Merge& merge);
 /// GitHub workflow commands: at most ten errors, then one line that counts the rest.

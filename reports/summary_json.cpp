@@ -109,6 +109,10 @@ std::string summary_json(const Summary& summary) {
     for (const PinResult& pin : summary.bad_pins) {
         bad_pins.push_back({{"path", pin.path}, {"text", pin.text}});
     }
+    Json problems = Json::array();
+    for (const Problem& problem : problems_of(summary)) {
+        problems.push_back({{"name", problem.name}, {"text", problem.text}});
+    }
     Json faults = Json::object();
     for (const auto& [kind, sums] : summary.faults) {
         faults[kind] = {sums.elements.scheduled, sums.elements.fired, sums.elements.effective,
@@ -144,6 +148,7 @@ std::string summary_json(const Summary& summary) {
                          {"never_sent", summary.never_sent},
                          {"findings", findings_json(summary)},
                          {"bugs", bugs_json(summary)},
+                         {"problems", problems},
                          {"planted", planted},
                          {"canaries", canaries},
                          {"bad_pins", bad_pins},

@@ -84,6 +84,28 @@ std::string scenario_table(const Summary& summary) {
     return table + "\n";
 }
 
+std::string problems_markdown(std::span<const Problem> problems) {
+    constexpr std::size_t shown_max = 50;
+    std::string text;
+    for (const Problem& problem : problems.first(std::min(problems.size(), shown_max))) {
+        broker::append_text(text, "**{}**: {}\n\n", escape_markdown(problem.name),
+                            escape_markdown(problem.text));
+    }
+    if (problems.size() > shown_max) {
+        broker::append_text(text, "{} more problems are in summary.json\n\n",
+                            problems.size() - shown_max);
+    }
+    return text;
+}
+
+/// file: empty if the error concerns none.
+std::string annotation(std::string_view file, std::string_view title, std::string_view text) {
+    return fmt::format(
+        "::error {}title={}::{}\n",
+        file.empty() ? "" : fmt::format("file={},line=1,col=1,", escape_annotation(file, true)),
+        escape_annotation(title, true), escape_annotation(text, false));
+}
+
 /// Lanes, verdict and cause of a finding, up to its signature and without the last line feed.
 std::string failure_lines(const SummaryFinding& finding) {
     std::string const signature = "  signature " + finding.row.signature;
@@ -115,21 +137,8 @@ std::string summary_markdown(const Summary& summary) {
                         "overdue signatures\n\n",
                         summary.seeds, summary.passed, summary.failed, summary.voided,
                         summary.inconclusive, summary.red());
-    for (const PinResult& pin : summary.bad_pins) {
-        head += "**" + escape_markdown(pin_text(pin)) + "**\n\n";
-    }
-    if (!summary.holes.empty()) {
-        constexpr std::size_t holes_shown = 10;
-        head += "**Incomplete.** Missing:";
-        for (std::size_t i = 0; i < std::min(summary.holes.size(), holes_shown); ++i) {
-            broker::append_text(head, "{} {}", i == 0 ? "" : ",",
-                                hole_text(summary.manifest, summary.holes[i]));
-        }
-        head += summary.holes.size() > holes_shown ? ", and others\n\n" : "\n\n";
-    }
-    for (const std::string& stopped : summary.stopped) {
-        head += "**Incomplete.** " + escape_markdown(stopped) + "\n\n";
-    }
+    std::vector<Problem> const problems = problems_of(summary);
+    head += problems_markdown(problems);
     broker::append_text(
         head, "{} seeds/s per worker; {:.1f} virtual hours; {} messages acknowledged\n\n",
         seeds_per_second(summary), static_cast<double>(summary.virtual_ns) / 3.6e12, summary.acked);
@@ -139,10 +148,9 @@ std::string summary_markdown(const Summary& summary) {
     if (!summary.manifest.note.empty()) {
         head += escape_markdown(summary.manifest.note) + "\n\n";
     }
-    if (summary.failed == 0 && summary.passed > 0 && summary.bad_pins.empty()) {
+    if (summary.failed == 0 && summary.passed > 0 && problems.empty()) {
         broker::append_text(head,
-                            "Nothing failed{}: at 95 % the chance per seed is below {:.2g}.\n\n",
-                            summary.is_incomplete() ? " in what ran" : "",
+                            "Nothing failed: at 95 % the chance per seed is below {:.2g}.\n\n",
                             1 - std::pow(0.05, 1 / static_cast<double>(summary.passed)));
     }
     // Good-Turing estimate: the share of unseen signatures is about the share of those seen once.
@@ -226,39 +234,27 @@ std::string summary_markdown(const Summary& summary) {
 }
 
 std::string annotations(const Summary& summary) {
-    std::string text;
-    std::size_t shown = std::min(summary.bad_pins.size(), annotations_max);
-    for (const PinResult& pin : std::span{summary.bad_pins}.first(shown)) {
-        text += fmt::format("::error file={},line=1,col=1,title=pinned failure::{}\n",
-                            escape_annotation(pin.path, true), escape_annotation(pin.text, false));
-    }
+    std::vector<std::string> errors;
     for (const SummaryFinding& finding : summary.findings) {
         if (finding.state == SummaryFinding::State::known) {
             continue;
         }
-        if (shown == annotations_max) {
-            break;
-        }
-        ++shown;
         const SeedResult& seed = finding.row.shortest.front();
-        std::string path;
-        for (const CampaignScenario& one : summary.manifest.scenarios) {
-            path = one.hash == seed.scenario_hash ? one.path : path;
-        }
-        text += fmt::format(
-            "::error file={},line=1,col=1,title={}::{}\n", escape_annotation(path, true),
-            escape_annotation(finding.row.signature, true),
-            escape_annotation(fmt::format("{} seeds. {}\n{}", finding.row.seeds, seed.summary,
-                                          repro_command(summary.manifest, seed)),
-                              false));
+        auto const file = summary.scenario_files.find(seed.scenario_hash);
+        errors.push_back(annotation(file == summary.scenario_files.end() ? "" : file->second,
+                                    finding.row.signature,
+                                    fmt::format("{} seeds. {}\n{}", finding.row.seeds, seed.summary,
+                                                repro_command(summary.manifest, seed))));
     }
-    auto const red =
-        summary.bad_pins.size() +
-        static_cast<std::size_t>(std::count_if(
-            summary.findings.begin(), summary.findings.end(),
-            [](const SummaryFinding& one) { return one.state != SummaryFinding::State::known; }));
-    if (red > shown) {
-        text += fmt::format("{} more in the summary\n", red - shown);
+    for (const Problem& problem : problems_of(summary)) {
+        // Pinned failures come first. Gaps in the results may be many, and must hide no finding.
+        errors.insert(problem.file.empty() ? errors.end() : errors.begin(),
+                      annotation(problem.file, problem.name, problem.text));
+    }
+    std::size_t const shown = std::min(errors.size(), annotations_max);
+    std::string text = fmt::to_string(fmt::join(std::span{errors}.first(shown), ""));
+    if (errors.size() > shown) {
+        broker::append_text(text, "{} more in the summary\n", errors.size() - shown);
     }
     return text;
 }

@@ -6,7 +6,6 @@
 #include "sim/campaign/driver.h"
 #include "sim/campaign/earlier_attempts.h"
 #include "sim/campaign/kept_scenarios.h"
-#include "sim/campaign/known_file.h"
 #include "sim/campaign/prepare.h"
 #include "sim/campaign/progress.h"
 #include "sim/campaign/publish.h"
@@ -125,15 +124,6 @@ bool play_pins(ResultFile& results, const StopSignal& stop, DriverState& state) 
            });
 }
 
-/// Each machine may have its scenario files at other paths.
-bool have_same_scenarios(const reports::Manifest& a, const reports::Manifest& b) {
-    return std::ranges::equal(a.scenarios, b.scenarios,
-                              [](reports::CampaignScenario one, const auto& other) {
-                                  one.path = other.path;
-                                  return one == other;
-                              });
-}
-
 /// " part 3 of 16", if there are parts.
 std::string part_text(const reports::Manifest& manifest) {
     return manifest.shards == 1
@@ -239,60 +229,6 @@ ExitCode campaign_command(const CampaignCommand& command) {
     }
     progress.last(driver.state(), "over", reason_of(stop.asked() ? DriverEnd::stopped : end));
     return code;
-}
-
-namespace {
-
-bool is_same_campaign(const reports::Manifest& one, const reports::Manifest& other) {
-    return one.campaign_seed == other.campaign_seed && one.source == other.source &&
-           one.shards == other.shards && have_same_scenarios(one, other);
-}
-
-}  // namespace
-
-ExitCode merge_command(const MergeCommand& command) {
-    reports::Merge merge;
-    std::optional<reports::Manifest> manifest;
-    for (const std::string& folder : command.folders) {
-        auto const read = read_manifest(folder);
-        if (!read) {
-            return read.error();
-        }
-        if (manifest && !is_same_campaign(*manifest, *read)) {
-            say(fmt::format("brokersim: {} belongs to another campaign or to other sources\n",
-                            folder));
-            return ExitCode::usage;
-        }
-        if (manifest && manifest->seeds != read->seeds) {
-            say(fmt::format("brokersim: {} holds a campaign with another --seeds\n", folder));
-            return ExitCode::usage;
-        }
-        manifest = manifest ? manifest : *read;
-        if (!add_results(folder, merge)) {
-            return ExitCode::environment;
-        }
-    }
-    std::string const known_path = command.known.empty() ? known_path_of(*manifest) : command.known;
-    auto const known = read_known(known_path);
-    if (!known) {
-        return known.error();
-    }
-    std::string const out = command.out.empty() ? command.folders.front() : command.out;
-    std::error_code error;
-    if (files::exists(files::path{out} / "manifest.json", error)) {
-        if (auto const other = read_manifest(out); other && !is_same_campaign(*manifest, *other)) {
-            say(fmt::format("brokersim: --out {} holds another campaign\n", out));
-            return ExitCode::usage;
-        }
-    }
-    files::create_directories(out, error);
-    PublishOptions options;
-    options.known = *known;
-    options.known_path = known_path;
-    options.ci = command.ci;
-    options.kept_in = command.folders.front();
-    options.parts = command.folders;
-    return publish(out, merge, *manifest, options);
 }
 
 ExitCode status_command(const std::string& folder, bool json) {

@@ -34,14 +34,6 @@ struct CampaignCommand {
 };
 ExitCode campaign_command(const CampaignCommand& command);
 
-struct MergeCommand {
-    std::vector<std::string> folders;
-    std::string out;  // empty: the first folder
-    std::string known;
-    std::string ci;
-};
-ExitCode merge_command(const MergeCommand& command);
-
 /// Prints status.json of a running or finished campaign, from any machine that can read the folder.
 ExitCode status_command(const std::string& folder, bool json);
 

@@ -185,7 +185,7 @@ std::size_t write_bundles(const std::string& folder, const PublishOptions& optio
                 ++missing;
                 continue;
             }
-            if (!copy_bundle(options.parts, seed, target)) {
+            if (!copy_bundle(options.merged.folders, seed, target)) {
                 replay_into_bundle(folder, options.kept_in, manifest, seed);
             }
             used += trim_bundle(target.string(),
@@ -207,7 +207,7 @@ void shrink_findings(const std::string& folder, reports::Summary& summary,
         std::int64_t const left_s = (options.shrink_ns - (wall_clock_ns() - began)) / second_ns;
         bool const is_new = finding.state != reports::SummaryFinding::State::known;
         bool const own = is_own(seed, summary.manifest, options.whole);
-        for (const std::string& part : options.parts) {
+        for (const std::string& part : options.merged.folders) {
             std::error_code ignored;  // most parts do not have it
             files::copy_file(files::path{part} / bundle / "shrunk.json", shrunk,
                              files::copy_options::skip_existing, ignored);
@@ -281,6 +281,9 @@ reports::Summary summary_of(const reports::Merge& merge, const reports::Manifest
         summary.nothing_ran = summary.chunks == 0 &&
                               manifest.shard < SeedPlan{manifest}.chunks().value_or(UINT64_MAX);
     }
+    for (const reports::CampaignScenario& one : manifest.scenarios) {
+        summary.scenario_files[one.hash] = split_child(one.path).path;
+    }
     name_kept_copies(options.kept_in, summary);
     summary.not_simulated = what_is_missing(
         [&](FaultKind kind) { return summary.faults.contains(std::string{name_of(kind)}); });
@@ -288,15 +291,6 @@ reports::Summary summary_of(const reports::Merge& merge, const reports::Manifest
 }
 
 namespace {
-
-/// What a reader of the summary must know before believing its counts.
-std::string refused_markdown(const reports::Summary& summary) {
-    std::string text;
-    for (const std::string& refused : summary.refused) {
-        text += "\nrefused: " + reports::escape_markdown(refused) + "\n";
-    }
-    return text;
-}
 
 using Page = std::pair<const char*, std::string>;  // name and text
 
@@ -343,13 +337,20 @@ ExitCode publish(const std::string& folder, const reports::Merge& merge,
     }
     files::path const base{folder};
     read_failures(base, summary);
-    std::vector<Page> const pages = {
-        {"merged.jsonl", merge.lines()},
-        {"summary.md", reports::summary_markdown(summary) + refused_markdown(summary)},
-        {"summary.json", reports::summary_json(summary)},
-        {"report.html", reports::campaign_page(summary)},
-        {"junit.xml", reports::junit_xml(summary, merge)}};
+    std::vector<Page> pages = {{"merged.jsonl", merge.lines()},
+                               {"summary.md", reports::summary_markdown(summary)},
+                               {"summary.json", reports::summary_json(summary)},
+                               {"report.html", reports::campaign_page(summary)},
+                               {"junit.xml", reports::junit_xml(summary, merge)}};
+    bool const is_merge = !options.merged.folders.empty();
+    if (is_merge) {
+        pages.emplace_back(last_merge_file, last_merge_json(folder, options.merged));
+    }
     std::string const wrong = write_reports(base, pages, merge);
+    if (!is_merge && wrong.empty()) {
+        std::error_code ignored;
+        files::remove(base / last_merge_file, ignored);
+    }
     say(reports::closing_text(summary, folder));
     if (missing > 0) {
         say(fmt::format("{} bundles are not written yet; to write them:\n    {} merge {}{}\n",

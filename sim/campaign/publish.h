@@ -4,6 +4,7 @@
 #include "reports/merge.h"
 #include "reports/results.h"
 #include "reports/summary.h"
+#include "sim/campaign/last_merge.h"
 #include "sim/harness/exit_code.h"
 #include "sim/harness/stop_signal.h"
 
@@ -17,10 +18,10 @@ namespace brokersim {
 
 struct PublishOptions {
     std::vector<reports::KnownFinding> known;
-    std::string known_path;          // as given; empty: the usual one
-    std::vector<std::string> parts;  // merged folders, which may have the bundles
-    std::string kept_in;  // the campaign's folder, which has the scenarios as they were played
-    bool bundles = true;  // write the bundles of the shortest seeds
+    std::string known_path;  // as given; empty: the usual one
+    MergeInputs merged;      // of `merge`; its folders may have the bundles
+    std::string kept_in;     // the campaign's folder, which has the scenarios as they were played
+    bool bundles = true;     // write the bundles of the shortest seeds
     /// Time for them; without the rest, the closing text says how to get it.
     std::int64_t bundles_ns = std::numeric_limits<std::int64_t>::max();
     bool whole = true;  // all shards are expected; else only the manifest's, and its own findings

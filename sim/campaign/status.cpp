@@ -8,6 +8,7 @@
 #include "files/write_file.h"
 #include "reports/escape.h"
 #include "reports/summary.h"
+#include "sim/campaign/last_merge.h"
 #include "sim/harness/wall_clock.h"
 
 #include <fmt/core.h>
@@ -182,7 +183,10 @@ std::string text_of(const std::string& folder, const std::vector<Json>& parts, c
     Json const findings =
         sum.contains("findings") ? sum.at("findings") : sum.value("signatures", none);
     std::string const pins = bad_pins_text(sum);  // the first part plays them
-    text += findings.empty() && pins.empty() ? "no failure so far\n" : pins;
+    bool const failed_elsewhere =
+        sum.contains("merged") &&
+        (sum.at("merged").at("failed") != 0 || !sum.at("merged").at("bad_pins").empty());
+    text += findings.empty() && pins.empty() && !failed_elsewhere ? "no failure so far\n" : pins;
     for (const auto& [signature, seeds] : findings.items()) {
         text += fmt::format("\"{}\":{}\n", signature, seeds.dump());
     }
@@ -257,7 +261,7 @@ std::string resume_command(const std::string& folder, std::uint32_t shard, std::
 
 namespace {
 
-/// What a folder says that holds merged results only: nothing runs there. Nothing: it has none.
+/// The result of the merge that wrote the reports of a folder. Nothing: it has no reports.
 std::optional<StatusTexts> merged_status(const std::string& folder) {
     auto const read = read_text(folder + "/summary.json");
     Json const all = read ? Json::parse(read->text, nullptr, false) : Json{};
@@ -272,7 +276,19 @@ std::optional<StatusTexts> merged_status(const std::string& folder) {
     }
     counts["bad_pins"] = all.value("bad_pins", Json::array());
     try {
-        return StatusTexts{text + "\n" + bad_pins_text(counts), counts.dump()};
+        text += "\n";
+        counts["findings"] = Json::object();
+        for (const Json& finding : all.value("findings", Json::array())) {
+            std::string const signature = finding.at("signature");
+            counts["findings"][signature] = finding.at("seeds");
+            text += fmt::format("\"{}\":{}\n", signature, finding.at("seeds").dump());
+        }
+        counts["problems"] = all.value("problems", Json::array());
+        for (const Json& problem : counts["problems"]) {
+            text += reports::Problem{problem.at("name"), problem.at("text")}.line() + "\n";
+        }
+        text += all.contains("problems") ? "" : bad_pins_text(counts);  // of an older build
+        return StatusTexts{text, counts.dump()};
     } catch (const Json::exception&) {
         return std::nullopt;
     }
@@ -311,8 +327,12 @@ tl::expected<StatusTexts, std::string> read_status(const std::string& folder, bo
             }
             parts.push_back(std::move(*part));
         }
-        Json const sum = sum_of(parts);
-        return StatusTexts{text_of(folder, parts, sum), sum.dump()};
+        Json sum = sum_of(parts);
+        auto const merged = was_merged(folder) ? merged_status(folder) : std::nullopt;
+        if (merged) {
+            sum["merged"] = Json::parse(merged->json);
+        }
+        return StatusTexts{text_of(folder, parts, sum) + (merged ? merged->text : ""), sum.dump()};
     } catch (const Json::exception&) {
         return tl::unexpected(fmt::format("{}:1:1: a value is of another type", paths.front()));
     }

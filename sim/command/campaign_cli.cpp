@@ -2,6 +2,7 @@
 #include "sim/command/campaign_cli.h"
 
 #include "sim/campaign/campaign_command.h"
+#include "sim/campaign/merge_command.h"
 #include "sim/campaign/worker.h"
 #include "sim/command/options.h"
 #include "sim/command/out_option.h"
@@ -105,12 +106,12 @@ struct CampaignWords {
                         "auto, bar, lines or none; SIGUSR1 prints a line at any time")
             ->check(CLI::IsMember({"auto", "bar", "lines", "none"}));
         campaign_app.add_flag("-q,--quiet", quiet, "same as --progress none");
-        merge_app.add_option("folder", merge.folders, "campaign folders")->required();
+        merge_app.add_option("folder", merge.inputs.folders, "campaign folders")->required();
         merge_app
             .add_option("--out", merge.out,
                         "folder for the reports (default: the first campaign folder)")
             ->check(is_folder_name());
-        merge_app.add_option("--known", merge.known, "file of known findings (JSON)");
+        merge_app.add_option("--known", merge.inputs.known, "file of known findings (JSON)");
         merge_app.add_option("--ci", merge.ci, "github: annotations on stdout")
             ->check(CLI::IsMember({"github", "none"}));
         status_app.add_option("folder", status_folder, "campaign folder")->required();

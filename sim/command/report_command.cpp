@@ -5,9 +5,7 @@
 #include "files/write_file.h"
 #include "reports/campaign_page.h"
 #include "reports/summary.h"
-#include "sim/campaign/campaign_folder.h"
-#include "sim/campaign/known_file.h"
-#include "sim/campaign/publish.h"
+#include "sim/campaign/merge_command.h"
 #include "sim/command/hang_report.h"
 #include "sim/command/inevitable.h"
 #include "sim/harness/run_text.h"
@@ -35,28 +33,30 @@ ExitCode write_page(const std::string& path, const std::string& page) {
     return ExitCode::ok;
 }
 
+/// The path from the folder of `page` to `campaign`; empty if it is the same folder, or unknown.
+std::string link_base(const std::string& page, const std::string& campaign) {
+    std::error_code ignored;
+    files::path const base =
+        files::relative(campaign, files::absolute(page, ignored).parent_path(), ignored);
+    return page == standard_output || base == "." ? "" : (base / "").string();
+}
+
 ExitCode report_campaign(const ReportCommand& command) {
-    auto const manifest = read_manifest(command.subject);
-    if (!manifest) {
-        return manifest.error();
+    auto const inputs = inputs_of_reports(command.subject);
+    if (!inputs) {
+        say(fmt::format("brokersim: {}\n", inputs.error()));
+        return ExitCode::incomplete;
     }
-    PublishOptions options;
-    options.kept_in = command.subject;
-    auto known = read_known(known_path_of(*manifest));
-    if (!known) {
-        return known.error();
+    auto const parts = read_parts(*inputs);
+    if (!parts) {
+        return parts.error();
     }
-    options.known = std::move(*known);
-    reports::Merge merge;
-    if (!add_results(command.subject, merge)) {
-        return ExitCode::environment;
-    }
-    reports::Summary const summary = summary_of(merge, *manifest, options);
+    reports::Summary const summary = summary_of(parts->results, parts->manifest, parts->options);
     std::string const out =
         command.out.empty() ? (files::path{command.subject} / "report.html").string() : command.out;
     say(reports::closing_text(summary, command.subject));
-    return worse(write_page(out, reports::campaign_page(summary)),
-                 merge.refused().empty() ? ExitCode::ok : ExitCode::incomplete);
+    return worse(write_page(out, reports::campaign_page(summary, link_base(out, command.subject))),
+                 parts->results.refused().empty() ? ExitCode::ok : ExitCode::incomplete);
 }
 
 /// What `locate` found out about the bundle, if it was asked.
@@ -87,7 +87,8 @@ bool keep_recorded_page(const files::path& page) {
 }  // namespace
 
 ExitCode report_command(const ReportCommand& command, const std::vector<std::string>& arguments) {
-    if (files::exists(files::path{command.subject} / "manifest.json")) {
+    if (files::exists(files::path{command.subject} / "manifest.json") ||
+        was_merged(command.subject)) {
         return report_campaign(command);
     }
     tl::expected<Subject, ExitCode> const subject =

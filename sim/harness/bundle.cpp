@@ -139,11 +139,16 @@ std::string page_of(const BundleOf& of, const RunResult& result, const reports::
     if (result.verdict == RunVerdict::fail) {
         story = failure_story(result, timeline);
     }
-    std::string const damage = result.judged ? headline_of(result) : "";
+    std::string headline = result.judged ? headline_of(result) : "";
+    if (result.verdict == RunVerdict::void_run && !result.void_reasons.empty()) {
+        headline = result.void_reasons.front();
+    } else if (result.verdict == RunVerdict::inconclusive && !result.inconclusive_reasons.empty()) {
+        headline = result.inconclusive_reasons.front();
+    }
     bool const is_harmless = result.judged && result.judgement.anomalies.empty();
     return reports::run_page(reports::RunPage{repro, timeline, result.diagnosis, story,
-                                              report_text(result), subject, damage, extras.futures,
-                                              extras.suspects, is_harmless});
+                                              report_text(result), subject, headline,
+                                              extras.futures, extras.suspects, is_harmless});
 }
 
 namespace {

@@ -20,6 +20,16 @@ def failed_cases(out):
             if case.find("failure") is not None]
 
 
+def expect_red_reports(out, reason):
+    merge = run("merge", out, "--ci", "github")
+    expect("an annotation says why", "::error" in merge.stdout and reason in merge.stdout, merge)
+    expect("status says why", reason in run("status", out).stdout)
+    for report in ("summary.md", "summary.json", "junit.xml", "report.html"):
+        text = (out / report).read_text()
+        expect(f"{report} says why", reason in text and "Nothing failed" not in text and
+               '"verdict good"' not in text, text)
+
+
 def scenario(name, **keys):
     path = WORK / f"{name}.json"
     path.write_text(json.dumps({"format": 1, "name": name, "why": "A test.",
@@ -62,7 +72,7 @@ def test_pin_is_back():
 def test_last_chunk_given_up():
     """Also where only time limits the campaign, and no later chunk shows the gap."""
     big = scenario("too-big", extends="base-three-brokers", run={"seeds": {"count": 1}},
-                   workload={"producers": 4, "messages": 3000, "rate": "1000/s",
+                   workload={"producers": 16, "messages": 3000, "rate": "4000/s",
                              "payload": "512KiB"})
     out = WORK / "given-up"
     result = campaign(out, "--budget", "100ms", "-j", 2, "--memory", 100, scenarios=[ALONE, big])
@@ -76,6 +86,7 @@ def test_expected_violation_is_missing():
     result = campaign(WORK / "sound", "--seeds", 5, scenarios=[sound])
     expect("it is red", result.returncode == 1 and
            failed_cases(WORK / "sound") == ["canary too-sound"], result.stderr)
+    expect_red_reports(WORK / "sound", "found in 0 of")
 
 
 def test_scripted_scenarios_beside_a_swarm():
@@ -90,6 +101,7 @@ def test_scripted_scenarios_beside_a_swarm():
     result = campaign(out, "--seed", 1, "--seeds", 1100, scenarios=all_three)
     expect("the missed probe is red", result.returncode == 6 and
            "log_truncated in 200 seeds of blind" in result.stderr, result.stderr)
+    expect_red_reports(out, "in 200 seeds of blind")
     seeds = collections.Counter()
     for line in map(json.loads, next(out.glob("shard-*.jsonl")).read_text().splitlines()):
         if line["type"] == "chunk":
@@ -144,8 +156,7 @@ def test_part_stopped_early():
     expect("the signal decides the exit code of the part", process.wait() == 143)
     result = run("merge", out)
     expect("the merge is incomplete", result.returncode == 7, result.stderr)
-    for report in ("summary.md", "summary.json", "junit.xml", "report.html"):
-        expect(f"{report} says why", "before its time was up" in (out / report).read_text())
+    expect_red_reports(out, "before its time was up")
     result = run("campaign", "--resume", "--budget", "1ms", "--out", out)
     expect("a shorter budget completes it", result.returncode == 0, result.stderr)
 
@@ -215,9 +226,53 @@ def test_two_scenarios_with_one_failure():
     expect("each has one bundle", len(bundles) == 2, bundles)
 
 
+def test_report_after_merge():
+    """The first folder has the reports, but only the second one has the failure."""
+    home = WORK / "shards"
+    stuck = scenario("stuck-matrix", extends=stuck_scenario().name,
+                     matrix={"workload.messages": [20]})
+    for part in (1, 2):
+        campaign(home / f"p#{part}", "--seed", 1, "--seeds", 70, "--shard", f"{part}/2",
+                 scenarios=[ALONE, stuck])
+    expect("the first part is green", not failed_cases(home / "p#1"))
+    for out in ("p#1", "both"):
+        merge = run("merge", home / "p#1", home / "p#2", "--out", home / out, "--ci", "github")
+        expect("the annotation names a file", f"file={stuck}," in merge.stdout, merge)
+    home = home.rename(WORK / "moved")
+    for out in (home / "p#1", home / "both"):
+        page = (out / "report.html").read_text()
+        result = run("report", out)
+        expect("report repeats the page of the merge", result.returncode == 0 and
+               (out / "report.html").read_text() == page, result.stderr)
+        status = run("status", out).stdout
+        expect("status names the finding", "no failure" not in status and
+               summary(out)["findings"][0]["signature"] in status, status)
+    run("report", home / "p#1", "--out", home / "page.html")
+    expect("links lead to the bundles", 'href="p%231/findings/' in (home / "page.html").read_text())
+    shutil.rmtree(home / "p#2")
+    result = run("report", home / "p#1")
+    expect("without a part, the page stays", result.returncode == 7 and "is gone" in result.stderr
+           and (home / "p#1/report.html").read_text() == page, result.stderr)
+    for damaged in ("", "[]", '{"known": "", "folders": [1]}', '{"known": "", "folders": []}'):
+        (home / "p#1/last-merge.json").write_text(damaged)
+        expect(f"{damaged} is damaged", "is damaged" in run("report", home / "p#1").stderr)
+    run("campaign", "--resume", "--out", home / "p#1")
+    expect("a campaign replaces the merge", run("report", home / "p#1").returncode == 0)
+
+
+def test_page_of_a_void_run():
+    void = scenario("void", tags=["demonstration"], faults={"script": [
+        {"id": "f", "at": "1s", "do": "start_conflict", "target": "n1",
+         "args": {"declared": False}}]})
+    page = run("report", void, "--seed", 1, "--out", "-").stdout
+    heading = page[page.find("<h1>"):page.find("</h1>")]
+    expect("its heading says why", "did not start" in heading, heading)
+
+
 main([test_pin_is_back, test_last_chunk_given_up, test_expected_violation_is_missing,
       test_scripted_scenarios_beside_a_swarm, test_known_finding_does_not_stop,
       test_parts_with_other_paths, test_lost_line_of_last_chunk, test_part_stopped_early,
       test_control_beside_the_product, test_part_without_a_chunk, test_other_directory,
-      test_chunk_cut_off_once, test_two_scenarios_with_one_failure],
+      test_chunk_cut_off_once, test_two_scenarios_with_one_failure, test_report_after_merge,
+      test_page_of_a_void_run],
      [])

@@ -208,9 +208,9 @@ TEST_CASE("summary: what a campaign lacks stands before what passed", "[summary]
 
     std::string const markdown = summary_markdown(summary);
 
-    std::size_t const missing = markdown.find("**Incomplete.** Missing: chunks 3..5 of shard 1/");
+    std::size_t const missing = markdown.find("**completeness**: missing: chunks 3..5 of shard 1/");
     REQUIRE(missing != std::string::npos);
-    CHECK(markdown.find(", chunks 9..9 of shard 1/") != std::string::npos);
+    CHECK(markdown.find("missing: chunks 9..9 of shard 1/") != std::string::npos);
     CHECK(missing < markdown.find("virtual hours"));
 }
 
@@ -345,7 +345,8 @@ TEST_CASE("summary: 5,000 findings fit the limits of CI systems", "[summary]") {
     CHECK(markdown.size() <= 900'000);
     CHECK(markdown.find("more signatures are in summary.json") != std::string::npos);
     CHECK(std::count(lines.begin(), lines.end(), '\n') == 11);
-    CHECK(lines.find("4990 more in the summary") != std::string::npos);
+    CHECK(lines.find(fmt::format("\n{} more in the summary", 4990 + problems_of(summary).size())) !=
+          std::string::npos);
 }
 
 TEST_CASE("escapes: hostile text is never interpreted", "[summary]") {

@@ -1,0 +1,29 @@
+// The file last-merge.json, which names the inputs of the merge that wrote a folder's reports.
+//
+// The result files of that folder may be only some of these inputs, or none of them.
+#pragma once
+
+#include <tl/expected.hpp>
+
+#include <string>
+#include <vector>
+
+namespace brokersim {
+
+inline constexpr const char* last_merge_file = "last-merge.json";
+
+struct MergeInputs {
+    std::vector<std::string> folders;
+    std::string known;  // the file of known findings; empty: the campaign's
+};
+
+/// The content of the file in `folder`. Its folders are relative, so all can move together.
+std::string last_merge_json(const std::string& folder, const MergeInputs& inputs);
+
+bool was_merged(const std::string& folder);
+
+/// The inputs of the reports in `folder`: the folder itself, unless a merge wrote them.
+/// Errors: the file is damaged, or a merged folder is gone.
+tl::expected<MergeInputs, std::string> inputs_of_reports(const std::string& folder);
+
+}  // namespace brokersim
