@@ -22,8 +22,8 @@
 //     table:    log time + 125      uses the producer, then removes producers idle for too long
 //
 // A leader writes a mark before a batch once clock_interval_ms() have passed, so log time lags
-// behind by less than that interval when a batch is appended. A producer therefore expires when it
-// was idle for the expiry plus one interval of log time, which is never before it was idle for the
+// behind by less than an eighth of the expiry when a batch is appended. A producer expires when it
+// was idle for nine eighths of the expiry in log time, which is never before it was idle for the
 // expiry. Kafka compares the broker's clock with the producer's last use in the same way.
 //
 // Expired producers stay in the table while they are few, since many clients cannot go on from the

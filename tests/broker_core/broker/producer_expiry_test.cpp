@@ -363,4 +363,26 @@ TEST_CASE("producer expiry: no batch overtakes another once producers were forgo
     }
 }
 
+TEST_CASE("producer expiry: the producer that wrote last is kept, whatever its id", "[broker]") {
+    Cluster bench{1, 1_s, 1};
+    for (int const producer : {7, 5, 9, 6}) {
+        bench.send(stamped(producer, 0));
+    }
+    REQUIRE(bench.marks() == 0);
+
+    bench.live(2_s);
+    bench.send(stamped(8, 0));
+
+    CHECK(bench.replica().producers().producers().size() == 2);
+    CHECK(bench.send(stamped(6, 0)).offset == 3);
+}
+
+TEST_CASE("producer expiry: log time lags by less than a minute", "[broker]") {
+    Cluster bench{1};
+    bench.send(stamped(5, 0));
+    bench.live(60_s);
+    bench.send(stamped(6, 0));
+    CHECK(bench.marked_ms() >= 60'000);
+}
+
 }  // namespace broker

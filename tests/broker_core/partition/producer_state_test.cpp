@@ -339,7 +339,7 @@ TEST_CASE("producer state: no timestamp of a record changes what is known", "[pa
     });
 }
 
-TEST_CASE("producer state: a producer lives for the expiry and one interval of log time",
+TEST_CASE("producer state: a producer lives for nine eighths of the expiry in log time",
           "[partition]") {
     struct Row {
         Duration expiry;
@@ -347,7 +347,7 @@ TEST_CASE("producer state: a producer lives for the expiry and one interval of l
         std::int64_t limit_ms;
     };
     for (Row const row : {Row{1_ms, 1, 2}, Row{1'500_us, 1, 3}, Row{100_ms, 12, 112},
-                          Row{1_s, 125, 1'125}, Row{86'400_s, 10'800'000, 97'200'000}}) {
+                          Row{1_s, 125, 1'125}, Row{86'400_s, 60'000, 97'200'000}}) {
         ProducerStateOptions const options{.expiry = row.expiry, .idle_max = 0};
         CHECK(options.clock_interval_ms() == row.interval_ms);
         CHECK(options.idle_limit_ms() == row.limit_ms);
