@@ -12,6 +12,8 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdlib>
+#include <optional>
+#include <set>
 #include <utility>
 
 namespace broker::posix {
@@ -23,6 +25,9 @@ constexpr std::chrono::seconds farewell{1};  // for clients to receive their las
 // A partition without a majority finds no leader: after this time, clients of the others are
 // served.
 constexpr Duration leader_patience = 5_s;
+// Brokers of another cluster may connect before those of the broker's own.
+constexpr Duration peer_patience = 3_s;
+constexpr Duration full_disk_retry = 1_s;
 
 Instant instant_now() {
     auto const monotonic = std::chrono::steady_clock::now().time_since_epoch();
@@ -104,7 +109,7 @@ public:
             if (!store_lists()) {
                 return exit_failed;
             }
-            if (peers_.is_foreign()) {
+            if (stays_foreign()) {
                 log_.say(
                     "stopped at once: its data directory belongs to another cluster than "
                     "those of the majority");
@@ -153,8 +158,21 @@ private:
         }
     }
 
+    bool stays_foreign() {
+        if (!peers_.is_foreign()) {
+            return false;
+        }
+        Time const now = instant_now().monotonic;
+        foreign_since_ = std::min(foreign_since_, now);
+        return admits_clients_ || now - foreign_since_ >= peer_patience;
+    }
+
     /// Returns whether the broker may go on.
     bool store_lists() {
+        if (retry_lists_at_ && instant_now().monotonic < *retry_lists_at_ && !node_.over()) {
+            return true;
+        }
+        retry_lists_at_.reset();
         return may_go_on(lists_.held.store(disk_), "held-partitions") &&
                may_go_on(lists_.sole.store(disk_), "moved-partitions") &&
                may_go_on(lists_.inherited.store(disk_), "inherited-topics") &&
@@ -167,7 +185,10 @@ private:
             return true;
         }
         if (stored.error().code == ErrorCode::no_space) {
-            log_.say("has no space for the file {}; the next start writes it", file);
+            if (reported_files_.insert(file).second) {
+                log_.say("has no space for the file {}, and tries again every second", file);
+            }
+            retry_lists_at_ = instant_now().monotonic + full_disk_retry;
             return true;
         }
         // The kernel reports a failed sync of the directory once, and the logs rely on it, too.
@@ -287,7 +308,7 @@ private:
     /// Whether a client gets better answers here than "not yet": every partition is recovered and
     /// knows its leader.
     bool is_able_to_answer() {
-        if (!node_.accepting() || !node_.serving()) {
+        if (!node_.accepting() || !node_.serving() || peers_.is_foreign()) {
             return false;
         }
         Time const now = instant_now().monotonic;
@@ -322,6 +343,9 @@ private:
     UnsupportedRequests unsupported_;
     bool admits_clients_ = false;
     Time serving_since_ = Time::never();
+    Time foreign_since_ = Time::never();
+    std::optional<Time> retry_lists_at_;
+    std::set<std::string_view> reported_files_;  // that found no space
 };
 
 }  // namespace

@@ -21,8 +21,7 @@ public:
     [[nodiscard]] std::vector<PartitionId> missing(PosixDisk& disk) const;
     /// Requires that the hard state of the partition is durable.
     void add(PartitionId partition);
-    /// Writes the file if partitions were added and the disk is idle. Errors: no_space, io_error;
-    /// it does not try again.
+    /// Writes the file if partitions were added and the disk is idle. Errors: no_space, io_error.
     Result<void> store(PosixDisk& disk);
     [[nodiscard]] std::uint64_t count() const { return held_.size(); }
 

@@ -30,7 +30,7 @@ public:
     /// whether the bound has become known.
     bool hear(BrokerId peer, std::size_t topics);
     /// Writes the file if the bound has become known and the disk is idle. Errors: no_space,
-    /// io_error; it does not try again.
+    /// io_error.
     Result<void> store(PosixDisk& disk);
 
 private:

@@ -27,8 +27,9 @@ Result<void> ListFile::store(PosixDisk& disk, const Format& format) {
     if (!is_stale_ || disk.pending() > 0) {
         return {};
     }
-    is_stale_ = false;
-    return replace_file(disk, name_, as_bytes(format()));
+    Result<void> const stored = replace_file(disk, name_, as_bytes(format()));
+    is_stale_ = !stored;
+    return stored;
 }
 
 }  // namespace broker::posix

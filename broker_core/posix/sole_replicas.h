@@ -25,8 +25,7 @@ public:
     [[nodiscard]] bool contains(PartitionId partition) const;
     /// Notes the members of a replica that is serving, unless its log is damaged.
     void update(const Replica& replica);
-    /// Writes the file if it is outdated and the disk is idle. Errors: no_space, io_error;
-    /// it does not try again.
+    /// Writes the file if it is outdated and the disk is idle. Errors: no_space, io_error.
     Result<void> store(PosixDisk& disk);
 
 private:

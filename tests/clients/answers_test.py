@@ -18,7 +18,7 @@ import unittest
 
 import programs
 from cluster import PATIENCE, Cluster, Forwarder, free_port, wait_for
-from setting import BROKERD, client, numbers, run_cases
+from setting import BROKERD, client, full_disk_launcher, numbers, run_cases
 from wire import request, response
 
 MIB = 1 << 20
@@ -339,11 +339,9 @@ class Warnings(unittest.TestCase):
     def test_full_disk(self):
         """ENOSPC in allocated space stops no broker, and loses no acknowledged record."""
         kcat = client("kcat")
-        shim = pathlib.Path(client("librdkafka")).resolve().with_name("libfull_disk.so")
         for operation in ("write", "sync"):
             with self.subTest(operation), Cluster(BROKERD, 1, ("--topic", "orders")) as cluster:
-                cluster.launcher = ["env", f"LD_PRELOAD={shim}", f"FULL_DISK={cluster.folder}/full",
-                                    "ASAN_OPTIONS=verify_asan_link_order=0"]
+                cluster.launcher = full_disk_launcher(cluster.folder)
                 kcat.produce(cluster.form().brokers, "orders", 0, 100)
                 marker = cluster.folder / f"full.{operation}"
                 marker.touch()

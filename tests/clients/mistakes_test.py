@@ -7,10 +7,11 @@ import re
 import shutil
 import signal
 import socket
+import time
 import unittest
 
 from cluster import PATIENCE, Cluster, wait_for
-from setting import BROKERD, run_cases
+from setting import BROKERD, full_disk_launcher, run_cases
 
 REFUSED = 75
 
@@ -43,6 +44,35 @@ class Cases(unittest.TestCase):
         own.start(1)
         own.hear(1, "accepts clients", times=2)
         self.assertNotIn("without --new-disk", own.said(2))
+
+    def test_strangers_connect_first(self):
+        """Another cluster still names the address of n1, whose own peers start a moment later."""
+        own, other = self.cluster(), self.cluster()
+        for cluster in (own, other):
+            for broker in (1, 2, 3):
+                cluster.end(broker, signal.SIGKILL)
+        other.addresses[0] = own.addresses[0]
+        other.start(2)
+        other.start(3)
+        own.start(1)
+        own.hear(1, "disagrees with n2")
+        own.hear(1, "disagrees with n3")
+        own.start(2)
+        own.hear(1, "accepts clients", times=2)
+
+    def test_token_on_a_full_disk(self):
+        cluster = self.cluster()
+        cluster.end(1)
+        tokens, full = cluster.folder / "1/directory-tokens", cluster.folder / "full.write"
+        tokens.unlink()
+        full.touch()
+        cluster.launcher = full_disk_launcher(cluster.folder)
+        cluster.start(1)
+        cluster.hear(1, "has no space for the file directory-tokens")
+        time.sleep(1.5)  # the peers have connected, so nothing else changes the file
+        full.unlink()
+        wait_for("n1 stores its token", tokens.exists)
+        self.assertEqual(cluster.said(1).count("has no space for the file directory-tokens"), 1)
 
     def test_strays_do_not_split(self):
         """Two brokers that have each met a stranger with the other's id still belong together."""

@@ -6,6 +6,7 @@ written as Members.test_lost_disk; without one, all run.
 """
 
 import os
+import pathlib
 import sys
 import unittest
 
@@ -25,6 +26,13 @@ def client(name):
             raise AssertionError(missing)
         raise unittest.SkipTest(missing)
     return found
+
+
+def full_disk_launcher(folder):
+    """Writes fail while the folder has a file full.write, and syncs while it has full.sync."""
+    shim = pathlib.Path(client("librdkafka")).resolve().with_name("libfull_disk.so")
+    return ["env", f"LD_PRELOAD={shim}", f"FULL_DISK={folder}/full",
+            "ASAN_OPTIONS=verify_asan_link_order=0"]
 
 
 def numbers(count, first=0):
