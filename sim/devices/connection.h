@@ -96,6 +96,10 @@ struct Connection {
     [[nodiscard]] bool reaches(std::uint32_t process) const {
         return incarnation == process && !closed_by_broker && !dead;
     }
+    /// Whether a request awaits its response, or one without a response (acks=0) is in transit.
+    [[nodiscard]] bool is_busy(Time now) const {
+        return !expected.empty() || (connected && last_to_broker > now);
+    }
     /// Once false, it stays false.
     [[nodiscard]] bool carries_answers() const {
         return !dead && !answers_lost && !closed_by_broker && !closed_by_client;

@@ -53,9 +53,11 @@ std::uint32_t Connections::open(std::uint32_t client, std::uint32_t broker) {
             ++fault.chances;
             links_.mark_effective(fault.element);
             connections_[id].closed_by_broker = true;
-            scheduler_.push(at, Work{WorkKind::refused, id, 0, 0});
-            return id;
         }
+    }
+    if (connections_[id].closed_by_broker) {
+        scheduler_.push(at, Work{WorkKind::refused, id, 0, 0});
+        return id;
     }
     connections_[id].last_to_client = at;
     connections_[id].last_to_broker = at;
@@ -200,7 +202,7 @@ bool Connections::reset(std::uint32_t id, bool lose_requests) {
         connection.answers_lost || !connection.connected) {
         return false;
     }
-    bool const in_flight = !connection.expected.empty();
+    bool const in_flight = connection.is_busy(scheduler_.now());
     if (lose_requests) {
         connection.dead = true;  // what is in flight never arrives
         scheduler_.push(scheduler_.now(),

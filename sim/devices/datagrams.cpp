@@ -24,14 +24,13 @@ broker::Random Datagrams::draws_of(const MessageFault& fault, std::uint32_t from
     return broker::Random{fault_draws_, broker::fold64(link, number)};
 }
 
-Time Datagrams::leave(MessageFault& fault, std::uint32_t to, std::uint32_t slot) {
-    const DatagramInFlight& datagram = in_flight_.at(slot);
+Time Datagrams::leave(MessageFault& fault, DatagramInFlight& datagram) {
     Time const now = scheduler_.now();
     auto lane = std::find_if(fault.lanes.begin(), fault.lanes.end(), [&](const auto& one) {
-        return one.from == datagram.from && one.to == to;
+        return one.from == datagram.from && one.to == datagram.to;
     });
     if (lane == fault.lanes.end()) {
-        fault.lanes.push_back(MessageFault::Lane{datagram.from, to, now, now, {}});
+        fault.lanes.push_back(MessageFault::Lane{datagram.from, datagram.to, now, now, {}});
         lane = std::prev(fault.lanes.end());
     }
     constexpr std::int64_t second = 1'000'000'000;
@@ -39,42 +38,40 @@ Time Datagrams::leave(MessageFault& fault, std::uint32_t to, std::uint32_t slot)
                          fault.bytes_per_second};
     fault.chances += now < lane->busy_until ? 1U : 0U;
     lane->busy_until = now + takes;
-    while (!lane->waiting.empty() && lane->waiting.front().first <= now) {
+    while (!lane->waiting.empty() && lane->waiting.front() <= now) {
         lane->waiting.pop_front();
     }
     if (lane->free_at > now) {
         links_.mark_effective(fault.element);
     }
     if (lane->waiting.size() >= fault.queue_max) {
-        broker::Random random = draws_of(fault, datagram.from, to, datagram.number);
-        std::uint64_t const victim = random.below(lane->waiting.size() + 1);
-        links_.mark_effective(fault.element);
-        if (victim == lane->waiting.size()) {
-            in_flight_.at(slot).evicted = true;
-            return now;
-        }
-        in_flight_.at(lane->waiting[victim].second).evicted = true;
-        lane->waiting.erase(lane->waiting.begin() + static_cast<std::ptrdiff_t>(victim));
+        datagram.evicted = true;
+        return now;
     }
     lane->free_at = std::max(lane->free_at, now) + takes;
-    lane->waiting.emplace_back(lane->free_at, slot);
+    lane->waiting.push_back(lane->free_at);
     return lane->free_at;
 }
 
 std::optional<Time> Datagrams::pass_queues(Time at, std::uint32_t slot) {
-    const DatagramInFlight& datagram = in_flight_.at(slot);
+    DatagramInFlight& datagram = in_flight_.at(slot);
     std::uint32_t const ends = broker_bit(datagram.from) | broker_bit(datagram.to);
+    MessageFault* clog = nullptr;
     for (MessageFault& fault : links_.faults()) {
-        if (!fault.strikes(ends, datagram.word)) {
-            continue;
-        }
-        if (fault.kind == FaultKind::clog) {
+        if (fault.kind == FaultKind::clog && fault.strikes(ends, datagram.word)) {
+            ++fault.chances;
             links_.mark_effective(fault.element);
-            fault.held.emplace_back(datagram.to, slot);
-            return std::nullopt;
+            clog = clog == nullptr ? &fault : clog;
         }
-        if (fault.kind == FaultKind::bandwidth) {
-            at = at + (leave(fault, datagram.to, slot) - scheduler_.now());
+    }
+    if (clog != nullptr) {
+        clog->held.push_back(slot);
+        return std::nullopt;
+    }
+    for (MessageFault& fault : links_.faults()) {
+        if (fault.kind == FaultKind::bandwidth && fault.strikes(ends, datagram.word) &&
+            !datagram.evicted) {
+            at = at + (leave(fault, datagram) - scheduler_.now());
         }
     }
     return at;
@@ -101,10 +98,10 @@ void Datagrams::send(std::uint32_t from, std::uint32_t to, Bytes bytes, std::uin
         return;
     }
     std::uint32_t const ends = broker_bit(from) | broker_bit(to);
-    Time at = times_.arrival(latency, ends, word);
-    DatagramInFlight datagram{.from = from, .to = to, .word = word, .number = number};
-    Time copy_at = at;
-    bool meets_clog = false;
+    Time const in_time = times_.arrival(latency, ends, word);
+    Time at = in_time;
+    DatagramInFlight datagram{
+        .from = from, .to = to, .word = word, .bytes = std::move(bytes), .number = number};
     for (MessageFault& fault : links_.faults()) {
         if (!fault.strikes(ends, word)) {
             continue;
@@ -112,7 +109,6 @@ void Datagrams::send(std::uint32_t from, std::uint32_t to, Bytes bytes, std::uin
         bool const drawn = fault.kind == FaultKind::drop || fault.kind == FaultKind::duplicate ||
                            fault.kind == FaultKind::reorder;
         if (!drawn) {
-            meets_clog = meets_clog || fault.kind == FaultKind::clog;
             continue;  // the chances of the others count where they act
         }
         datagram.may_be_copied = datagram.may_be_copied || fault.kind == FaultKind::duplicate;
@@ -130,27 +126,27 @@ void Datagrams::send(std::uint32_t from, std::uint32_t to, Bytes bytes, std::uin
             return;
         }
         if (fault.kind == FaultKind::duplicate) {
-            datagram.copied_by = fault.element;
-            copy_at = times_.arrival(times_.draw(random), ends, word);
+            datagram.strikes.push_back(
+                {fault.element, fault.kind, times_.arrival(times_.draw(random), ends, word)});
             continue;
         }
-        datagram.late_by = fault.element;
-        datagram.in_time = at;
+        datagram.strikes.push_back({fault.element, fault.kind, in_time});
         at = at + Duration{random.exponential(fault.by.nanoseconds(), fault.by.nanoseconds() * 10)};
     }
-    if (meets_clog) {  // only now, since a dropped datagram is no chance
-        for (MessageFault& fault : links_.faults()) {
-            fault.chances += fault.kind == FaultKind::clog && fault.strikes(ends, word) ? 1U : 0U;
+    if (!datagram.strikes.empty()) {
+        send_copies(datagram);
+    }
+    dispatch(at, std::move(datagram));
+}
+
+void Datagrams::send_copies(const DatagramInFlight& original) {
+    for (const DatagramStrike& strike : original.strikes) {
+        if (strike.kind == FaultKind::duplicate) {
+            DatagramInFlight copy = original;
+            copy.strikes = {strike};
+            dispatch(strike.at, std::move(copy));
         }
     }
-    if (datagram.copied_by != UINT32_MAX) {
-        DatagramInFlight copy = datagram;
-        copy.bytes = bytes;
-        copy.late_by = UINT32_MAX;
-        dispatch(copy_at, std::move(copy));
-    }
-    datagram.bytes = std::move(bytes);
-    dispatch(at, std::move(datagram));
 }
 
 void Datagrams::delivered(const DatagramInFlight& datagram) {
@@ -161,20 +157,22 @@ void Datagrams::delivered(const DatagramInFlight& datagram) {
                             fault.strikes(ends, datagram.word);
         fault.chances += copies ? 1U : 0U;
     }
-    if (datagram.copied_by != UINT32_MAX) {
-        Half const half{datagram.copied_by, link, datagram.number};
-        if (halves_.erase(half) > 0) {
-            links_.mark_effective(datagram.copied_by);
+    Order& order = orders_[link];
+    for (const DatagramStrike& strike : datagram.strikes) {
+        if (strike.kind == FaultKind::reorder) {
+            if (datagram.number < order.newest && order.newest_at >= strike.at) {
+                links_.mark_effective(strike.element);
+            }
+        } else if (Half const half{strike.element, link, datagram.number};
+                   halves_.erase(half) > 0) {
+            links_.mark_effective(strike.element);
         } else {
             halves_.insert(half);
         }
     }
-    Order& order = orders_[link];
     if (datagram.number > order.newest) {
         order.newest = datagram.number;
         order.newest_at = scheduler_.now();
-    } else if (datagram.number < order.newest && order.newest_at >= datagram.in_time) {
-        links_.mark_effective(datagram.late_by);
     }
 }
 
@@ -192,11 +190,11 @@ void Datagrams::enqueue(std::uint32_t slot) {
         // is that the queue overflows.
         for (std::uint32_t const waiting : queue) {
             const DatagramInFlight& other = in_flight_.at(waiting);
-            if (other.late_by != UINT32_MAX && other.in_time < scheduler_.now()) {
-                links_.mark_effective(other.late_by);
-            }
-            if (waiting != slot && other.number == datagram.number) {
-                links_.mark_effective(datagram.copied_by);
+            bool const is_twin = waiting != slot && other.number == datagram.number;
+            for (const DatagramStrike& strike : other.strikes) {
+                if (strike.kind == FaultKind::reorder ? strike.at < scheduler_.now() : is_twin) {
+                    links_.mark_effective(strike.element);
+                }
             }
         }
         std::uint64_t const link = links_.number(datagram.from, datagram.to);
@@ -220,11 +218,12 @@ void Datagrams::release(const MessageFault& clog) {
     // All of them in the order in which they came, or each with its own latency.
     bool const in_order = random.below(2) == 0;
     std::int64_t latency = times_.draw(random);
-    for (const auto& [to, slot] : clog.held) {
+    for (std::uint32_t const slot : clog.held) {
         const DatagramInFlight& datagram = in_flight_.at(slot);
-        std::uint32_t const ends = broker_bit(to) | broker_bit(datagram.from);
-        Time const then = times_.arrival(latency, ends, datagram.word);
-        scheduler_.push(then, Work{WorkKind::datagram, to, 0, slot});
+        std::uint32_t const ends = broker_bit(datagram.to) | broker_bit(datagram.from);
+        if (auto const at = pass_queues(times_.arrival(latency, ends, datagram.word), slot)) {
+            scheduler_.push(*at, Work{WorkKind::datagram, datagram.to, 0, slot});
+        }
         latency = in_order ? latency + 1 : times_.draw(random);
     }
 }

@@ -20,17 +20,22 @@ namespace brokersim {
 
 using broker::Bytes;
 
+/// A duplicate or reorder fault that struck a datagram. Its effect shows only on arrival.
+struct DatagramStrike {
+    std::uint32_t element = 0;
+    FaultKind kind = FaultKind::duplicate;
+    Time at;  // duplicate: when the copy arrives; reorder: when the datagram would have arrived
+};
+
 struct DatagramInFlight {
     std::uint32_t from = 0;  // 0-based broker
     std::uint32_t to = 0;
     std::uint32_t word = 0;  // the subject of the message: a bit of MessageWord
     Bytes bytes;
-    std::uint32_t number = 0;              // on its link, from 1
-    std::uint32_t copied_by = UINT32_MAX;  // the fault that duplicated it; none
-    std::uint32_t late_by = UINT32_MAX;    // the fault that may let others overtake it; none
-    Time in_time;                          // when it would have arrived without that
-    bool evicted = false;                  // from a full queue: it never arrives
-    bool may_be_copied = false;            // a duplicate fault was active when it left
+    std::vector<DatagramStrike> strikes;
+    std::uint32_t number = 0;    // on its link, from 1
+    bool evicted = false;        // from a full queue: it never arrives
+    bool may_be_copied = false;  // a duplicate fault was active when it left
 };
 
 class Datagrams {
@@ -49,7 +54,7 @@ public:
     void count_lost() { ++lost_; }
     /// Datagrams that never reached a node, other than from a full queue.
     [[nodiscard]] std::uint64_t lost() const { return lost_; }
-    /// A clog ended: the datagrams that it held back continue.
+    /// A clog ended: the datagrams that it held back continue, into other clogs and queues too.
     void release(const MessageFault& clog);
 
     /// Limits the datagrams in flight on a link; above the limit a random one is lost. 0: no
@@ -68,8 +73,10 @@ private:
     [[gnu::noinline]] std::optional<Time> pass_queues(Time at, std::uint32_t slot);
     /// The datagram enters a link with a limit; if the link is full, one datagram is lost.
     [[gnu::noinline]] void enqueue(std::uint32_t slot);
-    /// When it has left a link of limited bandwidth; a message of a full queue is evicted.
-    Time leave(MessageFault& fault, std::uint32_t to, std::uint32_t slot);
+    /// When it has left a link of limited bandwidth. A full queue evicts it (tail drop).
+    Time leave(MessageFault& fault, DatagramInFlight& datagram);
+    /// Each duplicate fault that struck the original sends one copy.
+    void send_copies(const DatagramInFlight& original);
 
     struct Order {
         Time sent;                 // of the last datagram

@@ -39,13 +39,13 @@ struct MessageFault {
     struct Lane {
         std::uint32_t from = 0;
         std::uint32_t to = 0;
-        Time free_at;     // when the last message has left
-        Time busy_until;  // when it would have left if no message had ever waited
-        std::deque<std::pair<Time, std::uint32_t>> waiting;  // when each leaves, slot
+        Time free_at;              // when the last message has left
+        Time busy_until;           // when it would have left if no message had ever waited
+        std::deque<Time> waiting;  // when each leaves
     };
     std::vector<Lane> lanes;
-    std::vector<std::pair<std::uint32_t, std::uint32_t>> held;  // clog: receiver, slot
-    std::uint32_t only = 0;  // bits of MessageWord; 0: strikes all messages
+    std::vector<std::uint32_t> held;  // clog: slots of datagrams
+    std::uint32_t only = 0;           // bits of MessageWord; 0: strikes all messages
 
     /// Whether it makes every message that it strikes travel longer.
     [[nodiscard]] bool delays() const {

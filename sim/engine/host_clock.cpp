@@ -102,6 +102,7 @@ void HostClock::begin(Time now, const ClockChange& change) {
     if (change.wall_stands) {
         stood_at_ = at(now).wall;
     }
+    stood_at_ = stood_at_ + change.wall_offset;  // a stopped clock can be set
     changes_.push_back(change);
     turn(now);
 }
@@ -109,6 +110,7 @@ void HostClock::begin(Time now, const ClockChange& change) {
 void HostClock::end(Time now, std::uint32_t element) {
     for (std::size_t i = 0; i < changes_.size(); ++i) {
         if (changes_[i].element == element) {
+            stood_at_ = stood_at_ + Duration{-changes_[i].wall_offset.nanoseconds()};
             credited_ -= i < credited_ ? 1U : 0U;
             changes_.erase(changes_.begin() + static_cast<std::ptrdiff_t>(i));
             break;

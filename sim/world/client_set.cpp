@@ -288,7 +288,7 @@ std::uint32_t ClientSet::break_connections(std::uint32_t client, std::optional<R
     std::uint32_t broken = 0;
     for (std::uint32_t const id : setting_.network.connections().live_of(client)) {
         Connection& connection = setting_.network.connections().at(id);
-        if (connection.expected.empty()) {
+        if (!connection.is_busy(setting_.now())) {
             continue;
         }
         if (!point) {

@@ -14,14 +14,27 @@ struct LinkBench {
     VirtualNetwork network{
         1, 2, 1, Distribution::fixed(1'000'000), Distribution::fixed(1'000'000), scheduler};
 
-    MessageFault fault(FaultKind kind) const {
+    MessageFault fault(FaultKind kind, std::uint32_t element = 7) const {
         MessageFault made;
-        made.element = 7;
+        made.element = element;
+        made.stream = element;
         made.kind = kind;
         return made;
     }
     void send(char c, std::size_t size = 1) {
         network.datagrams().send(0, 1, Bytes(size, static_cast<std::byte>(c)));
+    }
+    /// Returns how many datagrams arrived.
+    int deliver_until(Time end) {
+        int arrived = 0;
+        while (!scheduler.empty() && scheduler.next_time() <= end) {
+            DatagramInFlight const datagram = network.datagrams().take(scheduler.pop().payload);
+            if (!datagram.evicted) {
+                network.datagrams().delivered(datagram);
+                ++arrived;
+            }
+        }
+        return arrived;
     }
     bool struck() { return network.links().take_effective() == std::vector<std::uint32_t>{7}; }
 };
@@ -116,11 +129,58 @@ TEST_CASE("links: datagrams beyond the queue limit are lost, the others arrive",
         links.send('a', 100);
     }
 
+    CHECK(links.deliver_until(Time::never()) == 3);
+}
+
+TEST_CASE("links: an overloaded link carries its whole bandwidth", "[sim]") {
+    LinkBench links;
+    MessageFault narrow = links.fault(FaultKind::bandwidth);
+    narrow.bytes_per_second = 1'000;
+    narrow.queue_max = 2;
+    links.network.links().begin(narrow);
     int arrived = 0;
-    while (!links.scheduler.empty()) {
-        arrived += links.network.datagrams().take(links.scheduler.pop().payload).evicted ? 0 : 1;
+    for (Time now; now <= Time{10'010'000'000}; now = now + Duration{10'000'000}) {
+        arrived += links.deliver_until(now);
+        links.scheduler.pass_to(now);
+        links.send('a', 100);
     }
-    CHECK(arrived == 3);
+
+    CHECK(arrived == 100);
+    CHECK(links.deliver_until(Time::never()) == 2);
+    CHECK(links.scheduler.now() == Time{10'201'000'000});
+}
+
+TEST_CASE("links: a datagram waits for the last of two clogs", "[sim]") {
+    std::uint32_t const ends_first = GENERATE(1U, 2U);
+    LinkBench links;
+    links.network.links().begin(links.fault(FaultKind::clog, 1));
+    links.send('a');
+    links.network.links().begin(links.fault(FaultKind::clog, 2));
+    links.send('b');
+    CHECK(links.network.links().take_effective().size() == 2);
+
+    links.network.end(ends_first);
+    CHECK(links.scheduler.empty());
+    links.network.end(3 - ends_first);
+    CHECK(links.deliver_until(Time::never()) == 2);
+}
+
+TEST_CASE("links: two faults of one kind both act, and both are credited", "[sim]") {
+    FaultKind const kind = GENERATE(FaultKind::duplicate, FaultKind::reorder, FaultKind::refuse);
+    LinkBench links;
+    for (std::uint32_t const element : {1U, 2U}) {
+        MessageFault fault = links.fault(kind, element);
+        fault.probability = Probability{1'000'000'000};
+        fault.by = Duration{1'000'000};
+        links.network.links().begin(fault);
+    }
+    for (int i = 0; i < 10; ++i) {
+        links.send('a');
+    }
+
+    CHECK(links.deliver_until(Time::never()) == (kind == FaultKind::duplicate ? 30 : 10));
+    links.network.connections().open(0, 1);
+    CHECK(links.network.links().take_effective().size() == 2);
 }
 
 TEST_CASE("links: a broker can refuse new connections, and the client is notified", "[sim]") {

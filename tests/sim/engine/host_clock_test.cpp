@@ -53,6 +53,16 @@ TEST_CASE("clock: a stopped wall clock shows the right time afterwards", "[sim]"
     CHECK(clock.at(at_second(10)).wall == at_second(10));
 }
 
+TEST_CASE("clock: a jump shows on a stopped wall clock", "[sim]") {
+    HostClock clock{NodeClock{}};
+    clock.begin(at_second(5), ClockChange{.element = 1, .wall_stands = true});
+    clock.begin(at_second(6), ClockChange{.element = 2, .wall_offset = Duration{60'000'000'000}});
+
+    CHECK(clock.at(at_second(7)).wall == at_second(65));
+    clock.end(at_second(8), 2);
+    CHECK(clock.at(at_second(9)).wall == at_second(5));
+}
+
 TEST_CASE("clock: no deadline fires while the monotonic clock is stopped", "[sim]") {
     HostClock clock{NodeClock{}};
     clock.begin(at_second(1), ClockChange{.element = 1, .monotonic_stands = true});
