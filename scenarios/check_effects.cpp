@@ -120,6 +120,15 @@ void check_image_target(Meaning& m, FaultKind kind, const Target& target, const 
     }
 }
 
+void check_successor(Meaning& m, FaultKind kind, const Element& arguments, const Target& target,
+                     const std::string& at) {
+    if (kind == FaultKind::transfer_leader && target.kind == TargetKind::leader &&
+        arguments.partition.value_or(target.partition) == target.partition) {
+        warn_of_key(m, at + "/target", "this transfers nothing: the target is the successor",
+                    "name a follower");
+    }
+}
+
 void check_scripted_effects(Meaning& m, const ScriptElement& element, const std::string& at) {
     bool const is_timed = m.written(at, "for");
     check_crash_kind(m, element.kind, element, is_timed ? Restarts::yes : Restarts::no, at);
@@ -129,6 +138,7 @@ void check_scripted_effects(Meaning& m, const ScriptElement& element, const std:
     });
     check_ending(m, element.kind, element, is_timed || is_healed, at);
     check_image_target(m, element.kind, element.target, at);
+    check_successor(m, element.kind, element, element.target, at);
     if (element.trigger.kind == Trigger::Kind::at && element.drawn.empty() &&
         element.age > element.trigger.at) {
         warn_of_key(m, at + "/args/age", "the image is younger: none precedes the run phase",
@@ -151,6 +161,7 @@ void check_random_effects(Meaning& m, const RandomFault& fault, const std::strin
     check_ending(m, fault.kind, fault.arguments, fault.lasts.has_value(), at);
     for (const Target& target : fault.targets) {
         check_image_target(m, fault.kind, target, at);
+        check_successor(m, fault.kind, fault.arguments, target, at);
     }
     // A resolved scenario states the default, which is 1.
     if (rules_of(fault.kind).placement == Placement::per_message &&

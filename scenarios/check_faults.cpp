@@ -88,7 +88,7 @@ void check_waits(Meaning& m, const Element& first, const std::string& at) {
 }
 
 void check_shape(Meaning& m, Shape shape, const std::string& at) {
-    std::int64_t const least = shape == Shape::bridge ? 4 : shape == Shape::majorities_ring ? 5 : 0;
+    std::int64_t const least = shape == Shape::bridge ? 3 : shape == Shape::majorities_ring ? 5 : 0;
     if (m.good({"/cluster/brokers"}) && m.fewest_brokers() < least) {
         m.error(at, "SCN220", fmt::format("{} needs {} brokers", name_of(shape), least), "",
                 "/cluster/brokers");

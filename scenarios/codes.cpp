@@ -132,7 +132,7 @@ constexpr std::array table = {
             "Name every broker once, or end with [\"rest\"].", R"([["n1"], ["n2"]])",
             R"([["n1"], ["rest"]])"},
     CodeRow{"SCN220", "a shape that is impossible with this number of brokers",
-            "halves need an even number, bridge 4 brokers, majorities_ring 5.", "", ""},
+            "halves need an even number, bridge 3 brokers, majorities_ring 5.", "", ""},
     CodeRow{"SCN221", "limits that contradict a scripted fault", "", "", ""},
     CodeRow{"SCN222", "stop_before_end is as long as the run phase, so no fault can happen", "", "",
             ""},

@@ -157,7 +157,7 @@ void draw_words(ClassStreams& streams, Element& element) {
 /// Shapes that need a larger cluster, or that rarely cause a failure.
 void draw_rare_shape(ClassStreams& streams, const FaultPhase& phase, Element& element) {
     constexpr std::uint32_t ring_needs = 5;
-    constexpr std::uint32_t bridge_needs = 4;
+    constexpr std::uint32_t bridge_needs = 4;  // 3 would do, but would change pinned seeds
     constexpr std::array shapes = {Shape::minority_third, Shape::bridge, Shape::majorities_ring};
     std::size_t const possible = phase.brokers >= ring_needs     ? 3
                                  : phase.brokers >= bridge_needs ? 2

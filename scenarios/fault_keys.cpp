@@ -105,11 +105,11 @@ constexpr Row table[] = {
         .range(1, 1'000'000).or_else("10").drawn(),
     key("args", "bytes_per_second", integer, "bandwidth: limit for each direction of a link")
         .range(1, 1'000'000'000).or_else("100000"),
-    key("args", "queue", integer, "bandwidth: maximum messages that wait")
+    key("args", "queue", integer, "bandwidth: maximum messages that wait; further ones are lost")
         .range(1, 1'000'000).or_else("8"),
     key("args", "point", word,
-        "reset: the connection breaks before or after the broker handles the request, or within a "
-        "request")
+        "reset: requests in transit are lost (before), arrive (after), or arrive in part; pending "
+        "responses are always lost")
         .of("before after any mid_frame").or_else("any"),
     key("args", "full_at", word, "disk_full: operation that fails; any: all but syncs")
         .of("any write sync create rename").or_else("any"),
@@ -151,7 +151,8 @@ constexpr Row table[] = {
     key("args", "nth", integer,
         "sync_error: which sync of a file fails, counted from the start of the fault")
         .range(1, 1'000'000).or_else("1"),
-    key("args", "partition", text, "administration: partition, as topic/number; default: drawn"),
+    key("args", "partition", text, "administration: partition, as topic/number; default: drawn, "
+"for force_reconfigure all that lack a quorum"),
     key("args", "percent", integer,
         "delete_records: share of the readable records to delete, in percent")
         .range(1, 100).or_else("50"),

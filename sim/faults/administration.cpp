@@ -275,6 +275,7 @@ public:
         }
         if (element.kind == FaultKind::transfer_leader) {
             transfers_ = partition;  // takes effect when the successor leads
+            transfers_before_ = scene.cluster.activity(scene.hosts.front()).transfers;
         } else {
             scene.effective = true;
         }
@@ -296,7 +297,9 @@ public:
     void on_leader(FaultScene& scene, std::uint32_t host, std::uint32_t partition) override {
         if (transfers_ == partition) {
             transfers_.reset();
-            scene.effective = !scene.hosts.empty() && scene.hosts.front() == host;
+            // The target of an abandoned transfer may win an ordinary election.
+            scene.effective = !scene.hosts.empty() && scene.hosts.front() == host &&
+                              scene.cluster.activity(host).transfers > transfers_before_;
         }
     }
     [[nodiscard]] bool watches_leaders() const override { return true; }
@@ -311,6 +314,7 @@ public:
 private:
     std::optional<Time> asked_since_;         // no leader has accepted it yet
     std::optional<std::uint32_t> transfers_;  // the partition, until it has a new leader
+    std::uint64_t transfers_before_ = 0;      // that the successor had received
 };
 
 }  // namespace

@@ -20,6 +20,7 @@ struct Activity {
     std::uint64_t timers = 0;              // deadlines served
     std::uint64_t disk_met = 0;            // disk operations at which a stall would have shown
     std::uint64_t disk_timed = 0;          // disk operations that take time
+    std::uint64_t transfers = 0;           // TimeoutNow messages received
 };
 
 /// What the leader of a partition reports about it.

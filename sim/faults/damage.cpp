@@ -374,7 +374,8 @@ public:
         if (!replaced_.empty()) {
             scene.stage_in(between_looks);
         }
-        return keep_struck(scene, replaced_);
+        scene.effective = keep_struck(scene, replaced_);
+        return scene.effective;
     }
     void on_stage(FaultScene& scene) override {
         bool over = true;
@@ -388,12 +389,6 @@ public:
         } else {
             scene.stage_in(between_looks);
         }
-    }
-    /// There may be no leader, so a missing effect proves nothing.
-    [[nodiscard]] bool had_chance(const Element& element, std::uint64_t chances) const override {
-        (void)element;
-        (void)chances;
-        return false;
     }
 
 private:
@@ -411,14 +406,13 @@ private:
     }
 
     /// Whether the members no longer name the former disk. The broker sees to that itself.
-    static bool is_back(FaultScene& scene, std::uint32_t host, std::uint32_t partition) {
+    static bool is_back(const FaultScene& scene, std::uint32_t host, std::uint32_t partition) {
         std::optional<PartitionView> const view = scene.cluster.partition_view(partition);
         if (!view || view->members.joint()) {
             return false;
         }
         broker::Member const self = scene.cluster.member(host);
         std::vector<broker::Member> const members = view->members.members();
-        scene.effective = scene.effective || view->members.is_voter(self);
         return std::none_of(members.begin(), members.end(), [&](const broker::Member& member) {
             return member.id == self.id && member.disk != self.disk;
         });

@@ -87,7 +87,7 @@ void FaultEngine::end(const std::vector<bool>& behind) {
             finish(i, stays ? Told::no : Told::yes);
         }
         if (state.fate == ElementFate::scheduled) {
-            state.fate = ElementFate::not_reached;
+            state.fate = state.looks_since ? ElementFate::no_target : ElementFate::not_reached;
         }
         state.done = true;
     }

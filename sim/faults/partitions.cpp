@@ -19,8 +19,9 @@ std::vector<std::uint32_t> others(const FaultScene& scene, const Group& side) {
     return rest;
 }
 
-/// The groups as listed; empty if one of them has no member now.
-std::vector<Group> listed_groups(FaultScene& scene) {
+/// The groups as listed; none if a target has no member now. A member that two groups name stays in
+/// the first.
+std::vector<Group> draw_listed_groups(FaultScene& scene) {
     std::vector<Group> groups;
     std::vector<bool> named(scene.cluster.brokers() + scene.clients.count(), false);
     std::optional<std::size_t> rest_at;
@@ -50,6 +51,21 @@ std::vector<Group> listed_groups(FaultScene& scene) {
                 groups[*rest_at].push_back(host);
             }
         }
+    }
+    return groups;
+}
+
+/// A target such as `one` may draw the only member of another group; it then draws again.
+std::vector<Group> listed_groups(FaultScene& scene) {
+    constexpr int draws_max = 64;
+    std::vector<Group> first = draw_listed_groups(scene);
+    std::vector<Group> groups = first;
+    for (int draws = 1;
+         std::ranges::any_of(groups, [](const Group& group) { return group.empty(); }); ++draws) {
+        if (draws == draws_max) {
+            return first;
+        }
+        groups = draw_listed_groups(scene);
     }
     return groups;
 }
@@ -105,7 +121,10 @@ std::vector<Group> groups_of(FaultScene& scene) {
     }
     if (element.shape == Shape::bridge) {
         // The first one drawn stands between the two sides and is cut from neither.
-        Group const order = scene.targets.draw_order();
+        Group order = scene.targets.draw_order();
+        if (brokers == 3 && scene.cluster.leader_of(0) == order.front()) {
+            std::swap(order[0], order[1]);  // two followers send each other nothing
+        }
         auto const middle = order.begin() + 1 + (brokers - 1) / 2;
         groups.emplace_back(order.begin() + 1, middle);
         groups.emplace_back(middle, order.end());

@@ -81,7 +81,8 @@ std::string_view why_idle(const ElementState& state) {
         case ElementFate::not_reached:
             return "the run ended before its trigger occurred";
         case ElementFate::no_target:
-            return "nothing matched its target at that time";
+            return state.looks_since ? "it waited, and found nothing to act on"
+                                     : "nothing matched its target at that time";
         case ElementFate::refused:
             return state.refusal;
         case ElementFate::fired:

@@ -21,6 +21,12 @@ broker::ConnectionId id_of(std::uint32_t connection) {
     return broker::ConnectionId{std::uint64_t{connection} + 1};
 }
 
+bool is_timeout_now(ByteSpan datagram) {
+    return !broker::is_notice(datagram) && datagram.size() > broker::datagram_header_bytes &&
+           datagram[broker::datagram_header_bytes] ==
+               static_cast<std::byte>(broker::raft::MessageKind::timeout_now);
+}
+
 }  // namespace
 
 Delivery::Delivery(const Setting& setting, RunChecks& checks, Cluster& cluster, const Disks& disks,
@@ -139,6 +145,9 @@ void Delivery::on_datagram(const Work& work) {
         return;
     }
     setting_.network.datagrams().delivered(datagram);
+    if (datagram.word == bit_of(MessageWord::votes) && is_timeout_now(datagram.bytes)) {
+        ++host.activity.transfers;
+    }
     if (setting_.trace.observer() != nullptr) {
         setting_.trace.observer()->on_datagram_received(datagram.from + 1, host.number,
                                                         datagram.number);

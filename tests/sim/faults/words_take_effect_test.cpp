@@ -134,6 +134,11 @@ constexpr Word words[] = {
     {"crash shape",
      R"j("at": "1s", "arm": {"on": "sync"}, "do": "crash", "target": "n1", "for": "500ms",
         "args": {"kind": "power", "shape": "all_but_one"})j"},
+    {"replace just before the faults end", R"j("at": "7990ms", "do": "replace", "target": "n1")j"},
+    {"reset with acks=0", R"j("at": "1s", "do": "reset", "target": "client(p1)")j", "",
+     R"(, "workload": {"acks": "0", "idempotent": false})"},
+    {"half_open with acks=0", R"j("at": "1s", "do": "half_open", "target": "client(p1)")j", "",
+     R"(, "workload": {"acks": "0", "idempotent": false})"},
     {"reset mid_frame",
      R"j("at": "1s", "do": "reset", "target": "clients", "args": {"point": "mid_frame"})j"},
     {"only votes", R"j("at": "1s", "do": "drop", "for": "2s", "only": ["votes"])j",
@@ -363,6 +368,34 @@ TEST_CASE("words: a retry budget ends a storm of copies", "[sim]") {
 
     CHECK(retries_with("0B") > 100);
     CHECK(retries_with("20KiB") == 20);
+}
+
+TEST_CASE("words: a drawn group of a partition avoids the brokers of other groups", "[sim]") {
+    // No broker is elected while all three are isolated.
+    Scenario const scenario = scenario_of(
+        {"", R"j("when": {"event": "leader_elected"}, "do": "clock_forward", "target": "n1")j",
+         R"j({"id": "cut", "at": "1s", "do": "partition", "for": "3s",
+              "topology": [["leader(orders/0)"], ["one"], ["rest"]]},)j"});
+    for (std::uint64_t seed = 0; seed < 12; ++seed) {
+        RunResult const run = run_once(scenario, seed);
+        CHECK(line_of_it(run).fired_at - run.faults.front().fired_at > Duration{3'000'000'000});
+    }
+}
+
+TEST_CASE("words: an ordinary election does not complete an abandoned transfer", "[sim]") {
+    Scenario const scenario = scenario_of(
+        {"", R"j("at": "1s", "do": "transfer_leader", "target": "same(down)")j",
+         R"j({"id": "down", "at": "900ms", "do": "crash", "target": "follower(orders/0)",
+              "for": "3s"},
+             {"id": "next", "at": "6s", "do": "crash", "target": "leader(orders/0)"},)j"});
+    for (std::uint64_t seed = 0; seed < 8; ++seed) {
+        CHECK(line_of_it(run_once(scenario, seed)).fate == ElementFate::fired);
+    }
+}
+
+TEST_CASE("words: a fault that waits in vain had no target", "[sim]") {
+    RunResult const run = run_once(scenario_of({"", R"("at": "1s", "do": "promote")"}), 1);
+    CHECK(line_of_it(run).fate == ElementFate::no_target);
 }
 
 }  // namespace brokersim
