@@ -19,9 +19,9 @@ using reports::Code;
 
 constexpr std::uint64_t seeds_played = 20;
 
-Scenario control(const std::string& name) {
+Scenario control(const std::string& name, const std::string& folder = "controls") {
     ParseOutcome const outcome =
-        parse_scenario(std::string{BROKERSIM_LIBRARY_DIR} + "/controls/" + name + ".json");
+        parse_scenario(std::string{BROKERSIM_LIBRARY_DIR} + "/" + folder + "/" + name + ".json");
     REQUIRE(outcome.scenario.has_value());
     return *outcome.scenario;
 }
@@ -50,6 +50,10 @@ bool has_budget_exceeded(const std::string& history) {
 }
 
 }  // namespace
+
+TEST_CASE("control: the retry of a lost request makes no copy", "[control]") {
+    CHECK(shown(control("t02-request-lost", "legality"), Code::duplicate_allowed).times == 0);
+}
 
 TEST_CASE("control: without syncs a power loss destroys acknowledged messages", "[control]") {
     Shown const lost = shown(control("unsynced-power-loss-loses"), Code::lost_excused);
