@@ -36,45 +36,58 @@ Time Datagrams::leave(MessageFault& fault, DatagramInFlight& datagram) {
     constexpr std::int64_t second = 1'000'000'000;
     Duration const takes{static_cast<std::int64_t>(datagram.bytes.size()) * second /
                          fault.bytes_per_second};
-    fault.chances += now < lane->busy_until ? 1U : 0U;
-    lane->busy_until = now + takes;
+    bool const would_wait = now < std::exchange(lane->busy_until, now + takes);
+    fault.chances += would_wait ? 1U : 0U;
     while (!lane->waiting.empty() && lane->waiting.front() <= now) {
         lane->waiting.pop_front();
     }
-    if (lane->free_at > now) {
+    // A stricter limit hides none, as one cut hides no other.
+    if (lane->free_at > now || (would_wait && datagram.evicted)) {
         links_.mark_effective(fault.element);
     }
+    if (datagram.evicted) {
+        return now;  // by another queue
+    }
     if (lane->waiting.size() >= fault.queue_max) {
+        for (const DatagramStrike& strike : datagram.strikes) {
+            if (strike.kind == FaultKind::duplicate && lane->newest == datagram.number) {
+                links_.mark_effective(strike.element);  // its copy has filled the queue
+            }
+        }
         datagram.evicted = true;
         return now;
     }
     lane->free_at = std::max(lane->free_at, now) + takes;
+    lane->newest = datagram.number;
     lane->waiting.push_back(lane->free_at);
     return lane->free_at;
+}
+
+bool Datagrams::hold_in_clog(std::uint32_t slot) {
+    const DatagramInFlight& datagram = in_flight_.at(slot);
+    std::uint32_t const ends = broker_bit(datagram.from) | broker_bit(datagram.to);
+    bool is_held = false;
+    for (MessageFault& fault : links_.faults()) {
+        if (fault.kind == FaultKind::clog && fault.strikes(ends, datagram.word)) {
+            ++fault.chances;
+            links_.mark_effective(fault.element);
+            if (!std::exchange(is_held, true)) {
+                fault.held.push_back(slot);
+            }
+        }
+    }
+    return is_held;
 }
 
 std::optional<Time> Datagrams::pass_queues(Time at, std::uint32_t slot) {
     DatagramInFlight& datagram = in_flight_.at(slot);
     std::uint32_t const ends = broker_bit(datagram.from) | broker_bit(datagram.to);
-    MessageFault* clog = nullptr;
     for (MessageFault& fault : links_.faults()) {
-        if (fault.kind == FaultKind::clog && fault.strikes(ends, datagram.word)) {
-            ++fault.chances;
-            links_.mark_effective(fault.element);
-            clog = clog == nullptr ? &fault : clog;
-        }
-    }
-    if (clog != nullptr) {
-        clog->held.push_back(slot);
-        return std::nullopt;
-    }
-    for (MessageFault& fault : links_.faults()) {
-        if (fault.kind == FaultKind::bandwidth && fault.strikes(ends, datagram.word) &&
-            !datagram.evicted) {
+        if (fault.kind == FaultKind::bandwidth && fault.strikes(ends, datagram.word)) {
             at = at + (leave(fault, datagram) - scheduler_.now());
         }
     }
-    return at;
+    return hold_in_clog(slot) ? std::nullopt : std::optional{at};
 }
 
 void Datagrams::dispatch(Time at, DatagramInFlight&& datagram) {
@@ -221,8 +234,9 @@ void Datagrams::release(const MessageFault& clog) {
     for (std::uint32_t const slot : clog.held) {
         const DatagramInFlight& datagram = in_flight_.at(slot);
         std::uint32_t const ends = broker_bit(datagram.to) | broker_bit(datagram.from);
-        if (auto const at = pass_queues(times_.arrival(latency, ends, datagram.word), slot)) {
-            scheduler_.push(*at, Work{WorkKind::datagram, datagram.to, 0, slot});
+        if (!hold_in_clog(slot)) {
+            scheduler_.push(times_.arrival(latency, ends, datagram.word),
+                            Work{WorkKind::datagram, datagram.to, 0, slot});
         }
         latency = in_order ? latency + 1 : times_.draw(random);
     }

@@ -54,7 +54,7 @@ public:
     void count_lost() { ++lost_; }
     /// Datagrams that never reached a node, other than from a full queue.
     [[nodiscard]] std::uint64_t lost() const { return lost_; }
-    /// A clog ended: the datagrams that it held back continue, into other clogs and queues too.
+    /// A clog ended: the datagrams that it held back continue, unless another clog holds them.
     void release(const MessageFault& clog);
 
     /// Limits the datagrams in flight on a link; above the limit a random one is lost. 0: no
@@ -71,6 +71,8 @@ private:
     void dispatch(Time at, DatagramInFlight&& datagram);
     /// When the datagram arrives after limits of bandwidth; nothing: a clog holds it.
     [[gnu::noinline]] std::optional<Time> pass_queues(Time at, std::uint32_t slot);
+    /// Returns whether a clog holds the datagram. All clogs that strike it are credited.
+    bool hold_in_clog(std::uint32_t slot);
     /// The datagram enters a link with a limit; if the link is full, one datagram is lost.
     [[gnu::noinline]] void enqueue(std::uint32_t slot);
     /// When it has left a link of limited bandwidth. A full queue evicts it (tail drop).

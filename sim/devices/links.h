@@ -42,6 +42,7 @@ struct MessageFault {
         Time free_at;              // when the last message has left
         Time busy_until;           // when it would have left if no message had ever waited
         std::deque<Time> waiting;  // when each leaves
+        std::uint32_t newest = 0;  // the number of the last one
     };
     std::vector<Lane> lanes;
     std::vector<std::uint32_t> held;  // clog: slots of datagrams

@@ -165,6 +165,21 @@ TEST_CASE("links: a datagram waits for the last of two clogs", "[sim]") {
     CHECK(links.deliver_until(Time::never()) == 2);
 }
 
+TEST_CASE("links: a queue of one hides no other fault, and no clog hides it", "[sim]") {
+    FaultKind const other = GENERATE(FaultKind::duplicate, FaultKind::clog, FaultKind::bandwidth);
+    LinkBench links;
+    for (MessageFault fault : {links.fault(other, 1), links.fault(FaultKind::bandwidth, 2)}) {
+        fault.probability = Probability{1'000'000'000};
+        fault.bytes_per_second = 1'000;
+        fault.queue_max = 1;
+        links.network.links().begin(fault);
+    }
+    links.send('a');
+    links.send('b');
+
+    CHECK(links.network.links().take_effective().size() == 2);
+}
+
 TEST_CASE("links: two faults of one kind both act, and both are credited", "[sim]") {
     FaultKind const kind = GENERATE(FaultKind::duplicate, FaultKind::reorder, FaultKind::refuse);
     LinkBench links;
