@@ -2,7 +2,6 @@
 #include "sim/campaign/last_merge.h"
 
 #include "files/text_input.h"
-#include "sim/harness/scenario_files.h"
 
 #include <fmt/core.h>
 #include <nlohmann/json.hpp>
@@ -53,9 +52,8 @@ tl::expected<MergeInputs, std::string> inputs_of_reports(const std::string& fold
     }
     std::error_code ignored;
     if (!inputs.known.empty() && !fs::is_regular_file(inputs.known, ignored)) {
-        say(fmt::format("brokersim: the known findings of the merge are no longer in {}\n",
-                        inputs.known));
-        inputs.known.clear();
+        return tl::unexpected(
+            fmt::format("the known findings of the merge are no longer in {}", inputs.known));
     }
     for (std::string& part : inputs.folders) {
         part = part == "." ? folder : fs::proximate(fs::path{folder} / part, ignored).string();

@@ -23,7 +23,7 @@ std::string last_merge_json(const std::string& folder, const MergeInputs& inputs
 bool was_merged(const std::string& folder);
 
 /// The inputs of the reports in `folder`: the folder itself, unless a merge wrote them.
-/// Errors: the file is damaged, or a merged folder is gone.
+/// Errors: the file is damaged, or an input is gone.
 tl::expected<MergeInputs, std::string> inputs_of_reports(const std::string& folder);
 
 }  // namespace brokersim

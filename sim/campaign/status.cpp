@@ -170,6 +170,14 @@ std::string bad_pins_text(const Json& status) {
     return text;
 }
 
+std::string problems_text(const Json& status) {
+    std::string text;
+    for (const Json& problem : status.value("problems", Json::array())) {
+        text += reports::Problem{problem.at("name"), problem.at("text")}.line() + "\n";
+    }
+    return text;
+}
+
 std::string text_of(const std::string& folder, const std::vector<Json>& parts, const Json& sum) {
     std::string text = line_of(sum);
     text += fmt::format(
@@ -182,11 +190,12 @@ std::string text_of(const std::string& folder, const std::vector<Json>& parts, c
     // Older campaigns do not tell them apart.
     Json const findings =
         sum.contains("findings") ? sum.at("findings") : sum.value("signatures", none);
-    std::string const pins = bad_pins_text(sum);  // the first part plays them
+    std::string const problems = sum.contains("problems") ? problems_text(sum) : bad_pins_text(sum);
     bool const failed_elsewhere =
         sum.contains("merged") &&
-        (sum.at("merged").at("failed") != 0 || !sum.at("merged").at("bad_pins").empty());
-    text += findings.empty() && pins.empty() && !failed_elsewhere ? "no failure so far\n" : pins;
+        (sum.at("merged").at("failed") != 0 || !sum.at("merged").at("problems").empty());
+    text += findings.empty() && problems.empty() && !failed_elsewhere ? "no failure so far\n"
+                                                                      : problems;
     for (const auto& [signature, seeds] : findings.items()) {
         text += fmt::format("\"{}\":{}\n", signature, seeds.dump());
     }
@@ -261,8 +270,8 @@ std::string resume_command(const std::string& folder, std::uint32_t shard, std::
 
 namespace {
 
-/// The result of the merge that wrote the reports of a folder. Nothing: it has no reports.
-std::optional<StatusTexts> merged_status(const std::string& folder) {
+/// The result in the reports of a folder, worded as that of a merge. Nothing: it has no reports.
+std::optional<StatusTexts> published_status(const std::string& folder) {
     auto const read = read_text(folder + "/summary.json");
     Json const all = read ? Json::parse(read->text, nullptr, false) : Json{};
     std::string text = "merged:";
@@ -284,10 +293,7 @@ std::optional<StatusTexts> merged_status(const std::string& folder) {
             text += fmt::format("\"{}\":{}\n", signature, finding.at("seeds").dump());
         }
         counts["problems"] = all.value("problems", Json::array());
-        for (const Json& problem : counts["problems"]) {
-            text += reports::Problem{problem.at("name"), problem.at("text")}.line() + "\n";
-        }
-        text += all.contains("problems") ? "" : bad_pins_text(counts);  // of an older build
+        text += all.contains("problems") ? problems_text(counts) : bad_pins_text(counts);
         return StatusTexts{text, counts.dump()};
     } catch (const Json::exception&) {
         return std::nullopt;
@@ -311,7 +317,7 @@ tl::expected<StatusTexts, std::string> read_status(const std::string& folder, bo
     }
     bool const exists = fs::exists(paths.front(), error);
     absent = !exists || fs::file_size(paths.front(), error) == 0;
-    if (auto merged = exists ? std::nullopt : merged_status(folder)) {
+    if (auto merged = exists ? std::nullopt : published_status(folder)) {
         absent = false;
         return std::move(*merged);
     }
@@ -328,11 +334,19 @@ tl::expected<StatusTexts, std::string> read_status(const std::string& folder, bo
             parts.push_back(std::move(*part));
         }
         Json sum = sum_of(parts);
-        auto const merged = was_merged(folder) ? merged_status(folder) : std::nullopt;
-        if (merged) {
-            sum["merged"] = Json::parse(merged->json);
+        bool const runs = std::ranges::any_of(parts, [](const Json& part) {
+            return part.at("phase") != "over" && !part.contains("lost");
+        });
+        auto const published = runs ? std::nullopt : published_status(folder);
+        Json const result = published ? Json::parse(published->json) : Json{};
+        if (published && was_merged(folder)) {
+            sum["merged"] = result;
+            return StatusTexts{text_of(folder, parts, sum) + published->text, sum.dump()};
         }
-        return StatusTexts{text_of(folder, parts, sum) + (merged ? merged->text : ""), sum.dump()};
+        if (published && sum.at("phase") == "over" && !result.at("problems").empty()) {
+            sum["problems"] = result.at("problems");
+        }
+        return StatusTexts{text_of(folder, parts, sum), sum.dump()};
     } catch (const Json::exception&) {
         return tl::unexpected(fmt::format("{}:1:1: a value is of another type", paths.front()));
     }

@@ -42,18 +42,20 @@ std::string link_base(const std::string& page, const std::string& campaign) {
 }
 
 ExitCode report_campaign(const ReportCommand& command) {
+    std::string const own = (files::path{command.subject} / "report.html").string();
+    std::string const out = command.out.empty() ? own : command.out;
     auto const inputs = inputs_of_reports(command.subject);
     if (!inputs) {
-        say(fmt::format("brokersim: {}\n", inputs.error()));
-        return ExitCode::incomplete;
+        auto const page = read_bytes(own);
+        say(fmt::format("brokersim: {}\n{}", inputs.error(),
+                        page ? "this is the page that the merge wrote\n" : ""));
+        return page ? write_page(out, *page) : ExitCode::incomplete;
     }
     auto const parts = read_parts(*inputs);
     if (!parts) {
         return parts.error();
     }
     reports::Summary const summary = summary_of(parts->results, parts->manifest, parts->options);
-    std::string const out =
-        command.out.empty() ? (files::path{command.subject} / "report.html").string() : command.out;
     say(reports::closing_text(summary, command.subject));
     return worse(write_page(out, reports::campaign_page(summary, link_base(out, command.subject))),
                  parts->results.refused().empty() ? ExitCode::ok : ExitCode::incomplete);

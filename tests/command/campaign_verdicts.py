@@ -21,6 +21,7 @@ def failed_cases(out):
 
 
 def expect_red_reports(out, reason):
+    expect("status says why without a merge", reason in run("status", out).stdout)
     merge = run("merge", out, "--ci", "github")
     expect("an annotation says why", "::error" in merge.stdout and reason in merge.stdout, merge)
     expect("status says why", reason in run("status", out).stdout)
@@ -154,9 +155,9 @@ def test_part_stopped_early():
     wait_for_a_chunk(process, out)
     process.terminate()
     expect("the signal decides the exit code of the part", process.wait() == 143)
+    expect_red_reports(out, "before its time was up")
     result = run("merge", out)
     expect("the merge is incomplete", result.returncode == 7, result.stderr)
-    expect_red_reports(out, "before its time was up")
     result = run("campaign", "--resume", "--budget", "1ms", "--out", out)
     expect("a shorter budget completes it", result.returncode == 0, result.stderr)
 
@@ -251,7 +252,7 @@ def test_report_after_merge():
     expect("links lead to the bundles", 'href="p%231/findings/' in (home / "page.html").read_text())
     shutil.rmtree(home / "p#2")
     result = run("report", home / "p#1")
-    expect("without a part, the page stays", result.returncode == 7 and "is gone" in result.stderr
+    expect("without a part, the page stays", result.returncode == 0 and "is gone" in result.stderr
            and (home / "p#1/report.html").read_text() == page, result.stderr)
     for damaged in ("", "[]", '{"known": "", "folders": [1]}', '{"known": "", "folders": []}'):
         (home / "p#1/last-merge.json").write_text(damaged)
