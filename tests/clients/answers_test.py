@@ -126,6 +126,7 @@ class Answers(Cases):
         cluster.end(2, signal.SIGKILL)
         lists(1, [1, 2, 3])
         cluster.start(3)
+        cluster.hear(3, "accepts clients", times=2)  # kcat's reconnect backoff exceeds its timeout
         for broker in (1, 3):
             lists(broker, [1, 3])
 
