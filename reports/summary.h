@@ -104,7 +104,7 @@ struct Summary {
     [[nodiscard]] bool proves_too_little() const;
 };
 
-/// A reason besides its findings why a campaign is red. Every report shows all of them.
+/// A reason besides its findings why a campaign is red. All reports use this list.
 struct Problem {
     std::string name;  // "canary NAME", "pin PATH", "determinism", "completeness" or "proof"
     std::string text;

@@ -340,12 +340,13 @@ ExitCode publish(const std::string& folder, const reports::Merge& merge,
     std::vector<Page> pages = {{"merged.jsonl", merge.lines()},
                                {"summary.md", reports::summary_markdown(summary)},
                                {"summary.json", reports::summary_json(summary)},
-                               {"report.html", reports::campaign_page(summary)},
                                {"junit.xml", reports::junit_xml(summary, merge)}};
     bool const is_merge = !options.merged.folders.empty();
     if (is_merge) {
         pages.emplace_back(last_merge_file, last_merge_json(folder, options.merged));
     }
+    // Last: after a kill, `report` must not replace a merged page whose inputs it does not know.
+    pages.emplace_back("report.html", reports::campaign_page(summary));
     std::string const wrong = write_reports(base, pages, merge);
     if (!is_merge && wrong.empty()) {
         std::error_code ignored;
