@@ -27,7 +27,13 @@ Term forced_term(Term known, const Configuration& left) {
 }  // namespace
 
 void Raft::note_configuration(LogIndex index, const Entry& entry) {
-    if (!entry.control || control_kind(entry.payload) != ControlKind::configuration) {
+    if (!entry.control) {
+        return;
+    }
+    if (control_kind(entry.payload) != ControlKind::configuration) {
+        if (entry.term == hard_state_.term) {
+            forced_.reset();  // the ordinary voters have elected a leader after all
+        }
         return;
     }
     Result<Configuration> configuration = decode_configuration(entry.payload);

@@ -408,7 +408,8 @@ private:
     /// it none. Reset when a leader is heard.
     bool vote_is_needed_ = false;
     BrokerId last_heard_;  // the last other leader, of whatever term; 0: none since it led or began
-    /// Set by force_members() until a configuration is appended to the log. A restart forgets it.
+    /// Set by force_members() until the log gets a configuration, or the no-op of a new leader. A
+    /// restart forgets it.
     std::optional<Configuration> forced_;
 
     /// Whether this node has led since its start, and whether its log was truncated since.
