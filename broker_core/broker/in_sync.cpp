@@ -45,7 +45,8 @@ std::vector<BrokerId> Node::in_sync_replicas(PartitionId partition, const Leader
     BrokerId const self = config_.identity.node;
     if (leadership.leader == BrokerId{}) {
         // No broker can tell what the others hold.
-        bool const is_able = replica != nullptr && replica->serving() && replica->raft().can_vote();
+        bool const is_able = replica != nullptr && replica->serving() &&
+                             replica->raft().is_voter() && replica->raft().can_vote();
         std::erase_if(voters, [&](BrokerId voter) { return !is_able || voter != self; });
         return voters;
     }

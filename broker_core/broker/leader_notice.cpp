@@ -48,8 +48,13 @@ void HeardLeaders::hear(Time now, Time until, BrokerId leader, const LedPartitio
 }
 
 const HeardLeaders::Heard* HeardLeaders::find(PartitionId partition, Time now) const {
+    const Heard* const heard = last(partition);
+    return heard != nullptr && now < heard->until ? heard : nullptr;
+}
+
+const HeardLeaders::Heard* HeardLeaders::last(PartitionId partition) const {
     auto const at = heard_.find(partition);
-    return at != heard_.end() && now < at->second.until ? &at->second : nullptr;
+    return at == heard_.end() ? nullptr : &at->second;
 }
 
 }  // namespace broker

@@ -70,6 +70,8 @@ public:
     void hear(Time now, Time until, BrokerId leader, const LedPartition& led);
     /// nullptr: no notice about the partition counts now.
     [[nodiscard]] const Heard* find(PartitionId partition, Time now) const;
+    /// The last notice, even if it no longer counts; nullptr: there was none.
+    [[nodiscard]] const Heard* last(PartitionId partition) const;
 
 private:
     std::map<PartitionId, Heard> heard_;

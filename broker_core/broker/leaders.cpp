@@ -71,11 +71,18 @@ Node::Leadership Node::leadership_of(PartitionId partition, Time now) const {
          (heard->term == replica->raft().term() && replica->leader() == BrokerId{}))) {
         return Leadership{heard->leader, heard->voters, heard->term};
     }
+    const HeardLeaders::Heard* const last = heard_leaders_.last(partition);
     if (!serves) {
-        return Leadership{BrokerId{}, topics_.partition(partition).replicas, Term{}};
+        return Leadership{BrokerId{},
+                          last != nullptr ? last->voters : topics_.partition(partition).replicas,
+                          Term{}};
     }
     const raft::Raft& raft = replica->raft();
-    return Leadership{raft.leader(), raft::ids_of(raft.configuration().voters), raft.term()};
+    bool const is_outdated =
+        last != nullptr && last->term > raft.term() && raft.leader() == BrokerId{};
+    return Leadership{raft.leader(),
+                      is_outdated ? last->voters : raft::ids_of(raft.configuration().voters),
+                      raft.term()};
 }
 
 }  // namespace broker

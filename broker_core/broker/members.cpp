@@ -78,8 +78,17 @@ std::optional<ChangeMembers> Node::wanted_members(Time now, const Replica& repli
 
 bool Node::pursue_members(Time now, const Replica& replica) {
     std::optional<ChangeMembers> const wanted = wanted_members(now, replica);
+    const std::vector<Member>& voters = replica.raft().configuration().voters;
+    replicas_[replica.partition().value()]->cancel_change_unless(wanted ? wanted->voters : voters);
+    if (!wanted) {
+        return false;
+    }
+    // Clients may ask for brokers that are down. A new disk only replaces one that is gone.
+    auto const quorum = raft::ids_of(wanted->voters) == raft::ids_of(voters)
+                            ? raft::TargetQuorum::assumed
+                            : raft::TargetQuorum::verified;
     // Refused while the leader is busy. Notices are repeated, and so is this.
-    return wanted && touch(replica.partition()).change_members(now, *wanted);
+    return touch(replica.partition()).change_members(now, *wanted, quorum).has_value();
 }
 
 }  // namespace broker

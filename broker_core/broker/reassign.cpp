@@ -74,14 +74,12 @@ Result<void> Node::wish_for(Instant now, PartitionId partition, const std::vecto
     if (to.empty() || !std::includes(hosts.begin(), hosts.end(), to.begin(), to.end())) {
         return fail(ErrorCode::invalid, "node: reassignment");
     }
-    if (to != leadership.voters || reassigning(partition, now.monotonic).is_under_way()) {
-        probes_.reached(Probe::reassignment_asked);
-        reassignments_.ask(
-            Reassignment{partition, static_cast<std::uint64_t>(now.wall.nanoseconds()),
-                         leadership.voters, to},
-            now.monotonic + wish_lasts());
-        next_reassignment_notice_ = now.monotonic;
-    }
+    // Also for the present voters: this broker's view may be old, or a learner may be left over.
+    probes_.reached(Probe::reassignment_asked);
+    reassignments_.ask(Reassignment{partition, static_cast<std::uint64_t>(now.wall.nanoseconds()),
+                                    leadership.voters, to},
+                       now.monotonic + wish_lasts());
+    next_reassignment_notice_ = now.monotonic;
     return {};
 }
 
@@ -242,20 +240,23 @@ void Node::tend_reassignments(Time now) {
     auto& wishes = reassignments_.all();
     for (auto at = wishes.begin(); at != wishes.end();) {
         auto& [partition, known] = *at;
-        Leadership const leadership = leadership_of(partition, now);
-        Replica* const led = leading(partition);
-        // The leader repeats it, too, in case the broker that was asked stops.
-        known.own = known.own || led != nullptr;
-        bool const is_open = known.wish.to != known.wish.from && leadership.leader != BrokerId{} &&
-                             leadership.voters == known.wish.from;
-        if (known.own && is_open) {
-            known.until = now + wish_lasts();
-        }
-        if (now >= known.until) {
+        if (now >= known.until) {  // first: after a pause, this broker's view is old
             at = wishes.erase(at);
             continue;
         }
-        if (known.own) {
+        Leadership const leadership = leadership_of(partition, now);
+        Replica* const led = leading(partition);
+        if (led != nullptr) {
+            known.own = true;  // in case the broker that was asked stops
+            known.rebase(leadership.voters);
+        }
+        bool const is_open = known.wish.to != known.wish.from && leadership.leader != BrokerId{} &&
+                             leadership.voters == known.wish.from;
+        if (known.own && is_open) {
+            known.repeats_until = now + wish_lasts();
+        }
+        if (known.own && now < known.repeats_until) {
+            known.until = now + wish_lasts();
             repeated.push_back(known.wish);
         }
         if (led != nullptr) {

@@ -71,8 +71,7 @@ void Reassignments::ask(Reassignment wish, Time until) {
         // The clock of another broker may be ahead of this one.
         wish.number = std::max(wish.number, at->second.wish.number + 1);
     }
-    PartitionId const partition = wish.partition;
-    known_.insert_or_assign(partition, Known{std::move(wish), until, true});
+    store(std::move(wish), until).own = true;
 }
 
 Reassignments::Heard Reassignments::hear(const Reassignment& wish, Time until) {
@@ -84,8 +83,23 @@ Reassignments::Heard Reassignments::hear(const Reassignment& wish, Time until) {
     if (at != known_.end() && at->second.wish.is_newer_than(wish)) {
         return Heard::outdated;
     }
-    known_.insert_or_assign(wish.partition, Known{wish, until});
+    store(wish, until);
     return Heard::news;
+}
+
+Reassignments::Known& Reassignments::store(Reassignment wish, Time until) {
+    Known& known = known_[wish.partition];
+    known = Known{std::move(wish), until, false, until, std::move(known.wish)};
+    return known;
+}
+
+void Reassignments::Known::rebase(const std::vector<BrokerId>& voters) {
+    if (wish.from != voters && wish.to != voters &&
+        (replaced.from == voters || replaced.to == voters)) {
+        replaced = wish;
+        wish.from = voters;
+        ++wish.number;
+    }
 }
 
 const Reassignment* Reassignments::find(PartitionId partition) const {

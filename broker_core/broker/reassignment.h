@@ -3,7 +3,8 @@
 // Any broker may be asked. It repeats the wish to all others until the members are as wanted, so
 // that the leader hears it, whichever broker that is by then, and so that every broker can tell
 // clients what is under way. A wish names the voters that it was made for: once they have changed,
-// it has no effect any more, however late it arrives. Of two wishes the newer one counts.
+// it has no effect any more, however late it arrives. Of two wishes the newer one counts;
+// if the older one has changed the voters meanwhile, the leader rebases the newer one.
 //
 //   datagram := cluster u64, partition u32 = 2^32 - 1, kind u8 = 0xfc,
 //               (partition u32, number u64, brokers from, brokers to)*
@@ -54,7 +55,14 @@ public:
     struct Known {
         Reassignment wish;
         Time until;        // forgotten then
-        bool own = false;  // this broker was asked, and repeats it
+        bool own = false;  // this broker was asked, or has led, and repeats it
+        /// Notices do not extend this, or two brokers would keep each other's wish forever.
+        Time repeats_until;
+        Reassignment replaced;  // the wish before; its lists are empty if there was none
+
+        /// For the leader: if the wish was made at a broker that had not yet heard what became of
+        /// the one before, turns it into a newer one for the present `voters`.
+        void rebase(const std::vector<BrokerId>& voters);
     };
 
     /// A client has asked this broker. The number of the wish becomes the largest one so far.
@@ -69,6 +77,8 @@ public:
     [[nodiscard]] const std::map<PartitionId, Known>& all() const { return known_; }
 
 private:
+    Known& store(Reassignment wish, Time until);
+
     std::map<PartitionId, Known> known_;
 };
 

@@ -114,7 +114,12 @@ public:
     // Administration. Errors: not_leader; busy, while a request of the same kind is in progress or
     // the leader has not committed an entry of its own term; invalid.
     Result<void> transfer_leadership(Time now, BrokerId to);
-    Result<void> change_members(Time now, const ChangeMembers& change);
+    Result<void> change_members(Time now, const ChangeMembers& change,
+                                raft::TargetQuorum quorum = raft::TargetQuorum::assumed);
+    /// Requires that it leads.
+    void cancel_change_unless(const std::vector<Member>& voters) {
+        raft_->cancel_change_unless(voters);
+    }
     /// The same without a leader: see raft::Raft::force_members.
     Result<void> force_members(Time now, const ForceMembers& left);
     /// Deletes the records below offset `before`; -1: all committed records (KIP-107).

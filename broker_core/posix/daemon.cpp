@@ -55,7 +55,7 @@ bool is_complete(const std::vector<PartitionId>& missing, const DaemonConfig& co
             "restore the files as they last were, never an older copy, or start on an empty "
             "directory with --new-disk. A partition "
             "that never had another replica begins anew if you delete its other files and "
-            "held-partitions");
+            "held-partitions; then reset the offsets of its consumer groups");
     }
     return missing.empty();
 }

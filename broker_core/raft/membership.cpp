@@ -90,7 +90,7 @@ void Raft::update_peers(LogIndex next) {
     leader.peers = std::move(peers);
 }
 
-Result<void> Raft::change_members(Time now, Configuration target) {
+Result<void> Raft::change_members(Time now, Configuration target, TargetQuorum quorum) {
     if (!is_leader()) {
         return fail(ErrorCode::not_leader, "raft: change of members");
     }
@@ -108,7 +108,8 @@ Result<void> Raft::change_members(Time now, Configuration target) {
         return {};  // repeated while the change waits
     }
     joining.reset();
-    if (may_vote(target, commit_)) {
+    bool const has_caught_up = may_vote(target, commit_);
+    if (has_caught_up && quorum == TargetQuorum::assumed) {
         begin_change(now, std::move(target));
         return {};
     }
@@ -121,13 +122,49 @@ Result<void> Raft::change_members(Time now, Configuration target) {
                 std::upper_bound(learning.learners.begin(), learning.learners.end(), voter), voter);
         }
     }
-    joining = Leader::Joining{std::move(target), log_.last_index(),
-                              now + config_.tuning.election_timeout};
-    probes_.reached(Probe::voter_learns_first);
+    joining = Leader::Joining{std::move(target), quorum};
+    begin_catch_up_round(now);
+    if (!has_caught_up) {
+        probes_.reached(Probe::voter_learns_first);
+    }
     if (learning != configuration()) {
         append_configuration(now, std::move(learning));
+    } else if (quorum == TargetQuorum::verified) {
+        append_control(now, {});
+    }
+    if (quorum == TargetQuorum::verified) {
+        joining->round_end = log_.last_index();  // only a new entry shows that a disk has space
     }
     return {};
+}
+
+void Raft::cancel_change_unless(const std::vector<Member>& voters) {
+    auto& joining = std::get<Leader>(role_).joining;
+    if (joining && joining->quorum == TargetQuorum::verified && joining->target.voters != voters) {
+        joining.reset();
+    }
+}
+
+void Raft::begin_catch_up_round(Time now) {
+    auto& leader = std::get<Leader>(role_);
+    leader.joining->round_end = log_.last_index();
+    leader.joining->round_deadline = now + config_.tuning.election_timeout;
+    if (leader.joining->quorum == TargetQuorum::verified) {
+        leader.joining->heartbeat_round = ++leader.round;
+        for (Leader::Peer& peer : leader.peers) {
+            send_heartbeat(peer);
+        }
+    }
+}
+
+bool Raft::has_target_quorum(const Leader::Joining& joining) {
+    return joining.quorum == TargetQuorum::assumed ||
+           joining.target.is_quorum([&](const Member& voter) {
+               const Leader::Peer* const peer = peer_of(voter);
+               return voter == config_.self ||
+                      (peer != nullptr && peer->progress.match() >= joining.round_end &&
+                       peer->progress.confirmed_round >= joining.heartbeat_round);
+           });
 }
 
 bool Raft::may_vote(const Configuration& target, LogIndex index) {
@@ -160,14 +197,14 @@ void Raft::begin_change(Time now, Configuration target) {
 bool Raft::maybe_promote(Time now) {
     auto& leader = std::get<Leader>(role_);
     if (!leader.joining || leader.transfer ||
-        !may_vote(leader.joining->target, leader.joining->round_end)) {
+        !may_vote(leader.joining->target, leader.joining->round_end) ||
+        !has_target_quorum(*leader.joining)) {
         return false;
     }
     // Thesis 4.2.1: a round longer than an election timeout left too many new entries to catch up
     // with.
     if (now > leader.joining->round_deadline) {
-        leader.joining->round_end = log_.last_index();
-        leader.joining->round_deadline = now + config_.tuning.election_timeout;
+        begin_catch_up_round(now);
         return false;
     }
     Configuration target = std::move(leader.joining->target);
@@ -205,7 +242,11 @@ Result<void> Raft::force_members(Time now, Configuration target) {
 }
 
 void Raft::append_configuration(Time now, Configuration configuration) {
-    append_own(Entry{hard_state_.term, true, encode_configuration(configuration)});
+    append_control(now, encode_configuration(configuration));
+}
+
+void Raft::append_control(Time now, Bytes payload) {
+    append_own(Entry{hard_state_.term, true, std::move(payload)});
     send_appends(now);
     // The group may consist of this node alone, or the removed members may have blocked a commit.
     maybe_commit();

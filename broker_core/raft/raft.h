@@ -156,7 +156,10 @@ public:
     /// requested or this leadership ends; the new member then remains a learner. Errors:
     /// not_leader; busy, while a change is in progress or no entry of this term is committed
     /// (Ongaro's single-server bug of 2015); invalid.
-    Result<void> change_members(Time now, Configuration target);
+    Result<void> change_members(Time now, Configuration target,
+                                TargetQuorum quorum = TargetQuorum::assumed);
+    /// Drops a waiting change with a verified quorum, unless it leads to these voters. Leader only.
+    void cancel_change_unless(const std::vector<Member>& voters);
     /// Forces a configuration of some of the current voters, including this node. The operator
     /// declares that the other voters are lost permanently: their disks must never vote again.
     /// Elections use `target` at once, in memory only, and need the votes of all its members. The
@@ -345,8 +348,11 @@ private:
     void forget_configurations_from(LogIndex first);
     void forget_configurations_before(LogIndex start);
     void append_configuration(Time now, Configuration configuration);
+    void append_control(Time now, Bytes payload);
     /// Whether each voter of `target` is a voter already or holds the log up to `index`.
     [[nodiscard]] bool may_vote(const Configuration& target, LogIndex index);
+    void begin_catch_up_round(Time now);
+    [[nodiscard]] bool has_target_quorum(const Leader::Joining& joining);
     void begin_change(Time now, Configuration target);
     /// Completes a waiting change once its new voters have caught up. Returns whether it started.
     bool maybe_promote(Time now);

@@ -28,6 +28,10 @@ struct Candidate {
     Time election_deadline;
     bool asked = false;  // its leader wants to hand over
 };
+/// Whether a change of voters first waits until a majority of its target answers and holds the log.
+/// Without that majority, the joint configuration can neither commit nor be taken back.
+enum class TargetQuorum : std::uint8_t { assumed, verified };
+
 struct Leader {
     struct Peer {
         Member member;
@@ -38,11 +42,14 @@ struct Leader {
         Time deadline;
         bool told = false;  // timeout_now was sent
     };
-    /// A change of members whose new voters catch up as learners first.
+    /// A change of members that waits: for its new voters to catch up as learners, or for the
+    /// quorum of its target.
     struct Joining {
         Configuration target;
+        TargetQuorum quorum = TargetQuorum::assumed;
         LogIndex round_end;  // the index they must reach
         Time round_deadline;
+        std::uint64_t heartbeat_round = 0;  // that the quorum must answer
     };
     struct Read {
         std::uint64_t id;

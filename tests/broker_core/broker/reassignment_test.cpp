@@ -146,6 +146,109 @@ TEST_CASE("reassignment: it can be cancelled, and another one replaces it", "[br
     CHECK(bench.voters(1) == Ids{1, 2});
 }
 
+TEST_CASE("reassignment: it waits for a live majority of the wanted replicas", "[broker]") {
+    FourBrokers bench;
+    Ids const wanted = GENERATE(Ids{1, 3}, Ids{3}, Ids{3, 4});
+    bool const cancels = GENERATE(false, true);
+    bench.kill(3);  // the leader has just heard it
+    REQUIRE(bench.alter(1, wanted) == KafkaError::none);
+    bench.pass(4_s);
+
+    CHECK(bench.voters(1) == Ids{1, 2, 3});
+    CHECK(bench.list(2).size() == 1);
+    bench.produce(test::batch_of(1));
+    bench.settle();
+    CHECK(bench.take_produced().error == KafkaError::none);
+
+    if (cancels) {
+        CHECK(bench.alter(2, std::nullopt) == KafkaError::none);
+        bench.pass(100_ms);
+    }
+    bench.boot(3);
+    bench.pass(4_s);
+    CHECK(bench.voters(3) == (cancels ? Ids{1, 2, 3} : wanted));
+}
+
+TEST_CASE("reassignment: a voter that dies while a learner catches up counts no more", "[broker]") {
+    FourBrokers bench;
+    bench.cut(4);
+    REQUIRE(bench.alter(1, Ids{3, 4}) == KafkaError::none);
+    bench.pass(2_s);
+    bench.kill(3);
+    bench.cut(0);
+    bench.pass(4_s);
+    CHECK(bench.voters(1) == Ids{1, 2, 3});
+    CHECK(bench.replica(1).leads());
+}
+
+TEST_CASE("reassignment: the newest request counts, also at a broker with an old view",
+          "[broker]") {
+    FourBrokers bench;
+    Ids const last = GENERATE(Ids{1, 2, 3}, Ids{1}, Ids{1, 3});
+    REQUIRE(bench.alter(4, Ids{1, 2}) == KafkaError::none);
+    bench.pass(20_ms);
+    REQUIRE(bench.voters(1) == Ids{1, 2});
+    REQUIRE(bench.list(4).size() == 1);  // it has not heard of the end
+
+    REQUIRE(bench.alter(4, last) == KafkaError::none);
+    bench.pass(4_s);
+    CHECK(bench.voters(1) == last);
+}
+
+TEST_CASE("reassignment: asking for the present replicas removes a leftover learner", "[broker]") {
+    FourBrokers bench;
+    bench.cut(4);
+    REQUIRE(bench.alter(1, Ids{4}) == KafkaError::none);
+    bench.pass(500_ms);
+    for (std::uint32_t const number : {1U, 2U, 3U}) {
+        bench.kill(number);
+    }
+    for (std::uint32_t const number : {1U, 2U, 3U}) {
+        bench.boot(number);
+    }
+    bench.pass(3_s);
+    REQUIRE(bench.replica(1).raft().configuration().learners.size() == 1);
+
+    REQUIRE(bench.alter(1, Ids{1, 2, 3}) == KafkaError::none);
+    bench.pass(1_s);
+    CHECK(bench.replica(1).raft().configuration().learners.empty());
+}
+
+TEST_CASE("reassignment: without a leader, a broker goes by the last voters that it heard of",
+          "[broker]") {
+    FourBrokers bench;
+    REQUIRE(bench.alter(1, Ids{1}) == KafkaError::none);
+    bench.pass(3_s);
+    bench.kill(1);
+    bench.pass(10_s);
+    // With the three first replicas in mind, it would refuse another number of them.
+    CHECK(bench.alter(4, Ids{2}, "orders", 0, false) == KafkaError::leader_not_available);
+}
+
+TEST_CASE("reassignment: the next leader carries out a request made with an old view", "[broker]") {
+    FourBrokers bench;
+    REQUIRE(bench.alter(4, Ids{1, 2}) == KafkaError::none);
+    bench.pass(20_ms);
+    bench.kill(1);
+    REQUIRE(bench.alter(4, Ids{2, 4}) == KafkaError::none);
+    bench.pass(300_ms);
+    bench.boot(1);
+    bench.elect(2);
+    bench.pass(4_s);
+    CHECK(bench.voters(2) == Ids{2, 4});
+}
+
+TEST_CASE("reassignment: two brokers do not keep each other's wish forever", "[broker]") {
+    FourBrokers bench;
+    bench.kill(3);
+    REQUIRE(bench.alter(4, Ids{3}) == KafkaError::none);
+    bench.pass(1_s);
+    bench.kill(2);
+    bench.pass(30_s);
+    CHECK(bench.list(1).empty());
+    CHECK(bench.list(4).empty());
+}
+
 TEST_CASE("reassignment: wrong requests are refused, each with its error", "[broker]") {
     FourBrokers bench;
     CHECK(bench.alter(1, Ids{1, 2, 3}) == KafkaError::none);  // as it is
