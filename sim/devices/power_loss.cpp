@@ -196,6 +196,8 @@ void PowerLoss::expose_lies(DiskFiles& files, DiskFaults& faults, CrashReport& r
     std::uint64_t const way = lie_random_.below(3);
     std::uint64_t const cut = way == 0 ? 0 : lie_random_.below(units);
     std::uint64_t const single = lie_random_.below(units);
+    // Among the many lies of a lying disk, the draws could miss all those of a fault.
+    std::uint32_t exposed = no_element;
     std::uint64_t unit = units;
     for (auto at = told.rbegin(); at != told.rend(); ++at) {
         const DiskLies::Lie& lie = **at;
@@ -205,7 +207,9 @@ void PowerLoss::expose_lies(DiskFiles& files, DiskFaults& faults, CrashReport& r
             std::uint64_t const begin = end > in_sector ? end - in_sector : 0;
             --unit;
             bool const coin = lie_random_.below(2) == 0;
-            bool const lost = way == 2 ? coin || unit == single : unit >= cut;
+            bool const is_last_of_fault = spec_.traits.syncs_lie && lie.element != no_element &&
+                                          std::exchange(exposed, lie.element) != lie.element;
+            bool const lost = is_last_of_fault || (way == 2 ? coin || unit == single : unit >= cut);
             if (lost) {
                 files.contents().at(lie.inode).durable.write(
                     lie.offset + begin, ByteSpan{lie.before}.subspan(begin, end - begin));

@@ -6,7 +6,8 @@
 namespace brokersim {
 namespace {
 
-constexpr Duration wait_for_stop{10'000'000};  // of a restart, for a node still stopping
+constexpr Duration wait_for_stop{10'000'000};    // of a restart, for a node still stopping
+constexpr Duration wait_for_limits{50'000'000};  // of a scripted power loss
 
 /// Random faults may shorten each other's downtimes: that is one more way to vary them.
 void begin_downtime(const FaultScene& scene) {
@@ -32,16 +33,23 @@ public:
     void on_stage(FaultScene& scene) override {
         if (scene.allowed) {
             crash(scene, CrashKind::power);
+        } else if (!is_by_chance(scene.element)) {
+            scene.stage_in(wait_for_limits);
+            return;
         }
         if (scene.element.lasts) {
             scene.end_in(*scene.element.lasts);
         }
+    }
+    void on_host_down(const FaultScene& scene, std::uint32_t host) override {
+        scene.downtimes.spare(scene.index, host);
     }
     void skip_later_stages() override { served_ = true; }
     bool end(FaultScene& scene) override {
         scene.downtimes.end_of_element(scene.index);
         for (std::uint32_t const host : scene.hosts) {
             scene.processes.spare(host, scene.index);  // if it took no further step
+            scene.downtimes.spare(scene.index, host);
         }
         // Their steps from here on no longer count as chances.
         steps_passed_ = chances(scene);
@@ -81,7 +89,10 @@ private:
             if (scene.element.retract) {
                 lives_.push_back(Life{host, scene.cluster.incarnation(host),
                                       scene.cluster.activity(host).steps_with_effects});
-                acted = scene.processes.crash_in_step(host, kind, shape, scene.index) || acted;
+                if (scene.processes.crash_in_step(host, kind, shape, scene.index)) {
+                    scene.downtimes.doom(scene.index, {&host, 1});
+                    acted = true;
+                }
             } else {
                 acted = scene.processes.crash(host, kind, shape) || acted;
             }

@@ -125,6 +125,7 @@ public:
     explicit WrongReading(FaultKind kind) : kind_{kind} {}
 
 private:
+    [[nodiscard]] bool damages_media() const override { return false; }
     bool strike(FaultScene& scene, std::uint32_t host) override {
         std::vector<Spot> spots;
         for (DamageAt const where : {DamageAt::payload, DamageAt::header, DamageAt::segment,
@@ -181,6 +182,9 @@ public:
             return true;
         }
         bool const fails = scene.running && scene.element.then_power && scene.allowed;
+        if (scene.running && scene.element.then_power && !scene.allowed) {
+            scene.refusal = "max_down or keep_quorum did not let its power fail";
+        }
         if (fails && is_by_chance(scene.element) && tried_ < tries && !would_show(scene)) {
             wait(scene);
             return false;

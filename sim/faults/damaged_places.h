@@ -130,10 +130,10 @@ public:
         for (std::uint32_t const host : scene.hosts) {
             if (strike(scene, host)) {
                 struck_.push_back(host);
-                if (scene.element.while_up) {
-                    serving_.push_back(host);
-                } else {
+                if (!scene.element.while_up) {
                     scene.processes.crash(host, CrashKind::process);
+                } else if (damages_media()) {
+                    serving_.push_back(host);
                 }
             }
         }
@@ -228,6 +228,8 @@ private:
     std::vector<std::uint32_t> serving_;  // damaged, and not restarted since
     std::uint32_t waited_ = 0;
 
+    /// If not, the budget has no say.
+    [[nodiscard]] virtual bool damages_media() const { return true; }
     /// Returns whether there was anything to damage.
     virtual bool strike(FaultScene& scene, std::uint32_t host) = 0;
 };

@@ -1,10 +1,12 @@
 // DiskControl: how faults reach the disks, within the damage budget.
 #pragma once
 
+#include "broker_core/base/tuning.h"
 #include "faults/budget.h"
 #include "sim/devices/virtual_disk.h"
 
 #include <cstdint>
+#include <span>
 #include <string_view>
 
 namespace brokersim {
@@ -20,6 +22,7 @@ public:
 
     [[nodiscard]] virtual VirtualDisk& disk(std::uint32_t host) = 0;
     [[nodiscard]] virtual const DiskTruth& truth() const = 0;
+    [[nodiscard]] virtual broker::Durability durability() const = 0;
     /// Whether the budget allows damage to this disk now, for every partition that it holds. A
     /// caller that gets permission damages the disk in the same instant: where the scenario allows
     /// more than the budget, the answer records the excess as done. by: the fault, for reports.
@@ -28,6 +31,9 @@ public:
     /// The same question without consequences: it permits no damage.
     [[nodiscard]] virtual BudgetAnswer peek_budget(std::uint32_t host,
                                                    DamageClass damage) const = 0;
+    /// Whether max_damaged allows damage to all of these disks at once.
+    [[nodiscard]] virtual BudgetAnswer peek_max_damaged(
+        std::span<const std::uint32_t> hosts) const = 0;
     /// Records damage beyond the budget that the caller does in this instant.
     virtual void pass_budget(std::uint32_t host, DamageClass damage, std::string_view by,
                              std::string_view why) = 0;

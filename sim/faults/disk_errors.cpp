@@ -20,7 +20,10 @@ public:
         for (std::uint32_t const host : scene.hosts) {
             scene.disks.disk(host).faults().errors.add(error_of(scene));
         }
-        if (may_stop_brokers() && kind_ != FaultKind::disk_full) {
+        bool const survives = kind_ == FaultKind::disk_full &&
+                              (scene.element.full_at != FullAt::sync ||
+                               scene.disks.durability() == broker::Durability::fsync);
+        if (may_stop_brokers() && !survives) {
             scene.downtimes.doom(scene.index, scene.hosts);
         }
         return !scene.hosts.empty();

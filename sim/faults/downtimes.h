@@ -1,5 +1,5 @@
 // Downtimes: the brokers that a scripted crash or shutdown keeps down for a stated time, and those
-// that a disk error may still stop.
+// that a disk error or a crash inside a step may still stop.
 //
 // Many faults start their brokers when they end. They must not shorten such a downtime, or the run
 // would not play what its scenario says.

@@ -98,6 +98,10 @@ private:
         if (left.voters.empty() || has_quorum(*members, is_left)) {
             return;
         }
+        if (BudgetAnswer const limit = scene.disks.peek_max_damaged(gone); !limit.allowed) {
+            scene.refusal = limit.why;
+            return;
+        }
         std::vector<Waiting> refused;
         for (const broker::Member& voter : left.voters) {
             std::uint32_t const host = voter.id.value() - 1;

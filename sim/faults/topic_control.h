@@ -23,6 +23,8 @@ public:
     [[nodiscard]] virtual std::vector<std::uint32_t> existing_topics() const = 0;
     /// Partitions of a topic of the run, whether they exist or not.
     [[nodiscard]] virtual std::vector<std::uint32_t> partitions_of(std::uint32_t topic) const = 0;
+    /// The first existing topic with this name, or created under it: "orders" also means
+    /// "orders#2".
     [[nodiscard]] virtual std::optional<std::uint32_t> topic_named(std::string_view name) const = 0;
 
     /// Asks a broker to create a partition that it does not hold. Returns whether it accepted.

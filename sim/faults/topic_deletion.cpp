@@ -54,7 +54,7 @@ private:
         if (scene.element.topic.empty() && existing.size() > 1) {
             topic = existing[scene.random.below(existing.size())];
         }
-        if (topic && std::binary_search(existing.begin(), existing.end(), *topic)) {
+        if (topic) {
             partitions_ = scene.topics.partitions_of(*topic);
         }
     }

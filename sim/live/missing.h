@@ -16,10 +16,12 @@ class NoDisks final : public DiskControl {
 public:
     VirtualDisk& disk(std::uint32_t) override { refuse_live(); }
     const DiskTruth& truth() const override { refuse_live(); }
+    broker::Durability durability() const override { refuse_live(); }
     BudgetAnswer ask_budget(std::uint32_t, DamageClass, std::string_view) override {
         refuse_live();
     }
     BudgetAnswer peek_budget(std::uint32_t, DamageClass) const override { refuse_live(); }
+    BudgetAnswer peek_max_damaged(std::span<const std::uint32_t>) const override { refuse_live(); }
     void pass_budget(std::uint32_t, DamageClass, std::string_view, std::string_view) override {
         refuse_live();
     }

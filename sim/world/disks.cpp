@@ -64,7 +64,21 @@ Unreadable Disks::unreadable_on(const Host& host) const {
 bool Disks::is_whole(const Host& host) const {
     return host.state != HostState::refuses && !losses_.disk(host.number).lost_synced_data &&
            !host.disk->files().is_damaged() && !cluster_.withholds_vote(host) &&
-           losses_.has_caught_up(host.number);
+           losses_.has_caught_up(host.number) && !has_lost_voter(host);
+}
+
+bool Disks::has_lost_voter(const Host& host) const {
+    broker::Member const present = cluster_.member(host.index());
+    auto const is_lost = [&](const broker::Member& voter) {
+        return voter.id == present.id && voter != present;
+    };
+    return std::ranges::any_of(lives_.existing_partitions(), [&](std::uint32_t partition) {
+        return std::ranges::any_of(cluster_.configurations_of(PartitionId{partition}, false),
+                                   [&](const auto* members) {
+                                       return std::ranges::any_of(members->voters, is_lost) ||
+                                              std::ranges::any_of(members->outgoing, is_lost);
+                                   });
+    });
 }
 
 void Disks::note_reverting(const Host& host) {
@@ -159,18 +173,26 @@ bool Disks::would_revert_members() const {
                        });
 }
 
+BudgetAnswer Disks::peek_max_damaged(std::span<const std::uint32_t> hosts) const {
+    std::optional<std::int64_t> const most = setting_.config.limits.max_damaged;
+    if (!most) {
+        return {};
+    }
+    std::int64_t const damaged = std::ranges::count_if(cluster_.hosts(), [&](const Host& host) {
+        return std::ranges::find(hosts, host.index()) != hosts.end() || !is_whole(host);
+    });
+    if (damaged <= *most) {
+        return {};
+    }
+    return {
+        false,
+        fmt::format("{} brokers would be damaged at a time, and max_damaged is {}", damaged, *most),
+        true};
+}
+
 BudgetAnswer Disks::peek_budget(std::uint32_t index, DamageClass damage) const {
-    if (std::optional<std::int64_t> const most = setting_.config.limits.max_damaged) {
-        std::int64_t damaged = 1;
-        for (const Host& host : cluster_.hosts()) {
-            damaged += host.index() != index && !is_whole(host) ? 1 : 0;
-        }
-        if (damaged > *most) {
-            return {false,
-                    fmt::format("{} brokers would be damaged at a time, and max_damaged is {}",
-                                damaged, *most),
-                    true};
-        }
+    if (BudgetAnswer limit = peek_max_damaged({&index, 1}); !limit.allowed) {
+        return limit;
     }
     // A broker that forgets a change of members may decide with the former ones, beside those that
     // know the change: a term would have two leaders, which no limit allows.

@@ -41,9 +41,14 @@ public:
     // DiskControl
     [[nodiscard]] VirtualDisk& disk(std::uint32_t host) override;
     [[nodiscard]] const DiskTruth& truth() const override { return checks_.truth(); }
+    [[nodiscard]] broker::Durability durability() const override {
+        return setting_.config.tuning.wal.durability;
+    }
     [[nodiscard]] BudgetAnswer ask_budget(std::uint32_t host, DamageClass damage,
                                           std::string_view by) override;
     [[nodiscard]] BudgetAnswer peek_budget(std::uint32_t host, DamageClass damage) const override;
+    [[nodiscard]] BudgetAnswer peek_max_damaged(
+        std::span<const std::uint32_t> hosts) const override;
     void pass_budget(std::uint32_t host, DamageClass damage, std::string_view by,
                      std::string_view why) override;
     [[nodiscard]] bool may_exceed_budget() const override {
@@ -70,6 +75,8 @@ private:
     [[nodiscard]] bool can_vote(const Host& host, broker::PartitionId partition) const;
     /// Whether the disk holds all that it ever held, or has caught up with that.
     [[nodiscard]] bool is_whole(const Host& host) const;
+    /// Whether a former disk of the host is still a voter of some partition.
+    [[nodiscard]] bool has_lost_voter(const Host& host) const;
     /// Whether the host may still ask for or give a vote in a term up to this one.
     [[nodiscard]] bool has_open_vote(const Host& host, broker::PartitionId partition,
                                      broker::Term term) const;

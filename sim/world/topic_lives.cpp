@@ -69,8 +69,15 @@ std::vector<std::uint32_t> TopicLives::existing_topics() const {
 }
 
 std::optional<std::uint32_t> TopicLives::topic_named(std::string_view name) const {
-    std::optional<PartitionId> const first = setting_.topics.find(name, 0);
-    return first ? std::optional{setting_.topics.partition(*first).topic} : std::nullopt;
+    for (std::uint32_t const partition : existing_) {
+        std::string_view const own = setting_.topics.topic_of(PartitionId{partition}).name;
+        bool const is_again = setting_.topics.topic_of(PartitionId{partition}).created_later &&
+                              own.substr(0, own.rfind('#')) == name;
+        if (own == name || is_again) {
+            return setting_.topics.partition(PartitionId{partition}).topic;
+        }
+    }
+    return std::nullopt;
 }
 
 // ---------------------------------------------------------------------------------------------

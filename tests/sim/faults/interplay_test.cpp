@@ -216,4 +216,69 @@ TEST_CASE("interplay: damage that the budget refuses on one broker voids the run
     CHECK(run.void_kinds == std::vector{VoidReason::fault_refused});
 }
 
+TEST_CASE("interplay: max_damaged counts all disks that a forced change replaces", "[sim]") {
+    int const most = GENERATE(0, 1, 2);
+    RunResult const run = run_script(
+        R"({"id": "lag", "at": "100ms", "do": "crash", "target": "n1", "for": "2s",
+            "args": {"kind": "process"}},
+           {"id": "two", "at": "2s", "do": "crash", "target": "n2"},
+           {"id": "three", "at": "2s", "do": "crash", "target": "n3"},
+           {"id": "force", "at": "3s", "do": "force_reconfigure"})",
+        "", R"({"budget": "beyond", "max_damaged": )" + std::to_string(most) + "}");
+    CHECK(run.faults.back().fate == (most < 2 ? ElementFate::refused : ElementFate::effective));
+    CHECK(run.verdict == (most < 2 ? RunVerdict::void_run : RunVerdict::pass));
+}
+
+TEST_CASE("interplay: a topic that was created again is deleted by its name", "[sim]") {
+    RunResult const run = run_script(
+        R"({"id": "first", "at": "1s", "do": "delete_topic", "args": {"topic": "orders"}},
+           {"id": "again", "at": "2s", "do": "create_topic", "args": {"topic": "orders"}},
+           {"id": "second", "at": "4s", "do": "delete_topic", "args": {"topic": "orders"}})");
+    CHECK(run.faults.back().fate == ElementFate::effective);
+    CHECK(run.verdict == RunVerdict::pass);
+}
+
+TEST_CASE("interplay: a wiped disk counts as damaged until its broker votes again", "[sim]") {
+    RunResult const run = run_script(
+        R"({"id": "one", "at": "1s", "do": "wipe", "target": "n1"},
+           {"id": "two", "at": "1001ms", "do": "wipe", "target": "n2", "may_miss": true},
+           {"id": "late", "at": "6s", "do": "wipe", "target": "n3"})",
+        "", R"({"budget": "beyond", "max_damaged": 1})");
+    CHECK(run.faults[1].effective_at - run.faults[0].effective_at > 100_ms);
+    CHECK(run.verdict == RunVerdict::pass);
+}
+
+TEST_CASE("interplay: max_down counts a broker that a fault is about to stop", "[sim]") {
+    std::string const kind = GENERATE(R"("crash", "args": {"kind": "power", "retract": true}})",
+                                      R"("disk_full", "args": {"full_at": "sync"}})");
+    RunResult const run = run_script(
+        R"({"id": "one", "at": "500ms", "target": "n1", "for": "2s", "do": )" + kind +
+            R"(, {"id": "two", "at": "500ms", "target": "n2", "for": "2s", "do": )" + kind,
+        R"(, "cluster": {"durability": "write_cache"})", R"({"max_down": 1})");
+    CHECK(std::ranges::count(run.faults, ElementFate::refused, &FaultLine::fate) == 1);
+}
+
+TEST_CASE("interplay: the power loss of serve_then_power waits for max_down", "[sim]") {
+    RunResult const run = run_script(
+        R"({"id": "one", "at": "1s", "do": "crash", "target": "n1", "for": "100ms",
+            "args": {"kind": "serve_then_power"}},
+           {"id": "two", "at": "1101ms", "do": "crash", "target": "n2", "for": "3s",
+            "args": {"kind": "process"}},
+           {"id": "mark", "do": "clock_forward", "target": "n3",
+            "when": {"event": "node_down", "target": "n1", "nth": 2}})",
+        "", R"({"max_down": 1})");
+    REQUIRE(run.faults.back().fate == ElementFate::effective);
+    CHECK(run.faults.back().fired_at - run.faults.front().fired_at > 3_s);
+}
+
+TEST_CASE("interplay: a wrong read while the broker serves takes no budget", "[sim]") {
+    RunResult const run = run_script(
+        R"({"id": "flip", "at": "1s", "do": "read_flip", "target": "n1",
+            "args": {"while_up": true}})",
+        R"(, "cluster": {"brokers": 1, "topics": [{"name": "orders", "replication_factor": 1}]})",
+        GENERATE("{}", R"({"budget": "beyond"})"));
+    CHECK(run.excesses.empty());
+    CHECK(run.verdict == RunVerdict::pass);
+}
+
 }  // namespace brokersim
