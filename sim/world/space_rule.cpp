@@ -94,7 +94,11 @@ bool keeps_damaged_files(const Host& host, const broker::Topics& topics) {
     const std::vector<broker::PartitionInfo>& partitions = topics.partitions();
     return std::any_of(partitions.begin(), partitions.end(), [&](const broker::PartitionInfo& one) {
         const broker::Replica* const replica = host.serving(one.id);
-        return replica != nullptr && !replica->raft().can_vote();
+        // A forced reconfiguration lets a damaged log vote before any entry arrives.
+        return replica != nullptr &&
+               (!replica->raft().can_vote() ||
+                (replica->raft().is_forced() &&
+                 host.node()->probes().count(broker::Probe::wal_damage_found) > 0));
     });
 }
 
