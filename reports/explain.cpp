@@ -178,6 +178,9 @@ std::string change_words(const Timeline& timeline, const Moment& moment) {
         case Change::serving:
             return fmt::format("has recovered its log of {}, up to entry {}",
                                timeline.partitions[moment.partition].label, moment.appended);
+        case Change::deleted:
+            return "has deleted its replica of " + timeline.partitions[moment.partition].label;
+        case Change::opened:
         case Change::committed:
             return "";
         case Change::fault_began: {
@@ -197,7 +200,8 @@ void around_text(std::string& text, const Timeline& timeline, std::uint64_t from
                  std::uint64_t to) {
     std::vector<const Moment*> shown;
     for (const Moment& moment : timeline.moments) {
-        if (moment.event >= from && moment.event <= to && moment.change != Change::committed) {
+        if (moment.event >= from && moment.event <= to && moment.change != Change::committed &&
+            moment.change != Change::opened) {
             shown.push_back(&moment);
         }
     }

@@ -167,6 +167,10 @@ private:
                 mark = "ok";
                 note = "recovered " + timeline_.partitions[moment.partition].label;
                 break;
+            case Change::deleted:
+                note = "deleted " + timeline_.partitions[moment.partition].label;
+                break;
+            case Change::opened:
             case Change::committed:
                 return;
             case Change::fault_began:

@@ -6,6 +6,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <set>
 #include <vector>
 
 namespace brokersim::reports {
@@ -62,44 +63,37 @@ std::string label(std::int64_t x, std::int64_t y, std::string_view text, const c
                        escape_xml(text));
 }
 
-/// Whether a broker that never had a log still has none after the start in moments[start]: a new
-/// log is ready within milliseconds, unless the replica is added later.
-bool lacks_replicas(const Timeline& timeline, std::size_t start) {
-    const std::vector<Moment>& moments = timeline.moments;
-    for (std::size_t i = start + 1; i < moments.size(); ++i) {
-        if (moments[i].node == moments[start].node &&
-            (moments[i].change == Change::serving || ends_life(moments[i].change))) {
-            return moments[i].time_ns - moments[start].time_ns > 1'000'000'000;
-        }
-    }
-    return true;
-}
-
 /// The state of a broker's machine over time: down, recovering, or up.
 std::vector<Span> lives_of(const Timeline& timeline, std::uint32_t node, std::int64_t end_ns) {
     std::vector<Span> spans{{0, end_ns, "down", "not started"}};
-    bool served = false;
+    std::set<std::uint32_t> replicas;  // their partitions
     auto const change = [&](const Moment& moment, const char* style, std::string title) {
         spans.back().to_ns = moment.time_ns;
         spans.push_back(Span{moment.time_ns, end_ns, style, std::move(title)});
     };
-    for (std::size_t i = 0; i < timeline.moments.size(); ++i) {
-        const Moment& moment = timeline.moments[i];
+    for (const Moment& moment : timeline.moments) {
         if (moment.node != node) {
             continue;
         }
         std::string const when = seconds_text(moment.time_ns);
         switch (moment.change) {
             case Change::started:
-                if (!served && lacks_replicas(timeline, i)) {
-                    change(moment, "bare",
-                           fmt::format("n{} starts at {}, without a replica", node, when));
-                } else {
-                    change(moment, "recovers", fmt::format("n{} starts at {}", node, when));
+                replicas.clear();
+                change(moment, "bare",
+                       fmt::format("n{} starts at {}, without a replica", node, when));
+                break;
+            case Change::opened:
+                replicas.insert(moment.partition);
+                spans.back().style = "recovers";
+                spans.back().title = fmt::format("n{} starts at {}", node, when);
+                break;
+            case Change::deleted:
+                if (replicas.erase(moment.partition) > 0 && replicas.empty()) {
+                    change(moment, "bare", fmt::format("n{} has no replica from {}", node, when));
                 }
                 break;
             case Change::serving:
-                served = true;
+                replicas.insert(moment.partition);
                 if (spans.back().style != std::string_view{"follows"}) {
                     change(moment, "follows", fmt::format("n{} serves from {}", node, when));
                 }
@@ -207,10 +201,7 @@ std::string fault_rows(const Timeline& timeline, const Scale& scale, std::int64_
         if (++shown > faults_shown) {
             continue;
         }
-        std::string nodes;
-        for (std::uint32_t const node : fault.nodes) {
-            nodes += fmt::format(" n{}", node);
-        }
+        std::string const nodes = fault.target.empty() ? "" : " " + fault.target;
         Span const span{fault.time_ns, until, fault.effective ? "fault" : "idle",
                         fmt::format("{}: {}{}, {} to {}{}", fault.id, fault.kind, nodes,
                                     seconds_text(fault.time_ns), seconds_text(until),

@@ -123,6 +123,9 @@ std::string head(const RunPage& page) {
     } else if (!repro.summary.empty()) {
         out += fmt::format("<p>{}</p>\n", escape_xml(repro.summary));
     }
+    for (const std::string& excuse : page.excuses) {
+        out += fmt::format("<p>{}</p>\n", escape_xml(excuse));
+    }
     return out;
 }
 

@@ -7,6 +7,7 @@
 #include "reports/timeline.h"
 
 #include <string>
+#include <vector>
 
 namespace brokersim::reports {
 
@@ -21,6 +22,7 @@ struct RunPage {
     const FutureCurve* futures = nullptr;  // nullptr: not asked for
     std::string suspects;      // the functions that `locate` ranked; empty: it was not asked
     bool is_harmless = false;  // the judge found no anomaly
+    std::vector<std::string> excuses;  // why losses or an outage are no findings
 };
 
 /// The same run gives the same bytes.

@@ -286,10 +286,10 @@ private:
                 [](std::int64_t time, const Event& event) { return time < event.second; });
             broker::append_text(
                 faults,
-                R"({}{{"id":{},"kind":{},"nodes":[{}],"at":{},"until":{},)"
+                R"({}{{"id":{},"kind":{},"target":{},"at":{},"until":{},)"
                 R"("effective":{}}})",
                 faults.empty() ? "" : ",", json_quoted(fault.id), json_quoted(fault.kind),
-                fmt::join(fault.nodes, ","), fault.event == 0 ? -1 : place(fault.event),
+                json_quoted(fault.target), fault.event == 0 ? -1 : place(fault.event),
                 fault.end_ns < 0 ? -1 : std::max(end - events_.begin() - 1, 0L), fault.effective);
         }
         return faults;

@@ -50,10 +50,10 @@ std::string_view name_of(Step step) {
 
 std::string_view name_of(Cargo cargo) {
     constexpr std::array<std::string_view, cargo_count> names = {
-        "produce request",  "produce response", "append",           "append reply",
-        "heartbeat",        "heartbeat reply",  "vote request",     "vote",
-        "snapshot",         "message",          "pre-vote request", "pre-vote",
-        "order to campaign"};
+        "produce request",   "produce response", "append",           "append reply",
+        "heartbeat",         "heartbeat reply",  "vote request",     "vote",
+        "snapshot",          "message",          "pre-vote request", "pre-vote",
+        "order to campaign", "snapshot reply"};
     return names[static_cast<std::size_t>(cargo)];
 }
 

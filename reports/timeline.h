@@ -79,6 +79,8 @@ enum class Change : std::uint8_t {
     fault_began,    // fault `fault` started
     fault_ended,    // fault `fault` ended
     violation,      // a rule was violated: `text`
+    opened,         // the broker that has just started has a replica of `partition`
+    deleted,        // the broker has deleted its replica of `partition`
 };
 
 constexpr bool ends_life(Change change) {
@@ -113,6 +115,7 @@ struct Fault {
     std::string group;     // "process", "disk", "network", "clock", ..
     bool instant = false;  // it was over as soon as it began: a crash, or one without a target
     std::vector<std::uint32_t> cut_off;  // brokers that a partition keeps from a majority; from 1
+    std::string target;  // "n1,n3": `nodes`, or the brokers that it chose after it began
 };
 
 /// What a message on the network carries.
@@ -130,8 +133,9 @@ enum class Cargo : std::uint8_t {
     pre_vote,  // asks whether a vote would be granted
     pre_vote_reply,
     timeout_now,  // the leader tells its successor to campaign
+    snapshot_reply,
 };
-inline constexpr std::size_t cargo_count = 13;
+inline constexpr std::size_t cargo_count = 14;
 /// "produce request", "append", and so on.
 std::string_view name_of(Cargo cargo);
 

@@ -7,10 +7,10 @@ const steps = ["sent", "received", "admitted", "appended", "written", "synced", 
     "ack sent", "acked", "truncated", "lost"];
 const cargos = ["produce request", "produce response", "append", "append reply", "heartbeat",
     "heartbeat reply", "vote request", "vote", "snapshot", "message",
-    "pre-vote request", "pre-vote", "order to campaign"];
+    "pre-vote request", "pre-vote", "order to campaign", "snapshot reply"];
 const changes = ["phase", "started", "start_failed", "crashed", "lost_power", "stopped", "broke",
     "became_leader", "stepped_down", "serving", "committed", "fault_began", "fault_ended",
-    "violation"];
+    "violation", "opened", "deleted"];
 
 /// Turns differences into sums: [5, 1, 0] is [5, 6, 6].
 function summed(column) {
@@ -164,15 +164,6 @@ function lifeOf(run, message) {
 
 const downs = ["start_failed", "crashed", "lost_power", "stopped", "broke"];
 
-/// Whether a broker that never had a log of the partition still has none after the start in
-/// moments[i]: a new log is ready within milliseconds, unless the replica is added later.
-function lacksReplica(run, i, partition) {
-    const {node, at} = run.moments[i];
-    const next = run.moments.find((one, j) => j > i && one.node === node &&
-        (downs.includes(one.change) || (one.change === "serving" && one.partition === partition)));
-    return next === undefined || run.times[next.at] - run.times[at] > 1e6;
-}
-
 /// Periods in which each broker was down, recovered, followed, led, or had no replica, for one
 /// partition.
 function rolesOf(run, broker, partition) {
@@ -182,21 +173,20 @@ function rolesOf(run, broker, partition) {
         spans[spans.length - 1].to = at;
         spans.push({from: at, to: last, role, term});
     };
-    let served = false;
-    run.moments.forEach((moment, i) => {
+    run.moments.forEach((moment) => {
         if (moment.node !== broker) {
             return;
         }
         const mine = moment.partition === partition;
-        if (moment.change === "started") {
-            const lacks = !served && lacksReplica(run, i, partition);
-            begin(moment.at, lacks ? "no replica" : "recovers", 0);
+        if (moment.change === "started" || (mine && moment.change === "deleted")) {
+            begin(moment.at, "no replica", 0);
+        } else if (mine && moment.change === "opened") {
+            spans[spans.length - 1].role = "recovers";
         } else if (downs.includes(moment.change)) {
             begin(moment.at, "down", 0);
         } else if (mine && moment.change === "became_leader") {
             begin(moment.at, "leads", moment.term);
         } else if (mine && (moment.change === "stepped_down" || moment.change === "serving")) {
-            served = true;
             if (moment.change === "stepped_down" || spans[spans.length - 1].role !== "leads") {
                 begin(moment.at, "follows", 0);
             }

@@ -296,7 +296,7 @@ class Drawing {
         for (const fault of shown) {
             const left = Math.max(this.x(fault.at), gutter);
             const end = Math.max(Math.min(this.x(endOf(fault)), right), left + 4);
-            const text = [fault.kind, ...fault.nodes.map((n) => `n${n}`)].join(" ") +
+            const text = `${fault.kind} ${fault.target}`.trim() +
                 (fault.effective ? "" : ", without effect");
             const {left: x, at} = this.place(left + 8, text.length * 6.6);
             const range = [Math.min(left, x), Math.max(end, x + text.length * 6.6) + 4];

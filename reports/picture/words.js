@@ -24,7 +24,7 @@ function flightText(run, flight, at) {
         return `${placeText(flight.to)} receives ${what} from ${placeText(flight.from)} ` +
             `(${of}${term}${refused})`;
     }
-    const lost = flight.until < 0 ? "; it never arrives" : "";
+    const lost = flight.until < 0 ? "; it does not arrive during the run" : "";
     return `${placeText(flight.from)} sends ${what} to ${placeText(flight.to)} ` +
         `(${of}${term}${refused})${lost}`;
 }
@@ -55,6 +55,8 @@ function momentText(run, one) {
     case "became_leader": return `${node}leads ${of} in term ${one.term}`;
     case "stepped_down": return `${node}no longer leads ${of}`;
     case "serving": return `${node}has recovered its log of ${of}, up to entry ${one.appended}`;
+    case "opened": return `${node}opens its log of ${of}`;
+    case "deleted": return `${node}has deleted its replica of ${of}`;
     case "committed": return `${node}knows that ${of} is committed up to entry ${one.committed}`;
     case "fault_began": return `fault ${fault.id} (${fault.kind}) begins`;
     case "fault_ended": return `fault ${fault.id} (${fault.kind}) ends`;

@@ -338,7 +338,7 @@ void FaultEngine::fire(std::uint32_t element) {
     if (trace_.observer() != nullptr) {
         trace_.observer()->on_cut_off(element, state.fault->cut_off(scene));
     }
-    state.chances_before = chances_now(element);
+    state.chances_before = state.fault->chances(scene);
     if (state.fault->watches_steps()) {
         watchers_.add({.element = element, .is_active = true});
     }
@@ -399,22 +399,20 @@ void FaultEngine::finish(std::uint32_t element, Told told) {
         trace_.observer()->on_fault(element, state, false);
     }
     FaultScene scene = scene_of(element);
-    std::uint64_t const chances = chances_now(element) - state.chances_before;
+    std::uint64_t const chances = state.fault->chances(scene) - state.chances_before;
     bool const over = state.fault->end(scene);
     settle(scene);
     if (!over && running_) {
         return;
+    }
+    if (tells) {
+        trace_.observer()->on_fault_over(element);
     }
     state.had_chance = state.fault->had_chance(state.element, chances);
     watchers_.remove(element);
     deactivate(element);
     state.done = true;
     announce_("fault_ended", state.hosts.empty() ? 0 : state.hosts.front(), state.element.id);
-}
-
-std::uint64_t FaultEngine::chances_now(std::uint32_t element) {
-    FaultScene const scene = scene_of(element);
-    return states_[element].fault->chances(scene);
 }
 
 void FaultEngine::on_host_down(std::uint32_t down) {

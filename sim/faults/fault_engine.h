@@ -53,6 +53,7 @@ struct ElementState {
     std::optional<Time> looks_since;       // it began, and found nothing to act on
     std::string refusal;                   // refused: which limit forbade it
     bool refused_in_part = false;          // it struck only `hosts` of its target
+    std::string spared;  // why the budget let its lying syncs come true at a power loss
 };
 
 /// What an element does, for signatures and reports: "crash.power", "partition".
@@ -94,6 +95,7 @@ public:
     /// A broker became the leader of a partition: a leadership transfer to it has taken effect.
     void on_leader(std::uint32_t host, std::uint32_t partition);
     void mark_effective(std::uint32_t element);
+    void mark_spared(std::uint32_t element, std::string_view why) { states_[element].spared = why; }
 
     [[nodiscard]] const std::vector<ElementState>& elements() const { return states_; }
     [[nodiscard]] bool active() const { return running_; }
@@ -125,7 +127,6 @@ private:
                 [this](const std::string& id) { return resolved(id); }, source};
     }
     void settle(const FaultScene& scene);
-    [[nodiscard]] std::uint64_t chances_now(std::uint32_t element);
     /// Returns whether anything in force was ended.
     bool heal(const std::string& id);
     [[nodiscard]] std::vector<std::uint32_t> resolved(const std::string& id) const;

@@ -146,9 +146,9 @@ std::string page_of(const BundleOf& of, const RunResult& result, const reports::
         headline = result.inconclusive_reasons.front();
     }
     bool const is_harmless = result.judged && result.judgement.anomalies.empty();
-    return reports::run_page(reports::RunPage{repro, timeline, result.diagnosis, story,
-                                              report_text(result), subject, headline,
-                                              extras.futures, extras.suspects, is_harmless});
+    return reports::run_page(reports::RunPage{
+        repro, timeline, result.diagnosis, story, report_text(result), subject, headline,
+        extras.futures, extras.suspects, is_harmless, excuses_of(result)});
 }
 
 namespace {

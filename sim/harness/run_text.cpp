@@ -79,17 +79,32 @@ std::string seconds(std::int64_t nanoseconds) {
     return fmt::format("{}.{:03} s", nanoseconds / 1'000'000'000, nanoseconds / 1'000'000 % 1'000);
 }
 
-/// Once the fault budget is exceeded, losses are no findings, so the reader must see when it was.
-std::string excess_text(const RunResult& result) {
+std::string excuse_text(const std::vector<std::string>& excuses) {
     std::string text;
-    for (const BudgetExcess& excess : result.excesses) {
-        broker::append_text(text, "  BUDGET_EXCEEDED at {}: {}\n", seconds(excess.at.nanoseconds()),
-                            excess.text);
+    for (const std::string& excuse : excuses) {
+        broker::append_text(text, "  {}\n", excuse);
     }
     return text;
 }
 
 }  // namespace
+
+std::vector<std::string> excuses_of(const RunResult& result, std::size_t outages_max) {
+    std::vector<std::string> lines;
+    for (const BudgetExcess& excess : result.excesses) {
+        lines.push_back(fmt::format("BUDGET_EXCEEDED at {}: {}", seconds(excess.at.nanoseconds()),
+                                    excess.text));
+    }
+    std::size_t const shown = std::min(result.excuses.size(), outages_max);
+    for (std::size_t i = 0; i < shown; ++i) {
+        lines.push_back("unavailable, excused: " + result.excuses[i]);
+    }
+    if (shown < result.excuses.size()) {
+        lines.push_back(
+            fmt::format("unavailable, excused: {} more", result.excuses.size() - shown));
+    }
+    return lines;
+}
 
 std::string fate_text(ElementFate fate) {
     switch (fate) {
@@ -190,10 +205,7 @@ std::string report_text(const RunResult& result) {
                             violation.incarnation, violation.text,
                             violation.times > 1 ? fmt::format(" ({} times)", violation.times) : "");
     }
-    text += excess_text(result);
-    for (const std::string& excuse : result.excuses) {
-        broker::append_text(text, "  unavailable, excused: {}\n", excuse);
-    }
+    text += excuse_text(excuses_of(result, SIZE_MAX));
     if (result.stuck) {
         broker::append_text(text, "  STUCK {}: {}\n", result.stuck->id, result.stuck->text);
     }
@@ -406,7 +418,7 @@ std::string verdict_text(const RunResult& result) {
     if (result.judged && result.verdict != RunVerdict::void_run) {
         broker::append_text(text, "  {}\n", headline_of(result));
     }
-    text += excess_text(result);
+    text += excuse_text(excuses_of(result));
     constexpr std::size_t shown_max = 3;
     for (std::size_t i = 0; i < std::min(result.violations.size(), shown_max); ++i) {
         const Violation& violation = result.violations[i];

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <vector>
 
 namespace brokersim {
 
@@ -18,6 +19,10 @@ std::string report_text(const RunResult& result);
 
 /// What the clients lost, in one line. Requires a run that was judged.
 std::string headline_of(const RunResult& result);
+
+/// Why losses or an outage are no findings in this run, a line each. They belong next to its
+/// verdict.
+std::vector<std::string> excuses_of(const RunResult& result, std::size_t outages_max = 2);
 
 /// A run in a few lines: verdict, what clients lost, the violated rules, and why.
 std::string verdict_text(const RunResult& result);

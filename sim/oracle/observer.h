@@ -59,9 +59,14 @@ public:
                                       std::uint32_t /*number*/) {}
     virtual void on_node(std::uint32_t /*node*/, std::uint32_t /*incarnation*/,
                          NodeChange /*change*/) {}
-    /// An element of the plan begins to act, or ends. `number`: its place in the plan.
+    /// Follows on_node() for a node that started, before its first step.
+    virtual void on_boot(std::uint32_t /*node*/, std::uint32_t /*incarnation*/,
+                         const broker::Node& /*state*/) {}
+    /// An element of the plan begins to act, or its time is over. `number`: its place in the plan.
     virtual void on_fault(std::uint32_t /*number*/, const ElementState& /*element*/,
                           bool /*begins*/) {}
+    /// The last stage of the element has ended, which may be after its time.
+    virtual void on_fault_over(std::uint32_t /*number*/) {}
     /// The element that has just begun keeps these nodes from a majority of the brokers.
     virtual void on_cut_off(std::uint32_t /*number*/, std::span<const std::uint32_t> /*nodes*/) {}
     /// The element that has just begun is over already: it has no duration, or could not act.

@@ -113,11 +113,12 @@ void mark_anomaly(const RunResult& result, reports::Timeline& timeline) {
     }
 }
 
-void mark_effective(const RunResult& result, reports::Timeline& timeline) {
+void mark_fault_results(const RunResult& result, reports::Timeline& timeline) {
     for (reports::Fault& fault : timeline.faults) {
         for (const FaultLine& line : result.faults) {
             if (line.id == fault.id) {
                 fault.effective = line.fate == ElementFate::effective;
+                fault.target = line.target;
             }
         }
     }
@@ -184,7 +185,7 @@ reports::Timeline timeline_of(const Scenario& scenario, const RunResult& result,
     reports::Timeline timeline = excerpt && rows_of(story) >= excerpt->rows_min
                                      ? excerpt_for(scenario, result, story, *excerpt)
                                      : whole_timeline(story);
-    mark_effective(result, timeline);
+    mark_fault_results(result, timeline);
     mark_violations(result, timeline);
     return timeline;
 }

@@ -103,7 +103,7 @@ void Story::on_request_sent(std::uint32_t connection, const Connection& to, cons
         return;
     }
     auto const produce = protocol::decode_produce_request(request->body, tag.version);
-    Asked asked{tag, to.broker + 1, {}};
+    Asked asked{tag, connection, to.broker + 1, {}};
     for_each_part(tag, [&](const RequestTag& of, std::size_t) {
         const protocol::ProducePartition* const part = part_about(produce, *topics_, of.partition);
         MessageIds const messages =
@@ -152,22 +152,10 @@ void Story::on_step(std::uint32_t node, std::uint32_t incarnation, const broker:
         }
     }
     received_[node - 1].clear();
-    if (detail_ != StoryDetail::messages) {
-        note_probes(node, state.probes());
+    if (detail_ != StoryDetail::messages && state.probes() != probes_[node - 1]) {
+        record_.add_probe_hits(event_, node, probes_[node - 1], state.probes());
+        probes_[node - 1] = state.probes();
     }
-}
-
-void Story::note_probes(std::uint32_t node, const broker::Probes& probes) {
-    if (probes == probes_[node - 1]) {
-        return;  // as after most steps
-    }
-    for (std::uint32_t i = 0; i < broker::probe_count; ++i) {
-        auto const probe = static_cast<broker::Probe>(i);
-        if (probes.count(probe) > probes_[node - 1].count(probe)) {
-            record_.probe_hits.push_back(reports::ProbeHit{event_, node, i});
-        }
-    }
-    probes_[node - 1] = probes;
 }
 
 void Story::take_log(std::uint32_t node, std::uint32_t incarnation, const broker::Replica& state,
@@ -222,6 +210,7 @@ void Story::on_recovered(std::uint32_t node, std::uint32_t incarnation,
     mine.log.truncate(0);
     mine.start = log.start().value();
     take_log(node, incarnation, state, mine.start + 1, last, true);
+    mine.exists = true;
     mine.committed = mine.start;
     mine.written = mine.shared_with(truth_->written_log(node, state.partition()));
     mine.synced = mine.shared_with(truth_->durable_log(node, state.partition()));
@@ -231,6 +220,9 @@ void Story::on_deleted(std::uint32_t node, std::uint32_t incarnation, std::uint3
     Replica& mine = replica(node, partition);
     if (mine.leads_in != 0) {
         moment(Change::stepped_down, node, incarnation, partition, mine.leads_in);
+    }
+    if (mine.exists) {
+        moment(Change::deleted, node, incarnation, partition, 0);
     }
     mine = Replica{file_};
 }
@@ -330,8 +322,11 @@ void Story::on_answer(const Asked& asked, ByteSpan payload, reports::Rung facts,
             part_about(response, *topics_, of.partition);
         // Clients take the answer that a batch is a duplicate for a success without an offset.
         bool const has_offset = part != nullptr && part->error == protocol::KafkaError::none;
-        if (!has_offset &&
-            (part == nullptr || part->error != protocol::KafkaError::duplicate_sequence_number)) {
+        bool const is_success =
+            has_offset ||
+            (part != nullptr && part->error == protocol::KafkaError::duplicate_sequence_number);
+        if (!is_success) {
+            traffic_.mark_refused(asked.connection, asked.tag.correlation_id, place);
             return;
         }
         facts.partition = of.partition;
@@ -347,11 +342,11 @@ void Story::on_answer_sent(std::uint32_t node, std::uint32_t incarnation, std::u
                            const RequestTag& tag, ByteSpan payload) {
     auto const asked = asked_.find({connection, tag.correlation_id});
     if (tag.kind == RequestKind::produce && asked != asked_.end()) {
-        on_answer(asked->second, payload, {.node = node, .incarnation = incarnation},
-                  Step::ack_sent);
         if (detail_ == StoryDetail::all) {
             traffic_.on_answer_sent(node, connection, tag);
         }
+        on_answer(asked->second, payload, {.node = node, .incarnation = incarnation},
+                  Step::ack_sent);
     }
 }
 
@@ -404,6 +399,15 @@ void Story::on_node(std::uint32_t node, std::uint32_t incarnation, NodeChange ch
     moment(changes[static_cast<std::size_t>(change)], node, incarnation, 0, 0);
 }
 
+void Story::on_boot(std::uint32_t node, std::uint32_t incarnation, const broker::Node& state) {
+    for (const broker::PartitionInfo& info : topics_->partitions()) {
+        if (state.replica(info.id) != nullptr) {
+            replica(node, info.id.value()).exists = true;
+            moment(Change::opened, node, incarnation, info.id.value(), 0);
+        }
+    }
+}
+
 void Story::on_fault(std::uint32_t number, const ElementState& element, bool begins) {
     if (faults_.size() <= number) {
         faults_.resize(number + std::size_t{1}, SIZE_MAX);
@@ -431,6 +435,10 @@ void Story::on_fault(std::uint32_t number, const ElementState& element, bool beg
                element.hosts.empty() ? 0 : element.hosts.front() + 1, 0, 0, 0, element.element.id);
         record_.outline.moments.back().fault = static_cast<std::uint32_t>(faults_[number]);
     }
+}
+
+void Story::on_fault_over(std::uint32_t number) {
+    record_.outline.faults[faults_[number]].end_ns = time_ns_;
 }
 
 void Story::on_cut_off(std::uint32_t number, std::span<const std::uint32_t> nodes) {

@@ -50,7 +50,9 @@ public:
     void on_datagram_sent(std::uint32_t from, std::uint32_t to, ByteSpan bytes) override;
     void on_datagram_received(std::uint32_t from, std::uint32_t to, std::uint32_t number) override;
     void on_node(std::uint32_t node, std::uint32_t incarnation, NodeChange change) override;
+    void on_boot(std::uint32_t node, std::uint32_t incarnation, const broker::Node& state) override;
     void on_fault(std::uint32_t number, const ElementState& element, bool begins) override;
+    void on_fault_over(std::uint32_t number) override;
     void on_cut_off(std::uint32_t number, std::span<const std::uint32_t> nodes) override;
     void on_instant_fault(std::uint32_t number) override;
 
@@ -70,6 +72,7 @@ private:
         std::uint64_t synced = 0;
         std::uint64_t committed = 0;
         std::uint64_t leads_in = 0;  // the term; 0: it does not lead
+        bool exists = false;
         [[nodiscard]] std::uint64_t last() const { return start + log.size(); }
         [[nodiscard]] const Entry* at(std::uint64_t index) {
             return index > start && index <= last() ? &log[index - start - 1] : nullptr;
@@ -80,6 +83,7 @@ private:
     /// A produce request in flight, and the messages for each of its partitions.
     struct Asked {
         RequestTag tag;
+        std::uint32_t connection = 0;
         std::uint32_t broker = 0;
         std::vector<MessageIds> messages;
     };
@@ -105,7 +109,6 @@ private:
     void on_deleted(std::uint32_t node, std::uint32_t incarnation, std::uint32_t partition);
     void take_log(std::uint32_t node, std::uint32_t incarnation, const broker::Replica& state,
                   std::uint64_t first, std::uint64_t last, bool recovered);
-    void note_probes(std::uint32_t node, const broker::Probes& probes);
     void look_at_disk(std::uint32_t node, std::uint32_t incarnation, std::uint32_t partition);
 
     StoryDetail detail_;

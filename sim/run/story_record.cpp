@@ -111,6 +111,16 @@ Timeline outline_around(const StoryRecord& story, std::uint64_t event) {
 
 }  // namespace
 
+void StoryRecord::add_probe_hits(std::uint64_t event, std::uint32_t node,
+                                 const broker::Probes& before, const broker::Probes& after) {
+    for (std::uint32_t i = 0; i < broker::probe_count; ++i) {
+        auto const probe = static_cast<broker::Probe>(i);
+        if (after.count(probe) > before.count(probe)) {
+            probe_hits.push_back(reports::ProbeHit{event, node, i});
+        }
+    }
+}
+
 std::size_t rows_of(const StoryRecord& story) {
     return story.rungs.size() + story.commits.size() + story.flights.size() +
            story.disk_steps.size() + story.probe_hits.size();

@@ -4,6 +4,7 @@
 // An excerpt brings into memory only what the reports about one event and a few messages read.
 #pragma once
 
+#include "broker_core/base/probes.h"
 #include "reports/timeline.h"
 #include "sim/engine/spilling_list.h"
 
@@ -31,6 +32,10 @@ struct StoryRecord {
     /// file: nullptr keeps everything in memory.
     explicit StoryRecord(const std::shared_ptr<SpillFile>& file)
         : rungs{file}, commits{file}, flights{file}, disk_steps{file}, probe_hits{file} {}
+
+    /// A hit for each probe whose count has grown.
+    void add_probe_hits(std::uint64_t event, std::uint32_t node, const broker::Probes& before,
+                        const broker::Probes& after);
 
     reports::Timeline outline;  // lacks what the lists below have
     SpillingList<reports::Rung> rungs;

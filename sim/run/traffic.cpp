@@ -34,8 +34,9 @@ Cargo cargo_of(MessageKind kind) {
         case MessageKind::heartbeat_reply:
             return Cargo::heartbeat_reply;
         case MessageKind::snapshot:
-        case MessageKind::snapshot_reply:
             return Cargo::snapshot;
+        case MessageKind::snapshot_reply:
+            return Cargo::snapshot_reply;
     }
     return Cargo::other;
 }
@@ -115,6 +116,12 @@ void Traffic::on_answer_sent(std::uint32_t node, std::uint32_t connection, const
         depart(reports::Flight{
             .cargo = Cargo::produce_reply, .from = node, .partition = of.partition});
     });
+}
+
+void Traffic::mark_refused(std::uint32_t connection, std::int32_t correlation, std::size_t place) {
+    if (auto const found = answers_.find({connection, correlation}); found != answers_.end()) {
+        flights_[found->second[place]].refused = true;
+    }
 }
 
 void Traffic::arrive(std::map<Call, std::vector<std::size_t>>& waiting, const Call& call) {

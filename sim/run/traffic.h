@@ -31,6 +31,8 @@ public:
     void on_request_sent(std::uint32_t connection, std::uint32_t node, const RequestTag& tag);
     void on_request_received(std::uint32_t connection, std::int32_t correlation);
     void on_answer_sent(std::uint32_t node, std::uint32_t connection, const RequestTag& tag);
+    /// The answer, if it is in flight, has an error for the partition at `place` of its request.
+    void mark_refused(std::uint32_t connection, std::int32_t correlation, std::size_t place);
     void on_answer_received(std::uint32_t connection, std::int32_t correlation);
 
 private:

@@ -75,7 +75,7 @@ void add_once(std::vector<std::string>& list, std::string_view item) {
     }
 }
 
-std::string_view why_idle(const ElementState& state) {
+std::string why_idle(const ElementState& state) {
     switch (state.fate) {
         case ElementFate::scheduled:
         case ElementFate::not_reached:
@@ -88,6 +88,12 @@ std::string_view why_idle(const ElementState& state) {
         case ElementFate::fired:
         case ElementFate::effective:
             break;
+    }
+    if (!state.spared.empty()) {
+        return "its syncs lied, but the limits forbade the loss: " + state.spared;
+    }
+    if (group_of(state.element.kind) == "administration") {
+        return "a broker accepted the request, and it did not complete";
     }
     return state.had_chance ? "it fired, and the run was the same as without it"
                             : "it fired, and there was nothing in flight that it could change";

@@ -289,6 +289,11 @@ CrashReport Disks::lose_power(Host& host, const Survival& loss) {
     if (lost) {
         note_reverting(host);
     }
+    for (const DiskLies::Lie& lie : host.disk->faults().lies.told()) {
+        if (!lost && lie.element != no_element) {
+            faults_.mark_spared(lie.element, answer.why);
+        }
+    }
     std::optional<SurvivalShape> shape;
     if (loss.shape != CrashShape::drawn) {
         shape = static_cast<SurvivalShape>(static_cast<int>(loss.shape) - 1);  // in the same order

@@ -53,6 +53,9 @@ Processes::Processes(const Setting& setting, RunChecks& checks, Cluster& cluster
 void Processes::observe(const Host& host, NodeChange change) const {
     if (setting_.trace.observer() != nullptr) {
         setting_.trace.observer()->on_node(host.number, host.incarnation, change);
+        if (change == NodeChange::started) {
+            setting_.trace.observer()->on_boot(host.number, host.incarnation, *host.node());
+        }
     }
 }
 

@@ -30,6 +30,7 @@ Timeline fail_over() {
     };
     for (std::uint32_t const node : {1U, 2U}) {
         moment(Change::started, node, 1);
+        moment(Change::opened, node, 1);
         moment(Change::serving, node, 2);
     }
     moment(Change::became_leader, 1, 100).term = 3;
@@ -39,6 +40,7 @@ Timeline fail_over() {
     moment(Change::became_leader, 2, 700).term = 4;
     moment(Change::violation, 2, 800).text = "R4: </svg><script>alert(1)</script>";
     timeline.faults = {Fault{"cut", "crash.power", {1}, 500, 500 * ms, -1, true}};
+    timeline.faults[0].target = "n1";
     timeline.events = 900;
     return timeline;
 }
@@ -100,6 +102,10 @@ std::string_view word_for(Change change) {
             return "fault_ended";
         case Change::violation:
             return "violation";
+        case Change::opened:
+            return "opened";
+        case Change::deleted:
+            return "deleted";
     }
     return "";
 }
@@ -128,8 +134,7 @@ TEST_CASE("the script of the picture names steps, cargos and changes as the time
     };
     has(list_in_script<Step>("steps", step_count, [](Step one) { return name_of(one); }));
     has(list_in_script<Cargo>("cargos", cargo_count, [](Cargo one) { return name_of(one); }));
-    has(list_in_script<Change>("changes", static_cast<std::size_t>(Change::violation) + 1,
-                               word_for));
+    has(list_in_script<Change>("changes", static_cast<std::size_t>(Change::deleted) + 1, word_for));
 }
 
 TEST_CASE("stations in one event are one row only for successive messages of one producer") {

@@ -296,6 +296,40 @@ class Cluster(unittest.TestCase):
         self.assertGreater(len(lost), 100)
         self.assertEqual(seen["crosses"], len(lost))
 
+    def test_a_deleted_replica_does_not_recover(self):
+        page = report("deleted", "topic-is-deleted-while-its-leader-dies", "--seed", "1")
+        last_roles = see(page, SHAPES + """
+            press("0");
+            const lanes = new Map();  // by height: the role that is drawn last
+            for (const one of document.querySelectorAll(
+                    ".canvas path:is(.no-replica, .recovers, .follows)")) {
+                lanes.set(one.getBBox().y, one.getAttribute("class"));
+            }
+            return [...lanes.values()];
+        """, "#partition=orders/0&message=")
+        self.assertEqual(last_roles[1:], ["no-replica"] * 3)  # after the lane of the clients
+
+    def test_the_head_says_what_the_budget_excused_or_forbade(self):
+        def head(scenario):
+            text = report(scenario, scenario, "--seed", "1").read_text()
+            return text[text.index("<h1>"):text.index('id="picture"')]
+        self.assertRegex(head("lying-majority-loses"), "(?s)BUDGET_EXCEEDED.*unavailable, excused")
+        self.assertIn("forbade the loss: damage budget", head("lying-majority-refused"))
+
+    def test_refusals_and_snapshot_replies_are_named(self):
+        def cargos(scenario):
+            flights = data_of(report(scenario, scenario, "--seed", "1"))[0]["flights"]
+            return set(zip(flights["cargo"], flights["refused"]))
+        produce_response, snapshot_reply = 1, 13
+        self.assertLess({(produce_response, 0), (produce_response, 1)}, cargos("disk-full"))
+        self.assertIn((snapshot_reply, 0), cargos("snapshot-behind-retention"))
+
+    def test_the_bar_of_a_fault_has_its_target_and_all_its_stages(self):
+        data, _ = data_of(report("stages", "floor-start-order", "--seed", "1"))
+        self.assertGreater(sum(data["events"]["time"][:data["faults"][0]["until"] + 1]), 1e6)
+        data, _ = data_of(report("target", "leader-leaves-the-group", "--seed", "1"))
+        self.assertEqual(data["faults"][0]["target"], "n1")
+
     def test_a_refused_start_is_told(self):
         run = ("bit-rot-hard-state", "--seed", "1")
         self.assertIn("n2: could not start", replay(*run, "--log", "short"))
