@@ -129,6 +129,26 @@ void check_successor(Meaning& m, FaultKind kind, const Element& arguments, const
     }
 }
 
+void check_deleted_topic(Meaning& m, FaultKind kind, const Element& arguments,
+                         const std::string& at) {
+    const FaultSpec& faults = m.scenario.faults;
+    auto const creates = [](const auto& fault) { return fault.kind == FaultKind::create_topic; };
+    if (kind != FaultKind::delete_topic || !m.good({"/cluster/topics"}) || faults.swarm ||
+        std::ranges::any_of(faults.script, creates) ||
+        std::ranges::any_of(faults.random, creates)) {
+        return;
+    }
+    const std::vector<TopicSpec>& topics = m.scenario.cluster.topics;
+    if (arguments.topic.empty() && topics.size() == 1) {
+        warn_of_key(m, at, "this deletes nothing: the last topic is never drawn",
+                    "name it in args.topic");
+    } else if (!arguments.topic.empty() &&
+               std::ranges::find(topics, arguments.topic, &TopicSpec::name) == topics.end()) {
+        warn_of_key(m, at + "/args/topic", "this deletes nothing: there is no such topic",
+                    "name one of cluster.topics");
+    }
+}
+
 void check_scripted_effects(Meaning& m, const ScriptElement& element, const std::string& at) {
     bool const is_timed = m.written(at, "for");
     check_crash_kind(m, element.kind, element, is_timed ? Restarts::yes : Restarts::no, at);
@@ -139,6 +159,7 @@ void check_scripted_effects(Meaning& m, const ScriptElement& element, const std:
     check_ending(m, element.kind, element, is_timed || is_healed, at);
     check_image_target(m, element.kind, element.target, at);
     check_successor(m, element.kind, element, element.target, at);
+    check_deleted_topic(m, element.kind, element, at);
     if (element.trigger.kind == Trigger::Kind::at && element.drawn.empty() &&
         element.age > element.trigger.at) {
         warn_of_key(m, at + "/args/age", "the image is younger: none precedes the run phase",
@@ -159,6 +180,7 @@ void check_random_effects(Meaning& m, const RandomFault& fault, const std::strin
     check_crash_kind(m, fault.kind, fault.arguments, fault.lasts ? Restarts::yes : Restarts::no,
                      at);
     check_ending(m, fault.kind, fault.arguments, fault.lasts.has_value(), at);
+    check_deleted_topic(m, fault.kind, fault.arguments, at);
     for (const Target& target : fault.targets) {
         check_image_target(m, fault.kind, target, at);
         check_successor(m, fault.kind, fault.arguments, target, at);

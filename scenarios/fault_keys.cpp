@@ -158,7 +158,7 @@ constexpr Row table[] = {
         .range(1, 100).or_else("50"),
     key("args", "topic", text,
         "create_topic: name of the topic, default: a new one; delete_topic: the topic to delete, "
-        "default: drawn"),
+        "default: drawn, but never the last one"),
     key("args", "fault", text, "heal: id of the fault to end; default: all"),
     key("args", "comment", any, "free text, ignored"),
 

@@ -140,7 +140,8 @@ const KnobRow rows[] = {
     {key("wal.preallocate", boolean, 0, 1, "allocate the whole segment file before it is used"),
      BROKERSIM_KNOB(wal.preallocate), zero_rare},
     {key("wal.recycle", boolean, 0, 1,
-         "reuse the file of an old segment for the next one; needs wal.preallocate"),
+         "reuse the file of an old segment for the next one, unless that has a file already; needs "
+         "wal.preallocate"),
      BROKERSIM_KNOB(wal.recycle), on_rare},
     {key("wal.frontier_slot", word, 0, 1,
          "sync: store the synced position of the log beside term and vote before any reply is "

@@ -118,6 +118,9 @@ void read_args(ObjectReader& object, const KindRules& rules, const std::vector<T
     element.lost_at = static_cast<LostAt>(args.number("lost_at").value_or(0));
     element.heals = args.text("fault").value_or("");
     element.topic = args.text("topic").value_or("");
+    if (element.topic.size() > 32'000) {  // the length of a string has 15 bits on the wire
+        args.error("topic", "SCN014", "this topic name is too long for Kafka's protocol");
+    }
     element.percent = static_cast<std::uint32_t>(args.number("percent").value_or(element.percent));
     if (const JsonValue* const partition = args.value_of("partition")) {
         element.partition =

@@ -34,6 +34,9 @@ std::string new_scenario(const NewScenario& what, const Scenario& from) {
          quote_json("The leader loses power during a sync: no acknowledged message may be lost."));
     line("tags", R"(["mine"])");
     line("extends", quote_json(what.base));
+    if (!from.plant.empty()) {
+        line("plant", "null");
+    }
     text += fmt::format(
         "  \"faults\": {{\n"
         "    \"script\": [\n"
@@ -44,9 +47,13 @@ std::string new_scenario(const NewScenario& what, const Scenario& from) {
         "  }},\n",
         sends_for_over_a_second(from.workload) ? "1s" : "0s",
         quote_json(fmt::format("leader({}/0)", topic)));
+    using Kind = ExpectSpec::Kind;
     text +=
-        "  \"expect\": {\"holds\": [\"no_lost_acks\", \"recovery_sound\", \"recovers\"], "
-        "\"sometimes\": [\"recovery_truncated_tail\"]}\n}\n";
+        fmt::format(R"("expect": {{"holds": ["no_lost_acks", "recovery_sound", "recovers"], {})"
+                    R"("sometimes": ["recovery_truncated_tail"]}}}})",
+                    from.expect.kind == Kind::voids      ? R"("voids": null, )"
+                    : from.expect.kind == Kind::violates ? R"("violates": null, "in_seeds": null, )"
+                                                         : "");
     JsonDocument const document = read_json({"", text}, 0, false);
     CHECK(document.root.has_value());
     return lay_out(*document.root);

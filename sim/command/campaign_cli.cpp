@@ -117,7 +117,8 @@ struct CampaignWords {
         status_app.add_option("folder", status_folder, "campaign folder")->required();
         status_app.add_flag("--json", status_json, "one JSON object on stdout");
         regress_app.add_option("--pin", regress.pin, "add this bundle to the pinned failures");
-        regress_app.add_option("--pins", regress.folder, "folder of the pinned failures");
+        regress_app.add_option("--pins", regress.folder, "folder of the pinned failures")
+            ->check(is_folder_name());
         // Hidden: the campaign starts its child processes with these.
         worker_app.group("");
         worker_app.add_option("--memory", worker.memory_mib);

@@ -1,6 +1,7 @@
 // `scenario doc`: the guide, single words, the schema, and which scenario covers what.
 #include "faults/mutant_table.h"
 #include "files/output.h"
+#include "reports/finding.h"
 #include "scenarios/catalogue.h"
 #include "scenarios/doc.h"
 #include "scenarios/library.h"
@@ -11,6 +12,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <cctype>
 #include <filesystem>
 #include <map>
 #include <optional>
@@ -63,6 +66,23 @@ std::string scenarios_about(const std::string& word) {
     return text;
 }
 
+/// Where to read about LOST_ACKED or judge.lost_excused; empty if the judge has no such code.
+std::string about_judge_code(std::string_view word) {
+    constexpr std::string_view prefix = "judge.";
+    std::string name{word};
+    if (word.starts_with(prefix)) {
+        name.erase(0, prefix.size());
+        std::ranges::transform(name, name.begin(),
+                               [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
+    }
+    if (std::ranges::find(reports::all_codes, name, reports::code_name) ==
+        reports::all_codes.end()) {
+        return "";
+    }
+    return fmt::format("{}: a code of the judge; see reports/README.md, \"Codes of the judge\"\n",
+                       name);
+}
+
 }  // namespace
 
 ExitCode doc_command(const DocCommand& command) {
@@ -79,8 +99,8 @@ ExitCode doc_command(const DocCommand& command) {
         return ExitCode::ok;
     }
     for (const std::string& word : command.words) {
-        std::optional<std::string> const text = explain_word(word);
-        if (!text) {
+        std::string const text = explain_word(word).value_or("") + about_judge_code(word);
+        if (text.empty()) {
             std::string const mentions = mentions_of(word) + scenarios_about(word);
             if (!mentions.empty()) {
                 print_text(
@@ -92,7 +112,7 @@ ExitCode doc_command(const DocCommand& command) {
                             near ? fmt::format("; did you mean {}?", *near) : ""));
             return ExitCode::usage;
         }
-        print_text(*text);
+        print_text(text);
     }
     return ExitCode::ok;
 }

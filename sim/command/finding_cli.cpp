@@ -53,7 +53,7 @@ struct FindingWords {
           export_app{*app.add_subcommand("export", "write a run in the format of another tool")} {
         replay_app.add_option("subject", replay.subject, subject_help)->required();
         replay_app.add_option("--seed", seed, "the seed, if the subject is a scenario");
-        replay_app.add_flag("--json", replay.json, "one JSON object on stdout");
+        replay_app.add_flag("--json", replay.json, "one JSON object on stdout, after any --log");
         replay_app.add_flag("-v,--verbose", replay.verbose, "the full report, with every counter");
         replay_app
             .add_option("--log", log,
@@ -224,6 +224,9 @@ ExitCode FindingCli::run(const std::vector<std::string>& given) const {
     std::vector<std::string> once = arguments;
     std::ranges::replace(once, std::string{"--watch"}, std::string{"--watched"});
     ExitCode const code = replay_command(replay, once);
+    if (code == ExitCode::usage) {
+        return code;  // no build corrects the command line
+    }
     std::fputs("\nwaiting for the next build; Ctrl-C stops\n", stderr);
     next.become(arguments);
     return code;

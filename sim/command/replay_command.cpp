@@ -39,7 +39,12 @@ std::optional<Filter> parse_filter(const std::string& text) {
     Filter filter;
     std::istringstream words{text};
     for (std::string word; std::getline(words, word, ',');) {
-        if (word.starts_with("node=n") || word.starts_with("node=")) {
+        if (word.starts_with("node=") ? filter.node != 0 : !filter.message.empty()) {
+            say(fmt::format(
+                "brokersim: a filter has one node and one msg: {} replaces the one before\n",
+                word));
+        }
+        if (word.starts_with("node=")) {
             std::string const number = word.substr(word[5] == 'n' ? 6 : 5);
             std::optional<std::uint64_t> const node = parse_seed(number);
             if (!node || *node == 0 || *node > 64) {

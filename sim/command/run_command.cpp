@@ -3,6 +3,7 @@
 
 #include "files/output.h"
 #include "files/write_file.h"
+#include "scenarios/diagnostic.h"
 #include "scenarios/library.h"
 #include "sim/command/hang_report.h"
 #include "sim/command/run_tally.h"
@@ -313,8 +314,12 @@ ExitCode show_runs(const RunCommand& command, const std::vector<LoadedScenario>&
             ++skipped;
             continue;
         }
-        print_line(fmt::format("{:<44} {:>7} seeds  {}", scenario.name,
-                               seeds_for(command, scenario, alone).asked, path));
+        std::uint64_t const seeds = seeds_for(command, scenario, alone).asked;
+        print_line(
+            command.json
+                ? fmt::format(R"({{"v":1,"type":"planned","scenario":{},"seeds":{},"path":{}}})",
+                              quote_json(scenario.name), seeds, quote_json(path))
+                : fmt::format("{:<44} {:>7} seeds  {}", scenario.name, seeds, path));
     }
     say_skipped(skipped);
     return skipped == scenarios.size() ? ExitCode::unsupported : ExitCode::ok;
@@ -331,7 +336,8 @@ std::optional<std::uint64_t> parse_seed(const std::string& text) {
     if (text.starts_with("0x") || text.starts_with("0X")) {
         begin += 2;
         base = 16;
-    } else if (text.size() == commit_digits) {
+    } else if (text.size() == commit_digits &&
+               text.find_first_not_of("0123456789abcdefABCDEF") == std::string::npos) {
         end = begin + 16;
         base = 16;
     }

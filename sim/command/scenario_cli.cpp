@@ -2,6 +2,7 @@
 #include "sim/command/scenario_cli.h"
 
 #include "scenarios/library.h"
+#include "sim/command/out_option.h"
 #include "sim/command/run_command.h"
 #include "sim/command/scenario_command.h"
 
@@ -43,7 +44,9 @@ ScenarioCli::ScenarioCli(CLI::App& app) : words_{std::make_unique<ScenarioWords>
         w.app->add_subcommand("new", "create a scenario file with one fault and one expectation");
     w.create->add_option("name", w.name, "name of the scenario and its file")->required();
     w.create->add_option("--from", w.base, "the scenario that it extends")->capture_default_str();
-    w.create->add_option("--in", w.folder, "folder for the file")->capture_default_str();
+    w.create->add_option("--in", w.folder, "folder for the file")
+        ->check(is_folder_name())
+        ->capture_default_str();
 
     w.check = w.app->add_subcommand("check", "report all mistakes in scenario files");
     w.check->add_option("scenario", w.files, "files, folders or names")->required();

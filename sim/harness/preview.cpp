@@ -183,11 +183,15 @@ Preview preview_scenario(const Scenario& scenario, const std::vector<std::uint64
     std::set<std::uint64_t> hashes;
     std::set<FaultKind> effective;
     std::map<std::string, std::uint64_t> unstarted;  // seeds, by step
+    std::string first_void;                          // the reason of the first void run
     for (std::uint64_t const seed : seeds) {
         RunResult const result = run_once(scenario, seed);
         ++preview.runs;
         count_verdict(preview, result.verdict);
         count_faults(preview, scenario, result);
+        if (first_void.empty() && result.verdict == RunVerdict::void_run) {
+            first_void = result.void_reasons.at(0);
+        }
         for (ProbePreview& probe : preview.probes) {
             probe.seeds += is_hit(result, probe.name) ? 1U : 0U;
         }
@@ -211,6 +215,11 @@ Preview preview_scenario(const Scenario& scenario, const std::vector<std::uint64
             preview.warnings.push_back(
                 {"SCN112", fmt::format("step {} never began: its trigger never occurred", step)});
         }
+    }
+    if (preview.warnings.empty() && preview.voided > 0) {
+        preview.warnings.push_back(
+            {"SCN102", fmt::format("{} of {} seeds are void; the first: {}", preview.voided,
+                                   preview.runs, first_void)});
     }
     return preview;
 }

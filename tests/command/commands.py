@@ -112,6 +112,10 @@ def selection():
         write_small(folder, "second-one")
         code, out, _ = run("run", folder, "--dry-run", "--seeds", "7")
         expect("run --dry-run: what would run", code == 0 and out.count(" 7 seeds ") == 2, out)
+        _, out, _ = run("run", folder, "--dry-run", "--seeds", "7", "--json")
+        expect("and as JSON", [json.loads(line)["seeds"] for line in out.splitlines()] == [7, 7])
+        expect("a commit has only hex digits",
+               run("run", folder, "--seed", "a" * 39 + "z")[0] == 2)
         code, out, _ = run("run", folder, "--tag", "pr", "--seeds", "2", "--json")
         expect("run --tag: only those", code == 0 and out.count("first-one") == 2 and
                "second-one" not in out, out)

@@ -298,6 +298,8 @@ def test_replay_options():
     absent = run(*one, "--log", "short", "--filter", "node=n9")
     expect("a filter for a broker that this seed lacks is told, and is no error",
            absent.returncode == 0 and "no broker behind n3" in absent.stderr, absent.stderr)
+    expect("a second filter of one kind is told", "node=n2 replaces" in
+           run(*one, "--log", "short", "--filter", "node=n1,node=n2").stderr)
     expect("a stop behind the run is told",
            "the run ends with event" in run(*one, "--break-at", "99999999").stderr)
     hashes = [re.search(r"identical: (.*)", result.stderr).group(1) for result in (plain, full)]
@@ -464,6 +466,8 @@ def watch_two_builds(program, scenario, seed):
 def test_watch():
     (WORK / "watched").mkdir()
     watch_two_builds(WORK / "watched" / "brokersim", "standard", "1")
+    expect("watch: a wrong command line ends it",
+           run("replay", "standard", "--watch").returncode == 2)
 
 
 def test_watch_planted():

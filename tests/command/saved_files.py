@@ -153,6 +153,10 @@ def test_new_scenario():
     made = run("scenario", "new", path)
     expect("scenario new PATH", made.returncode == 0 and path.exists(), made.stderr)
     expect("it is sound", run("scenario", "check", path).returncode == 0)
+    for base in ("lying-majority-refused", "restart-as-leader"):
+        made = run("scenario", "new", WORK / f"mine/like-{base}.json", "--from", base)
+        expect(f"it replaces the expectation of {base}", made.returncode == 0, made.stderr)
+    expect("- is no folder", run("scenario", "new", "abc", "--in", "-").returncode == 2)
 
 
 def test_full_disk():

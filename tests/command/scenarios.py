@@ -196,6 +196,8 @@ def author(folder):
     code, out, _ = run("preview", "my-first", "--seeds", "5", cwd=own)
     expect("preview: a fault that never fires, and what is vacuous for it", code == 6 and
            "SCN102" in out and "SCN104" in out and "recovery_sound is vacuous" in out, out)
+    for word in ("LOST_ACKED", "judge.lost_excused"):
+        expect(f"doc knows {word}", "a code of the judge" in run("doc", word)[1])
     code, out, _ = run("fmt", "--check", path, cwd=own)
     expect("fmt --check: names the file, changes nothing", code == 1 and path in out, out)
     expect("fmt: lays it out", run("fmt", path, cwd=own)[0] == 0 and
