@@ -7,7 +7,7 @@
 #include "broker_core/posix/log.h"
 #include "broker_core/posix/whole_file.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <random>
