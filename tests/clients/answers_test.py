@@ -24,6 +24,13 @@ from wire import request, response
 MIB = 1 << 20
 
 
+def damage_a_record(path):
+    """Flips a bit in a value of SteadyProducer. A fixed offset could lie in unchecked padding."""
+    content = bytearray(path.read_bytes())
+    content[content.index(b" " * 900, 100_000)] ^= 1
+    path.write_bytes(content)
+
+
 class Cases(unittest.TestCase):
     def cluster(self, *flags, brokers=1, files=Cluster.SMALL_FILES):
         made = Cluster(BROKERD, brokers, flags, files)
@@ -39,11 +46,9 @@ class Answers(Cases):
         cluster = self.cluster("--topic", "orders:1", "--listen", f"127.0.0.1:{door}",
                                "--advertise", f"127.0.0.1:{outside}")
         count = 2000
-        with Forwarder(outside, door) as forwarder:
+        with Forwarder(outside, door, mute_after=8 * count) as forwarder:
             brokers = f"127.0.0.1:{outside}"
             producer = programs.SteadyProducer(writer, brokers, "orders", 1, count, 1000)
-            wait_for("500 messages", lambda: producer.acked >= 500)
-            forwarder.lose_answers()
             wait_for("a batch that is stored and not answered", lambda: forwarder.lost > 0)
             other.ask("stamped", brokers, "orders", str(int(time.time() * 1e6)))
             forwarder.cut()
@@ -87,7 +92,7 @@ class Answers(Cases):
         for broker in (1, 2):
             cluster.hear(broker, "accepts clients")
         brokers = ",".join(cluster.addresses[:2])
-        python.produce(brokers, "orders", 0, 10)
+        client("kcat").produce(brokers, "orders", 0, 10)  # retries if the leader steps down
         self.assertEqual(python.consume(brokers, "orders"), numbers(10))
         (ends,) = python.offsets(brokers, "orders").values()
         self.assertEqual(tuple(ends), (0, 10))
@@ -237,9 +242,7 @@ class Costs(Cases):
             self.assertEqual(cluster.end(1), 0)
             cluster.reboot(1)
             old = sorted((cluster.folder / "1").glob("p0-*.log"))[3]
-            content = bytearray(old.read_bytes())
-            content[100_000] ^= 1
-            old.write_bytes(content)
+            damage_a_record(old)
 
             cluster.start(1, *flags)
             if not flags:
@@ -258,9 +261,7 @@ class Costs(Cases):
         cluster.end(1, signal.SIGKILL)
         cluster.reboot(1)
         damaged = sorted((cluster.folder / "1").glob("p0-*.log"))[-4]
-        content = bytearray(damaged.read_bytes())
-        content[100_000] ^= 1
-        damaged.write_bytes(content)
+        damage_a_record(damaged)
 
         cluster.start(1)
         cluster.hear(1, f"damaged in file {damaged.name}")
@@ -292,17 +293,17 @@ class Costs(Cases):
     def test_unread_responses(self):
         """The requests of a client that does not read wait, and are answered once it does."""
         cluster = self.cluster("--topic", "orders:1", "--memory", "64MiB")
-        producer = programs.SteadyProducer(client("librdkafka"), cluster.brokers, "orders", 1,
-                                           2000, 1_000_000, 1000)
-        self.assertEqual(producer.end(), 0, producer.summary)
+        # One record: a response holds whole batches, and a client's timing decides their sizes.
+        kcat, value = client("kcat"), "x" * 900_000
+        programs.run([*kcat.words, "-b", cluster.brokers, "-P", "-t", "orders"], value)
         fetch = request(1, 4, struct.pack(">iiiib", -1, 0, 1, MIB, 0), struct.pack(">qi", 0, MIB))
         connection = self.connect(cluster)
 
         connection.sendall(fetch * 300)
 
-        self.assertEqual(len(client("kcat").consume(cluster.brokers, "orders")), 2000)
+        self.assertEqual(kcat.consume(cluster.brokers, "orders"), [value])
         with connection.makefile("rb") as reader:
-            self.assertGreater(sum(len(response(reader)) for _ in range(300)), 100 * MIB)
+            self.assertGreater(min(len(response(reader)) for _ in range(300)), len(value))
         self.assertLess(self.memory(cluster), 64 * MIB)
 
     def test_idle_producers(self):

@@ -1,5 +1,7 @@
 """Brokers on loopback for the tests with real clients."""
 
+import contextlib
+import math
 import os
 import pathlib
 import random
@@ -10,6 +12,8 @@ import subprocess
 import tempfile
 import threading
 import time
+
+from wire import crc32c
 
 PATIENCE = 60  # seconds; only a failing test waits that long
 RESERVATIONS = []
@@ -35,13 +39,13 @@ def wait_for(what, condition, patience=PATIENCE):
     raise AssertionError(f"{what}: not within {patience} s")
 
 
-def crc32c(data):
-    crc = 0xffffffff
-    for byte in data:
-        crc ^= byte
-        for _ in range(8):
-            crc = crc >> 1 ^ (0x82f63b78 if crc & 1 else 0)
-    return crc ^ 0xffffffff
+def of_entries(folder, read):
+    """read(path) for each entry of a folder, except those that a broker removes meanwhile."""
+    found = []
+    for name in os.listdir(folder):
+        with contextlib.suppress(FileNotFoundError):
+            found.append(read(pathlib.Path(folder, name)))
+    return found
 
 
 class Cluster:
@@ -109,28 +113,33 @@ class Cluster:
     def hear(self, broker, words, times=1):
         """Waits until a broker has written these words that many times."""
         def has_said():
-            found = self.said(broker).count(words) >= times
             process = self.processes.get(broker)
-            if not found and process and process.poll() is not None:
+            has_ended = process and process.poll() is not None  # first: the words may be its last
+            found = self.said(broker).count(words) >= times
+            if has_ended and not found:
                 raise AssertionError(f"n{broker} ended:\n{self.said(broker)}")
             return found
 
         wait_for(f"n{broker} says '{words}'", has_said)
 
     def data_bytes(self, broker):
-        """What its data directory takes on the disk."""
-        return sum(entry.stat().st_blocks * 512 for entry in os.scandir(self.folder / str(broker)))
+        """What its data directory takes, without the reserve, which depends on the free space."""
+        return sum(of_entries(self.folder / str(broker), lambda path:
+                              0 if path.name == "reserve" else path.stat().st_blocks * 512))
 
     def open_files(self, broker):
         """Names of the files that its process holds open, with a mark if they were removed."""
-        folder = f"/proc/{self.processes[broker].pid}/fd"
-        return [os.readlink(entry.path) for entry in os.scandir(folder)]
+        return of_entries(f"/proc/{self.processes[broker].pid}/fd", os.readlink)
 
 
 class Forwarder:
-    """A proxy: a client that connects to one port reaches another."""
+    """A proxy: a client that connects to one port reaches another.
 
-    def __init__(self, port, target):
+    Once clients have sent `mute_after` bytes, those that are connected get no more answers.
+    """
+
+    def __init__(self, port, target, mute_after=math.inf):
+        self.until_mute = mute_after
         self.connections = 0
         self.sockets = []
         self.mute = []  # clients that get no more answers
@@ -147,14 +156,11 @@ class Forwarder:
         for each in [self.listener, *self.sockets]:
             each.close()
 
-    def lose_answers(self):
-        """From now on, the clients that are connected get no answer to what they send."""
-        self.mute = self.sockets[::2]
-
     def cut(self):
         """Ends the connections that lose answers, so that their clients connect again."""
         for near in self.mute:
-            near.shutdown(socket.SHUT_RDWR)
+            with contextlib.suppress(OSError):  # the client has closed it
+                near.shutdown(socket.SHUT_RDWR)
 
     def accept(self):
         while True:
@@ -171,6 +177,11 @@ class Forwarder:
     def copy(self, source, sink):
         try:
             while chunk := source.recv(65536):
+                clients = self.sockets[::2]
+                if source in clients and not self.mute:
+                    self.until_mute -= len(chunk)
+                    if self.until_mute <= 0:
+                        self.mute = clients
                 if sink in self.mute:
                     self.lost += len(chunk)
                 else:
