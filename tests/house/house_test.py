@@ -11,6 +11,7 @@ import unittest
 sys.dont_write_bytecode = True
 
 import classes  # noqa: E402
+import failures  # noqa: E402
 import includes  # noqa: E402
 import library  # noqa: E402
 import mutants  # noqa: E402
@@ -282,6 +283,19 @@ class Tidy(unittest.TestCase):
         self.assertEqual(tidy.check([[sound, clashing]], 1), "")
         for batch in ([faulty], [sound, faulty], [sound, clashing, faulty]):
             self.assertEqual(tidy.check([batch], 1).count("error: invalid case style"), 1)
+
+
+class Failures(unittest.TestCase):
+    def test_only_the_last_lines_of_failed_tests_are_repeated(self):
+        with tempfile.TemporaryDirectory() as folder:
+            pathlib.Path(folder, "CTestTestfile.cmake").write_text(
+                'add_test(green echo fine)\nadd_test(red sh -c "seq 1000 && false")\n')
+            results = pathlib.Path(folder, "results.xml")
+            subprocess.run(["ctest", "--test-dir", folder, "--output-junit", results],
+                           capture_output=True, check=False)
+            title, *lines = failures.summary(results.read_bytes())
+        self.assertRegex(title, "^== red ")
+        self.assertEqual(lines, [str(number) for number in range(941, 1001)])
 
 
 if __name__ == "__main__":
