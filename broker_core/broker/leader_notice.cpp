@@ -40,10 +40,11 @@ Result<std::vector<LedPartition>> decode_leader_notice(ByteSpan datagram) {
     return led;
 }
 
-void HeardLeaders::hear(Time now, Time until, BrokerId leader, const LedPartition& led) {
+void HeardLeaders::hear(Time now, Time until, BrokerId leader, const LedPartition& led,
+                        LogIndex log_end) {
     const Heard* const before = find(led.partition, now);
     if (before == nullptr || led.term >= before->term) {
-        heard_.insert_or_assign(led.partition, Heard{leader, led.term, led.voters, until});
+        heard_.insert_or_assign(led.partition, Heard{leader, led.term, led.voters, until, log_end});
     }
 }
 

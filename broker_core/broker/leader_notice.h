@@ -63,11 +63,13 @@ public:
         BrokerId leader;
         Term term;
         std::vector<BrokerId> voters;
-        Time until;  // counts before this time
+        Time until;        // counts before this time
+        LogIndex log_end;  // of this broker's replica when the notice arrived
     };
 
     /// Keeps the newer one, by its term, of this notice and one that still counts.
-    void hear(Time now, Time until, BrokerId leader, const LedPartition& led);
+    void hear(Time now, Time until, BrokerId leader, const LedPartition& led,
+              LogIndex log_end = {});
     /// nullptr: no notice about the partition counts now.
     [[nodiscard]] const Heard* find(PartitionId partition, Time now) const;
     /// The last notice, even if it no longer counts; nullptr: there was none.

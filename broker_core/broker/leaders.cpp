@@ -55,7 +55,10 @@ void Node::on_leader_notice(Time now, const DatagramReceived& event) {
     for (const LedPartition& led : *notice) {
         // A broker that was started with more topics may name partitions that are unknown here.
         if (led.partition.value() < replicas_.size() && !is_deleted(led.partition)) {
-            heard_leaders_.hear(now, until, event.from, led);
+            const Replica* const replica = replicas_[led.partition.value()].get();
+            bool const serves = replica != nullptr && replica->serving();
+            heard_leaders_.hear(now, until, event.from, led,
+                                serves ? replica->raft().log().last_index() : LogIndex{});
         }
     }
 }
@@ -78,8 +81,11 @@ Node::Leadership Node::leadership_of(PartitionId partition, Time now) const {
                           Term{}};
     }
     const raft::Raft& raft = replica->raft();
+    // Leaders send notices only to non-members. A broker that has rejoined since has a longer log.
     bool const is_outdated =
-        last != nullptr && last->term > raft.term() && raft.leader() == BrokerId{};
+        last != nullptr && raft.leader() == BrokerId{} &&
+        (last->term > raft.term() ||
+         (last->term == raft.term() && last->log_end == raft.log().last_index()));
     return Leadership{raft.leader(),
                       is_outdated ? last->voters : raft::ids_of(raft.configuration().voters),
                       raft.term()};

@@ -240,12 +240,15 @@ void Node::tend_reassignments(Time now) {
     auto& wishes = reassignments_.all();
     for (auto at = wishes.begin(); at != wishes.end();) {
         auto& [partition, known] = *at;
+        Replica* const led = leading(partition);
         if (now >= known.until) {  // first: after a pause, this broker's view is old
             at = wishes.erase(at);
+            if (led != nullptr) {
+                (void)pursue_members(now, *led);  // cancels a change that still waits
+            }
             continue;
         }
         Leadership const leadership = leadership_of(partition, now);
-        Replica* const led = leading(partition);
         if (led != nullptr) {
             known.own = true;  // in case the broker that was asked stops
             known.rebase(leadership.voters);

@@ -107,6 +107,8 @@ public:
     void deliver_from(std::uint32_t number);
     /// Time passes; each node handles its deadlines as they come. Nothing else moves.
     void advance(Duration duration);
+    /// Time passes, and no node takes a step.
+    void pause(Duration duration) { now_ = now_ + duration; }
     /// Time moves to the node's own deadline, and only this node handles it.
     void tick(std::uint32_t number);
     /// Lets this node's election timeout expire first, and everything settle: it leads every

@@ -249,6 +249,43 @@ TEST_CASE("reassignment: two brokers do not keep each other's wish forever", "[b
     CHECK(bench.list(4).empty());
 }
 
+TEST_CASE("reassignment: a move that expires during a pause does not complete later", "[broker]") {
+    FourBrokers bench;
+    REQUIRE(bench.alter(1, Ids{1}) == KafkaError::none);  // a lone voter leads through a pause
+    bench.pass(3_s);
+    bench.cut(4);
+    REQUIRE(bench.alter(1, Ids{4}) == KafkaError::none);
+    bench.pass(500_ms);
+    bench.pause(60_s);
+    bench.pass(10_ms);
+    REQUIRE(bench.list(1).empty());
+
+    bench.cut(0);
+    bench.pass(4_s);
+    CHECK(bench.voters(1) == Ids{1});
+}
+
+TEST_CASE("reassignment: without a leader, a broker knows whether it is still a voter",
+          "[broker]") {
+    FourBrokers bench;
+    bool const rejoins = GENERATE(false, true);
+    bench.kill(3);
+    REQUIRE(bench.alter(1, Ids{1, 2}) == KafkaError::none);
+    bench.pass(3_s);
+    bench.boot(3);
+    bench.pass(3_s);
+    if (rejoins) {
+        REQUIRE(bench.alter(1, Ids{1, 2, 3}) == KafkaError::none);
+        bench.pass(3_s);
+    }
+    bench.kill(1);
+    bench.kill(2);
+    bench.pass(10_s);
+    // The broker checks the number of replicas before it looks for a leader.
+    CHECK(bench.alter(3, rejoins ? Ids{2, 3, 4} : Ids{3, 4}, "orders", 0, false) ==
+          KafkaError::leader_not_available);
+}
+
 TEST_CASE("reassignment: wrong requests are refused, each with its error", "[broker]") {
     FourBrokers bench;
     CHECK(bench.alter(1, Ids{1, 2, 3}) == KafkaError::none);  // as it is
