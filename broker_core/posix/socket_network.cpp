@@ -21,6 +21,8 @@ constexpr std::size_t frame_bytes_max = 16 << 20;  // of a request, or a datagra
 constexpr std::size_t link_bytes_max = 32 << 20;
 // Unsent bytes; beyond this, the requests of a client wait.
 constexpr std::size_t client_bytes_max = 256 << 10;
+// Read from a peer in one turn: its link carries the records of all its clients, and heartbeats.
+constexpr std::size_t peer_read_ahead_bytes = 2 << 20;
 constexpr std::chrono::milliseconds reconnect_after{100};
 constexpr std::chrono::seconds unreachable_after{3};
 constexpr std::chrono::milliseconds accept_after{100};  // an error such as too many open files
@@ -57,6 +59,15 @@ void append_datagram(Stream& stream, ByteSpan datagram) {
 
 bool SocketNetwork::Connection::is_backed_up() const {
     return stream.unsent() > client_bytes_max;
+}
+
+bool SocketNetwork::Connection::wants_more() const {
+    if (peer != BrokerId{} && stream.unread().size() < peer_read_ahead_bytes) {
+        return true;
+    }
+    auto const frame = protocol::next_frame(stream.unread(), frame_bytes_max);
+    bool const is_incomplete = frame && !*frame;
+    return is_incomplete && !long_request;
 }
 
 SocketNetwork::SocketNetwork(BrokerId self, const std::vector<Address>& brokers) : self_{self} {
@@ -277,26 +288,26 @@ void SocketNetwork::wait(Duration patience, int wakes) {
         patience = Duration{};  // its next request may have been received already
     }
     std::vector<pollfd> asked;
-    std::vector<Stream*> streams;
-    auto const ask = [&](Stream& stream, bool reads) {
+    std::vector<std::pair<Stream*, const Connection*>> streams;  // nullptr: of a link
+    auto const ask = [&](Stream& stream, const Connection* owner, bool reads) {
         int const events = (reads ? POLLIN : 0) | (stream.has_output() ? POLLOUT : 0);
         if (events != 0) {  // otherwise poll() would report a closed connection again and again
             asked.push_back(pollfd{stream.descriptor, static_cast<short>(events), 0});
-            streams.push_back(&stream);
+            streams.emplace_back(&stream, owner);
         }
     };
     for (auto& [id, connection] : connections_) {
         const Stream& stream = connection.stream;
-        ask(connection.stream, connection.reading && !stream.ended && !connection.closing &&
-                                   !connection.is_backed_up() &&
-                                   stream.unread().size() <= frame_bytes_max);
+        ask(connection.stream, &connection,
+            connection.reading && !stream.ended && !connection.closing &&
+                !connection.is_backed_up() && stream.unread().size() <= frame_bytes_max);
     }
     for (Link& link : links_) {
         if (link.down_since && link.stream.descriptor < 0) {
             connect(link);  // two followers may have nothing to send to each other
         }
         if (link.stream.descriptor >= 0) {
-            ask(link.stream, true);  // peers send nothing on it, but may close it
+            ask(link.stream, nullptr, true);  // peers send nothing on it, but may close it
         }
     }
     asked.push_back(pollfd{wakes, POLLIN, 0});
@@ -312,8 +323,10 @@ void SocketNetwork::wait(Duration patience, int wakes) {
     }
     for (std::size_t i = 0; i < streams.size(); ++i) {
         if ((asked[i].revents & (POLLIN | POLLHUP | POLLERR)) != 0) {
-            spares_.give_to(streams[i]->in);
-            streams[i]->receive();
+            auto const [stream, owner] = streams[i];
+            spares_.give_to(stream->in);
+            while (stream->receive() && owner != nullptr && owner->wants_more()) {
+            }
         }
     }
     for (Link& link : links_) {

@@ -101,6 +101,8 @@ private:
 
         /// Whether its requests wait until the client has read its responses.
         [[nodiscard]] bool is_backed_up() const;
+        /// Whether to read on before the event loop takes its next turn, which may wait for a sync.
+        [[nodiscard]] bool wants_more() const;
     };
     struct Link {
         explicit Link(const Address& address) : host{address} {}

@@ -35,19 +35,20 @@ void Stream::take(std::size_t bytes) {
     if (taken == in.size()) {
         in.clear();
         taken = 0;
-    } else if (taken >= chunk_bytes) {
+    } else if (taken >= chunk_bytes && taken >= unread().size()) {  // keeps the copying linear
         in.erase(in.begin(), in.begin() + static_cast<std::ptrdiff_t>(taken));
         taken = 0;
     }
 }
 
-void Stream::receive() {
+bool Stream::receive() {
     std::size_t const before = in.size();
     in.resize(before + chunk_bytes);
     ssize_t const got = ::recv(descriptor, in.data() + before, chunk_bytes, 0);
     in.resize(before + static_cast<std::size_t>(got > 0 ? got : 0));
     bool const later = got < 0 && (errno == EAGAIN || errno == EINTR);
     ended = ended || (got <= 0 && !later);
+    return in.size() == before + chunk_bytes;
 }
 
 bool Stream::flush() {

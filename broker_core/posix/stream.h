@@ -35,7 +35,8 @@ struct Stream {
     [[nodiscard]] std::size_t unsent() const { return out.size() - sent; }
     [[nodiscard]] ByteSpan unread() const { return ByteSpan{in}.subspan(taken); }
     void take(std::size_t bytes);
-    void receive();
+    /// Reads one chunk. Returns whether more bytes may be waiting.
+    bool receive();
     /// Returns false if the connection is broken.
     bool flush();
     /// Gives up the buffers that are empty.

@@ -34,5 +34,28 @@ TEST_CASE("socket network: a link whose peer takes no bytes is opened again") {
     }
 }
 
+TEST_CASE("socket network: one turn reads more than one chunk of a peer") {
+    std::vector<Address> const brokers{{"127.0.0.1", test::free_port()},
+                                       {"127.0.0.1", test::free_port()}};
+    auto const sender = SocketNetwork::open(BrokerId{1}, brokers);
+    auto const receiver = SocketNetwork::open(BrokerId{2}, brokers);
+    REQUIRE((sender && receiver && (*receiver)->admit(Admits::everyone)));
+
+    constexpr std::size_t wanted_bytes = 80 << 10;
+    std::size_t turn_bytes = 0;
+    for (int turn = 0; turn < 500 && turn_bytes < wanted_bytes; ++turn) {
+        for (int i = 0; i < 256; ++i) {
+            (*sender)->send(BrokerId{2}, Bytes(1024));
+        }
+        (*sender)->wait(10_ms, -1);
+        (*receiver)->wait(10_ms, -1);
+        turn_bytes = 0;
+        while (std::optional<Event> const event = (*receiver)->next()) {
+            turn_bytes += std::get<DatagramReceived>(*event).bytes.size();
+        }
+    }
+    CHECK(turn_bytes >= wanted_bytes);
+}
+
 }  // namespace
 }  // namespace broker::posix
