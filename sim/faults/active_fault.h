@@ -33,7 +33,7 @@ struct FaultScene : FaultReach {
     bool running;            // false: the heal phase ends everything, and starts every node itself
     bool effective = false;  // set: something happened only because of this fault
     std::string refusal;     // set, and begin() false: the limits forbid it
-    bool refused_in_part = false;  // set with `refusal`: it struck only some of its hosts
+    bool refused_in_part = false;  // set with `refusal`: for some hosts, partitions or stages
 
     [[nodiscard]] Time now() const { return scheduler.now(); }
     /// Its own random stream, which changes no other draw.
@@ -47,6 +47,11 @@ struct FaultScene : FaultReach {
     /// Starts a host that is down, unless another fault keeps it down. Returns whether it did.
     bool restart(std::uint32_t host) const {
         return !downtimes.keep_down(host) && processes.start(host);
+    }
+    /// For a fault that has begun, and ends without its power loss because it is not `allowed`.
+    void refuse_power_loss() {
+        refusal = "max_down or keep_quorum did not let its power fail";
+        refused_in_part = true;
     }
     /// Calls on_stage() after `wait`, if the fault is still active then.
     void stage_in(Duration wait) const {

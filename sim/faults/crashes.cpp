@@ -31,11 +31,13 @@ public:
     /// Power fails after the restarted nodes have read their page caches and acted on what they
     /// read.
     void on_stage(FaultScene& scene) override {
-        if (scene.allowed) {
-            crash(scene, CrashKind::power);
-        } else if (!is_by_chance(scene.element)) {
+        awaits_limits_ = !scene.allowed && !is_by_chance(scene.element);
+        if (awaits_limits_) {
             scene.stage_in(wait_for_limits);
             return;
+        }
+        if (scene.allowed) {
+            crash(scene, CrashKind::power);
         }
         if (scene.element.lasts) {
             scene.end_in(*scene.element.lasts);
@@ -55,6 +57,9 @@ public:
         steps_passed_ = chances(scene);
         lives_.clear();
         if (!scene.running) {
+            if (awaits_limits_) {
+                scene.refuse_power_loss();
+            }
             return true;
         }
         for (std::uint32_t const host : scene.hosts) {
@@ -113,6 +118,7 @@ private:
     std::vector<Life> lives_;
     std::uint64_t steps_passed_ = 0;  // with effects, of incarnations that did not crash
     bool served_ = false;
+    bool awaits_limits_ = false;  // the power loss is overdue
 };
 
 class Shutdown final : public ActiveFault {

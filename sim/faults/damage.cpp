@@ -183,7 +183,7 @@ public:
         }
         bool const fails = scene.running && scene.element.then_power && scene.allowed;
         if (scene.running && scene.element.then_power && !scene.allowed) {
-            scene.refusal = "max_down or keep_quorum did not let its power fail";
+            scene.refuse_power_loss();
         }
         if (fails && is_by_chance(scene.element) && tried_ < tries && !would_show(scene)) {
             wait(scene);

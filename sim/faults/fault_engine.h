@@ -52,7 +52,7 @@ struct ElementState {
     std::optional<Time> unresolved_since;  // its trigger came, and no host fitted its target
     std::optional<Time> looks_since;       // it began, and found nothing to act on
     std::string refusal;                   // refused: which limit forbade it
-    bool refused_in_part = false;          // it struck only `hosts` of its target
+    bool refused_in_part = false;          // for some hosts, partitions or stages
     std::string spared;  // why the budget let its lying syncs come true at a power loss
 };
 

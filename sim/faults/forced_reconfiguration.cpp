@@ -33,6 +33,7 @@ public:
             }
         }
         std::sort(scene.hosts.begin(), scene.hosts.end());
+        scene.refused_in_part = !forced_.empty() && !scene.refusal.empty();
         return !forced_.empty();
     }
     [[nodiscard]] bool lasting() const override { return !waiting_.empty(); }

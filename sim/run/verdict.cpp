@@ -143,10 +143,10 @@ void collect_faults(const std::vector<ElementState>& elements, RunResult& result
                              : fmt::format("fault {} ({}) never took effect: {}", element.id,
                                            name_of(element.kind), why_idle(state)));
         } else if (element.scripted && !element.may_miss && state.refused_in_part) {
-            add_void(result, VoidReason::fault_refused,
-                     fmt::format("fault {} ({}) struck only {}, and was refused elsewhere: {}",
-                                 element.id, name_of(element.kind), result.faults.back().target,
-                                 state.refusal));
+            add_void(
+                result, VoidReason::fault_refused,
+                fmt::format("fault {} ({}) struck {}, and the rest was refused: {}", element.id,
+                            name_of(element.kind), result.faults.back().target, state.refusal));
         }
     }
     for (const FaultCount& count : result.fault_counts) {

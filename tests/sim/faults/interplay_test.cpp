@@ -271,6 +271,33 @@ TEST_CASE("interplay: the power loss of serve_then_power waits for max_down", "[
     CHECK(run.faults.back().fired_at - run.faults.front().fired_at > 3_s);
 }
 
+TEST_CASE("interplay: a power loss that max_down never permits voids the run", "[sim]") {
+    std::string const kind = GENERATE(R"("for": "100ms", "do": "crash",
+                                         "args": {"kind": "serve_then_power"}})",
+                                      R"("for": "200ms", "do": "lost_fsync",
+                                         "args": {"then_power": true}})");
+    RunResult const run =
+        run_script(R"({"id": "one", "at": "1s", "target": "n1", )" + kind +
+                       R"(, {"id": "two", "at": "1101ms", "do": "crash", "target": "n2",
+                  "args": {"kind": "process"}})",
+                   "", R"({"max_down": 1})");
+    CHECK(run.void_kinds == std::vector{VoidReason::fault_refused});
+    CHECK_THAT(run.void_reasons.at(0), Catch::Contains("did not let its power fail"));
+}
+
+TEST_CASE("interplay: a forced change that is refused for one partition voids the run", "[sim]") {
+    int const most = GENERATE(1, 2);
+    RunResult const run = run_script(
+        R"({"id": "one", "at": "1s", "do": "crash", "target": "n1", "args": {"kind": "process"}},
+           {"id": "two", "at": "1s", "do": "crash", "target": "n3", "args": {"kind": "process"}},
+           {"id": "force", "at": "3s", "do": "force_reconfigure"})",
+        R"(, "cluster": {"brokers": 4, "topics": [{"name": "orders", "partitions": 4,
+                         "replication_factor": 2, "min_insync_replicas": 1}]})",
+        R"({"budget": "beyond", "max_damaged": )" + std::to_string(most) + "}");
+    CHECK(run.faults.back().fate == ElementFate::effective);
+    CHECK(run.verdict == (most < 2 ? RunVerdict::void_run : RunVerdict::pass));
+}
+
 TEST_CASE("interplay: a wrong read while the broker serves takes no budget", "[sim]") {
     RunResult const run = run_script(
         R"({"id": "flip", "at": "1s", "do": "read_flip", "target": "n1",
