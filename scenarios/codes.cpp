@@ -77,6 +77,8 @@ constexpr std::array table = {
             ""},
     CodeRow{"SCN112", "a step of the workload that began in no seed",
             "Only events of the run phase trigger a step; the first election precedes it.", "", ""},
+    CodeRow{"SCN113", "void runs that the scenario does not expect",
+            "A void run proves nothing. `preview` gives the reason of one.", "", ""},
     CodeRow{"SCN201", "replication_factor above the smallest number of brokers",
             "Checked over every value that can be drawn.",
             R"("cluster": {"brokers": 1, "topics": [{"name": "t", "replication_factor": 3}]})",

@@ -183,13 +183,14 @@ Preview preview_scenario(const Scenario& scenario, const std::vector<std::uint64
     std::set<std::uint64_t> hashes;
     std::set<FaultKind> effective;
     std::map<std::string, std::uint64_t> unstarted;  // seeds, by step
-    std::string first_void;                          // the reason of the first void run
+    std::string first_void;                          // the reason of the first unexpected void run
     for (std::uint64_t const seed : seeds) {
         RunResult const result = run_once(scenario, seed);
         ++preview.runs;
         count_verdict(preview, result.verdict);
         count_faults(preview, scenario, result);
-        if (first_void.empty() && result.verdict == RunVerdict::void_run) {
+        if (first_void.empty() && result.verdict == RunVerdict::void_run &&
+            std::ranges::count(result.void_kinds, scenario.expect.voids) == 0) {
             first_void = result.void_reasons.at(0);
         }
         for (ProbePreview& probe : preview.probes) {
@@ -216,9 +217,9 @@ Preview preview_scenario(const Scenario& scenario, const std::vector<std::uint64
                 {"SCN112", fmt::format("step {} never began: its trigger never occurred", step)});
         }
     }
-    if (preview.warnings.empty() && preview.voided > 0) {
+    if (preview.warnings.empty() && !first_void.empty()) {
         preview.warnings.push_back(
-            {"SCN102", fmt::format("{} of {} seeds are void; the first: {}", preview.voided,
+            {"SCN113", fmt::format("{} of {} seeds are void, for instance: {}", preview.voided,
                                    preview.runs, first_void)});
     }
     return preview;

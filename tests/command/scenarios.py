@@ -196,6 +196,12 @@ def author(folder):
     code, out, _ = run("preview", "my-first", "--seeds", "5", cwd=own)
     expect("preview: a fault that never fires, and what is vacuous for it", code == 6 and
            "SCN102" in out and "SCN104" in out and "recovery_sound is vacuous" in out, out)
+    voided = "start-conflict-undeclared"
+    expect("preview: void runs may be expected", run("preview", voided, "--seeds", "2")[0] == 0)
+    unexpected = json.loads(run("show", voided, "--resolved")[1]) | {"expect": {}}
+    json.dump(unexpected, open(os.path.join(own, f"{voided}.json"), "w"))
+    code, out, _ = run("preview", f"{voided}.json", "--seeds", "2", cwd=own)
+    expect("and are reported if they are not", code == 6 and "SCN113" in out, out)
     for word in ("LOST_ACKED", "judge.lost_excused"):
         expect(f"doc knows {word}", "a code of the judge" in run("doc", word)[1])
     code, out, _ = run("fmt", "--check", path, cwd=own)

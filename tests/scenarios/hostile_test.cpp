@@ -130,6 +130,15 @@ TEST_CASE("scenarios: the fuzz corpus gives scenarios or errors", "[scenarios]")
     CHECK(files >= 15);
 }
 
+TEST_CASE("scenarios: the name of a new topic must fit the protocol", "[scenarios]") {
+    std::size_t const length = GENERATE(32'000U, 32'001U);
+    auto const parsed = parse_case(wrapped(
+        R"("faults": {"script": [{"id": "a", "at": "1s", "do": "create_topic",
+                                  "args": {"topic": ")" +
+        std::string(length, 'a') + R"("}}]})"));
+    CHECK(parsed.scenario.has_value() == (length == 32'000));
+}
+
 TEST_CASE("scenarios: a megabyte on one line is read in linear time", "[scenarios]") {
     std::string keys;
     std::string numbers;
