@@ -1,22 +1,25 @@
-// The process-wide handler of failed CHECKs.
+// The handlers of failed CHECKs.
 #include "broker_core/base/check.h"
 
 #include <cstdio>
 #include <cstdlib>
+#include <utility>
 
 namespace broker {
 namespace {
 
-// Global on purpose: a CHECK deep inside the core has no other path to its host, and the core is
-// single-threaded.
-CheckHandler installed_handler = nullptr;
+// Global on purpose: a CHECK deep inside the core has no other path to its host.
+CheckHandler process_handler = nullptr;
+thread_local CheckHandler thread_handler = nullptr;
 
 }  // namespace
 
 CheckHandler set_check_handler(CheckHandler handler) {
-    CheckHandler const former = installed_handler;
-    installed_handler = handler;
-    return former;
+    return std::exchange(process_handler, handler);
+}
+
+CheckHandler set_thread_check_handler(CheckHandler handler) {
+    return std::exchange(thread_handler, handler);
 }
 
 void check_failed(const char* file, int line, const char* function, const char* condition,
@@ -25,8 +28,8 @@ void check_failed(const char* file, int line, const char* function, const char* 
 }
 
 void check_failed(const CheckFailure& failure) {
-    if (installed_handler != nullptr) {
-        installed_handler(failure);
+    if (CheckHandler const handler = thread_handler != nullptr ? thread_handler : process_handler) {
+        handler(failure);
     }
     std::fprintf(stderr, "%s:%d: CHECK failed in %s: %s\n", failure.file, failure.line,
                  failure.function, failure.condition);

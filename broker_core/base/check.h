@@ -26,6 +26,8 @@ using CheckHandler = void (*)(const CheckFailure&);
 
 /// Installs `handler` (nullptr: the default) and returns the previous one.
 CheckHandler set_check_handler(CheckHandler handler);
+/// The same for the calling thread only, where it takes precedence over that of the process.
+CheckHandler set_thread_check_handler(CheckHandler handler);
 
 /// Takes the fields one by one: compilers build a structure before they test the condition.
 [[noreturn, gnu::cold]] void check_failed(const char* file, int line, const char* function,

@@ -16,13 +16,13 @@ struct CheckTripped final : std::exception {
     broker::CheckFailure failure;
 };
 
-/// While this object exists, a failed CHECK throws CheckTripped and does not end the program.
+/// While this object exists, a failed CHECK in its thread throws CheckTripped instead of aborting.
 class TripOnCheck {
 public:
-    TripOnCheck() : former_{broker::set_check_handler(&trip)} {}
+    TripOnCheck() : former_{broker::set_thread_check_handler(&trip)} {}
     TripOnCheck(const TripOnCheck&) = delete;
     TripOnCheck& operator=(const TripOnCheck&) = delete;
-    ~TripOnCheck() { broker::set_check_handler(former_); }
+    ~TripOnCheck() { broker::set_thread_check_handler(former_); }
 
 private:
     [[noreturn]] static void trip(const broker::CheckFailure& failure) {

@@ -1,7 +1,7 @@
 // Parses, prints, plays and shrinks single states.
 #include "sim/enumerate/crash_state.h"
 
-#include "sim/enumerate/trip_on_check.h"
+#include "sim/engine/check_tripped.h"
 
 #include <fmt/format.h>
 

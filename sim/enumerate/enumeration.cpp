@@ -3,7 +3,7 @@
 
 #include "broker_core/base/check.h"
 #include "broker_core/base/hash.h"
-#include "sim/enumerate/trip_on_check.h"
+#include "sim/engine/check_tripped.h"
 
 #include <algorithm>
 

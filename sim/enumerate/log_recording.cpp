@@ -4,10 +4,10 @@
 #include "broker_core/base/check.h"
 #include "broker_core/wal/wal.h"
 #include "sim/devices/virtual_disk.h"
+#include "sim/engine/check_tripped.h"
 #include "sim/enumerate/disk_state.h"
 #include "sim/enumerate/log_workload.h"
 #include "sim/enumerate/recording_disk.h"
-#include "sim/enumerate/trip_on_check.h"
 
 #include <fmt/core.h>
 

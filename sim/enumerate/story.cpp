@@ -1,6 +1,6 @@
 // Describes one state step by step: the operations, what survived, and what the recovery found.
+#include "sim/engine/check_tripped.h"
 #include "sim/enumerate/crash_state.h"
-#include "sim/enumerate/trip_on_check.h"
 
 #include <fmt/core.h>
 

@@ -118,7 +118,7 @@ struct RunOptions {
     bool judge = true;
     bool full_report = false;  // also data that only the readable report needs
     TraceSink* sink = nullptr;
-    RunObserver* observer = nullptr;  // sees this run; a failed run is then not run once more
+    RunObserver* observer = nullptr;  // sees this run, not its repetitions; unused with `timeline`
     bool diagnose = true;             // a failed run is run once more for its signature
     bool keep_states = false;         // RunResult::states
     /// The plan to run instead of the one that would be drawn; nullptr: draw it.
@@ -142,7 +142,9 @@ struct RunOptions {
 using MakeSpillFile = std::shared_ptr<SpillFile> (*)();
 void spill_runs_with(MakeSpillFile make);
 
-/// Runs and judges. Depends on nothing but its arguments.
+/// Runs and judges. Depends on nothing but its arguments, and threads may call it at the same time.
+/// It runs the broker that is linked: Scenario::plant plants no bug.
+/// Requires: the parser accepts the scenario.
 RunResult run_once(const Scenario& scenario, std::uint64_t seed, const RunOptions& options = {});
 
 }  // namespace brokersim

@@ -1,5 +1,5 @@
 // Checks every sentence of env/disk.h on the simulated disk and on real files.
-#include "sim/enumerate/trip_on_check.h"
+#include "sim/engine/check_tripped.h"
 #include "tests/contract/bench.h"
 
 #include <catch2/catch.hpp>
@@ -187,7 +187,7 @@ TEMPLATE_TEST_CASE("contract: rename replaces an existing file, and the handle f
 
 TEMPLATE_TEST_CASE("contract: a rename of a name that is missing is never reported as done",
                    "[contract]", VirtualRig, PosixRig) {
-    enumeration::TripOnCheck const trip;
+    TripOnCheck const trip;
     Bench<TestType> bench;
     bench.create("b.log");
 
