@@ -47,6 +47,11 @@ std::string find_shared_files() {
     return !failed && folder != folder.root_path() ? folder.string() : "";
 }
 
+std::string& shared_folder() {
+    static std::string folder = find_shared_files();
+    return folder;
+}
+
 }  // namespace
 
 const std::string& program_call() {
@@ -65,8 +70,11 @@ const std::string& installed_files() {
 }
 
 const std::string& shared_files() {
-    static std::string const folder = find_shared_files();
-    return folder;
+    return shared_folder();
+}
+
+void set_shared_files(std::string folder) {
+    shared_folder() = std::move(folder);
 }
 
 bool is_checkout() {

@@ -25,6 +25,10 @@ const std::string& installed_files();
 /// root of its checkout; empty if there is neither.
 const std::string& shared_files();
 
+/// Sets shared_files(), for a program that links the libraries and lies elsewhere. Call it before
+/// the first scenario is parsed.
+void set_shared_files(std::string folder);
+
 /// Whether the working directory is the root of a checkout.
 bool is_checkout();
 

@@ -6,3 +6,6 @@ find_dependency(tl-expected)
 find_dependency(SQLite3 3.40)
 find_dependency(ZLIB)
 include(${CMAKE_CURRENT_LIST_DIR}/brokersimTargets.cmake)
+# The argument for set_shared_files() of files/installation.h.
+get_filename_component(brokersim_SHARED_FILES
+    "${CMAKE_CURRENT_LIST_DIR}/../../../share/brokersim" ABSOLUTE)

@@ -18,7 +18,7 @@ add_subdirectory(command)
 # For external programs: a run with all its dependencies, or the whole command without main().
 add_library(brokersim_sim INTERFACE)
 target_link_libraries(brokersim_sim
-    INTERFACE brokersim::run brokersim::enumerate brokersim::reports)
+    INTERFACE brokersim::run brokersim::enumerate brokersim::reports brokersim::temporary_file)
 add_library(brokersim::sim ALIAS brokersim_sim)
 add_library(brokersim_command INTERFACE)
 target_link_libraries(brokersim_command INTERFACE brokersim::commands brokersim::sim)

@@ -1,10 +1,14 @@
+# Apart from the rest, because brokersim::sim offers it to programs without the command line.
+brokersim_library(brokersim_temporary_file brokersim::temporary_file NOT_IN_RUNS
+    SOURCES temporary_file.cpp
+    LINK brokersim::engine)
+
 brokersim_library(brokersim_harness brokersim::harness NOT_IN_RUNS SIM_HEADERS
     SOURCES answers_apart.cpp bundle.cpp colour.cpp cpu_limit.cpp event_log.cpp exit_code.cpp
             hard_deadline.cpp mutant.cpp mutant_build.cpp next_build.cpp on_all_cores.cpp
             preview.cpp regress.cpp run_alone.cpp run_text.cpp scenario_files.cpp scenario_runs.cpp
-            seed_plan.cpp source_id.cpp stop_signal.cpp subject.cpp temporary_file.cpp
-            worker_process.cpp
-    LINK brokersim::run brokersim::reports)
+            seed_plan.cpp source_id.cpp stop_signal.cpp subject.cpp worker_process.cpp
+    LINK brokersim::run brokersim::reports brokersim::temporary_file)
 
 add_custom_target(brokersim_source_id
     COMMAND ${CMAKE_COMMAND} -DSOURCE_DIR=${PROJECT_SOURCE_DIR}

@@ -30,13 +30,18 @@ project(finding LANGUAGES CXX)
 find_package(brokersim 0.1 REQUIRED)
 add_executable(finding main.cpp)
 target_link_libraries(finding PRIVATE brokersim::sim)
+target_compile_definitions(finding PRIVATE SHARED="${brokersim_SHARED_FILES}")
 """
-PLAYING = r"""#include "scenarios/parser.h"
+PLAYING = r"""#include "files/installation.h"
+#include "scenarios/parser.h"
+#include "sim/harness/temporary_file.h"
 #include "sim/run.h"
 
 #include <cstdio>
 
 int main(int, char** words) {
+    brokersim::set_shared_files(SHARED);
+    brokersim::spill_runs_with(&brokersim::TemporaryFile::make);
     brokersim::ParseOutcome const read = brokersim::parse_scenario(words[1]);
     if (!read.scenario) {
         return 2;
@@ -195,7 +200,8 @@ class OtherWays(unittest.TestCase):
         must(CMAKE, "-G", "Ninja", "-S", project, "-B", project / "build",
              f"-DCMAKE_PREFIX_PATH={prefix}")
         must("ninja", "-C", project / "build")
-        scenario = prefix / "share/brokersim/scenarios/library/base/base-three-brokers.json"
+        scenario = project / "my-first.json"  # extends a scenario of the library by its name
+        must(prefix / "bin/brokersim", "scenario", "new", scenario)
         played = must(project / "build/finding", scenario).strip()
         shown = must(prefix / "bin/brokersim", "run", scenario, "--seed", 7, "--json")
         self.assertIn(played, shown)
