@@ -220,7 +220,11 @@ TextInput::TextInput(const std::string& path) : std::istream{nullptr}, buffer_{r
 
 TextInput::TextInput(std::istream& in)
     : std::istream{nullptr}, buffer_{[&in](char* to, std::size_t most) -> std::ptrdiff_t {
-          in.read(to, static_cast<std::streamsize>(most));
+          try {
+              in.read(to, static_cast<std::streamsize>(most));
+          } catch (const std::ios::failure&) {
+              // With exceptions(failbit), a stream also throws at its end. Its state tells why.
+          }
           errno = EIO;
           return in.bad() ? -1 : in.gcount();
       }} {

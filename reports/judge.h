@@ -109,7 +109,7 @@ namespace brokersim::reports {
 /// Why a history cannot be judged.
 struct JudgeError {
     enum class Kind : std::uint8_t {
-        malformed,          // two ops send one message; `op` is the later one
+        malformed,          // `op` repeats a message or a drain, or is a drain without bounds
         broken_accounting,  // the judge's own sums do not balance: a bug in the judge
     };
     Kind kind;

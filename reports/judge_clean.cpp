@@ -235,7 +235,8 @@ private:
     [[gnu::noinline]] bool on_drain(const History::Op& op) {
         const History::StoredDrain& drain = history_.drain_of(op);
         CleanKey& key = keys_[op.key];
-        if (std::exchange(key.drain, &drain) != nullptr || drain.corrupt.count != 0) {
+        if (std::exchange(key.drain, &drain) != nullptr || drain.corrupt.count != 0 ||
+            drain.start == absent || drain.hw == absent) {
             return false;
         }
         for (const Record& record : history_.records(drain.records)) {

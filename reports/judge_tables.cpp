@@ -26,7 +26,9 @@ std::optional<Malformed> Tables::build() {
     }
     keys.resize(history.names.key_count());
     extents_.resize(keys.size());
-    scan_ops();
+    if (auto flaw = scan_ops()) {
+        return flaw;
+    }
     lay_out_slots();
     see_drains();
     see_polls();
@@ -82,7 +84,7 @@ void Tables::scan_poll(const History::Op& op) {
     }
 }
 
-[[gnu::flatten]] void Tables::scan_ops() {
+[[gnu::flatten]] std::optional<Malformed> Tables::scan_ops() {
     std::vector<std::uint32_t> open_polls(history.names.process_count(), none);
     std::span const ops{history.ops()};
     for (std::uint32_t position = 0; position < ops.size(); ++position) {
@@ -109,6 +111,12 @@ void Tables::scan_poll(const History::Op& op) {
             case OpKind::drain: {
                 const History::StoredDrain& drain = history.drain_of(op);
                 KeyTable& key = keys[op.key];
+                if (key.drained()) {
+                    return Malformed{position, "a key is drained twice"};
+                }
+                if (drain.start == absent || drain.hw == absent) {
+                    return Malformed{position, "a drain needs a log start and a high watermark"};
+                }
                 key.named = true;
                 key.drain_op = position;
                 key.start = drain.start;
@@ -176,6 +184,7 @@ void Tables::scan_poll(const History::Op& op) {
         key.last_budget = latest(key.last_budget, last_budget_all_);
         key.last_leader = latest(key.last_leader, last_leader_all_);
     }
+    return std::nullopt;
 }
 
 void Tables::lay_out_slots() {

@@ -219,7 +219,7 @@ public:
     }
 
 private:
-    void scan_ops();
+    std::optional<Malformed> scan_ops();
     void scan_poll(const History::Op& op);
     void name_key(KeyId key);
     void extend(KeyId key, std::int64_t offset);

@@ -40,6 +40,27 @@ Answer check(const std::string& text, CheckOutput output = CheckOutput::json) {
 
 }  // namespace
 
+TEST_CASE("check: a stream that throws at its end is read like any other", "[check]") {
+    std::istringstream in{head + acked + drained};
+    in.exceptions(std::ios::failbit | std::ios::badbit);
+    std::ostringstream out;
+    CHECK(run_check("-", in, CheckOutput::json, out, out) == 0);
+}
+
+TEST_CASE("check: the judge rejects in memory the drains that the reader rejects", "[check]") {
+    auto const flaw_of = [](const std::vector<std::int64_t>& starts) {
+        History history;
+        for (std::int64_t const start : starts) {
+            history.drain(0, Drain{.key = history.names.key("k"), .start = start, .hw = 0});
+        }
+        auto const judgement = judge(history);
+        return judgement ? "" : judgement.error().text;
+    };
+    CHECK(flaw_of({0}).empty());
+    CHECK(flaw_of({0, 0}) == "a key is drained twice");
+    CHECK(flaw_of({absent}) == "a drain needs a log start and a high watermark");
+}
+
 TEST_CASE("check: offsets reach further than other numbers", "[check]") {
     auto const at = [](std::int64_t offset, std::int64_t hw, const std::string& more = "") {
         std::string const first = std::to_string(offset);
