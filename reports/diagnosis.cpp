@@ -222,6 +222,32 @@ void place_at_the_loss(const Timeline& timeline, Diagnosis& diagnosis) {
     }
 }
 
+const Moment* find_phase(const Timeline& timeline, std::string_view name) {
+    auto const found = std::ranges::find_if(timeline.moments, [&](const Moment& one) {
+        return one.change == Change::phase && one.text == name;
+    });
+    return found == timeline.moments.end() ? nullptr : &*found;
+}
+
+/// For losses at which no broker dropped a copy. A message that no broker acknowledged is lost at
+/// its last request; one that was soundly acknowledged, at the drain that misses it.
+void place_a_silent_loss(const Timeline& timeline, const Failure& failure, Diagnosis& diagnosis) {
+    if (failure.violated != "LOST_ACKED" && failure.violated != "READ_THEN_LOST") {
+        return;
+    }
+    Ladder const ladder = build_ladder(timeline, diagnosis.messages.front());
+    const Rung* const promise = ladder.promise();
+    const Moment* const drain = find_phase(timeline, "drain");
+    if (diagnosis.event == 0 && !ladder.requests.empty()) {
+        diagnosis.event = ladder.requests.back().event;
+        diagnosis.time_ns = ladder.requests.back().time_ns;
+    } else if (promise != nullptr && promise->event == diagnosis.event && drain != nullptr &&
+               cause_of_loss(timeline, ladder, drain->event) == Cause::none) {
+        diagnosis.event = drain->event;
+        diagnosis.time_ns = drain->time_ns;
+    }
+}
+
 /// Sets the fault context and the id of its fault.
 void find_context(const Timeline& timeline, Diagnosis& diagnosis) {
     if (diagnosis.messages.empty()) {
@@ -273,14 +299,33 @@ void place_at_the_standstill(const Timeline& timeline, const Failure& failure,
                              Diagnosis& diagnosis) {
     diagnosis.event = failure.stuck_event;
     diagnosis.time_ns = failure.stuck_ns;
-    auto const heal = std::find_if(
-        timeline.moments.begin(), timeline.moments.end(),
-        [](const Moment& one) { return one.change == Change::phase && one.text == "heal"; });
+    const Moment* const heal = find_phase(timeline, "heal");
     std::optional<Rung> const waiting = newest_waiting(timeline);
-    if (waiting && heal != timeline.moments.end() && waiting->event >= heal->event &&
-        failure.violated != "L3") {
+    if (waiting && heal != nullptr && waiting->event >= heal->event && failure.violated != "L3") {
         diagnosis.messages = {waiting->message};
     }
+}
+
+/// The judged message that passed a station last before the event, if possible from a producer of
+/// the `present` messages; without any, the first.
+std::uint32_t judged_before(const Timeline& timeline, std::vector<std::uint32_t> judged,
+                            const std::vector<std::uint32_t>& present, std::uint64_t event) {
+    judged.resize(std::min(judged.size(), explained_messages_max));  // an excerpt has no others
+    std::vector<bool> const is_judged = members_of(timeline, judged);
+    auto const producer = [&](std::uint32_t message) {
+        return timeline.messages[message].producer;
+    };
+    std::uint32_t latest = judged.front();
+    std::optional<std::uint32_t> related;
+    for (const Rung& rung : timeline.rungs) {
+        if (rung.event <= event && is_judged[rung.message]) {
+            latest = rung.message;
+            if (std::ranges::find(present, producer(latest), producer) != present.end()) {
+                related = latest;
+            }
+        }
+    }
+    return related.value_or(latest);
 }
 
 /// One event may handle sound messages along with the affected one: this puts that one first. If
@@ -308,8 +353,9 @@ void put_affected_first(const Timeline& timeline, const Failure& failure,
     bool const is_present = affected != present.end();
     diagnosis.bystanders = !is_present && judged.empty();
     if (!diagnosis.bystanders) {
-        auto const first =
-            std::find(messages.begin(), messages.end(), is_present ? *affected : judged.front());
+        auto const first = std::ranges::find(
+            messages,
+            is_present ? *affected : judged_before(timeline, judged, present, failure.event));
         std::rotate(messages.begin(), first, first + 1);
     }
 }
@@ -378,6 +424,8 @@ Diagnosis diagnose(const Timeline& timeline, const Failure& failure, const Judge
     put_affected_first(timeline, failure, judged, diagnosis);
     if (failure.stuck_event > 0) {
         place_at_the_standstill(timeline, failure, diagnosis);
+    } else if (failure.event == 0 && !diagnosis.messages.empty()) {
+        place_a_silent_loss(timeline, failure, diagnosis);
     }
     if (!diagnosis.messages.empty()) {
         std::uint32_t const first = diagnosis.messages.front();

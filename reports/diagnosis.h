@@ -101,8 +101,8 @@ std::optional<Rung> newest_unanswered(std::size_t messages, const ForEachRung& f
 }
 
 /// An excerpt gives the same result as the whole timeline if it has the event of the violation, and
-/// the rungs of: each message that concerns() the failure or has a rung in that event, the first of
-/// the judged_messages(), and that of newest_unanswered().
+/// the rungs of: each message that concerns() the failure or has a rung in that event, the first
+/// explained_messages_max of the judged_messages(), and that of newest_unanswered().
 Diagnosis diagnose(const Timeline& timeline, const Failure& failure, const Judgement& judgement);
 
 /// The signature of a run that could not be observed to its end, because its process died or was

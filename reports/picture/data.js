@@ -139,11 +139,12 @@ function lifeOf(run, message) {
             }
         }
     }
+    const candidates = [];  // requests and responses that leave together with those of the message
     for (const flight of run.flights) {
         const cargo = cargos[flight.cargo];
         const of = flight.partition === partition;
         if (of && cargo.startsWith("produce") && sent.has(flight.at)) {
-            life.add(flight);
+            candidates.push(flight);
         } else if (of && cargo === "append") {
             // Another entry may have had the same index before, or may have it later.
             if (copies.some((copy) => copy.node === flight.from && copy.index >= flight.first &&
@@ -154,6 +155,11 @@ function lifeOf(run, message) {
             life.add(flight);  // leaves as soon as the message is stored there
         }
     }
+    // The arrival tells which of them carried it. If none arrives at a station, any may have.
+    const arrives = (flight) => events.has(flight.until);
+    const known = new Set(candidates.filter(arrives).map((flight) => flight.at));
+    candidates.filter((flight) => arrives(flight) || !known.has(flight.at))
+        .forEach((flight) => life.add(flight));
     for (const one of run.disk) {
         if (one.partition === partition && events.has(one.at)) {
             life.add(one);

@@ -86,7 +86,9 @@ class Picture {
         document.addEventListener("keydown", (event) => {
             // Before anything has the focus, Home and End still scroll the page.
             const free = event.target === document.body && !["Home", "End"].includes(event.key);
-            if (free || event.target === this.canvas) {
+            const onControl = this.host.contains(event.target) &&
+                !event.target.matches("select, input[type=text]");
+            if (free || onControl) {
                 this.onKey(event);
             }
         });

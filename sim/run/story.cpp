@@ -289,7 +289,8 @@ void Story::look_at_disk(std::uint32_t node, std::uint32_t incarnation, std::uin
     Replica& mine = replica(node, partition);
     broker::PartitionId const id{partition};
     std::uint64_t const written = mine.shared_with(truth_->written_log(node, id));
-    std::uint64_t const synced = mine.shared_with(truth_->durable_log(node, id));
+    // The media may still hold an earlier copy of an entry, whose truncation is only written.
+    std::uint64_t const synced = std::min(written, mine.shared_with(truth_->durable_log(node, id)));
     if (written > mine.written) {
         rungs(Step::written, node, incarnation, partition, mine.written + 1, written);
     }

@@ -11,6 +11,7 @@ from support import expect, main, run
 
 ORDER = ["appended", "written", "synced"]
 PLANTED_SEED = "0xd8121accbf8b8a0e"
+OTHER_PLANTED_SEED = "0xe220a8397b1dcdaf"
 
 
 def stations(scenario, seed):
@@ -86,5 +87,29 @@ def test_causes():
         expect(f"{bug}: {words}", words in told, told)
 
 
+def test_place_of_the_failure():
+    def explain(bug):
+        return run("explain", bug, "--seed", OTHER_PLANTED_SEED).stdout
+
+    told = explain("forgotten-producer-overtakes")
+    last = re.search(r'as far as "received" on n\d at event (\d+)', told)[1]
+    expect("an inferred ack: at the last request", re.search(rf" {last} .*VIOLATED", told), told)
+    told = explain("read-back-unchecked")
+    expect("a sound ack: behind the fault", re.search(r"(?s)bit_rot.*VIOLATED", told), told)
+    told = explain("later-sequence-overtakes")
+    skipped = re.search(r"expected was (\d+)", told)[1]
+    expect("the skipped message comes first",
+           re.search(r"\(id \d+/(\d+)\)", told)[1] == skipped, told)
+
+
+def test_entry_appended_again():
+    """Its first copy is still on the media."""
+    all_stations = stations("truncate-on-overlap", OTHER_PLANTED_SEED)
+    wrong = [message for message, passed in all_stations.items() if mistake_in(passed)]
+    expect("it is not synced before it is written", all_stations and not wrong, wrong)
+
+
 main([test_order_of_stations, test_deleted_is_not_lost, test_offset_within_batch,
-      test_cut_off_leader], [test_failure_in_the_past_is_certain, test_causes])
+      test_cut_off_leader],
+     [test_failure_in_the_past_is_certain, test_causes, test_place_of_the_failure,
+      test_entry_appended_again])

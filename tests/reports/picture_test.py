@@ -191,6 +191,17 @@ class Failure(unittest.TestCase):
         """)
         self.assertNotEqual(seen[0], seen[1])
 
+    def test_keys_work_on_buttons_but_not_in_fields(self):
+        seen = self.see("""
+            return ["button", "input[type=text]", "select"].map((control) => {
+                const before = text(".now strong");
+                document.querySelector(`.controls ${control}`).dispatchEvent(
+                    new KeyboardEvent("keydown", {key: "ArrowRight", bubbles: true}));
+                return before !== text(".now strong");
+            });
+        """)
+        self.assertEqual(seen, [True, False, False])
+
     def test_it_fits_a_phone(self):
         seen = self.see("return [document.documentElement.scrollWidth, innerWidth,"
                         "document.querySelector('.canvas svg').getBoundingClientRect().width];",
