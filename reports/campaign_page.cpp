@@ -6,6 +6,8 @@
 
 #include <fmt/core.h>
 
+#include <sstream>
+
 namespace brokersim::reports {
 namespace {
 
@@ -21,6 +23,10 @@ std::string verdict_of(const Summary& summary) {
                                   summary.red() > 0 || !problems.empty() ? "bad" : "good", verdict);
     for (const Problem& problem : problems) {
         out += fmt::format("<p class=\"bad\">{}</p>\n", escape_xml(problem.line()));
+    }
+    std::istringstream caveats{caveats_text(summary)};
+    for (std::string line; std::getline(caveats, line);) {
+        out += fmt::format("<p>{}</p>\n", escape_xml(line));
     }
     return out;
 }
@@ -39,10 +45,11 @@ std::string findings_of(const Summary& summary, const std::string& link_base) {
             finding.is_repeated ? "Probably the same bug as above. " : "", finding.row.seeds,
             escape_xml(finding.note));
         for (const SeedResult& seed : finding.row.shortest) {
-            out += fmt::format("<p>{} <a href=\"{}/report.html\">{} {:#x}</a></p>\n",
-                               escape_xml(seed.summary),
-                               escape_url_path(link_base) + escape_xml(bundle_path(seed)),
-                               escape_xml(seed.scenario), seed.seed);
+            bool const has_page = !is_unseen(seed) && seed.mutant.empty();
+            out += fmt::format(
+                "<p>{} <a href=\"{}/{}\">{} {:#x}</a></p>\n", escape_xml(seed.summary),
+                escape_url_path(link_base) + escape_xml(bundle_path(seed)),
+                has_page ? "report.html" : "repro.json", escape_xml(seed.scenario), seed.seed);
             out += html_command("to reproduce it", repro_command(summary.manifest, seed));
         }
     }

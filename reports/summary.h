@@ -132,6 +132,8 @@ std::string summary_json(const Summary& summary);
 std::string junit_xml(const Summary& summary, const Merge& merge);
 /// GitHub workflow commands: at most ten errors, then one line that counts the rest.
 std::string annotations(const Summary& summary);
+/// What limits the verdict without making it red, a line each.
+std::string caveats_text(const Summary& summary);
 /// The last lines for people: the verdict, and a block per new signature with commands to copy.
 std::string closing_text(const Summary& summary, std::string_view folder);
 

@@ -118,6 +118,31 @@ std::string failure_lines(const SummaryFinding& finding) {
                        seed.summary, signature);
 }
 
+/// Planted bugs and scenarios that did not run.
+std::string unplayed_text(const Summary& summary) {
+    return (summary.has_planted_bugs() ? "" : "no planted bug ran, so a pass proves little\n") +
+           not_built_text(summary.manifest) + without_seeds_text(summary);
+}
+
+/// Known findings, effects of faults and probes that were expected and did not occur.
+std::string unobserved_text(const Summary& summary) {
+    std::string text;
+    for (const std::string& fixed : summary.looks_fixed) {
+        text += "looks fixed, please close: " + fixed + "\n";
+    }
+    text += fixed_in_any_text(summary);
+    for (const std::string& absent : summary.not_seen) {
+        text += not_seen_text(summary, absent) + "\n";
+    }
+    for (const std::string& weak : summary.weak_faults) {
+        text += "proves little: " + weak + "\n";
+    }
+    for (const std::string& never : summary.never_reached) {
+        text += "proves little: never reached " + never + "\n";
+    }
+    return text;
+}
+
 }  // namespace
 
 std::string pin_text(const PinResult& pin) {
@@ -259,6 +284,10 @@ std::string annotations(const Summary& summary) {
     return text;
 }
 
+std::string caveats_text(const Summary& summary) {
+    return never_sent_text(summary) + unplayed_text(summary) + unobserved_text(summary);
+}
+
 std::string closing_text(const Summary& summary, std::string_view folder) {
     std::string text =
         summary.seeds == 0 && !summary.canaries.empty()
@@ -288,10 +317,7 @@ std::string closing_text(const Summary& summary, std::string_view folder) {
             text += "  " + signature + "\n";
         }
     }
-    if (!summary.has_planted_bugs()) {
-        text += "no planted bug ran, so a pass proves little\n";
-    }
-    text += not_built_text(summary.manifest) + without_seeds_text(summary);
+    text += unplayed_text(summary);
     if (summary.bugs() != summary.red()) {
         broker::append_text(text, "{} {} not known, probably of {} {}\n", summary.red(),
                             summary.red() == 1 ? "signature that is" : "signatures that are",
@@ -337,19 +363,7 @@ std::string closing_text(const Summary& summary, std::string_view folder) {
     if (shown > blocks_max) {
         broker::append_text(text, "\n{} more findings are in summary.md\n", shown - blocks_max);
     }
-    for (const std::string& fixed : summary.looks_fixed) {
-        text += "looks fixed, please close: " + fixed + "\n";
-    }
-    text += fixed_in_any_text(summary);
-    for (const std::string& absent : summary.not_seen) {
-        text += not_seen_text(summary, absent) + "\n";
-    }
-    for (const std::string& weak : summary.weak_faults) {
-        text += "proves little: " + weak + "\n";
-    }
-    for (const std::string& never : summary.never_reached) {
-        text += "proves little: never reached " + never + "\n";
-    }
+    text += unobserved_text(summary);
     constexpr std::uint64_t seeds_for_checks = 50;  // fewer seeds need not reach every check
     std::vector<std::string> const never = never_made(summary.checks);
     if (summary.seeds >= seeds_for_checks && !never.empty()) {

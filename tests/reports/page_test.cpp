@@ -347,6 +347,7 @@ TEST_CASE("the page of a campaign links to the bundles and lists what was not fo
     SeedResult seed;
     seed.scenario = "quick-swarm";
     seed.seed = 42;
+    seed.trace_hash = 7;
     seed.signature = finding.row.signature;
     finding.row.shortest = {seed};
     summary.findings = {finding};
@@ -355,6 +356,16 @@ TEST_CASE("the page of a campaign links to the bundles and lists what was not fo
     CHECK(page.find("<a href=\"" + bundle_path(seed) + "/report.html\">") != std::string::npos);
     CHECK(page.find("NOT FOUND") != std::string::npos);
     CHECK(page.find("red signatures: 1") != std::string::npos);
+
+    summary.findings[0].row.shortest[0].trace_hash = 0;  // its worker died, so there is no page
+    CHECK_THAT(campaign_page(summary), Catch::Contains(bundle_path(seed) + "/repro.json\""));
+}
+
+TEST_CASE("the page of a campaign says what did not run") {
+    Summary summary;
+    summary.manifest.scenarios.emplace_back().name = "quick-swarm";
+    CHECK_THAT(campaign_page(summary), Catch::Contains("no seed of 1 of the 1 scenarios") &&
+                                           Catch::Contains("no planted bug ran"));
 }
 
 }  // namespace brokersim::reports
