@@ -100,6 +100,7 @@ class ThreeBrokers(unittest.TestCase):
         wait_for("every message read", lambda: set(numbers(count)) == set(
             members[0].values() + members[1].values()))
         for member in members:
+            self.assertIsNone(member.process.poll())
             self.assertGreater(len(set(member.values())), count // 10)
 
     def test_group_without_its_coordinator(self):
@@ -229,7 +230,7 @@ class MovedAndDamaged(unittest.TestCase):
 
     def produce(self, cluster, begin, end):
         for first in range(begin, end, 10):
-            client("kcat").produce(cluster.brokers, "orders", self.FIRST + first, 10)
+            client("kcat").produce_batch(cluster.brokers, "orders", self.FIRST + first, 10)
 
     def read(self, brokers):
         return [int(value) - self.FIRST for value in client("kcat").consume(brokers, "orders")]
@@ -397,7 +398,9 @@ class OneBroker(unittest.TestCase):
         cluster = self.cluster("--producer-expiry", "100ms", "--segment-bytes", "1MiB",
                                "--retention-bytes", "1MiB").form()
         producer = start(cluster.brokers)
-        while producer.poll() is None:
+        rounds = 0
+        while producer.poll() is None or rounds < 3:
+            rounds += 1
             programs.run([*kcat.words, "-b", cluster.brokers, "-P", "-t", "orders",
                           "-X", "batch.num.messages=1"], f"{'x' * 4000}\n" * 300)
         _, said = producer.communicate()
@@ -424,7 +427,7 @@ class OneBroker(unittest.TestCase):
         kcat = client("kcat")
         cluster = self.cluster().form()
         for first in range(0, 60, 10):
-            kcat.produce(cluster.brokers, "orders", first, 10)
+            kcat.produce_batch(cluster.brokers, "orders", first, 10)
         self.assertEqual(cluster.end(1), 0)
         segment, place = flip_record(cluster, 1, 35)
 

@@ -10,9 +10,9 @@ HERE = pathlib.Path(__file__).parent
 PATIENCE = 60
 
 
-def run(command, text=None):
+def run(command, text=None, patience=PATIENCE):
     """Runs a client to its end, and returns what it printed."""
-    done = subprocess.run(command, input=text, capture_output=True, text=True, timeout=PATIENCE,
+    done = subprocess.run(command, input=text, capture_output=True, text=True, timeout=patience,
                           check=False)
     if done.returncode != 0:
         raise AssertionError(f"{command[0]} exits with {done.returncode}: {done.stderr[-500:]}")
@@ -41,9 +41,15 @@ class Kcat:
     name = "kcat"
     words = ["kcat"]
 
-    def produce(self, brokers, topic, first, count):
+    def produce(self, brokers, topic, first, count, *flags):
         numbers = "".join(f"{i}\n" for i in range(first, first + count))
-        run(["kcat", "-b", brokers, "-P", "-t", topic, "-X", "enable.idempotence=true"], numbers)
+        run(["kcat", "-b", brokers, "-P", "-t", topic, "-X", "enable.idempotence=true", *flags],
+            numbers)
+
+    def produce_batch(self, brokers, topic, first, count):
+        """Exactly one batch, for a topic with one partition."""
+        self.produce(brokers, topic, first, count,
+                     "-X", "linger.ms=30000", "-X", f"batch.num.messages={count}")
 
     def consume(self, brokers, topic):
         return run(["kcat", "-b", brokers, "-C", "-t", topic, "-o", "beginning", "-e",
@@ -58,6 +64,7 @@ class Kcat:
         """Another member of the group, which reads in the background."""
         path = cluster.folder / f"member-{len(list(cluster.folder.glob('member-*')))}"
         return Member(["kcat", "-b", cluster.brokers, "-G", group, "-u", "-q",
+                       "-E",  # or it exits once it has lost each broker, one after the other
                        "-X", "auto.offset.reset=earliest", "-X", "session.timeout.ms=6000",
                        topic], path)
 

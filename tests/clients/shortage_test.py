@@ -201,7 +201,8 @@ class NoDescriptors(unittest.TestCase):
                 stack.enter_context(socket.create_connection((host, int(port))))
             cluster.hear(2, "new clients cannot connect")
             moved = programs.run([*client("kafkajs").words, "move", cluster.addresses[0],
-                                  "orders", ",".join(numbers(70)), "1,2"])
+                                  "orders", ",".join(numbers(70)), "1,2"],
+                                 patience=300)  # the syncs of 70 partitions run one by one
 
             self.assertEqual([sorted(ids.split(",")) for ids in moved.split()], [["1", "2"]] * 70)
             self.assertEqual(cluster.end(2), 0)

@@ -89,7 +89,9 @@ class OwnBrokers(Live):
     def test_deposed_leader(self):
         """It acknowledges with acks=1 after its successor was elected; that loss is legal."""
         self.live("t05-leader-change-uncommitted", "--rounds", "2", "-j", "2", "--keep")
-        self.assertIn("LOST_EXCUSED", self.kept("report.txt"))
+        # After a split vote, the cut of a round may end before there is a successor.
+        reports = self.folder.glob("out/*/round-*/report.txt")
+        self.assertIn("LOST_EXCUSED", "".join(path.read_text() for path in reports))
 
     def test_members_change(self):
         """Brokers leave a partition and join it while clients write."""
