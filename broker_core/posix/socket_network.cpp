@@ -62,6 +62,9 @@ bool SocketNetwork::Connection::is_backed_up() const {
 }
 
 bool SocketNetwork::Connection::wants_more() const {
+    if (!greeted) {
+        return false;  // it may not be admitted
+    }
     if (peer != BrokerId{} && stream.unread().size() < peer_read_ahead_bytes) {
         return true;
     }
