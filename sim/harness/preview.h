@@ -31,7 +31,7 @@ struct ProbePreview {
 };
 
 struct PreviewWarning {
-    std::string code;  // SCN102-106, 108, 112
+    std::string code;  // SCN102-106, 108, 112, 113
     std::string text;
 };
 

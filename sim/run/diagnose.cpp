@@ -98,7 +98,7 @@ reports::Moment& mark(reports::Timeline& timeline, std::uint64_t event, std::int
     return *timeline.moments.insert(after, std::move(moment));
 }
 
-/// Marks a failure that only the judge saw, where the message was lost or doubled.
+/// Marks a failure that only the judge saw, where the message was lost, missed or doubled.
 void mark_anomaly(const RunResult& result, reports::Timeline& timeline) {
     const reports::Diagnosis& diagnosis = result.diagnosis;
     if (!result.violations.empty() || result.judgement.anomalies.empty() ||
