@@ -333,8 +333,9 @@ int PosixDisk::perform_with_reserve(const Op& op) {
     }
     int error = perform(op);
     unsigned attempt = 0;
+    std::uint64_t const needed_bytes = op.kind == Kind::allocate ? op.offset : 0;
     // A sync is never repeated. Its caller writes the file again, and finds the released space.
-    while (is_essential && lacks_space(error) && reserve_.release(attempt++) &&
+    while (is_essential && lacks_space(error) && reserve_.release(attempt++, needed_bytes) &&
            op.kind != Kind::sync) {
         error = perform(op);
     }

@@ -80,11 +80,12 @@ std::uint64_t SpaceReserve::spare_bytes() const {
     return size_bytes_ - std::min(size_bytes_, kept_bytes_);
 }
 
-bool SpaceReserve::release(unsigned attempt) {
+bool SpaceReserve::release(unsigned attempt, std::uint64_t needed_bytes) {
     if (size_bytes_ == 0) {
         return false;
     }
-    size_bytes_ -= std::min(size_bytes_, step_bytes << attempt);
+    size_bytes_ -=
+        std::min(size_bytes_, (step_bytes << attempt) + (attempt == 0 ? needed_bytes : 0));
     // A journaling file system reuses the blocks only after their release is durable.
     return ::ftruncate(descriptor_, static_cast<off_t>(size_bytes_)) == 0 &&
            ::fsync(descriptor_) == 0;

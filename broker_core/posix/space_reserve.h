@@ -33,8 +33,9 @@ public:
     /// Grows the file to its wanted size, as far as free space allows.
     void fill();
     /// Gives a part back to the file system, twice as much with each attempt of one operation.
+    /// Each attempt costs a sync, so the first gives at least `needed_bytes`, if they are known.
     /// Returns false if the reserve is empty.
-    bool release(unsigned attempt);
+    bool release(unsigned attempt, std::uint64_t needed_bytes = 0);
     /// What the file holds beyond the space for starts and bases.
     [[nodiscard]] std::uint64_t spare_bytes() const;
 
