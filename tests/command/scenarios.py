@@ -198,7 +198,8 @@ def author(folder):
            "SCN102" in out and "SCN104" in out and "recovery_sound is vacuous" in out, out)
     voided = "start-conflict-undeclared"
     expect("preview: void runs may be expected", run("preview", voided, "--seeds", "2")[0] == 0)
-    unexpected = json.loads(run("show", voided, "--resolved")[1]) | {"expect": {}}
+    unexpected = json.loads(run("show", voided, "--resolved")[1])
+    unexpected["expect"] = {"holds": ["safety"]}
     json.dump(unexpected, open(os.path.join(own, f"{voided}.json"), "w"))
     code, out, _ = run("preview", f"{voided}.json", "--seeds", "2", cwd=own)
     expect("and are reported if they are not", code == 6 and "SCN113" in out, out)
