@@ -285,6 +285,16 @@ void Processes::end(Host& host) {
         // To its clients it crashed: what it alone had acknowledged may be lost with its
         // leadership.
         setting_.recorder.history().crash(setting_.now_ns(), host.number, reports::Disk::kept);
+    } else {
+        // Its leaderships end without a step-down. If it was deposed, no election follows either.
+        for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
+            if (const broker::Replica* const replica = node.replica(info.id);
+                replica != nullptr && replica->leads()) {
+                setting_.recorder.history().leader(
+                    setting_.now_ns(), setting_.recorder.key(info.id.value()), host.number,
+                    static_cast<std::int64_t>(replica->raft().term().value()));
+            }
+        }
     }
     host.stopped_cleanly = !broken && node.clean() && node.serving();
     if (!broken && node.clean()) {
