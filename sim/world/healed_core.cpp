@@ -155,7 +155,11 @@ void HealedCore::choose() {
         return text;
     });
     for (Host& host : cluster_.hosts()) {
-        if (host.left_behind && host.up() && residues_[host.index()].paused) {
+        if (!host.left_behind || !host.up()) {
+            continue;
+        }
+        processes_.declare_leaderships_ended(host);
+        if (residues_[host.index()].paused) {
             host.inbox.pauses.add(left_behind, Time::never());
         }
     }

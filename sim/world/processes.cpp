@@ -264,6 +264,15 @@ bool Processes::crash_with(std::uint32_t index, CrashKind kind, const Survival& 
     return true;
 }
 
+void Processes::declare_leaderships_ended(const Host& host) const {
+    for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
+        if (const broker::Replica* const replica = host.node()->replica(info.id);
+            replica != nullptr && replica->leads()) {
+            setting_.declare_leader(info.id, host.number, replica->raft().term());
+        }
+    }
+}
+
 void Processes::end(Host& host) {
     const broker::Node& node = *host.node();
     bool const failed = node.state() == broker::NodeState::failed;
@@ -286,15 +295,7 @@ void Processes::end(Host& host) {
         // leadership.
         setting_.recorder.history().crash(setting_.now_ns(), host.number, reports::Disk::kept);
     } else {
-        // Its leaderships end without a step-down. If it was deposed, no election follows either.
-        for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
-            if (const broker::Replica* const replica = node.replica(info.id);
-                replica != nullptr && replica->leads()) {
-                setting_.recorder.history().leader(
-                    setting_.now_ns(), setting_.recorder.key(info.id.value()), host.number,
-                    static_cast<std::int64_t>(replica->raft().term().value()));
-            }
-        }
+        declare_leaderships_ended(host);
     }
     host.stopped_cleanly = !broken && node.clean() && node.serving();
     if (!broken && node.clean()) {

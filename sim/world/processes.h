@@ -43,6 +43,9 @@ public:
     bool crash_with(std::uint32_t host, CrashKind kind, const Survival& loss);
     /// The node has ended by itself: after a graceful stop, or because its disk failed it.
     void end(Host& host);
+    /// For a running process that may never step down. If it was deposed, no election follows
+    /// either, and the history would lack the change of leader.
+    void declare_leaderships_ended(const Host& host) const;
     /// Ends the node that failed a CHECK. After the heal it stays down: it would fail at the same
     /// place again. excused: damage beyond the budget explains it.
     void end_tripped(Host& host, bool excused);

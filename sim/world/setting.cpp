@@ -12,4 +12,10 @@ void Setting::declare_loss(broker::PartitionId partition) const {
     recorder.history().budget_exceeded(now_ns(), recorder.key(partition.value()), reason);
 }
 
+void Setting::declare_leader(broker::PartitionId partition, std::uint32_t node,
+                             broker::Term term) const {
+    recorder.history().leader(now_ns(), recorder.key(partition.value()), node,
+                              static_cast<std::int64_t>(term.value()));
+}
+
 }  // namespace brokersim

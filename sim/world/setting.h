@@ -27,6 +27,9 @@ struct Setting {
     [[nodiscard]] std::int64_t now_ns() const { return scheduler.now().nanoseconds(); }
     /// Declares to the judge that acknowledged messages of the partition may be lost legally.
     void declare_loss(broker::PartitionId partition) const;
+    /// Tells the judge that a leadership began or ended. Both excuse the loss of an acks=1 message:
+    /// an isolated leader keeps acknowledging after its successor was elected, until it notices.
+    void declare_leader(broker::PartitionId partition, std::uint32_t node, broker::Term term) const;
 };
 
 /// Receives events that were held back.

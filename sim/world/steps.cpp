@@ -225,14 +225,10 @@ void Steps::trace_facts(const Host& host) const {
 }
 
 void Steps::record_leaders(const Host& host) {
-    // Both ends of a leadership excuse the loss of an acks=1 message: an isolated leader keeps
-    // acknowledging after its successor was elected, until it notices (Kafka, acks=1).
     for (const broker::Fact& fact : host.node()->facts()) {
         if (fact.kind == broker::FactKind::became_leader ||
             fact.kind == broker::FactKind::stepped_down) {
-            setting_.recorder.history().leader(
-                setting_.now_ns(), setting_.recorder.key(fact.partition.value()), host.number,
-                static_cast<std::int64_t>(fact.term.value()));
+            setting_.declare_leader(fact.partition, host.number, fact.term);
         }
         if (fact.kind == broker::FactKind::became_leader) {
             faults_.on_leader(host.index(), fact.partition.value());
