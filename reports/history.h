@@ -82,6 +82,9 @@ struct Config {
     std::int64_t reader_stops_at = 0;  // the reader had to stop after so many records; 0: never
     bool compacted = false;            // of records with one key, the log keeps only the last
     Unknown unknown;
+    /// Each leadership that may have passed to another broker ends with a leader op, so a crash
+    /// that keeps its disk excuses nothing by itself (J6).
+    bool leaders_recorded = false;
 
     friend bool operator==(const Config&, const Config&) = default;
 };

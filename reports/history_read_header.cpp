@@ -9,10 +9,22 @@ using namespace json_fields;
 
 namespace {
 
-constexpr std::array<std::string_view, 15> config_keys{
-    "acks",       "idempotent",    "unknown",         "compacted",     "retention",
-    "contiguous", "max_in_flight", "realtime",        "required_acks", "durable",
-    "durability", "network_dup",   "reader_stops_at", "transactional", "as_written"};
+constexpr std::array<std::string_view, 16> config_keys{"acks",
+                                                       "idempotent",
+                                                       "unknown",
+                                                       "compacted",
+                                                       "retention",
+                                                       "contiguous",
+                                                       "max_in_flight",
+                                                       "realtime",
+                                                       "required_acks",
+                                                       "durable",
+                                                       "durability",
+                                                       "network_dup",
+                                                       "reader_stops_at",
+                                                       "transactional",
+                                                       "as_written",
+                                                       "leaders_recorded"};
 
 /// The letters of a key, without letter case and marks between its words.
 std::string letters_of(std::string_view key) {
@@ -133,11 +145,13 @@ void HistoryReader::read_config(const Json& json) {
     Config& config = history_.config;
     config.acks = parse_acks(required(json, "acks"));
     config.idempotent = boolean(required(json, "idempotent"), "idempotent");
-    for (const auto& [name, place] : {std::pair{JsonKey{"contiguous"}, &config.contiguous},
-                                      std::pair{JsonKey{"realtime"}, &config.realtime},
-                                      std::pair{JsonKey{"retention"}, &config.retention},
-                                      std::pair{JsonKey{"compacted"}, &config.compacted},
-                                      std::pair{JsonKey{"transactional"}, &transactional_}}) {
+    for (const auto& [name, place] :
+         {std::pair{JsonKey{"contiguous"}, &config.contiguous},
+          std::pair{JsonKey{"realtime"}, &config.realtime},
+          std::pair{JsonKey{"retention"}, &config.retention},
+          std::pair{JsonKey{"compacted"}, &config.compacted},
+          std::pair{JsonKey{"leaders_recorded"}, &config.leaders_recorded},
+          std::pair{JsonKey{"transactional"}, &transactional_}}) {
         if (const Json* found = json.find(name)) {
             *place = boolean(*found, name);
         }

@@ -21,7 +21,8 @@
 //   J6  excused: an ACKED message whose loss is legal, because the fault budget of its key was
 //       exceeded after inv; or, with acks=1, because a broker crashed or the leader changed after
 //       inv. A power loss exceeds the budget only if the history declares a durability in which
-//       records count as stored before they are synced.
+//       records count as stored before they are synced. With `leaders_recorded`, a crash that keeps
+//       its disk does not count.
 //   J7  void: a poll observation that may come from a log that was legally lost, because the budget
 //       was exceeded after the poll and the message were sent, and the drain does not confirm it.
 //       Void observations count only in rules 6, 12 and 16, and for the positions of rule 13.

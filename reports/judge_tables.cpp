@@ -143,7 +143,9 @@ void Tables::scan_poll(const History::Op& op) {
                 (op.key == no_key ? last_leader_all_ : keys[op.key].last_leader) = position;
                 break;
             case OpKind::crash:
-                last_crash_ = position;
+                if (op.disk != Disk::kept || !history.config.leaders_recorded) {
+                    last_crash_ = position;
+                }
                 break;
             case OpKind::budget_exceeded: {
                 name_key(op.key);

@@ -21,6 +21,7 @@ public:
         maybe(config, 20, "max_in_flight", 5);
         maybe(config, 15, "contiguous", false);
         maybe(config, 10, "realtime", false);
+        maybe(config, 30, "leaders_recorded", true);
         maybe(config, 40, "required_acks", 2);
         maybe(config, 20, "durable", "leo");
         maybe(config, 30, "durability", "write_cache");

@@ -269,10 +269,13 @@ struct Reference {
         bool const budget = event_after_inv(m, [this](const Json& op, const Msg& msg) {
             return this->budget(op) && get(op, "key", msg.key) == msg.key;
         });
-        bool const lone = m.acks == "1" && event_after_inv(m, [](const Json& op, const Msg& msg) {
-                              return op["f"] == "crash" ||
-                                     (op["f"] == "leader" && get(op, "key", msg.key) == msg.key);
-                          });
+        bool const lone =
+            m.acks == "1" && event_after_inv(m, [this](const Json& op, const Msg& msg) {
+                bool const harmless = get(config, "leaders_recorded", false) == true &&
+                                      get(op, "disk", "kept") == "kept";
+                return (op["f"] == "crash" && !harmless) ||
+                       (op["f"] == "leader" && get(op, "key", msg.key) == msg.key);
+            });
         return budget || lone;
     }
     bool void_ack(const Msg& m) const {
