@@ -29,8 +29,8 @@ void LiveCluster::look(const LeaderWatch& watch) {
     for (std::uint32_t partition = 0; partition < now.size(); ++partition) {
         std::optional<std::uint32_t> const leader = now[partition].leader;
         if (leader && leader != holders_[partition].leader) {
-            events_.push_back(
-                LiveEvent{LiveEvent::Kind::leader, setting_.now_ns(), *leader + 1, partition});
+            events_.push_back(LiveEvent{LiveEvent::Kind::leader, setting_.now_ns(), *leader + 1,
+                                        partition, now[partition].replicas.size() == 1});
             setting_.trace.line([&] {
                 return fmt::format("n{} leads {}", *leader + 1,
                                    setting_.topics.label(broker::PartitionId{partition}));

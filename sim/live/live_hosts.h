@@ -29,6 +29,7 @@ struct LiveEvent {
     std::int64_t time_ns = 0;
     std::uint32_t node = 0;  // from 1
     std::uint32_t partition = 0;
+    bool is_only_replica = false;  // leader
 };
 
 }  // namespace brokersim

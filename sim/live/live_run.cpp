@@ -212,6 +212,7 @@ private:
         history.header.recorder = "brokersim live";
         history.config.retention = deletes_records(parts_.config);
         history.config.contiguous = false;  // clients do not see the offsets of control records
+        history.config.leaders_recorded = true;
         RunOptions options;
         options.full_report = true;
         bool const balanced = judge_history(history, options, result);

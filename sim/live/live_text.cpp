@@ -14,11 +14,16 @@ void LiveSums::add(const reports::Sums& sums) {
     acked += sums.acked;
     lost += sums.lost;
     duplicated += sums.extra_illegal;
+    lost_legally += sums.excused;
 }
 
 std::string sums_text(const LiveSums& sums) {
-    return fmt::format("{} sent  {} acknowledged  {} lost  {} duplicated", sums.sent, sums.acked,
-                       sums.lost, sums.duplicated);
+    std::string text = fmt::format("{} sent  {} acknowledged  {} lost  {} duplicated", sums.sent,
+                                   sums.acked, sums.lost, sums.duplicated);
+    if (sums.lost_legally > 0) {
+        broker::append_text(text, "  {} lost legally", sums.lost_legally);
+    }
+    return text;
 }
 
 std::string live_report(const RunResult& result) {

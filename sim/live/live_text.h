@@ -13,10 +13,11 @@ struct LiveSums {
     std::int64_t acked = 0;
     std::int64_t lost = 0;
     std::int64_t duplicated = 0;
+    std::int64_t lost_legally = 0;
 
     void add(const reports::Sums& sums);
 };
-/// "100 sent  100 acknowledged  0 lost  0 duplicated".
+/// "100 sent  100 acknowledged  0 lost  0 duplicated", and the legal losses if there are any.
 std::string sums_text(const LiveSums& sums);
 
 /// What was violated, what the judge counted, and which faults took effect.

@@ -67,17 +67,39 @@ void Observations::sought(std::int64_t time_ns, std::uint32_t client, std::uint3
 }
 
 void Observations::happened(const LiveEvent& event) {
-    if (event.kind == LiveEvent::Kind::leader) {
-        Leadership& leadership = leaderships_[event.partition];
-        if (auto const early = leadership.deposed.find(event.node);
-            early != leadership.deposed.end()) {
-            seen_[early->second].kind = Kind::withdrawn;  // its acks came before the metadata
-        }
-        leadership = {event.node, {}};
+    switch (event.kind) {
+        case LiveEvent::Kind::leader:
+            on_leader(event);
+            return;
+        case LiveEvent::Kind::crash:
+            on_crash(event);
+            return;
+        case LiveEvent::Kind::restart:
+            seen_.push_back(Seen{Kind::restart, event.node, 0, event.time_ns});
+            return;
     }
-    constexpr std::array kinds = {Kind::crash, Kind::restart, Kind::leader};
-    seen_.push_back(Seen{kinds[static_cast<std::size_t>(event.kind)], event.node, event.partition,
-                         event.time_ns});
+}
+
+void Observations::on_leader(const LiveEvent& event) {
+    Leadership& leadership = leaderships_[event.partition];
+    if (event.node == leadership.node && event.is_only_replica && leadership.is_only_replica) {
+        return;  // no other broker can have led in between (T04)
+    }
+    if (auto const early = leadership.deposed.find(event.node); early != leadership.deposed.end()) {
+        seen_[early->second].kind = Kind::withdrawn;  // its acks came before the metadata
+    }
+    leadership = {event.node, event.is_only_replica, {}};
+    seen_.push_back(Seen{Kind::leader, event.node, event.partition, event.time_ns});
+}
+
+void Observations::on_crash(const LiveEvent& event) {
+    seen_.push_back(Seen{Kind::crash, event.node, 0, event.time_ns});
+    // Metadata may never show a successor that leads only briefly.
+    for (const auto& [partition, leadership] : leaderships_) {
+        if (leadership.node == event.node && !leadership.is_only_replica) {
+            seen_.push_back(Seen{Kind::leader, event.node, partition, event.time_ns});
+        }
+    }
 }
 
 bool Observations::is_current() const {

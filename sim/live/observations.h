@@ -76,11 +76,14 @@ private:
     };
     struct Leadership {
         std::uint32_t node = 0;  // as the cluster's metadata says
+        bool is_only_replica = false;
         /// By node: the place in `seen_` where another leader has stepped down.
         std::map<std::uint32_t, std::size_t> deposed;
     };
 
     void on_lone_ack(std::int64_t time_ns, std::uint32_t partition, std::uint32_t node);
+    void on_leader(const LiveEvent& event);
+    void on_crash(const LiveEvent& event);
     void record(const Seen& seen) const;
     [[nodiscard]] reports::SendFields fields_of(const Seen& sent) const;
 

@@ -88,10 +88,26 @@ class OwnBrokers(Live):
 
     def test_deposed_leader(self):
         """It acknowledges with acks=1 after its successor was elected; that loss is legal."""
-        self.live("t05-leader-change-uncommitted", "--rounds", "2", "-j", "2", "--keep")
+        text = self.live("t05-leader-change-uncommitted", "--rounds", "2", "-j", "2", "--keep")
         # After a split vote, the cut of a round may end before there is a successor.
         reports = self.folder.glob("out/*/round-*/report.txt")
         self.assertIn("LOST_EXCUSED", "".join(path.read_text() for path in reports))
+        self.assertRegex(text, r" \d+ lost legally")
+
+    def test_crash_of_the_only_replica(self):
+        """No other broker can take over, so the crash excuses no loss with acks=1."""
+        crash = scenario(
+            cluster={"brokers": 1, "topics": [{"name": "orders", "replication_factor": 1}]},
+            workload={"messages": 100, "rate": "100/s", "acks": "1", "idempotent": False,
+                      "consumers": 0},
+            faults={"script": [{"id": "kill", "at": "2s", "do": "crash", "target": "n1",
+                                "for": "300ms"}]})
+        self.live(crash, "--keep")
+        ops = [json.loads(line) for line in self.kept("history.jsonl").splitlines()]
+        del next(op for op in ops if op.get("f") == "drain")["records"][50]
+        checked = subprocess.run([BROKERSIM, "check", "-"], capture_output=True, text=True,
+                                 input="".join(json.dumps(op) + "\n" for op in ops), check=False)
+        self.assertIn("LOST_ACKED", checked.stdout + checked.stderr)
 
     def test_members_change(self):
         """Brokers leave a partition and join it while clients write."""
