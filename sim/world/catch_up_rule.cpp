@@ -12,14 +12,24 @@ namespace brokersim {
 using broker::LogIndex;
 using broker::PartitionId;
 
+namespace {
+
+broker::SegmentId newest_segment(const ReplicaFiles& files) {
+    return files.segments.empty() ? broker::SegmentId{} : files.segments.back().header.segment;
+}
+
+}  // namespace
+
 CatchUpRule::CatchUpRule(const Setting& setting, RunChecks& checks, const Cluster& cluster,
-                         const ProgressWatch& watch, Duration window, Duration round)
+                         const ProgressWatch& watch, Duration window, Duration round,
+                         Duration segment)
     : setting_{setting},
       checks_{checks},
       cluster_{cluster},
       watch_{watch},
       window_{window},
-      round_{round} {
+      round_{round},
+      segment_{segment} {
     tasks_.resize(setting.topics.partitions().size() * setting.config.brokers);
 }
 
@@ -78,6 +88,17 @@ Duration CatchUpRule::time_for_bytes(const Task& task, PartitionId partition) co
     return (round_ + raft.heartbeat) * static_cast<std::int64_t>(bytes / raft.max_inflight_bytes);
 }
 
+Duration CatchUpRule::time_for_segments(const Task& task, broker::SegmentId newest,
+                                        LogIndex stored) const {
+    if (newest <= task.segment || stored <= task.stored) {
+        return Duration{};
+    }
+    // Segments without an entry are no progress.
+    std::uint64_t const segments = std::min<std::uint64_t>(newest.value() - task.segment.value(),
+                                                           stored.value() - task.stored.value());
+    return segment_ * static_cast<std::int64_t>(segments);
+}
+
 void CatchUpRule::look(PartitionId partition) {
     Time const now = setting_.now();
     const Host* const leader = leader_of(partition);
@@ -85,6 +106,8 @@ void CatchUpRule::look(PartitionId partition) {
     for (const Host& host : cluster_.hosts()) {
         Task& task = tasks_[partition.value() * cluster_.hosts().size() + host.index()];
         LogIndex const stored = checks_.truth().stored_log(host.number, partition).last_index();
+        broker::SegmentId const segment =
+            newest_segment(checks_.truth().files(host.number, partition));
         const broker::Replica* const leading =
             leader == nullptr || leader == &host ? nullptr : leader->serving(partition);
         bool const goes_on = leading != nullptr && !watch_.is_lossy(now) &&
@@ -92,13 +115,17 @@ void CatchUpRule::look(PartitionId partition) {
                              task.term == leading->raft().term() &&
                              task.incarnation == host.incarnation && stored < task.target;
         if (!goes_on) {
-            task = Task{now, committed, std::min(stored, committed),
+            task = Task{now,
+                        committed,
+                        std::min(stored, committed),
+                        segment,
                         leading == nullptr ? broker::Term{} : leading->raft().term(),
                         host.incarnation};
             continue;
         }
         checks_.violations().checked(Rule::l9);
-        Duration const overdue = now - task.since - time_for(task, *leading);
+        Duration const overdue =
+            now - task.since - time_for(task, *leading) - time_for_segments(task, segment, stored);
         if (overdue > Duration{} && overdue > time_for_bytes(task, partition)) {
             checks_.violations().add("L9", host.number, [&] {
                 return fmt::format(

@@ -22,9 +22,10 @@ class Cluster;
 class CatchUpRule {
 public:
     /// watch: has just looked at all hosts and links. window: how long a healthy quorum may take
-    /// for one entry. round: from the leader to the follower's disk and back.
+    /// for one entry. round: from the leader to the follower's disk and back. segment: to create
+    /// one, and to store its entries.
     CatchUpRule(const Setting& setting, RunChecks& checks, const Cluster& cluster,
-                const ProgressWatch& watch, Duration window, Duration round);
+                const ProgressWatch& watch, Duration window, Duration round, Duration segment);
 
     void look(broker::PartitionId partition);
 
@@ -33,7 +34,8 @@ private:
     struct Task {
         Time since;
         broker::LogIndex target;
-        broker::LogIndex stored;  // when it began
+        broker::LogIndex stored;    // when it began
+        broker::SegmentId segment;  // the follower's newest one then
         broker::Term term;
         std::uint32_t incarnation = 0;
     };
@@ -44,6 +46,9 @@ private:
     [[nodiscard]] Duration time_for(const Task& task, const broker::Replica& leading) const;
     /// The further rounds that raft.max_inflight_bytes forces. It visits each entry of the task.
     [[nodiscard]] Duration time_for_bytes(const Task& task, broker::PartitionId partition) const;
+    /// For the segments that the follower has created since, one after the other.
+    [[nodiscard]] Duration time_for_segments(const Task& task, broker::SegmentId newest,
+                                             broker::LogIndex stored) const;
 
     Setting setting_;
     RunChecks& checks_;
@@ -51,6 +56,7 @@ private:
     const ProgressWatch& watch_;
     Duration window_;
     Duration round_;
+    Duration segment_;
     std::vector<Task> tasks_;  // by partition, then host
 };
 

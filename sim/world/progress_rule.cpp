@@ -34,6 +34,12 @@ Duration round_of(const Setting& setting) {
            config.tuning.wal.group_window;
 }
 
+/// Four operations on the file and its name, and a sync of each; then a write and its sync.
+Duration segment_time_of(const RunConfig& config) {
+    return slowest(config, usual(config.disk_write)) * 5 +
+           slowest(config, usual(config.disk_sync)) * 3;
+}
+
 Duration window_of(const Setting& setting) {
     // Ten elections, the last of which almost certainly succeeds if timeouts differ by more than
     // collecting votes takes; then entries through the slowest link and disk.
@@ -71,7 +77,13 @@ ProgressRule::ProgressRule(const Setting& setting, RunChecks& checks, const Clus
       lives_{lives},
       watch_{setting.config.brokers, setting.topics.partitions().size(), window_of(setting)},
       stalls_{setting, checks, cluster, watch_, stall_window_of(setting)},
-      catch_ups_{setting, checks, cluster, watch_, window_of(setting), round_of(setting)},
+      catch_ups_{setting,
+                 checks,
+                 cluster,
+                 watch_,
+                 window_of(setting),
+                 round_of(setting),
+                 segment_time_of(setting.config)},
       shutdowns_{setting, checks, window_of(setting) / 8},
       full_disks_{setting, checks, cluster.hosts(), window_of(setting)},
       refusals_(setting.config.brokers),
