@@ -171,6 +171,9 @@ private:
     /// Answers the fetch if possible; returns whether it did. last: do not wait for more records.
     bool serve_fetch(Time now, ParkedFetch& fetch, const protocol::FetchRequest& request,
                      bool last);
+    /// Counts the newly committed records. Returns whether another attempt would still find too
+    /// few.
+    bool still_lacks_records(ParkedFetch& fetch);
     void serve_parked(Time now);
     /// Returns about max_bytes of entries from `first` on, of which memory holds only the batch
     /// headers; nullptr: the read is in flight.

@@ -30,6 +30,14 @@ struct FetchProof {
     bool done = false;
 };
 
+/// A partition in which a fetch waits for records.
+struct WatchedPartition {
+    PartitionId partition;
+    Term term;
+    Offset from;
+    LogIndex counted;  // the last entry that ParkedFetch::missing_bytes accounts for
+};
+
 /// A fetch that waits: for new records until its deadline, or for disk reads and leadership
 /// proofs, which always complete or fail.
 struct ParkedFetch {
@@ -40,6 +48,10 @@ struct ParkedFetch {
     Time deadline;
     std::vector<DiskRead> reads;
     std::vector<FetchProof> proofs;
+    /// Empty unless the last attempt failed only for too few bytes. An attempt copies all records,
+    /// so the next one waits until `missing_bytes` more are committed.
+    std::vector<WatchedPartition> watched;
+    std::int64_t missing_bytes = 0;
 
     [[nodiscard]] bool waits() const {
         auto const open = [](const auto& each) { return !each.done; };
