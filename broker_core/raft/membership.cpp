@@ -56,9 +56,10 @@ void Raft::forget_configurations_from(LogIndex first) {
 }
 
 void Raft::forget_configurations_before(LogIndex start) {
-    while (configurations_.size() > 1 && configurations_[1].from <= start) {
-        configurations_.erase(configurations_.begin());
-    }
+    auto const later =
+        std::ranges::upper_bound(std::next(configurations_.begin()), configurations_.end(), start,
+                                 {}, &ConfigurationAt::from);
+    configurations_.erase(configurations_.begin(), std::prev(later));
 }
 
 const Configuration& Raft::configuration_at(LogIndex index) const {
