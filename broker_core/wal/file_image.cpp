@@ -47,6 +47,9 @@ Result<FileImage> read_written(Disk& disk, const std::string& name) {
             if (at == 0) {
                 image.bytes = std::move(*part);
             } else {
+                if (unwritten.begin != UnwrittenEnd{}.begin) {
+                    image.bytes.reserve(unwritten.begin);
+                }
                 append(image.bytes, *part);
             }
             continue;
