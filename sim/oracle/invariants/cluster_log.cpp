@@ -111,10 +111,9 @@ void InfoLog::push_entry(const broker::raft::Entry& entry, const Link* on_disk) 
 
 void InfoLog::push_from(const InfoLog& other, LogIndex index) {
     entries_.push_back(*other.at(index));
-    for (const auto& [at, configuration] : other.configurations_) {
-        if (at == index) {
-            configurations_.emplace_back(at, configuration);
-        }
+    if (const Change* const change = other.last_change(index);
+        change != nullptr && change->first == index) {
+        configurations_.push_back(*change);
     }
 }
 

@@ -107,10 +107,8 @@ public:
         if (holds(then == nullptr ? first : *then)) {
             return true;
         }
-        return std::any_of(configurations_.begin(), configurations_.end(),
-                           [&](const auto& configuration) {
-                               return configuration.first > index && holds(configuration.second);
-                           });
+        return std::any_of(first_change_after(index), configurations_.end(),
+                           [&](const Change& change) { return holds(change.second); });
     }
     /// The first entries of `other`, up to `last` or as many as it has.
     void begin_with(const InfoLog& other, LogIndex last) {
@@ -125,13 +123,12 @@ public:
 private:
     using Change = std::pair<LogIndex, broker::raft::Configuration>;
 
+    [[nodiscard]] std::vector<Change>::const_iterator first_change_after(LogIndex index) const {
+        return std::ranges::upper_bound(configurations_, index, {}, &Change::first);
+    }
     [[nodiscard]] const Change* last_change(LogIndex index) const {
-        for (auto at = configurations_.rbegin(); at != configurations_.rend(); ++at) {
-            if (at->first <= index) {
-                return &*at;
-            }
-        }
-        return nullptr;
+        auto const later = first_change_after(index);
+        return later == configurations_.begin() ? nullptr : &*std::prev(later);
     }
     /// Adds what a control entry changes to `info`, which will be the last one.
     void note_control(const broker::raft::Entry& entry, EntryInfo& info);
