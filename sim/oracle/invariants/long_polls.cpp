@@ -33,19 +33,26 @@ void LongPolls::on_arrival(std::uint32_t node, std::uint32_t connection, const R
         return;
     }
     Waiting& waiting = waiting_[node - 1];
-    waiting.fetches.push_back(Fetch{connection, tag.correlation_id});
-    waiting.is_new = true;
+    waiting.fetches.push_back(Fetch{connection, tag.correlation_id, tag.wait_ends});
+    waiting.arrival = connection;
 }
 
-void LongPolls::look_at_all(std::uint32_t node, const broker::Node& broker, Time clock) {
+void LongPolls::look_at_affected(std::uint32_t node, const broker::Node& broker, Time clock) {
     Waiting& waiting = waiting_[node - 1];
-    bool const is_new = std::exchange(waiting.is_new, false);
-    if (!is_new && clock < waiting.first_end && !moves_watermark(broker)) {
+    std::optional<std::uint32_t> const arrival = std::exchange(waiting.arrival, std::nullopt);
+    bool const affects_all = clock >= waiting.first_end || moves_watermark(broker);
+    if (affects_all) {
+        waiting.first_end = Time::never();
+    } else if (!arrival) {
         return;
     }
-    waiting.first_end = Time::never();
     waiting.wakes_at = broker.next_deadline();
-    std::erase_if(waiting.fetches, [&](Fetch& fetch) { return !look(node, broker, fetch, clock); });
+    std::erase_if(waiting.fetches, [&](Fetch& fetch) {
+        // A new fetch may have moved the broker's wake-up behind the end of another one.
+        bool const is_affected =
+            affects_all || fetch.connection == arrival || waiting.wakes_at > fetch.ends;
+        return is_affected && !look(node, broker, fetch, clock);
+    });
 }
 
 bool LongPolls::look(std::uint32_t node, const broker::Node& broker, Fetch& fetch, Time clock) {

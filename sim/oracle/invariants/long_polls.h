@@ -20,6 +20,7 @@
 #include "sim/oracle/invariants/checker.h"
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 namespace brokersim {
@@ -34,8 +35,8 @@ public:
     void on_step_over(std::uint32_t node, const broker::Node& broker, Time clock) {
         const Waiting& waiting = waiting_[node - 1];
         if (!waiting.fetches.empty() &&
-            (waiting.is_new || clock >= waiting.first_end || !broker.facts().empty())) {
-            look_at_all(node, broker, clock);
+            (waiting.arrival || clock >= waiting.first_end || !broker.facts().empty())) {
+            look_at_affected(node, broker, clock);
         }
     }
     /// The broker answers a fetch with neither a record nor an error.
@@ -49,17 +50,18 @@ private:
     struct Fetch {
         std::uint32_t connection = 0;
         std::int32_t correlation_id = 0;
+        Time ends;  // by the clock of the broker
         bool excused = false;
         bool is_seen = false;  // looked at when it arrived
     };
     struct Waiting {
-        std::vector<Fetch> fetches;      // that the broker has not answered
-        Time first_end = Time::never();  // of their times, by the clock of the broker
-        Time wakes_at;                   // the deadline of the broker at the last look
-        bool is_new = false;             // one arrived in this step
+        std::vector<Fetch> fetches;            // that the broker has not answered
+        Time first_end = Time::never();        // of their times, by the clock of the broker
+        Time wakes_at;                         // the deadline of the broker at the last look
+        std::optional<std::uint32_t> arrival;  // the connection on which one arrived in this step
     };
 
-    void look_at_all(std::uint32_t node, const broker::Node& broker, Time clock);
+    void look_at_affected(std::uint32_t node, const broker::Node& broker, Time clock);
     /// Looks at a fetch once more. Returns whether it still waits.
     bool look(std::uint32_t node, const broker::Node& broker, Fetch& fetch, Time clock);
     /// Whether a correct broker may not know the answer yet.
