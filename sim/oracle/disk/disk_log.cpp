@@ -4,6 +4,7 @@
 #include "broker_core/base/check.h"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 namespace brokersim {
@@ -33,6 +34,7 @@ Segment& DiskLog::insert(Segment fresh) {
 
 Folds DiskLog::link(Segment& segment, bool durably) {
     (durably ? segment.linked_durably : segment.linked) = true;
+    segment.discarded = false;
     // A fresh segment states where its predecessor ends: entries that were folded behind that are
     // gone. After a rotation there are none, and the folds only continue. A chain that begins anew
     // may have ids below those of files that are gone.
@@ -79,10 +81,25 @@ void DiskLog::unlink_segment(SegmentId id, bool durably) {
     // Removed in the page cache and on media, and passed by both folds: nothing looks at it again.
     if (was_linked && !at->linked && !at->linked_durably && place < written_.segment &&
         place < durable_.segment) {
-        files_.segments.erase(at);
-        --written_.segment;
-        --durable_.segment;
+        discard(place);
     }
+}
+
+void DiskLog::discard(std::size_t place) {
+    constexpr std::size_t moves_max = 64;  // for each erased segment, on average
+    broker::Fifo<Segment>& segments = files_.segments;
+    std::size_t const before = segments.size();
+    segments[place].discarded = true;
+    if (place < moves_max) {
+        segments.erase(&segments[place]);
+    } else if (++discarded_ * moves_max >= before) {
+        Segment* const passed = segments.begin() + std::min(written_.segment, durable_.segment);
+        segments.erase(std::remove_if(segments.begin(), passed, std::mem_fn(&Segment::discarded)),
+                       passed);
+        discarded_ = 0;
+    }
+    written_.segment -= before - segments.size();
+    durable_.segment -= before - segments.size();
 }
 
 bool DiskLog::unlink_base(LogIndex index, bool durably) {

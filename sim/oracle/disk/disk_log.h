@@ -75,6 +75,9 @@ private:
         }
     };
 
+    /// Erases a segment that both folds have passed. Removals complete in any order, so those far
+    /// from the front are erased in batches.
+    void discard(std::size_t place);
     void advance(Fold& fold, bool durably) const;
     void refold(Fold& fold, bool durably) const;
     [[nodiscard]] bool meets(const BaseFile& base, const Fold& fold, bool durably) const;
@@ -87,6 +90,7 @@ private:
     ReplicaFiles files_;
     Fold written_;
     Fold durable_;
+    std::size_t discarded_ = 0;  // since the last batch
 };
 
 }  // namespace brokersim

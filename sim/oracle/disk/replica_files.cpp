@@ -155,6 +155,11 @@ std::vector<const Segment*> ReplicaFiles::durable_chain() const {
 void ReplicaFiles::note_removal(const Segment& segment) {
     const BaseFile* const base = newest_base(true);
     LogIndex const covered = base == nullptr ? LogIndex{} : base->index;
+    // Removals complete in any order, so its successor may be gone already.
+    if (const Segment* const later = std::next(&segment);
+        base != nullptr && later != segments.end() && later->header.first_index <= covered.next()) {
+        return;
+    }
     const Segment* const next =
         std::find_if(&segment, std::cend(segments), [&](const Segment& other) {
             return other.linked && other.header.previous == segment.header.segment;

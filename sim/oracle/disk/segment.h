@@ -40,6 +40,7 @@ struct Segment {
     // The newest segment does not lead back to it: it is no part of the log.
     bool passed_over = false;
     bool passed_over_durably = false;
+    bool discarded = false;  // see DiskLog::discard()
 
     /// Ascending by offset.
     [[nodiscard]] const std::vector<Frame>& frames() const { return frames_.items(); }
