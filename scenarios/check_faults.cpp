@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <span>
 
 namespace brokersim {
@@ -202,12 +203,11 @@ void check_trigger(Meaning& m, const Trigger& trigger, const std::vector<DrawnFi
 }
 
 void check_ids(Meaning& m) {
-    std::vector<std::string> ids;
+    std::set<std::string> ids;
     auto const take = [&](const std::string& id, const std::string& at) {
-        if (!id.empty() && contains(ids, id)) {
+        if (!id.empty() && !ids.insert(id).second) {
             m.error(at, "SCN223", fmt::format("id {} is used twice", quote_json(id)));
         }
-        ids.push_back(id);
     };
     for (std::size_t i = 0; i < m.scenario.workload.steps.size(); ++i) {
         take(m.scenario.workload.steps[i].id, pointer_to("/workload/steps", i) + "/id");

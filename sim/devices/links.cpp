@@ -133,13 +133,22 @@ LinkState Links::state_of(std::uint32_t from, std::uint32_t to, Duration latency
 }
 
 void Links::mark_effective(std::uint32_t element) {
-    if (element != UINT32_MAX &&
-        std::find(effective_.begin(), effective_.end(), element) == effective_.end()) {
+    if (element == UINT32_MAX) {
+        return;
+    }
+    if (element >= is_effective_.size()) {
+        is_effective_.resize(element + 1);
+    }
+    if (!is_effective_[element]) {
+        is_effective_[element] = true;
         effective_.push_back(element);
     }
 }
 
 std::vector<std::uint32_t> Links::take_effective() {
+    for (std::uint32_t const element : effective_) {
+        is_effective_[element] = false;
+    }
     return std::exchange(effective_, {});
 }
 

@@ -156,6 +156,7 @@ private:
     bool has_delays_ = false;
     bool has_queues_ = false;
     std::vector<std::uint32_t> effective_;  // Invariant: no element stands twice.
+    std::vector<bool> is_effective_;        // by element: whether effective_ has it
 };
 
 }  // namespace brokersim

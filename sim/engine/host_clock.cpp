@@ -37,12 +37,12 @@ void HostClock::Line::turn(Time now, std::int32_t to_ppm) {
     ppm = to_ppm;
 }
 
-Time HostClock::wall_at(Time now) const {
-    Time shown = wall_.at(now);
-    for (const ClockChange& change : changes_) {
-        shown = shown + change.wall_offset;
-    }
-    return shown;
+void HostClock::Sum::add(const ClockChange& change, std::int32_t times) {
+    wall_offset += change.wall_offset * times;
+    wall_ppm += change.wall_ppm * times;
+    monotonic_ppm += change.monotonic_ppm * times;
+    wall_stops += change.wall_stands ? times : 0;
+    monotonic_stops += change.monotonic_stands ? times : 0;
 }
 
 broker::Instant HostClock::at(Time now) const {
@@ -55,8 +55,8 @@ broker::Instant HostClock::at(Time now) const {
 }
 
 broker::Instant HostClock::changed_at(Time now) const {
-    bool const still = std::ranges::any_of(changes_, &ClockChange::wall_stands);
-    return broker::Instant{monotonic_.at(now), still ? stood_at_ : wall_at(now)};
+    return broker::Instant{monotonic_.at(now),
+                           sum_.wall_stops > 0 ? stood_at_ : wall_.at(now) + sum_.wall_offset};
 }
 
 bool HostClock::has_reached(Time monotonic, Time now) const {
@@ -84,17 +84,11 @@ Time HostClock::when(Time monotonic) const {
 }
 
 void HostClock::turn(Time now) {
-    std::int32_t monotonic = clock_.drift_ppm;
-    std::int32_t wall = clock_.drift_ppm;
-    bool still = false;
-    for (const ClockChange& change : changes_) {
-        monotonic += change.monotonic_ppm;
-        wall += change.wall_ppm;
-        still = still || change.monotonic_stands;
-    }
+    std::int32_t const monotonic = clock_.drift_ppm + sum_.monotonic_ppm;
+    std::int32_t const wall = clock_.drift_ppm + sum_.wall_ppm;
     // Several faults that slow a clock add up, but never make it run backwards.
     constexpr std::int32_t slowest = -900'000;
-    monotonic_.turn(now, still ? stands : std::max(monotonic, slowest));
+    monotonic_.turn(now, sum_.monotonic_stops > 0 ? stands : std::max(monotonic, slowest));
     wall_.turn(now, std::max(wall, slowest));
 }
 
@@ -104,6 +98,7 @@ void HostClock::begin(Time now, const ClockChange& change) {
     }
     stood_at_ = stood_at_ + change.wall_offset;  // a stopped clock can be set
     changes_.push_back(change);
+    sum_.add(change, 1);
     turn(now);
 }
 
@@ -112,7 +107,8 @@ void HostClock::end(Time now, std::uint32_t element) {
         if (changes_[i].element == element) {
             stood_at_ = stood_at_ + Duration{-changes_[i].wall_offset.nanoseconds()};
             credited_ -= i < credited_ ? 1U : 0U;
-            changes_.erase(changes_.begin() + static_cast<std::ptrdiff_t>(i));
+            sum_.add(changes_[i], -1);
+            changes_.erase(&changes_[i]);
             break;
         }
     }

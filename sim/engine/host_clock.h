@@ -5,11 +5,11 @@
 // ends, time gained through a rate stays; an offset is removed.
 #pragma once
 
+#include "broker_core/base/fifo.h"
 #include "broker_core/env/instant.h"
 #include "scenarios/run_config.h"
 
 #include <cstdint>
-#include <vector>
 
 namespace brokersim {
 
@@ -68,14 +68,25 @@ private:
         void turn(Time now, std::int32_t to_ppm);
     };
 
+    /// Of the active changes. Jumps last until the heal phase, so a long run has thousands.
+    struct Sum {
+        Duration wall_offset;
+        std::int32_t wall_ppm = 0;
+        std::int32_t monotonic_ppm = 0;
+        std::int32_t wall_stops = 0;
+        std::int32_t monotonic_stops = 0;
+
+        void add(const ClockChange& change, std::int32_t times);
+    };
+
     [[nodiscard, gnu::noinline]] broker::Instant changed_at(Time now) const;
-    [[nodiscard]] Time wall_at(Time now) const;
     void turn(Time now);
 
     NodeClock clock_;
     Line monotonic_;
     Line wall_;
-    std::vector<ClockChange> changes_;
+    broker::Fifo<ClockChange> changes_;
+    Sum sum_;
     std::size_t credited_ = 0;
     Time stood_at_;  // what the wall clock shows while it is stopped
 };

@@ -15,8 +15,11 @@ Workload::Workload(const Setting& setting, Senders& senders, const TopicControl&
       topics_{topics},
       faults_{faults},
       announcements_{announcements} {
-    for (std::uint64_t step = 0; step < setting.config.steps.size(); ++step) {
+    for (std::uint32_t step = 0; step < setting.config.steps.size(); ++step) {
         steps_.push_back(Step{.random = {setting.config.seed, "workload.step", step}});
+        if (setting.config.steps[step].trigger.kind == Trigger::Kind::when) {
+            listeners_.push_back(step);
+        }
     }
 }
 
@@ -36,7 +39,7 @@ void Workload::begin() {
 
 void Workload::on_event(std::string_view event, std::uint32_t host, std::uint64_t times,
                         std::string_view of, std::optional<std::uint32_t> partition) {
-    for (std::uint32_t step = 0; step < steps_.size(); ++step) {
+    for (std::uint32_t const step : listeners_) {
         on_step_event(step, event, host, times, of, partition);
     }
 }
@@ -46,10 +49,9 @@ void Workload::on_step_event(std::uint32_t step, std::string_view event, std::ui
                              std::optional<std::uint32_t> partition) {
     const Trigger& trigger = setting_.config.steps[step].trigger;
     Step& state = steps_[step];
-    if (trigger.kind != Trigger::Kind::when || state.started || trigger.event != event ||
-        setting_.phase != Phase::run || state.seen >= trigger.nth ||
-        trigger.partition != partition || (!trigger.of.empty() && trigger.of != of) ||
-        !trigger.awaits_at(setting_.now() - began_)) {
+    if (state.started || trigger.event != event || setting_.phase != Phase::run ||
+        state.seen >= trigger.nth || trigger.partition != partition ||
+        (!trigger.of.empty() && trigger.of != of) || !trigger.awaits_at(setting_.now() - began_)) {
         return;
     }
     if (!faults_.source_of(trigger, host, of, state.random)) {

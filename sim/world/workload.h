@@ -67,7 +67,8 @@ private:
     FaultEngine& faults_;
     Announcements& announcements_;
     std::vector<Step> steps_;
-    Time began_;  // the run phase
+    std::vector<std::uint32_t> listeners_;  // ascending: steps that a named event triggers
+    Time began_;                            // the run phase
     std::uint64_t turns_ = 0;
     std::uint32_t next_message_ = 0;  // round robin over producers and partitions
 };
