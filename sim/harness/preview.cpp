@@ -4,6 +4,7 @@
 #include "faults/kinds.h"
 #include "scenarios/diagnostic.h"
 #include "scenarios/properties.h"
+#include "sim/harness/scenario_runs.h"
 
 #include <fmt/format.h>
 
@@ -190,7 +191,7 @@ Preview preview_scenario(const Scenario& scenario, const std::vector<std::uint64
         count_verdict(preview, result.verdict);
         count_faults(preview, scenario, result);
         if (first_void.empty() && result.verdict == RunVerdict::void_run &&
-            std::ranges::count(result.void_kinds, scenario.expect.voids) == 0) {
+            !is_expected(scenario, {}, result)) {
             first_void = result.void_reasons.at(0);
         }
         for (ProbePreview& probe : preview.probes) {
