@@ -44,9 +44,9 @@ public:
             false;  // a leader has committed in its own term, and has nothing left to commit
         broker::LogIndex committed;
         std::uint64_t caught_up = 0;  // committed entries that are stored, over all hosts
-        /// A follower has stored more of a long tail that the leader must replicate before it can
-        /// commit.
-        bool fetches_tail = false;
+        /// A replica has stored more of a long tail, which an election or the next commit needs.
+        bool stores_tail = false;
+        std::uint64_t snapshot_bytes = 0;  // that followers have confirmed of ongoing transfers
     };
 
     /// window: how long a healthy majority may take for one entry.
@@ -81,10 +81,12 @@ public:
             state.followed[host].look(((view.leading >> host) & 1U) == 0, now);
         }
         bool const moved = view.committed != state.committed || view.caught_up != state.caught_up ||
-                           view.idle || view.fetches_tail;
+                           view.idle || view.stores_tail ||
+                           view.snapshot_bytes > state.snapshot_bytes;
         state.waiting.look(!moved, now);
         state.committed = view.committed;
         state.caught_up = view.caught_up;
+        state.snapshot_bytes = view.snapshot_bytes;
     }
     /// An administrator interferes with the partition: its window starts again.
     void disturb(std::uint32_t partition) { partitions_[partition].waiting = Lasting{}; }
@@ -157,6 +159,7 @@ private:
     struct Partition {
         broker::LogIndex committed;
         std::uint64_t caught_up = 0;
+        std::uint64_t snapshot_bytes = 0;
         Lasting waiting;
         std::vector<Lasting> followed;  // by host: it did not lead
         Time count_at;

@@ -6,6 +6,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <utility>
 
 namespace brokersim {
 
@@ -14,22 +15,30 @@ using broker::PartitionId;
 
 namespace {
 
-broker::SegmentId newest_segment(const ReplicaFiles& files) {
-    return files.segments.empty() ? broker::SegmentId{} : files.segments.back().header.segment;
+/// Whether the follower writes entries that it has received, or the leader reads entries for it.
+bool waits_for_disk(const Host& leader, const Host& follower, PartitionId partition,
+                    LogIndex stored) {
+    if (stored < follower.serving(partition)->raft().log().last_index() &&
+        !follower.disk->operations().none_in_flight()) {
+        return true;
+    }
+    const auto& role = std::get<broker::raft::Leader>(leader.serving(partition)->raft().role());
+    return !leader.disk->operations().none_in_flight() &&
+           std::ranges::any_of(role.peers, [&](const broker::raft::Leader::Peer& peer) {
+               return peer.member.id.value() == follower.number && peer.progress.reading != 0;
+           });
 }
 
 }  // namespace
 
 CatchUpRule::CatchUpRule(const Setting& setting, RunChecks& checks, const Cluster& cluster,
-                         const ProgressWatch& watch, Duration window, Duration round,
-                         Duration segment)
+                         const ProgressWatch& watch, Duration window, Duration round)
     : setting_{setting},
       checks_{checks},
       cluster_{cluster},
       watch_{watch},
       window_{window},
-      round_{round},
-      segment_{segment} {
+      round_{round} {
     tasks_.resize(setting.topics.partitions().size() * setting.config.brokers);
 }
 
@@ -88,15 +97,11 @@ Duration CatchUpRule::time_for_bytes(const Task& task, PartitionId partition) co
     return (round_ + raft.heartbeat) * static_cast<std::int64_t>(bytes / raft.max_inflight_bytes);
 }
 
-Duration CatchUpRule::time_for_segments(const Task& task, broker::SegmentId newest,
-                                        LogIndex stored) const {
-    if (newest <= task.segment || stored <= task.stored) {
-        return Duration{};
-    }
-    // Segments without an entry are no progress.
-    std::uint64_t const segments = std::min<std::uint64_t>(newest.value() - task.segment.value(),
-                                                           stored.value() - task.stored.value());
-    return segment_ * static_cast<std::int64_t>(segments);
+Duration CatchUpRule::time_for_disks(const Task& task, LogIndex stored) const {
+    // At worst an entry needs a write of its own, and the four operations of a new segment.
+    constexpr std::uint64_t rounds_per_entry = 5;
+    std::uint64_t const entries = std::max(stored, task.stored).value() - task.stored.value();
+    return std::min(task.disk_time, round_ * static_cast<std::int64_t>(entries * rounds_per_entry));
 }
 
 void CatchUpRule::look(PartitionId partition) {
@@ -106,8 +111,6 @@ void CatchUpRule::look(PartitionId partition) {
     for (const Host& host : cluster_.hosts()) {
         Task& task = tasks_[partition.value() * cluster_.hosts().size() + host.index()];
         LogIndex const stored = checks_.truth().stored_log(host.number, partition).last_index();
-        broker::SegmentId const segment =
-            newest_segment(checks_.truth().files(host.number, partition));
         const broker::Replica* const leading =
             leader == nullptr || leader == &host ? nullptr : leader->serving(partition);
         bool const goes_on = leading != nullptr && !watch_.is_lossy(now) &&
@@ -115,17 +118,18 @@ void CatchUpRule::look(PartitionId partition) {
                              task.term == leading->raft().term() &&
                              task.incarnation == host.incarnation && stored < task.target;
         if (!goes_on) {
-            task = Task{now,
-                        committed,
-                        std::min(stored, committed),
-                        segment,
+            task = Task{now, committed, std::min(stored, committed),
                         leading == nullptr ? broker::Term{} : leading->raft().term(),
                         host.incarnation};
             continue;
         }
         checks_.violations().checked(Rule::l9);
+        Duration const passed = now - std::exchange(task.looked_at, now);
+        if (waits_for_disk(*leader, host, partition, stored)) {
+            task.disk_time += passed;
+        }
         Duration const overdue =
-            now - task.since - time_for(task, *leading) - time_for_segments(task, segment, stored);
+            now - task.since - time_for(task, *leading) - time_for_disks(task, stored);
         if (overdue > Duration{} && overdue > time_for_bytes(task, partition)) {
             checks_.violations().add("L9", host.number, [&] {
                 return fmt::format(

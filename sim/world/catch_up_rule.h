@@ -4,7 +4,8 @@
 // committed until then, within a bound derived from what the leader has to send. The bound begins
 // anew when one of them fails, a link between them does, or the leader changes. What clients write
 // meanwhile excuses nothing: a leader that compacts faster than it sends would never have a second
-// copy of anything new.
+// copy of anything new. The time that the two spend waiting for their disks does not count, as far
+// as the follower stores entries for it.
 #pragma once
 
 #include "sim/oracle/progress_watch.h"
@@ -22,10 +23,9 @@ class Cluster;
 class CatchUpRule {
 public:
     /// watch: has just looked at all hosts and links. window: how long a healthy quorum may take
-    /// for one entry. round: from the leader to the follower's disk and back. segment: to create
-    /// one, and to store its entries.
+    /// for one entry. round: from the leader to the follower's disk and back.
     CatchUpRule(const Setting& setting, RunChecks& checks, const Cluster& cluster,
-                const ProgressWatch& watch, Duration window, Duration round, Duration segment);
+                const ProgressWatch& watch, Duration window, Duration round);
 
     void look(broker::PartitionId partition);
 
@@ -34,10 +34,11 @@ private:
     struct Task {
         Time since;
         broker::LogIndex target;
-        broker::LogIndex stored;    // when it began
-        broker::SegmentId segment;  // the follower's newest one then
+        broker::LogIndex stored;  // when it began
         broker::Term term;
         std::uint32_t incarnation = 0;
+        Time looked_at = since;
+        Duration disk_time = {};  // sampled at each look
     };
 
     [[nodiscard]] const Host* leader_of(broker::PartitionId partition) const;
@@ -46,9 +47,7 @@ private:
     [[nodiscard]] Duration time_for(const Task& task, const broker::Replica& leading) const;
     /// The further rounds that raft.max_inflight_bytes forces. It visits each entry of the task.
     [[nodiscard]] Duration time_for_bytes(const Task& task, broker::PartitionId partition) const;
-    /// For the segments that the follower has created since, one after the other.
-    [[nodiscard]] Duration time_for_segments(const Task& task, broker::SegmentId newest,
-                                             broker::LogIndex stored) const;
+    [[nodiscard]] Duration time_for_disks(const Task& task, broker::LogIndex stored) const;
 
     Setting setting_;
     RunChecks& checks_;
@@ -56,7 +55,6 @@ private:
     const ProgressWatch& watch_;
     Duration window_;
     Duration round_;
-    Duration segment_;
     std::vector<Task> tasks_;  // by partition, then host
 };
 

@@ -34,12 +34,6 @@ Duration round_of(const Setting& setting) {
            config.tuning.wal.group_window;
 }
 
-/// Four operations on the file and its name, and a sync of each; then a write and its sync.
-Duration segment_time_of(const RunConfig& config) {
-    return slowest(config, usual(config.disk_write)) * 5 +
-           slowest(config, usual(config.disk_sync)) * 3;
-}
-
 Duration window_of(const Setting& setting) {
     // Ten elections, the last of which almost certainly succeeds if timeouts differ by more than
     // collecting votes takes; then entries through the slowest link and disk.
@@ -77,13 +71,7 @@ ProgressRule::ProgressRule(const Setting& setting, RunChecks& checks, const Clus
       lives_{lives},
       watch_{setting.config.brokers, setting.topics.partitions().size(), window_of(setting)},
       stalls_{setting, checks, cluster, watch_, stall_window_of(setting)},
-      catch_ups_{setting,
-                 checks,
-                 cluster,
-                 watch_,
-                 window_of(setting),
-                 round_of(setting),
-                 segment_time_of(setting.config)},
+      catch_ups_{setting, checks, cluster, watch_, window_of(setting), round_of(setting)},
       shutdowns_{setting, checks, window_of(setting) / 8},
       full_disks_{setting, checks, cluster.hosts(), window_of(setting)},
       refusals_(setting.config.brokers),
@@ -147,7 +135,10 @@ std::uint32_t ProgressRule::able_quorum(PartitionId partition) const {
 }
 
 ProgressWatch::View ProgressRule::view_of(PartitionId partition) {
+    // The window has time for the last entries. Elections without end add one each: no progress.
+    constexpr std::uint64_t last_entries = 8;
     ProgressWatch::View view;
+    bool writes_backlog = false;
     std::optional<LogIndex> least_grown;  // the shortest log that has grown since the last look
     LogIndex first_own;                   // of a leader
     view.committed = checks_.logs().committed(partition).last_index();
@@ -155,10 +146,13 @@ ProgressWatch::View ProgressRule::view_of(PartitionId partition) {
         LogIndex const stored = checks_.truth().stored_log(host.number, partition).last_index();
         view.caught_up += std::min(stored, view.committed).value();
         LogIndex& before = stored_[partition.value() * cluster_.hosts().size() + host.index()];
+        const broker::Replica* const replica = host.serving(partition);
         if (std::exchange(before, stored) < stored) {
             least_grown = std::min(least_grown.value_or(stored), stored);
+            writes_backlog =
+                writes_backlog ||
+                (replica != nullptr && stored + last_entries < replica->raft().log().last_index());
         }
-        const broker::Replica* const replica = host.replica(partition);
         // A paused leader stays leader, and keeps no other broker from an election.
         if (replica == nullptr || !replica->leads() || host.inbox.pauses.any()) {
             continue;
@@ -167,11 +161,15 @@ ProgressWatch::View ProgressRule::view_of(PartitionId partition) {
         const broker::raft::Raft& raft = replica->raft();
         view.idle =
             view.idle || (replica->watermark_known() && raft.commit() == raft.log().last_index());
-        first_own = std::max(first_own, std::get<broker::raft::Leader>(raft.role()).first_own);
+        const auto& leader = std::get<broker::raft::Leader>(raft.role());
+        first_own = std::max(first_own, leader.first_own);
+        for (const broker::raft::Leader::Peer& peer : leader.peers) {
+            view.snapshot_bytes += peer.progress.installing() ? peer.progress.chunk_offset() : 0;
+        }
     }
-    // The window has time for the last entries. Elections without end add one each: no progress.
-    constexpr std::uint64_t last_entries = 8;
-    view.fetches_tail = least_grown && *least_grown + last_entries < first_own;
+    // A voter campaigns only once it has stored its whole log.
+    view.stores_tail = (least_grown && *least_grown + last_entries < first_own) ||
+                       (view.leading == 0 && writes_backlog);
     return view;
 }
 
