@@ -66,7 +66,7 @@ std::uint32_t Connections::open(std::uint32_t client, std::uint32_t broker) {
 }
 
 RequestTag* Connections::request(std::uint32_t id, const RequestTag& tag, Bytes frame) {
-    ++requests_;
+    requests_ += 1 + (tag.kind == RequestKind::produce ? tag.further.size() : 0);
     Connection& connection = connections_[id];
     if (connection.answers_lost) {
         return nullptr;  // it broke just now, and the client is about to be notified

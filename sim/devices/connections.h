@@ -31,6 +31,9 @@ public:
     /// whether the response was sent.
     bool respond(std::uint32_t connection, Bytes frame, std::int64_t leader_epoch,
                  const RequestTag& tag = {}, std::uint32_t successes = 0);
+    [[nodiscard]] std::size_t frame_bytes(std::uint32_t slot) const {
+        return frames_.at(slot).bytes.size();
+    }
     FrameInFlight take_frame(std::uint32_t slot) { return frames_.take(slot); }
     /// Drops the frames that arrived on the connection and were not read.
     void drop_unread(Connection& connection);
@@ -47,7 +50,7 @@ public:
     /// too (silently).
     void broker_gone(std::uint32_t broker, bool silently);
 
-    /// Requests of all clients so far.
+    /// Requests of all clients so far. A produce request counts once for each of its batches.
     [[nodiscard]] std::uint64_t requests() const { return requests_; }
     /// Attempts of all clients to connect so far.
     [[nodiscard]] std::uint64_t attempts() const { return connections_.size(); }

@@ -184,6 +184,7 @@ public:
         return slot;
     }
     T& at(std::uint32_t slot) { return items_[slot]; }
+    [[nodiscard]] const T& at(std::uint32_t slot) const { return items_[slot]; }
     T take(std::uint32_t slot) {
         free_.push_back(slot);
         return std::move(items_[slot]);

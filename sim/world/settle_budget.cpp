@@ -40,6 +40,39 @@ Volume volume_of(const Setting& setting, const DiskTruth& truth, const Hosts& ho
     return volume;
 }
 
+/// The segments that one log may have to create for unread requests and unstored entries.
+std::int64_t future_segments(const Setting& setting, const DiskTruth& truth, const Hosts& hosts) {
+    // Two adjacent segments hold more than the size of one, and each holds an entry.
+    std::uint64_t const half = setting.config.tuning.wal.segment_bytes / 2;
+    auto const space_for = [half](std::uint64_t payload) {
+        return std::min(payload + broker::wal::frame_header_bytes, half);
+    };
+    std::uint64_t bytes = 0;
+    for (const Host& host : hosts) {
+        for (const broker::PartitionInfo& info : setting.topics.partitions()) {
+            const broker::Replica* const replica = host.serving(info.id);
+            if (replica == nullptr) {
+                continue;
+            }
+            const broker::raft::Log& log = replica->raft().log();
+            LogIndex const stored = truth.stored_log(host.number, info.id).last_index();
+            std::uint64_t unstored = 0;
+            for (LogIndex index = std::max(stored, log.start()).next(); index <= log.last_index();
+                 ++index) {
+                unstored += space_for(log.at(index).size_bytes());
+            }
+            bytes = std::max(bytes, unstored);
+        }
+    }
+    const Connections& connections = setting.network.connections();
+    for (std::uint32_t id = 0; id < connections.attempts(); ++id) {
+        for (std::uint32_t const slot : connections.at(id).unread) {
+            bytes += space_for(connections.frame_bytes(slot));
+        }
+    }
+    return static_cast<std::int64_t>(bytes / half);
+}
+
 /// How long a timer of that length takes.
 Duration on_slowest_clock(const RunConfig& config, Duration length) {
     constexpr std::int64_t million = 1'000'000;
@@ -95,7 +128,7 @@ Duration settle_budget(const Setting& setting, const DiskTruth& truth, const Hos
     Duration const read = slowest(config, read_times(config));
     Duration const exchange = setting.network.largest_latency() * 2 + write + sync + read;
     Duration const round = exchange + on_slowest_clock(config, config.tuning.wal.group_window);
-    auto const files = static_cast<std::int64_t>(volume.files);
+    std::int64_t const files = volume.files + future_segments(setting, truth, hosts);
     // Boot: moving tails and hard state to fresh files, six operations deep.
     Duration budget = (write + sync) * 6 + exchange * files;
     // A replica that lacks a log creates each of its segments: four operations on the file and its
