@@ -41,6 +41,8 @@ LONG_RUNS = {
         "tuning": {"wal.segment_bytes": "4KiB", "broker.hot_buffer_bytes": "64KiB"}},
     "with a broken connection for each message": {
         "faults": {"random": {"reset": {"every": "50ms"}}}},
+    "with clock jumps": {
+        "faults": {"random": {"clock_forward": {"every": "50ms", "args": {"by": "1ms"}}}}},
     "with retention, crashes and wipes": {
         "tuning": {"partition.retention_bytes": "4KiB", "wal.segment_bytes": "4KiB",
                    "raft.snapshot_threshold": 10, "raft.trailing": 5},
