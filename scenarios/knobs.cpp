@@ -183,7 +183,7 @@ const KnobRow rows[] = {
          "not"),
      BROKERSIM_KNOB(raft.commit_before_own_sync), on_rare},
     {key("raft.max_inflight_bytes", size, 1, gib,
-         "maximum payload of the appends in flight to one follower"),
+         "the leader sends a follower no further append while this much payload is in flight"),
      BROKERSIM_KNOB(raft.max_inflight_bytes), one_rare},
     {key("raft.read_index", boolean, 0, 1,
          "ListOffsets waits until a quorum confirms that the leader still leads"),
