@@ -35,7 +35,8 @@ struct WatchedPartition {
     PartitionId partition;
     Term term;
     Offset from;
-    LogIndex counted;  // the last entry that ParkedFetch::missing_bytes accounts for
+    LogIndex counted;             // the last entry that room_bytes and missing_bytes account for
+    std::int64_t room_bytes = 0;  // left of the limit for this partition
 };
 
 /// A fetch that waits: for new records until its deadline, or for disk reads and leadership
@@ -49,7 +50,7 @@ struct ParkedFetch {
     std::vector<DiskRead> reads;
     std::vector<FetchProof> proofs;
     /// Empty unless the last attempt failed only for too few bytes. An attempt copies all records,
-    /// so the next one waits until `missing_bytes` more are committed.
+    /// so the next one waits until `missing_bytes` more are committed, or a partition is full.
     std::vector<WatchedPartition> watched;
     std::int64_t missing_bytes = 0;
 

@@ -21,9 +21,12 @@ public:
     [[nodiscard]] auto begin() const { return list().begin(); }
     [[nodiscard]] auto end() const { return list().end(); }
     [[nodiscard]] bool empty() const { return size_ == 0; }
+    [[nodiscard]] bool contains(PartitionId partition) const {
+        return inserted_in_[partition.value()] == round_;
+    }
 
     void insert(PartitionId partition) {
-        if (inserted_in_[partition.value()] != round_) {
+        if (!contains(partition)) {
             inserted_in_[partition.value()] = round_;
             slots_[size_++] = partition;
         }
