@@ -39,6 +39,7 @@ public:
     /// Removes all remaining files of the partition. Call it again whenever an operation that the
     /// partition's log had submitted completes. Requires durable().
     void clear();
+    [[nodiscard]] bool is_removing() const { return !removals_.empty(); }
 
     [[nodiscard]] PartitionId partition() const { return partition_; }
     [[nodiscard]] bool durable() const { return phase_ == Phase::clearing; }
