@@ -6,6 +6,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -43,9 +44,16 @@ void Coordinator::change(std::string_view group, Act act) {
     }
     auto& [name, changed] = *at;
     deadlines_.erase({changed.next_deadline(), name});
-    rebalancing_.erase(name);
     GroupState const before = changed.state();
+    std::size_t const joins = answers_.joins.size();
+    std::size_t const syncs = answers_.syncs.size();
     act(changed);
+    for (const JoinAnswer& answer : std::span{answers_.joins}.subspan(joins)) {
+        waiting_.erase(answer.to);
+    }
+    for (const SyncAnswer& answer : std::span{answers_.syncs}.subspan(syncs)) {
+        waiting_.erase(answer.to);
+    }
     if (before == GroupState::completing && changed.state() == GroupState::stable) {
         generations_.set(name, changed.generation());
     }
@@ -55,9 +63,6 @@ void Coordinator::change(std::string_view group, Act act) {
         return;
     }
     deadlines_.emplace(changed.next_deadline(), name);
-    if (changed.state() != GroupState::stable) {
-        rebalancing_.emplace(name);
-    }
 }
 
 void Coordinator::resume(Time now) {
@@ -85,6 +90,7 @@ void Coordinator::join(Time now, std::string_view group, JoinRequest request,
     ++named_;
     std::string id =
         fmt::format("{}-{:016x}", id_prefix_of(request.client), mix64(fold64(seed_, named_)));
+    waiting_.emplace(caller, group);
     change(group, [&](Group& found) {
         found.join(now, std::move(request), std::move(id), caller, answers_);
     });
@@ -93,6 +99,7 @@ void Coordinator::join(Time now, std::string_view group, JoinRequest request,
 void Coordinator::sync(Time now, std::string_view group, std::string_view member,
                        std::int32_t generation, std::vector<Assignment> assignments,
                        const Caller& caller) {
+    waiting_.emplace(caller, group);
     change(group, [&](Group& found) {
         found.sync(now, member, generation, std::move(assignments), caller, answers_);
     });
@@ -119,7 +126,14 @@ KafkaError Coordinator::may_commit(Time now, std::string_view group, std::string
 }
 
 void Coordinator::on_connection_closed(Time now, ConnectionId connection) {
-    for (std::string_view const group : std::vector(rebalancing_.begin(), rebalancing_.end())) {
+    auto const first = waiting_.lower_bound(Caller{connection, 0});
+    auto const end = waiting_.upper_bound(Caller{connection, UINT64_MAX});
+    std::set<std::string> groups;
+    for (auto at = first; at != end; ++at) {
+        groups.insert(at->second);
+    }
+    waiting_.erase(first, end);
+    for (const std::string& group : groups) {
         change(group, [&](Group& found) { found.on_connection_closed(now, connection, answers_); });
     }
 }
@@ -135,7 +149,8 @@ void Coordinator::on_deadline(Time now) {
 }
 
 void Coordinator::refuse_waiting(KafkaError error) {
-    for (std::string_view const group : std::vector(rebalancing_.begin(), rebalancing_.end())) {
+    while (!waiting_.empty()) {
+        std::string const group = std::move(waiting_.extract(waiting_.begin()).mapped());
         change(group, [&](Group& found) { found.refuse_waiting(error, answers_); });
     }
 }

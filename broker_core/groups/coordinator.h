@@ -65,9 +65,9 @@ private:
     GenerationTable generations_;
     OffsetTable offsets_;
     Answers answers_;
-    // Indexes, so that no request costs time for each group. The names are the keys of groups_.
-    std::set<std::pair<Time, std::string_view>> deadlines_;
-    std::set<std::string_view> rebalancing_;  // only these have requests that wait
+    // Indexes, so that no request costs time for each group.
+    std::set<std::pair<Time, std::string_view>> deadlines_;  // the names are the keys of groups_
+    std::map<Caller, std::string> waiting_;                  // the group of each unanswered request
 };
 
 }  // namespace broker::groups

@@ -37,6 +37,12 @@ Member* Group::find(std::string_view member) {
 std::set<std::string_view> Group::common_protocols() const {
     std::set<std::string_view> common;
     for (const Member& member : members_) {
+        // Most members of a group name the same protocols.
+        if (&member != &members_.front() &&
+            std::ranges::equal(member.protocols, members_.front().protocols, {}, &Protocol::name,
+                               &Protocol::name)) {
+            continue;
+        }
         std::set<std::string_view> kept;
         for (const Protocol& protocol : member.protocols) {
             if (&member == &members_.front() || common.contains(protocol.name)) {

@@ -37,7 +37,7 @@ struct Caller {
     ConnectionId connection;
     std::uint64_t slot = 0;
 
-    friend bool operator==(const Caller&, const Caller&) = default;
+    friend auto operator<=>(const Caller&, const Caller&) = default;
 };
 
 /// A way to assign partitions that a member supports, and what it tells the leader for it.
