@@ -140,6 +140,7 @@ void SocketNetwork::limit_connections(std::size_t most) {
             // The buffers stay, as the node may be reading a frame. next() reports the end.
             ::close(std::exchange(connection.stream.descriptor, -1));
             connection.stream.ended = true;
+            ready_.insert(id);
         }
     }
 }
@@ -253,6 +254,7 @@ void SocketNetwork::read(ConnectionId connection, Reading reading) {
     auto const at = connections_.find(connection.value());
     if (at != connections_.end()) {
         at->second.reading = reading == Reading::yes;
+        ready_.insert(at->first);
     }
 }
 
@@ -273,8 +275,12 @@ bool SocketNetwork::send_out() {
             connection.stream.ended = true;  // next() reports it to the node
             connection.stream.out.clear();
             connection.stream.sent = 0;
+            ready_.insert(connection.id);
         }
-        relieved = relieved || (was_backed_up && !connection.is_backed_up());
+        if (was_backed_up && !connection.is_backed_up()) {
+            relieved = true;
+            ready_.insert(connection.id);
+        }
         connection.stream.trim(spares_);
         if (connection.closing && !connection.stream.has_output()) {
             connection.stream.close();
@@ -330,6 +336,9 @@ void SocketNetwork::wait(Duration patience, int wakes) {
             spares_.give_to(stream->in);
             while (stream->receive() && owner != nullptr && owner->wants_more()) {
             }
+            if (owner != nullptr) {
+                ready_.insert(owner->id);
+            }
         }
     }
     for (Link& link : links_) {
@@ -355,6 +364,7 @@ void SocketNetwork::accept_all() {
                 ++last_connection_;
                 Connection& connection = connections_[last_connection_];
                 connection.stream.descriptor = accepted;
+                connection.id = last_connection_;
                 connection.port = door.port;
                 continue;
             }
@@ -381,15 +391,14 @@ std::optional<Event> SocketNetwork::next() {
         last->second.stream.take(given_);
     }
     given_ = 0;
-    for (std::size_t i = connections_.size(); i > 0 && !connections_.empty(); --i) {
-        auto at = connections_.upper_bound(turn_);
-        if (at == connections_.end()) {
-            at = connections_.begin();
-        }
-        turn_ = at->first;
-        if (std::optional<Event> event = next_of(at)) {
+    while (!ready_.empty()) {
+        auto const later = ready_.upper_bound(turn_);
+        turn_ = later != ready_.end() ? *later : *ready_.begin();
+        auto const at = connections_.find(turn_);
+        if (std::optional<Event> event = at != connections_.end() ? next_of(at) : std::nullopt) {
             return event;
         }
+        ready_.erase(turn_);
     }
     return std::nullopt;
 }

@@ -26,6 +26,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <vector>
 
 namespace broker::posix {
@@ -91,6 +92,7 @@ private:
 
     enum class Port : std::uint8_t { shared, clients, brokers };
     struct Connection {
+        std::uint64_t id = 0;
         Stream stream;
         Port port = Port::shared;
         bool greeted = false;  // whether the greeting was checked: client or peer
@@ -138,6 +140,7 @@ private:
     std::size_t connections_max_ = UINT32_MAX;
     std::uint64_t last_connection_ = 0;
     std::map<std::uint64_t, Connection> connections_;
+    std::set<std::uint64_t> ready_;  // connections for which next() may have an event
     SpareBuffers spares_;
     Introduction introduction_;
     std::vector<Link> links_;  // by broker - 1
