@@ -28,6 +28,10 @@ constexpr Duration leader_patience = 5_s;
 // Brokers of another cluster may connect before those of the broker's own.
 constexpr Duration peer_patience = 3_s;
 constexpr Duration full_disk_retry = 1_s;
+// Retention may remove thousands of segments at once, and each can take milliseconds. Within these
+// bounds, the removals of a turn get as much time as the rest of the last one took.
+constexpr Duration removal_time_min = 10_ms;
+constexpr Duration removal_time_max = 200_ms;
 
 Instant instant_now() {
     auto const monotonic = std::chrono::steady_clock::now().time_since_epoch();
@@ -281,12 +285,8 @@ private:
             }
             busy = true;
         }
-        // Operations that these completions submit are performed after the next look at the
-        // network.
-        for (std::size_t due = disk_.pending(); due > 0; --due) {
-            step(disk_.complete());
-            busy = true;
-        }
+        busy = busy || disk_.pending() > 0;
+        perform_disk_operations();
         if (!node_.over() && node_.next_deadline() <= instant_now().monotonic) {
             step(DeadlineReached{});
             busy = true;
@@ -295,6 +295,29 @@ private:
             (void)network_.admit(Admits::none);  // cannot fail
         }
         return busy;
+    }
+
+    /// Operations that the completions submit are performed after the next look at the network.
+    void perform_disk_operations() {
+        Time const turn = instant_now().monotonic;
+        Duration const allowed =
+            std::clamp(turn - last_turn_ - removing_, removal_time_min, removal_time_max);
+        last_turn_ = turn;
+        removing_ = Duration{};
+        for (std::size_t due = disk_.pending(); due > 0; --due) {
+            std::size_t const place =
+                removing_ < allowed || node_.over() ? 0 : disk_.oldest_urgent();
+            if (place >= due) {
+                return;
+            }
+            if (!disk_.is_removal(place)) {
+                step(disk_.complete(place));
+                continue;
+            }
+            Time const begin = instant_now().monotonic;
+            step(disk_.complete(place));
+            removing_ += instant_now().monotonic - begin;
+        }
     }
 
     bool admits(Admits whom) {
@@ -341,6 +364,8 @@ private:
     Node node_;
     Health health_;
     UnsupportedRequests unsupported_;
+    Time last_turn_;     // when its disk operations began
+    Duration removing_;  // what its removals took
     bool admits_clients_ = false;
     Time serving_since_ = Time::never();
     Time foreign_since_ = Time::never();

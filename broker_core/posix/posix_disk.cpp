@@ -289,6 +289,18 @@ void PosixDisk::sync_dir(OpId op) {
     pending_.push_back(Op{op, Kind::sync_dir, {}, 0, {}, {}, {}});
 }
 
+std::size_t PosixDisk::oldest_urgent() const {
+    auto const urgent =
+        std::ranges::find_if(pending_, [](const Op& op) { return op.kind != Kind::remove; });
+    if (urgent == pending_.end()) {
+        return pending_.size();
+    }
+    auto const first = std::find_if(pending_.begin(), urgent, [&](const Op& removal) {
+        return removal.from == urgent->from || removal.from == urgent->to;
+    });
+    return static_cast<std::size_t>(first - pending_.begin());
+}
+
 DiskDone PosixDisk::complete(std::size_t place) {
     CHECK(place < pending_.size());
     auto const at = pending_.begin() + static_cast<std::ptrdiff_t>(place);

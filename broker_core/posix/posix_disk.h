@@ -64,6 +64,12 @@ public:
     [[nodiscard]] std::size_t open_files() const { return files_.count(); }
     /// The number of operations submitted but not completed.
     [[nodiscard]] std::size_t pending() const { return pending_.size(); }
+    [[nodiscard]] bool is_removal(std::size_t place) const {
+        return pending_[place].kind == Kind::remove;
+    }
+    /// The place of the oldest operation other than a removal, or of an earlier removal of a file
+    /// that this operation names; pending() if there are only removals.
+    [[nodiscard]] std::size_t oldest_urgent() const;
     /// Performs the pending operation at `place`, counted from the oldest, and blocks until it is
     /// done.
     DiskDone complete(std::size_t place = 0);

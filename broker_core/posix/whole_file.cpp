@@ -23,11 +23,11 @@ bool sync_directory(const std::filesystem::path& path) {
     return synced;
 }
 
-/// Leaves no operation pending, and returns the first error.
-Result<void> complete_all(PosixDisk& disk) {
+/// Completes the operations from that place on, and returns the first error.
+Result<void> complete_from(PosixDisk& disk, std::size_t place) {
     DiskOutcome first = DiskOutcome::ok;
-    while (disk.pending() > 0) {
-        DiskOutcome const outcome = disk.complete().outcome;
+    while (disk.pending() > place) {
+        DiskOutcome const outcome = disk.complete(place).outcome;
         first = first == DiskOutcome::ok ? outcome : first;
     }
     if (first == DiskOutcome::ok) {
@@ -40,19 +40,20 @@ Result<void> complete_all(PosixDisk& disk) {
 }  // namespace
 
 Result<void> replace_file(PosixDisk& disk, const std::string& name, ByteSpan content) {
-    CHECK(disk.pending() == 0);
+    std::size_t const removals = disk.pending();
+    CHECK(disk.oldest_urgent() == removals);
     std::string const written = name + ".new";
     FileHandle const file = disk.create(OpId{}, written);
     disk.mark_essential(file);
     disk.write(OpId{}, file, 0, content);
     disk.sync(OpId{}, file);
     disk.close(file);
-    if (Result<void> const synced = complete_all(disk); !synced) {
+    if (Result<void> const synced = complete_from(disk, removals); !synced) {
         return synced;
     }
     disk.rename(OpId{}, written, name);
     disk.sync_dir(OpId{});
-    return complete_all(disk);
+    return complete_from(disk, removals);
 }
 
 Result<void> make_directory(const std::string& path) {

@@ -9,7 +9,7 @@
 namespace broker::posix {
 
 /// Replaces the file, or creates it; when this returns, content and name are durable. After a crash
-/// in between there is the old file or the new one. Requires that no operation is pending.
+/// in between there is the old file or the new one. Requires that only removals are pending.
 /// Errors: no_space, io_error.
 Result<void> replace_file(PosixDisk& disk, const std::string& name, ByteSpan content);
 

@@ -1,7 +1,8 @@
 // A full copy-on-write disk for a real process, loaded with LD_PRELOAD.
 //
 // While the file $FULL_DISK.write exists, writes and allocations fail with ENOSPC, also in
-// allocated space. While $FULL_DISK.sync exists, syncs of data do.
+// allocated space. While $FULL_DISK.sync exists, syncs of data do. While $FULL_DISK.slow exists,
+// the removal of a file takes 200 ms.
 #include <cerrno>
 #include <cstdlib>
 #include <string>
@@ -11,7 +12,7 @@
 
 namespace {
 
-bool is_full(const char* suffix) {
+bool is_marked(const char* suffix) {
     const char* const marker = std::getenv("FULL_DISK");
     bool const full =
         marker != nullptr && access((std::string{marker} + suffix).c_str(), F_OK) == 0;
@@ -26,17 +27,24 @@ bool is_full(const char* suffix) {
 extern "C" {
 
 ssize_t pwrite(int file, const void* data, size_t size, off_t offset) {
-    return is_full(".write") ? -1 : syscall(SYS_pwrite64, file, data, size, offset);
+    return is_marked(".write") ? -1 : syscall(SYS_pwrite64, file, data, size, offset);
 }
 
 int posix_fallocate(int file, off_t offset, off_t size) {
-    return is_full(".write") || syscall(SYS_fallocate, file, 0, offset, size) != 0 ? errno : 0;
+    return is_marked(".write") || syscall(SYS_fallocate, file, 0, offset, size) != 0 ? errno : 0;
+}
+
+int unlinkat(int directory, const char* name, int flags) {
+    if (is_marked(".slow")) {
+        usleep(200'000);
+    }
+    return static_cast<int>(syscall(SYS_unlinkat, directory, name, flags));
 }
 
 int fsync(int file) {
     struct stat status{};
     bool const has_data = fstat(file, &status) == 0 && S_ISREG(status.st_mode);
-    return has_data && is_full(".sync") ? -1 : static_cast<int>(syscall(SYS_fsync, file));
+    return has_data && is_marked(".sync") ? -1 : static_cast<int>(syscall(SYS_fsync, file));
 }
 }
 // NOLINTEND(readability-inconsistent-declaration-parameter-name)

@@ -29,7 +29,8 @@ def client(name):
 
 
 def full_disk_launcher(folder):
-    """Writes fail while the folder has a file full.write, and syncs while it has full.sync."""
+    """Writes fail while the folder has a file full.write, and syncs while it has full.sync.
+    Removals are slow while it has full.slow."""
     shim = pathlib.Path(client("librdkafka")).resolve().with_name("libfull_disk.so")
     return ["env", f"LD_PRELOAD={shim}", f"FULL_DISK={folder}/full",
             "ASAN_OPTIONS=verify_asan_link_order=0"]

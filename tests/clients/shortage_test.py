@@ -14,7 +14,7 @@ import unittest
 
 import programs
 from cluster import Cluster, wait_for
-from setting import BROKERD, client, numbers, run_cases
+from setting import BROKERD, client, full_disk_launcher, numbers, run_cases
 
 
 class LostDisks(unittest.TestCase):
@@ -69,6 +69,33 @@ class LostDisks(unittest.TestCase):
             self.assertEqual(cluster.processes[1].wait(30), 75)
             self.assertIn("has logs but no label", cluster.said(1))
             self.assertFalse((cluster.folder / "1" / "label").exists())
+
+
+class SlowRemovals(unittest.TestCase):
+    def test_retention(self):
+        """The broker serves clients while it removes many segments, and a stop finishes that."""
+        kcat = client("kcat")
+        flags = ("--topic", "orders", "--segment-bytes", "1MiB")
+        with Cluster(BROKERD, 1, flags) as cluster:
+            def segments():
+                return len(list((cluster.folder / "1").glob("p0-*.log")))
+
+            cluster.launcher = full_disk_launcher(cluster.folder)
+            subprocess.run(["kcat", "-P", "-b", cluster.form().brokers, "-t", "orders"],
+                           input=(b"x" * 900_000 + b"\n") * 60, check=True, timeout=120)
+            cluster.end(1)
+            before = segments()
+            (cluster.folder / "full.slow").touch()
+            cluster.start(1, "--retention-bytes", "1MiB")
+            wait_for("the first removals", lambda: segments() < before - 2)
+
+            kcat.produce(cluster.brokers, "orders", 0, 1)
+            self.assertGreater(segments(), 10)
+            cluster.processes[1].terminate()
+            cluster.hear(1, "stops: answers", times=2)
+            (cluster.folder / "full.slow").unlink()
+            self.assertEqual(cluster.processes[1].wait(60), 0)
+            self.assertLessEqual(segments(), 10)
 
 
 class NoSpace(unittest.TestCase):

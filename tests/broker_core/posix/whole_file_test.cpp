@@ -46,6 +46,24 @@ public:
 
 }  // namespace
 
+TEST_CASE("posix: operations overtake the removals of other files", "[posix]") {
+    Folder const folder;
+    auto const opened = PosixDisk::open(folder.path);
+    REQUIRE(opened.has_value());
+    PosixDisk& disk = **opened;
+    disk.remove(OpId{1}, "a");
+    disk.remove(OpId{2}, "b");
+
+    CHECK(replace_file(disk, "list", as_bytes("new")).has_value());
+    CHECK(std::filesystem::file_size(folder.path / "list") == 3);
+    CHECK(disk.pending() == 2);
+
+    disk.rename(OpId{3}, "list", "b");
+    CHECK(disk.complete(disk.oldest_urgent()).op == OpId{2});
+    CHECK(disk.complete(disk.oldest_urgent()).op == OpId{3});
+    CHECK(disk.oldest_urgent() == disk.pending());
+}
+
 TEST_CASE("posix: the name of a new data directory is synced in its parent", "[posix]") {
     Folder const folder;
     std::string const root = folder.path.string();
