@@ -6,7 +6,8 @@
 // delivered. They are a quorum of every current configuration, and no other broker led. Then
 // entries were committed in that window, or a leader had nothing left to commit. Otherwise the
 // cluster waits for a broker that it does not need (Raft paper, section 5.4: available as long as a
-// majority is). Faults elsewhere excuse nothing.
+// majority is). Faults elsewhere excuse nothing. A replica that stores a backlog or receives a
+// snapshot also counts as progress; snapshot_transfers.h reports transfers that restart.
 //
 // The partition is sampled many times in a window. The time between two samples is too short to
 // keep a leader from leading.
@@ -46,7 +47,7 @@ public:
         std::uint64_t caught_up = 0;  // committed entries that are stored, over all hosts
         /// A replica has stored more of a long tail, which an election or the next commit needs.
         bool stores_tail = false;
-        std::uint64_t snapshot_bytes = 0;  // that followers have confirmed of ongoing transfers
+        std::uint64_t snapshot_bytes = 0;  // that voters have confirmed of ongoing transfers
     };
 
     /// window: how long a healthy majority may take for one entry.

@@ -164,7 +164,9 @@ ProgressWatch::View ProgressRule::view_of(PartitionId partition) {
         const auto& leader = std::get<broker::raft::Leader>(raft.role());
         first_own = std::max(first_own, leader.first_own);
         for (const broker::raft::Leader::Peer& peer : leader.peers) {
-            view.snapshot_bytes += peer.progress.installing() ? peer.progress.chunk_offset() : 0;
+            if (peer.progress.installing() && raft.configuration().is_voter(peer.member)) {
+                view.snapshot_bytes += peer.progress.chunk_offset();
+            }
         }
     }
     // A voter campaigns only once it has stored its whole log.

@@ -157,7 +157,9 @@ void ReplicaFiles::note_removal(const Segment& segment) {
     LogIndex const covered = base == nullptr ? LogIndex{} : base->index;
     // Removals complete in any order, so its successor may be gone already.
     if (const Segment* const later = std::next(&segment);
-        base != nullptr && later != segments.end() && later->header.first_index <= covered.next()) {
+        base != nullptr && later != segments.end() &&
+        later->header.first_index > segment.header.first_index &&
+        later->header.first_index <= covered.next()) {
         return;
     }
     const Segment* const next =

@@ -33,7 +33,7 @@ void LongPolls::on_arrival(std::uint32_t node, std::uint32_t connection, const R
         return;
     }
     Waiting& waiting = waiting_[node - 1];
-    waiting.fetches.push_back(Fetch{connection, tag.correlation_id, tag.wait_ends});
+    waiting.fetches.push_back(Fetch{connection, tag.correlation_id});
     waiting.arrival = connection;
 }
 
@@ -70,6 +70,7 @@ bool LongPolls::look(std::uint32_t node, const broker::Node& broker, Fetch& fetc
         if (!fetch.excused) {
             check(node, broker, *tag, clock);
         }
+        fetch.ends = tag->wait_ends;
         Time& first_end = waiting_[node - 1].first_end;
         first_end = std::min(first_end, tag->wait_ends);
     }

@@ -50,7 +50,7 @@ private:
     struct Fetch {
         std::uint32_t connection = 0;
         std::int32_t correlation_id = 0;
-        Time ends;  // by the clock of the broker
+        Time ends = {};  // by the clock of the broker; 0 until it is the oldest of its connection
         bool excused = false;
         bool is_seen = false;  // looked at when it arrived
     };
