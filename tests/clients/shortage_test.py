@@ -90,12 +90,12 @@ class SlowRemovals(unittest.TestCase):
             wait_for("the first removals", lambda: segments() < before - 2)
 
             kcat.produce(cluster.brokers, "orders", 0, 1)
-            self.assertGreater(segments(), 10)
+            self.assertGreater(segments(), 15)
             cluster.processes[1].terminate()
             cluster.hear(1, "stops: answers", times=2)
             (cluster.folder / "full.slow").unlink()
             self.assertEqual(cluster.processes[1].wait(60), 0)
-            self.assertLessEqual(segments(), 10)
+            self.assertLessEqual(segments(), 15)
 
 
 class NoSpace(unittest.TestCase):
