@@ -174,10 +174,10 @@ private:
             ++acked_seen_;
         } else if ((message.flags & message_flag::missing) != 0) {
             ++((message.flags & message_flag::excused) != 0 ? sums_.excused : sums_.lost);
-        } else if ((message.flags & message_flag::below_start) != 0) {
-            ++sums_.below_start;
         } else if ((message.flags & message_flag::removed) != 0) {
             ++sums_.excused;
+        } else if ((message.flags & message_flag::below_start) != 0) {
+            ++sums_.below_start;
         } else {
             ++sums_.unseen;
         }

@@ -157,7 +157,10 @@ private:
             // Only the last record of the key had to stay.
             auto const [last, is_first] = lost_.try_emplace(key, &message);
             if (!is_first) {
-                remove(place_of(message) < place_of(*last->second)
+                auto const order = [this](const Message& of) {
+                    return std::pair{place_of(of), of.send};
+                };
+                remove(order(message) < order(*last->second)
                            ? message
                            : *std::exchange(last->second, &message));
             }

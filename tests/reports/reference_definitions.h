@@ -164,7 +164,9 @@ struct Reference {
         return false;
     }
     void deletion_rule();
-    Offset start(const std::string& key) const { return drains.at(key)["start"].get<Offset>(); }
+    Offset start(const std::string& key) const {
+        return std::min(drains.at(key)["start"].get<Offset>(), end(key));
+    }
     Offset end(const std::string& key) const { return drains.at(key)["hw"].get<Offset>(); }
 
     bool in_drain(const std::string& key, Offset offset, const Json& value) const {

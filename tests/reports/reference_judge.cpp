@@ -135,6 +135,13 @@ void Reference::list_messages() {
             }
             m.max = get(send.fields, "max_copies", m.max).get<Offset>();
             m.record_key = get(mop, "record_key");
+            if (m.record_key.is_null() && m.has_inv) {  // a completion need not repeat it
+                for (const Json& invoked : ops[static_cast<std::size_t>(m.inv)]["mops"]) {
+                    if (invoked["key"] == m.key && invoked["value"] == m.value) {
+                        m.record_key = get(invoked, "record_key");
+                    }
+                }
+            }
             if (send.type == "ok") {
                 m.handed = m.acks == "0";
                 m.status = m.handed ? "INDETERMINATE" : "ACKED";
