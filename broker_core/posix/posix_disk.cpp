@@ -317,7 +317,7 @@ DiskDone PosixDisk::complete(std::size_t place) {
     if (op.kind == Kind::create || op.kind == Kind::rename || op.kind == Kind::remove) {
         listed_.reset();
     }
-    DiskDone const done{op.id, outcome_of(perform_with_reserve(op))};
+    DiskDone const done{op.id, outcome_of(op.error ? *op.error : perform_with_removals(op, place))};
     if (op.file != FileHandle{}) {
         files_.end_operation(op.file);
     }
@@ -332,6 +332,19 @@ std::uint64_t PosixDisk::spare_reserve_bytes() const {
         }
     }
     return spare;
+}
+
+int PosixDisk::perform_with_removals(const Op& op, std::size_t overtaken) {
+    int error = perform_with_reserve(op);
+    bool const is_repeatable = op.kind != Kind::sync && op.kind != Kind::sync_dir;
+    for (std::size_t place = 0; place < overtaken && is_repeatable && lacks_space(error); ++place) {
+        if (Op& earlier = pending_[place]; earlier.kind == Kind::remove && !earlier.error) {
+            earlier.error = perform(earlier);
+            listed_.reset();
+            error = perform_with_reserve(op);
+        }
+    }
+    return error;
 }
 
 int PosixDisk::perform_with_reserve(const Op& op) {

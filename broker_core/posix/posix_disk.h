@@ -95,6 +95,7 @@ private:
         std::string from;  // create, remove, read: the name
         std::string to;
         std::uint64_t length = 0;  // read: the maximum number of bytes
+        std::optional<int> error;  // remove: its result, if it was performed before its turn
     };
     static constexpr const char* private_page_file = "+pages";
 
@@ -115,7 +116,9 @@ private:
     [[nodiscard]] std::vector<std::string> all_names() const;
     /// For an operation on an open file.
     void submit(Op op);
-    /// Returns 0 or errno.
+    /// Returns 0 or errno. If space is short, performs the removals among the first `overtaken`
+    /// pending operations.
+    int perform_with_removals(const Op& op, std::size_t overtaken);
     int perform_with_reserve(const Op& op);
     int perform(const Op& op);
     int perform_on_file(const Op& op);

@@ -4,7 +4,9 @@
 #include <catch2/catch.hpp>
 
 #include <algorithm>
+#include <cerrno>
 #include <dlfcn.h>
+#include <fcntl.h>
 #include <filesystem>
 #include <fstream>
 #include <string>
@@ -15,6 +17,8 @@ namespace {
 
 /// The files and directories that this process has synced, in order.
 std::vector<std::string> synced;
+/// Allocations fail while this file exists.
+std::string disk_filler;
 
 }  // namespace
 
@@ -25,6 +29,13 @@ extern "C" int fsync(int descriptor) {
     synced.push_back(
         std::filesystem::read_symlink("/proc/self/fd/" + std::to_string(descriptor)).string());
     return real(descriptor);
+}
+
+// NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name)
+extern "C" int posix_fallocate(int descriptor, off_t offset, off_t size) {
+    using Function = int (*)(int, off_t, off_t);
+    static auto const real = reinterpret_cast<Function>(::dlsym(RTLD_NEXT, "posix_fallocate"));
+    return std::filesystem::exists(disk_filler) ? ENOSPC : real(descriptor, offset, size);
 }
 
 namespace broker::posix {
@@ -62,6 +73,29 @@ TEST_CASE("posix: operations overtake the removals of other files", "[posix]") {
     CHECK(disk.complete(disk.oldest_urgent()).op == OpId{2});
     CHECK(disk.complete(disk.oldest_urgent()).op == OpId{3});
     CHECK(disk.oldest_urgent() == disk.pending());
+}
+
+TEST_CASE("posix: an allocation gets the space of the removals that it overtakes", "[posix]") {
+    Folder const folder;
+    auto const opened = PosixDisk::open(folder.path);
+    REQUIRE(opened.has_value());
+    PosixDisk& disk = **opened;
+    for (const char* const name : {"a", "b", "c", "segment"}) {
+        std::ofstream{folder.path / name} << name;
+    }
+    disk_filler = folder.path / "b";
+    disk.remove(OpId{1}, "a");
+    disk.remove(OpId{2}, "b");
+    disk.remove(OpId{3}, "c");
+    disk.allocate(OpId{4}, disk.reopen("segment"), 4096);
+
+    CHECK(disk.complete(disk.oldest_urgent()).outcome == DiskOutcome::ok);
+    CHECK(disk.list() == std::vector<std::string>{"c", "segment"});
+    REQUIRE(disk.pending() == 3);
+    while (disk.pending() > 0) {
+        CHECK(disk.complete().outcome == DiskOutcome::ok);
+    }
+    CHECK(disk.list() == std::vector<std::string>{"segment"});
 }
 
 TEST_CASE("posix: the name of a new data directory is synced in its parent", "[posix]") {
