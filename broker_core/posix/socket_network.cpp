@@ -1,4 +1,4 @@
-// Non-blocking sockets with a single poll.
+// Non-blocking sockets. A turn costs nothing for a connection that is idle.
 #include "broker_core/posix/socket_network.h"
 
 #include "broker_core/base/check.h"
@@ -61,6 +61,11 @@ bool SocketNetwork::Connection::is_backed_up() const {
     return stream.unsent() > client_bytes_max;
 }
 
+bool SocketNetwork::Connection::accepts_input() const {
+    return reading && !stream.ended && !closing && !is_backed_up() &&
+           stream.unread().size() <= frame_bytes_max;
+}
+
 bool SocketNetwork::Connection::wants_more() const {
     if (!greeted) {
         return false;  // it may not be admitted
@@ -88,6 +93,9 @@ Result<std::unique_ptr<SocketNetwork>> SocketNetwork::open(BrokerId self,
     CHECK(self.value() >= 1);
     CHECK(self.value() <= brokers.size());
     std::unique_ptr<SocketNetwork> network{new SocketNetwork{self, brokers}};
+    if (network->poller_.descriptor() < 0) {
+        return fail(ErrorCode::io_error, "network: no descriptor for epoll");
+    }
     auto const claim = [&network](Port port, const Address& address) -> Result<void> {
         Result<Listener> listener = Listener::bind(address);
         if (!listener) {
@@ -139,8 +147,10 @@ void SocketNetwork::limit_connections(std::size_t most) {
         if (is_client && connection.stream.descriptor >= 0 && ++clients > most) {
             // The buffers stay, as the node may be reading a frame. next() reports the end.
             ::close(std::exchange(connection.stream.descriptor, -1));
+            connection.interest = {};
             connection.stream.ended = true;
             ready_.insert(id);
+            changed_.push_back(id);
         }
     }
 }
@@ -235,6 +245,7 @@ void SocketNetwork::respond(ConnectionId connection, Bytes frame) {
     if (at == connections_.end() || at->second.closing) {
         return;
     }
+    changed_.push_back(at->first);
     Bytes& out = at->second.stream.out;
     if (out.empty()) {
         out = std::move(frame);
@@ -247,6 +258,7 @@ void SocketNetwork::close(ConnectionId connection) {
     auto const at = connections_.find(connection.value());
     if (at != connections_.end()) {
         at->second.closing = true;
+        changed_.push_back(at->first);
     }
 }
 
@@ -255,6 +267,7 @@ void SocketNetwork::read(ConnectionId connection, Reading reading) {
     if (at != connections_.end()) {
         at->second.reading = reading == Reading::yes;
         ready_.insert(at->first);
+        changed_.push_back(at->first);
     }
 }
 
@@ -267,86 +280,93 @@ std::size_t SocketNetwork::unsent() const {
 }
 
 bool SocketNetwork::send_out() {
-    bool relieved = false;
-    for (auto at = connections_.begin(); at != connections_.end();) {
+    bool has_event = false;
+    std::ranges::sort(changed_);
+    changed_.erase(std::ranges::unique(changed_).begin(), changed_.end());
+    for (std::uint64_t const id : changed_) {
+        auto const at = connections_.find(id);
+        if (at == connections_.end()) {
+            continue;
+        }
         Connection& connection = at->second;
+        Stream& stream = connection.stream;
+        auto const watch = [&] {
+            return poller_.watch(stream.descriptor, id, connection.interest,
+                                 {connection.accepts_input(), stream.has_output()});
+        };
         bool const was_backed_up = connection.is_backed_up();
-        if (!connection.stream.flush()) {
-            connection.stream.ended = true;  // next() reports it to the node
-            connection.stream.out.clear();
-            connection.stream.sent = 0;
-            ready_.insert(connection.id);
+        bool const is_broken = !stream.flush() || !watch();
+        if (is_broken) {
+            stream.ended = true;  // next() reports it to the node
+            stream.out.clear();
+            stream.sent = 0;
+            watch();
         }
-        if (was_backed_up && !connection.is_backed_up()) {
-            relieved = true;
-            ready_.insert(connection.id);
+        if (is_broken || (was_backed_up && !connection.is_backed_up())) {
+            has_event = true;
+            ready_.insert(id);
         }
-        connection.stream.trim(spares_);
-        if (connection.closing && !connection.stream.has_output()) {
-            connection.stream.close();
-            at = connections_.erase(at);
-        } else {
-            ++at;
+        stream.trim(spares_);
+        if (connection.closing && !stream.has_output()) {
+            stream.close();
+            connections_.erase(at);
         }
     }
-    return relieved;
+    changed_.clear();
+    return has_event;
 }
 
 void SocketNetwork::wait(Duration patience, int wakes) {
     if (send_out()) {
-        patience = Duration{};  // its next request may have been received already
+        patience = Duration{};
     }
-    std::vector<pollfd> asked;
-    std::vector<std::pair<Stream*, const Connection*>> streams;  // nullptr: of a link
-    auto const ask = [&](Stream& stream, const Connection* owner, bool reads) {
-        int const events = (reads ? POLLIN : 0) | (stream.has_output() ? POLLOUT : 0);
-        if (events != 0) {  // otherwise poll() would report a closed connection again and again
-            asked.push_back(pollfd{stream.descriptor, static_cast<short>(events), 0});
-            streams.emplace_back(&stream, owner);
-        }
-    };
-    for (auto& [id, connection] : connections_) {
-        const Stream& stream = connection.stream;
-        ask(connection.stream, &connection,
-            connection.reading && !stream.ended && !connection.closing &&
-                !connection.is_backed_up() && stream.unread().size() <= frame_bytes_max);
-    }
+    std::vector<pollfd> asked;  // ppoll() ignores the descriptor -1
     for (Link& link : links_) {
         if (link.down_since && link.stream.descriptor < 0) {
             connect(link);  // two followers may have nothing to send to each other
         }
-        if (link.stream.descriptor >= 0) {
-            ask(link.stream, nullptr, true);  // peers send nothing on it, but may close it
-        }
+        // Peers send nothing on a link, but may close it.
+        short const events = link.stream.has_output() ? POLLIN | POLLOUT : POLLIN;
+        asked.push_back(pollfd{link.stream.descriptor, events, 0});
     }
+    asked.push_back(pollfd{poller_.descriptor(), POLLIN, 0});
     asked.push_back(pollfd{wakes, POLLIN, 0});
     bool const accepts = Clock::now() >= accept_not_before_;
     for (const Door& door : doors_) {
-        int const listener = accepts ? door.listener.descriptor() : -1;
-        asked.push_back(pollfd{listener, POLLIN, 0});  // -1: ignored
+        asked.push_back(pollfd{accepts ? door.listener.descriptor() : -1, POLLIN, 0});
     }
     std::int64_t const ns = patience.nanoseconds();
     timespec const limit{ns / 1'000'000'000, ns % 1'000'000'000};
     if (::ppoll(asked.data(), asked.size(), &limit, nullptr) <= 0) {
         return;
     }
-    for (std::size_t i = 0; i < streams.size(); ++i) {
+    for (std::size_t i = 0; i < links_.size(); ++i) {
         if ((asked[i].revents & (POLLIN | POLLHUP | POLLERR)) != 0) {
-            auto const [stream, owner] = streams[i];
-            spares_.give_to(stream->in);
-            while (stream->receive() && owner != nullptr && owner->wants_more()) {
-            }
-            if (owner != nullptr) {
-                ready_.insert(owner->id);
-            }
+            links_[i].stream.receive();
         }
+        send_to_peer(links_[i]);
     }
-    for (Link& link : links_) {
-        send_to_peer(link);
+    if (asked[links_.size()].revents != 0) {
+        receive_from_connections();
+        send_out();
     }
-    send_out();
     if (accepts) {
         accept_all();
+    }
+}
+
+void SocketNetwork::receive_from_connections() {
+    for (const epoll_event& event : poller_.ready(connections_.size())) {
+        std::uint64_t const id = event.data.u64;
+        changed_.push_back(id);
+        auto const at = connections_.find(id);
+        if (at != connections_.end() && (event.events & (EPOLLIN | EPOLLHUP | EPOLLERR)) != 0) {
+            Connection& connection = at->second;
+            spares_.give_to(connection.stream.in);
+            while (connection.stream.receive() && connection.wants_more()) {
+            }
+            ready_.insert(id);
+        }
     }
 }
 
@@ -364,8 +384,8 @@ void SocketNetwork::accept_all() {
                 ++last_connection_;
                 Connection& connection = connections_[last_connection_];
                 connection.stream.descriptor = accepted;
-                connection.id = last_connection_;
                 connection.port = door.port;
+                changed_.push_back(last_connection_);
                 continue;
             }
             if (is_full || errno == EMFILE || errno == ENFILE) {
@@ -399,6 +419,7 @@ std::optional<Event> SocketNetwork::next() {
             return event;
         }
         ready_.erase(turn_);
+        changed_.push_back(turn_);  // its input buffer has room again
     }
     return std::nullopt;
 }

@@ -18,6 +18,7 @@
 #include "broker_core/env/network.h"
 #include "broker_core/posix/host_lookup.h"
 #include "broker_core/posix/listener.h"
+#include "broker_core/posix/poller.h"
 #include "broker_core/posix/stream.h"
 #include "broker_core/protocol/long_request.h"
 
@@ -92,8 +93,8 @@ private:
 
     enum class Port : std::uint8_t { shared, clients, brokers };
     struct Connection {
-        std::uint64_t id = 0;
         Stream stream;
+        Poller::Interest interest;
         Port port = Port::shared;
         bool greeted = false;  // whether the greeting was checked: client or peer
         BrokerId peer;         // 0: a client
@@ -103,6 +104,7 @@ private:
 
         /// Whether its requests wait until the client has read its responses.
         [[nodiscard]] bool is_backed_up() const;
+        [[nodiscard]] bool accepts_input() const;
         /// Whether to read on before the event loop takes its next turn, which may wait for a sync.
         [[nodiscard]] bool wants_more() const;
     };
@@ -125,9 +127,10 @@ private:
     void connect(Link& link);
     static void drop(Link& link);
     static void send_to_peer(Link& link);
-    /// Sends what the sockets accept, and closes connections that are finished. Returns whether a
-    /// connection is no longer backed up.
+    /// Sends what the sockets accept, and closes connections that are finished. Returns whether
+    /// next() may have a new event: a connection broke, or is no longer backed up.
     bool send_out();
+    void receive_from_connections();
     /// Whether the greeting shows a client or broker that this port admits at present.
     [[nodiscard]] bool welcome(const Connection& connection) const;
     std::optional<Event> next_of(std::map<std::uint64_t, Connection>::iterator at);
@@ -141,6 +144,9 @@ private:
     std::uint64_t last_connection_ = 0;
     std::map<std::uint64_t, Connection> connections_;
     std::set<std::uint64_t> ready_;  // connections for which next() may have an event
+    // Connections that may have output or another interest since send_out(), with repetitions.
+    std::vector<std::uint64_t> changed_;
+    Poller poller_;  // of connections_
     SpareBuffers spares_;
     Introduction introduction_;
     std::vector<Link> links_;  // by broker - 1
