@@ -15,62 +15,48 @@ struct Volume {
     std::uint64_t longest_log = 0;  // entries
     std::uint64_t largest_snapshot = 0;
     std::uint64_t unread_requests = 0;
+    std::uint64_t future_segments = 0;  // of one log, for unread requests and unstored entries
 };
 
 Volume volume_of(const Setting& setting, const DiskTruth& truth, const Hosts& hosts) {
-    Volume volume;
-    for (const Host& host : hosts) {
-        volume.image_bytes = std::max(volume.image_bytes, host.disk->files().image_bytes());
-        volume.files = std::max(volume.files, host.disk->files().files_count());
-        for (const broker::PartitionInfo& info : setting.topics.partitions()) {
-            volume.longest_log = std::max(
-                volume.longest_log, truth.stored_log(host.number, info.id).last_index().value());
-            if (const broker::Replica* const replica = host.serving(info.id)) {
-                volume.longest_log =  // with the entries of an open group
-                    std::max(volume.longest_log, replica->raft().log().last_index().value());
-                volume.largest_snapshot = std::max<std::uint64_t>(
-                    volume.largest_snapshot, replica->raft().log().snapshot().state.size());
-            }
-        }
-    }
-    const Connections& connections = setting.network.connections();
-    for (std::uint32_t id = 0; id < connections.attempts(); ++id) {
-        volume.unread_requests += connections.at(id).unread.size();
-    }
-    return volume;
-}
-
-/// The segments that one log may have to create for unread requests and unstored entries.
-std::int64_t future_segments(const Setting& setting, const DiskTruth& truth, const Hosts& hosts) {
     // Two adjacent segments hold more than the size of one, and each holds an entry.
     std::uint64_t const half = setting.config.tuning.wal.segment_bytes / 2;
     auto const space_for = [half](std::uint64_t payload) {
         return std::min(payload + broker::wal::frame_header_bytes, half);
     };
-    std::uint64_t bytes = 0;
+    Volume volume;
+    std::uint64_t future_bytes = 0;
     for (const Host& host : hosts) {
+        volume.image_bytes = std::max(volume.image_bytes, host.disk->files().image_bytes());
+        volume.files = std::max(volume.files, host.disk->files().files_count());
         for (const broker::PartitionInfo& info : setting.topics.partitions()) {
+            LogIndex const stored = truth.stored_log(host.number, info.id).last_index();
+            volume.longest_log = std::max(volume.longest_log, stored.value());
             const broker::Replica* const replica = host.serving(info.id);
             if (replica == nullptr) {
                 continue;
             }
             const broker::raft::Log& log = replica->raft().log();
-            LogIndex const stored = truth.stored_log(host.number, info.id).last_index();
+            volume.longest_log = std::max(volume.longest_log, log.last_index().value());
+            volume.largest_snapshot =
+                std::max<std::uint64_t>(volume.largest_snapshot, log.snapshot().state.size());
             std::uint64_t unstored = 0;
             for (LogIndex index = std::max(stored, log.start()).next(); index <= log.last_index();
                  ++index) {
                 unstored += space_for(log.at(index).size_bytes());
             }
-            bytes = std::max(bytes, unstored);
+            future_bytes = std::max(future_bytes, unstored);
         }
     }
     const Connections& connections = setting.network.connections();
     for (std::uint32_t id = 0; id < connections.attempts(); ++id) {
         for (std::uint32_t const slot : connections.at(id).unread) {
-            bytes += space_for(connections.frame_bytes(slot));
+            ++volume.unread_requests;
+            future_bytes += space_for(connections.frame_bytes(slot));
         }
     }
-    return static_cast<std::int64_t>(bytes / half);
+    volume.future_segments = future_bytes / half;
+    return volume;
 }
 
 /// How long a timer of that length takes.
@@ -128,7 +114,7 @@ Duration settle_budget(const Setting& setting, const DiskTruth& truth, const Hos
     Duration const read = slowest(config, read_times(config));
     Duration const exchange = setting.network.largest_latency() * 2 + write + sync + read;
     Duration const round = exchange + on_slowest_clock(config, config.tuning.wal.group_window);
-    std::int64_t const files = volume.files + future_segments(setting, truth, hosts);
+    auto const files = static_cast<std::int64_t>(volume.files + volume.future_segments);
     // Boot: moving tails and hard state to fresh files, six operations deep.
     Duration budget = (write + sync) * 6 + exchange * files;
     // A replica that lacks a log creates each of its segments: four operations on the file and its
