@@ -10,7 +10,7 @@
 #include "sim/clients/request_parts.h"
 
 #include <algorithm>
-#include <numeric>
+#include <utility>
 
 namespace brokersim {
 
@@ -41,6 +41,8 @@ Reader::Reader(const ClientConfig& config, ReaderRole role, const broker::Topics
                ClientPort& port, Recorder& recorder, std::optional<std::uint64_t> stops_at)
     : Client{config, topics, port},
       role_{role},
+      queue_{topics.partitions().size()},
+      waiting_(topics.brokers()),
       recorder_{recorder},
       stops_at_{stops_at},
       fetched_{recorder},
@@ -50,14 +52,13 @@ Reader::Reader(const ClientConfig& config, ReaderRole role, const broker::Topics
     for (const broker::PartitionInfo& info : topics.partitions()) {
         partitions_[info.id.value()].complete = topics.topic_of(info.id).created_later;
     }
-    order_.resize(partitions_.size());
-    std::iota(order_.begin(), order_.end(), 0U);
     begun_ = role == ReaderRole::consumer;
 }
 
 void Reader::on_created(std::uint32_t partition) {
     partitions_[partition].complete = false;
     partitions_[partition].began = now();
+    queue_.add(partition);
     Client::on_created(partition);
 }
 
@@ -89,7 +90,8 @@ Time Reader::own_deadline() const {
     if (!active()) {
         return deadline;
     }
-    for (const Partition& partition : partitions_) {
+    for (std::uint32_t const index : queue_) {
+        const Partition& partition = partitions_[index];
         if (!partition.asked && !partition.complete && partition.retry_at > now()) {
             deadline = std::min(deadline, partition.retry_at);
         }
@@ -101,11 +103,21 @@ void Reader::back_off(Partition& partition) {
     partition.retry_at = now() + backoff();
 }
 
+void Reader::end_request(std::uint32_t index) {
+    Partition& partition = partitions_[index];
+    partition.asked = false;
+    if (partition.waits_at) {
+        --waiting_[*partition.waits_at];
+        partition.waits_at.reset();
+    }
+    queue_.add(index);
+}
+
 void Reader::work() {
     if (!active()) {
         return;
     }
-    for (std::uint32_t const partition : order_) {
+    for (std::uint32_t const partition : queue_) {
         if (!may_ask(partition)) {
             continue;
         }
@@ -116,6 +128,9 @@ void Reader::work() {
             ask_offset(partition, broker);
         }
     }
+    queue_.remove_if([this](std::uint32_t index) {
+        return partitions_[index].asked || partitions_[index].complete;
+    });
 }
 
 bool Reader::may_ask(std::uint32_t index) {
@@ -147,7 +162,6 @@ void Reader::ask_offset(std::uint32_t partition, std::uint32_t broker) {
         offset_tag(next_correlation(), partition,
                    asks_start ? protocol::timestamp_earliest : protocol::timestamp_latest);
     partitions_[partition].asked = true;
-    partitions_[partition].waits_at.reset();
     Client::send(broker, tag, config_.request_timeout, offset_request(tag, topics_));
 }
 
@@ -171,7 +185,7 @@ RequestTag Reader::fetch_tag(std::uint32_t first, std::uint32_t broker) {
     tag.fetch_offset = partitions_[first].position;
     tag.named_epoch = draw_epoch(partitions_[first]);
     std::vector<RequestTag> further;
-    for (std::uint32_t const other : order_) {
+    for (std::uint32_t const other : queue_) {
         if (further.size() + 1 >= habits_.partitions_per_request) {
             break;
         }
@@ -195,9 +209,7 @@ void Reader::ask_records(std::uint32_t partition, std::uint32_t broker) {
     RequestTag tag = fetch_tag(partition, broker);
     // Answers come in the order of the requests: where each of them waited for records, the last
     // one, and every request after it, would time out before its turn.
-    bool const kept = std::any_of(
-        partitions_.begin(), partitions_.end(),
-        [broker](const Partition& other) { return other.asked && other.waits_at == broker; });
+    bool const kept = waiting_[broker] > 0;
     bool const waits = role_ == ReaderRole::consumer && !kept;
     request.max_wait_ms = waits ? fetch_max_wait_ms : 0;
     tag.max_wait = Duration{std::int64_t{request.max_wait_ms} * 1'000'000};
@@ -213,7 +225,10 @@ void Reader::ask_records(std::uint32_t partition, std::uint32_t broker) {
     protocol::append_request(frame, info_of(tag), request);
     for_each_part(tag, [&](const RequestTag& of, std::size_t) {
         Partition& asked = partitions_[of.partition];
-        asked.waits_at = waits ? std::optional{broker} : std::nullopt;
+        if (waits) {
+            asked.waits_at = broker;
+            ++waiting_[broker];
+        }
         asked.asked = true;
         asked.fetched = true;
         if (role_ == ReaderRole::consumer) {
@@ -227,7 +242,7 @@ void Reader::ask_records(std::uint32_t partition, std::uint32_t broker) {
 
 void Reader::unanswered(const Request& request) {
     for_each_part(request.tag, [this](const RequestTag& tag, std::size_t) {
-        partitions_[tag.partition].asked = false;
+        end_request(tag.partition);
         if (tag.kind == RequestKind::fetch) {
             end_poll(tag.partition, reports::OpType::info);
         }
@@ -257,7 +272,7 @@ bool Reader::is_over(std::uint32_t partition) {
 
 void Reader::on_offset_answer(std::uint32_t index, ByteSpan body, std::int16_t version) {
     Partition& partition = partitions_[index];
-    partition.asked = false;
+    end_request(index);
     if (is_over(index)) {
         return;
     }
@@ -312,7 +327,7 @@ void Reader::on_fetch(const RequestTag& tag, std::size_t place,
     std::uint32_t const index = tag.partition;
     std::int64_t const from = tag.fetch_offset;
     Partition& partition = partitions_[index];
-    partition.asked = false;
+    end_request(index);
     if (is_over(index)) {
         end_poll(index, reports::OpType::info);
         return;
@@ -337,8 +352,7 @@ void Reader::on_fetch(const RequestTag& tag, std::size_t place,
     }
     if (!part.records.empty() && habits_.partitions_per_request > 1) {
         // As Kafka's consumers do, so that one busy partition does not fill every answer (KIP-74).
-        auto const served = std::find(order_.begin(), order_.end(), index);
-        std::rotate(served, served + 1, order_.end());
+        queue_.move_to_end(index);
     }
     fetched_.read(part.records, from, partition.position);
     partition.moves += fetched_.position() > partition.position ? 1 : 0;

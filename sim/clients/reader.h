@@ -10,6 +10,7 @@
 #include "broker_core/protocol/fetch.h"
 #include "reports/history.h"
 #include "sim/clients/client.h"
+#include "sim/clients/fetch_queue.h"
 #include "sim/clients/fetched_records.h"
 #include "sim/clients/recorder.h"
 
@@ -90,6 +91,8 @@ private:
     [[nodiscard]] Time own_deadline() const override;
     void maybe_start_over(Partition& partition) const;
 
+    /// The request for the partition was answered, or has failed.
+    void end_request(std::uint32_t partition);
     void ask_offset(std::uint32_t partition, std::uint32_t broker);
     void on_offset(std::uint32_t partition, std::int64_t offset);
     /// Whether it has a question about the partition, for the broker that leads it.
@@ -114,7 +117,8 @@ private:
 
     ReaderRole role_;
     ReaderHabits habits_;
-    std::vector<std::uint32_t> order_;  // of partitions; the last one served comes last
+    FetchQueue queue_;
+    std::vector<std::uint32_t> waiting_;  // by broker: the partitions of its long poll
     Recorder& recorder_;
     std::optional<std::uint64_t> stops_at_;
     bool begun_ = false;

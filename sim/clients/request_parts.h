@@ -41,8 +41,11 @@ template <class Decoded>
         return nullptr;
     }
     for (const auto& of_topic : message->topics) {
+        if (of_topic.name != topic) {
+            continue;
+        }
         for (const auto& part : of_topic.partitions) {
-            if (of_topic.name == topic && part.index == index) {
+            if (part.index == index) {
                 return &part;
             }
         }

@@ -62,8 +62,8 @@ bool LongPolls::look(std::uint32_t node, const broker::Node& broker, Fetch& fetc
         return false;
     }
     // The broker works on every request that arrived, so an excuse counts before its turn comes.
-    auto const tag =
-        std::ranges::find(connection.expected, fetch.correlation_id, &RequestTag::correlation_id);
+    auto const tag = std::ranges::lower_bound(connection.expected, fetch.correlation_id, {},
+                                              &RequestTag::correlation_id);
     fetch.excused = fetch.excused || may_take_longer(broker, fetch, *tag);
     fetch.is_seen = true;
     if (tag == connection.expected.begin()) {
