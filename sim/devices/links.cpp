@@ -104,10 +104,28 @@ Duration Links::added_delay(std::uint32_t ends, std::uint32_t word) {
     return added;
 }
 
+Duration Links::delay_of(std::uint32_t from, std::uint32_t to, Duration latency_max) const {
+    constexpr std::int64_t beyond_any_run = INT64_MAX / 16;
+    Duration slowed = latency_max;
+    Duration added;
+    for (const MessageFault& fault : faults_) {
+        if ((fault.brokers & (broker_bit(from) | broker_bit(to))) == 0) {
+            continue;
+        }
+        if (fault.kind == FaultKind::delay) {
+            added += fault.by;
+        } else if (fault.kind == FaultKind::reorder) {
+            added += fault.by * 10;  // the largest that is drawn
+        } else if (fault.kind == FaultKind::slow_link && fault.factor > 1) {
+            slowed = std::min(slowed, Duration{beyond_any_run / fault.factor}) * fault.factor;
+        }
+    }
+    return slowed - latency_max + added;
+}
+
 LinkState Links::state_of(std::uint32_t from, std::uint32_t to, Duration latency_max,
                           Duration delay_max) const {
     constexpr std::uint64_t loss_max = 1'000'000'000 / 16;
-    Duration delay = latency_max;
     std::uint64_t loss = 0;  // parts per billion
     bool holds_back = cut(from, to);
     for (const MessageFault& fault : faults_) {
@@ -116,17 +134,12 @@ LinkState Links::state_of(std::uint32_t from, std::uint32_t to, Duration latency
         }
         if (fault.kind == FaultKind::drop) {
             loss += fault.probability.parts_per_billion;
-        } else if (fault.kind == FaultKind::delay) {
-            delay += fault.by;
-        } else if (fault.kind == FaultKind::reorder) {
-            delay += fault.by * 10;  // the largest that is drawn
-        } else if (fault.kind == FaultKind::slow_link) {
-            delay += latency_max * (std::int64_t{fault.factor} - 1);
         } else if (fault.kind == FaultKind::clog || fault.kind == FaultKind::bandwidth) {
             holds_back = true;
         }
     }
-    if (holds_back || loss > loss_max || delay > delay_max) {
+    if (holds_back || loss > loss_max ||
+        latency_max + delay_of(from, to, latency_max) > delay_max) {
         return LinkState::fails;
     }
     return loss > 0 ? LinkState::loses : LinkState::carries;

@@ -124,6 +124,9 @@ public:
     /// each.
     std::int64_t slowed(std::uint32_t ends, std::uint32_t word);
     Duration added_delay(std::uint32_t ends, std::uint32_t word);
+    /// The most that faults add to the travel of a message, which takes `latency_max` without them.
+    [[nodiscard]] Duration delay_of(std::uint32_t from, std::uint32_t to,
+                                    Duration latency_max) const;
     /// latency_max: of a message without faults. delay_max: a link that takes longer is too slow.
     /// Duplicates do no harm.
     [[nodiscard]] LinkState state_of(std::uint32_t from, std::uint32_t to, Duration latency_max,

@@ -53,6 +53,10 @@ public:
         links_.lift_all();
         datagrams_.lift_limit();
     }
+    /// See Links::delay_of().
+    [[nodiscard]] Duration delay_of(std::uint32_t from, std::uint32_t to) const {
+        return links_.delay_of(from, to, times_.largest_between_brokers());
+    }
     /// See Links::state_of(). A limit of queues may lose messages, too.
     [[nodiscard]] LinkState state_of(std::uint32_t from, std::uint32_t to,
                                      Duration delay_max) const {

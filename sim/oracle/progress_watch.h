@@ -57,6 +57,7 @@ public:
           working_(hosts),
           lives_(hosts),
           links_(hosts * hosts),
+          delays_(hosts * hosts),
           partitions_(partitions) {
         for (Partition& partition : partitions_) {
             partition.followed.resize(hosts);
@@ -75,6 +76,25 @@ public:
         if (state == LinkState::loses) {
             lost_at_ = now;
         }
+    }
+    /// Faults add so much to the travel of a message over a link that still delivers.
+    void look_at_delay(std::uint32_t from, std::uint32_t to, Duration added, Time now) {
+        if (added > Duration{}) {
+            Delay& delay = delays_[from * hosts_ + to];
+            delay.added = now < delay.counts_until ? std::max(delay.added, added) : added;
+            delay.counts_until = now + window(now);
+        }
+    }
+    /// The largest such delay between two of these hosts. A window without any forgets it.
+    [[nodiscard]] Duration delay_among(std::uint32_t set, Time now) const {
+        Duration largest;
+        for (std::size_t link = 0; link < delays_.size(); ++link) {
+            if (now < delays_[link].counts_until &&
+                ((set >> (link / hosts_)) & (set >> (link % hosts_)) & 1U) != 0) {
+                largest = std::max(largest, delays_[link].added);
+            }
+        }
+        return largest;
     }
     void look_at_partition(std::uint32_t partition, const View& view, Time now) {
         Partition& state = partitions_[partition];
@@ -97,10 +117,12 @@ public:
         return lost_at_ && now - *lost_at_ < window_ * 2;
     }
     /// Links that lose some messages cause elections: the window is twice as long.
-    [[nodiscard]] Duration window(Time now) const { return is_lossy(now) ? window_ * 2 : window_; }
-    /// Nothing was committed for a whole window, and an entry waits.
-    [[nodiscard]] bool is_stuck(std::uint32_t partition, Time now) const {
-        return partitions_[partition].waiting.lasted(window(now), now);
+    [[nodiscard]] Duration window(Time now, Duration more = {}) const {
+        return (window_ + more) * (is_lossy(now) ? 2 : 1);
+    }
+    /// Nothing was committed for a whole window, and an entry waits. more: extends the window.
+    [[nodiscard]] bool is_stuck(std::uint32_t partition, Time now, Duration more = {}) const {
+        return partitions_[partition].waiting.lasted(window(now, more), now);
     }
     /// Hosts that worked for a whole window, one bit each.
     [[nodiscard]] std::uint32_t steady(Time now) const {
@@ -119,14 +141,11 @@ public:
         return links_[host * hosts_ + other].lasted(Duration{}, now) &&
                links_[other * hosts_ + host].lasted(Duration{}, now);
     }
-    /// Whether the link delivered for a whole window.
-    [[nodiscard]] bool linked(std::uint32_t from, std::uint32_t to, Time now) const {
-        return links_[from * hosts_ + to].lasted(window(now), now);
-    }
     /// Whether these hosts could commit entries of the partition without the others for a whole
-    /// window, as far as links and leaders show.
-    [[nodiscard]] bool could_get_on(std::uint32_t partition, std::uint32_t set, Time now) const {
-        Duration const whole = window(now);
+    /// window. more: extends the window.
+    [[nodiscard]] bool could_get_on(std::uint32_t partition, std::uint32_t set, Time now,
+                                    Duration more = {}) const {
+        Duration const whole = window(now, more);
         for (std::uint32_t host = 0; host < hosts_; ++host) {
             if (((set >> host) & 1U) == 0) {
                 if (!partitions_[partition].followed[host].lasted(whole, now)) {
@@ -135,8 +154,9 @@ public:
                 continue;
             }
             for (std::uint32_t other = 0; other < hosts_; ++other) {
-                bool const needed = other != host && ((set >> other) & 1U) != 0;
-                if (needed && !linked(host, other, now)) {
+                const Lasting& needed =
+                    other == host ? working_[host] : links_[host * hosts_ + other];
+                if (((set >> other) & 1U) != 0 && !needed.lasted(whole, now)) {
                     return false;
                 }
             }
@@ -165,11 +185,16 @@ private:
         std::vector<Lasting> followed;  // by host: it did not lead
         Time count_at;
     };
+    struct Delay {
+        Duration added;
+        Time counts_until;
+    };
     Duration window_;
     std::size_t hosts_;
     std::vector<Lasting> working_;
     std::vector<std::uint32_t> lives_;
     std::vector<Lasting> links_;  // by pair
+    std::vector<Delay> delays_;   // by pair
     std::vector<Partition> partitions_;
     std::optional<Time> lost_at_;
     Time next_look_;

@@ -81,7 +81,7 @@ Duration CatchUpRule::time_for(const Task& task, const broker::Replica& leading)
                             setting_.config.tuning.broker.hot_buffer_bytes < ample;
     std::uint64_t const at_once = one_by_one ? 1 : raft.max_inflight;
     std::uint64_t const rounds = entries / at_once + 2 * snapshot / raft.snapshot_chunk + 32;
-    return window_ + (round_ + raft.heartbeat) * static_cast<std::int64_t>(rounds);
+    return window_ + (round_ + task.delay * 2 + raft.heartbeat) * static_cast<std::int64_t>(rounds);
 }
 
 Duration CatchUpRule::time_for_bytes(const Task& task, PartitionId partition) const {
@@ -94,7 +94,8 @@ Duration CatchUpRule::time_for_bytes(const Task& task, PartitionId partition) co
                      ? 0
                      : std::min<std::uint64_t>(entry->batch_bytes, raft.max_inflight_bytes);
     }
-    return (round_ + raft.heartbeat) * static_cast<std::int64_t>(bytes / raft.max_inflight_bytes);
+    return (round_ + task.delay * 2 + raft.heartbeat) *
+           static_cast<std::int64_t>(bytes / raft.max_inflight_bytes);
 }
 
 Duration CatchUpRule::time_for_disks(const Task& task, LogIndex stored) const {
@@ -124,6 +125,7 @@ void CatchUpRule::look(PartitionId partition) {
             continue;
         }
         checks_.violations().checked(Rule::l9);
+        task.delay = std::max(task.delay, setting_.network.delay_of(leader->index(), host.index()));
         Duration const passed = now - std::exchange(task.looked_at, now);
         if (waits_for_disk(*leader, host, partition, stored)) {
             task.disk_time += passed;

@@ -39,6 +39,7 @@ private:
         std::uint32_t incarnation = 0;
         Time looked_at = since;
         Duration disk_time = {};  // sampled at each look
+        Duration delay = {};      // the most that faults added to a message of its link
     };
 
     [[nodiscard]] const Host* leader_of(broker::PartitionId partition) const;

@@ -34,11 +34,12 @@ Duration round_of(const Setting& setting) {
            config.tuning.wal.group_window;
 }
 
-Duration window_of(const Setting& setting) {
+/// delay: what faults add to the travel of a message.
+Duration window_of(const Setting& setting, Duration delay = {}) {
     // Ten elections, the last of which almost certainly succeeds if timeouts differ by more than
     // collecting votes takes; then entries through the slowest link and disk.
     const RunConfig& config = setting.config;
-    Duration const link = setting.network.largest_latency();
+    Duration const link = setting.network.largest_latency() + delay;
     Duration const write = slowest(config, usual(config.disk_write)) +
                            slowest(config, usual(config.disk_sync)) +
                            slowest(config, usual(read_times(config)));
@@ -47,7 +48,7 @@ Duration window_of(const Setting& setting) {
         1 + asking * 2 / config.tuning.raft.election_jitter.nanoseconds(), 1'000);
     Duration const election =
         config.tuning.raft.election_timeout + config.tuning.raft.election_jitter;
-    return election * 10 * collisions + round_of(setting) * 32;
+    return election * 10 * collisions + (round_of(setting) + delay * 2) * 32;
 }
 
 Duration stall_window_of(const Setting& setting) {
@@ -105,16 +106,17 @@ void ProgressRule::look_at_full_disks() {
     }
 }
 
-std::uint32_t ProgressRule::able_quorum(PartitionId partition) const {
+std::optional<Duration> ProgressRule::able_quorum(PartitionId partition) const {
     constexpr std::size_t hosts_max = 10;  // every subset of them is looked at
     if (cluster_.hosts().size() > hosts_max) {
-        return 0;
+        return std::nullopt;
     }
     Time const now = setting_.now();
     std::uint32_t const able = watch_.steady(now);
     std::vector<const broker::raft::Configuration*> const members =
         cluster_.configurations_of(partition, false);
-    for (std::uint32_t set = able; set != 0; set = (set - 1) & able) {
+    std::optional<Duration> least;
+    for (std::uint32_t set = able; set != 0 && least != Duration{}; set = (set - 1) & able) {
         auto const takes_part = [&](const broker::Member& member) {
             const Host& host = cluster_[member.id.value() - 1];
             return ((set >> host.index()) & 1U) != 0 && host.disk_uuid == member.disk &&
@@ -127,11 +129,16 @@ std::uint32_t ProgressRule::able_quorum(PartitionId partition) const {
                        static_cast<std::uint64_t>(in_sync) >=
                            setting_.topics.topic_of(partition).min_insync_replicas;
             });
-        if (enough && watch_.could_get_on(partition.value(), set, now)) {
-            return set;
+        if (!enough) {
+            continue;
+        }
+        Duration const more =
+            window_of(setting_, watch_.delay_among(set, now)) - window_of(setting_);
+        if (watch_.could_get_on(partition.value(), set, now, more)) {
+            least = std::min(least.value_or(more), more);
         }
     }
-    return 0;
+    return least;
 }
 
 ProgressWatch::View ProgressRule::view_of(PartitionId partition) {
@@ -188,8 +195,12 @@ void ProgressRule::look() {
         bool const has_refused = std::exchange(refusals_[host.index()], refusals) != refusals;
         watch_.look_at_host(host.index(), is_healthy(host) && !has_refused, host.incarnation, now);
         for (std::uint32_t other = 0; other < cluster_.hosts().size(); ++other) {
-            watch_.look_at_link(host.index(), other,
-                                setting_.network.state_of(host.index(), other, delay_max), now);
+            LinkState const state = setting_.network.state_of(host.index(), other, delay_max);
+            watch_.look_at_link(host.index(), other, state, now);
+            if (state != LinkState::fails && other != host.index()) {
+                watch_.look_at_delay(host.index(), other,
+                                     setting_.network.delay_of(host.index(), other), now);
+            }
         }
     }
     if (full_disks_.applies()) {
@@ -205,19 +216,20 @@ void ProgressRule::look() {
         watch_.look_at_partition(partition, view_of(info.id), now);
         bool const counts = watch_.counts(partition, now);
         bool const stuck = watch_.is_stuck(partition, now);
-        bool const applies = (counts || stuck) && able_quorum(info.id) != 0;
+        std::optional<Duration> const more = counts || stuck ? able_quorum(info.id) : std::nullopt;
+        bool const applies = more.has_value();
         checks_.violations().checked(Rule::l6, applies ? 1 : 0);
         if (counts) {
             watch_.count(partition, applies, now);
         }
-        if (stuck && applies) {
+        if (more && watch_.is_stuck(partition, now, *more)) {
             checks_.violations().add("L6", 0, [&] {
                 return fmt::format(
                     "{}: a healthy quorum of its voters has committed nothing after index {} for "
                     "{} ms{}",
                     setting_.topics.label(info.id),
                     checks_.logs().committed(info.id).last_index().value(),
-                    watch_.window(now).nanoseconds() / 1'000'000,
+                    watch_.window(now, *more).nanoseconds() / 1'000'000,
                     views_of(cluster_.hosts(), info.id));
             });
         }

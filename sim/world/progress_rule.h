@@ -15,6 +15,7 @@
 #include "sim/world/stall_rule.h"
 
 #include <cstdint>
+#include <optional>
 
 namespace brokersim {
 
@@ -40,9 +41,9 @@ private:
     [[nodiscard]] bool is_free_of_faults(const Host& host) const;
     /// Requires that the watch has just looked at all links.
     void look_at_full_disks();
-    /// A set of hosts that had to make progress with the partition by themselves for a whole
-    /// window, one bit each; 0: none.
-    [[nodiscard]] std::uint32_t able_quorum(broker::PartitionId partition) const;
+    /// Whether some hosts had to make progress with the partition by themselves for a whole window.
+    /// If so, returns the least by which delays between them extend that window.
+    [[nodiscard]] std::optional<Duration> able_quorum(broker::PartitionId partition) const;
     [[nodiscard]] ProgressWatch::View view_of(broker::PartitionId partition);
 
     Setting setting_;

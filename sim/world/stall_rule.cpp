@@ -42,8 +42,6 @@ bool StallRule::should_leave(const Host& leader, const broker::Replica& replica)
 
 void StallRule::look(PartitionId partition) {
     Time const now = setting_.now();
-    // Heartbeats and their answers may be lost, as in L6.
-    Duration const window = watch_.is_lossy(now) ? window_ * 2 : window_;
     for (const Host& host : cluster_.hosts()) {
         const broker::Replica* const replica = host.serving(partition);
         StallWatch::View view;
@@ -51,7 +49,13 @@ void StallRule::look(PartitionId partition) {
             view = {replica->raft().term(), replica->raft().stable(), should_leave(host, *replica)};
         }
         stalls_.look(partition.value(), host.index(), view, now);
-        checks_.violations().checked(Rule::l7, view.should_leave ? 1 : 0);
+        if (!view.should_leave) {
+            continue;
+        }
+        checks_.violations().checked(Rule::l7);
+        // The window holds four round trips. Heartbeats and their answers may be lost, as in L6.
+        Duration const window =
+            (window_ + watch_.delay_among(UINT32_MAX, now) * 8) * (watch_.is_lossy(now) ? 2 : 1);
         if (stalls_.overdue(partition.value(), host.index(), window, now)) {
             checks_.violations().add("L7", host.number, [&] {
                 return fmt::format(
