@@ -168,8 +168,11 @@ void check_length(Meaning& m, std::int64_t heartbeat) {
 }
 
 /// Whether a leader can be elected and stay: a vote needs a round trip, a write and a sync within
-/// the election timeout (Raft paper, 5.6). timeout: the shortest one.
-void check_elections(Meaning& m, std::int64_t timeout) {
+/// the election timeout (Raft paper, 5.6), and the timeouts of the voters must differ by more than
+/// a vote request takes (5.2). raft: has the shortest timeout and jitter.
+void check_elections(Meaning& m, const broker::RaftTuning& raft) {
+    std::int64_t const timeout = raft.election_timeout.nanoseconds();
+    std::int64_t const jitter = raft.election_jitter.nanoseconds();
     const ClusterSpec& cluster = m.scenario.cluster;
     std::int64_t slowness = 1;
     for (std::int64_t const profile : cluster.disk_profile.kind() == Distribution::Kind::choice
@@ -180,7 +183,7 @@ void check_elections(Meaning& m, std::int64_t timeout) {
     std::int64_t const round =
         (cluster.disk_write.smallest() + cluster.disk_sync.smallest()) * slowness;
     std::int64_t const vote = round + 2 * cluster.latency.smallest();
-    if (!m.good({"/cluster", "/tuning"}) || cluster.brokers.largest() <= 1 || vote < timeout) {
+    if (!m.good({"/cluster", "/tuning"}) || cluster.brokers.largest() <= 1) {
         return;
     }
     auto const warn = [&](const char* at, const std::string& why, const std::string& remedy) {
@@ -188,21 +191,34 @@ void check_elections(Meaning& m, std::int64_t timeout) {
             m.span(at), at, "SCN111",
             fmt::format("the cluster may never have a leader: {}, and raft.election_timeout is {}",
                         why, write_duration(timeout)),
-            "raise raft.election_timeout, or " + remedy);
+            "raise raft.election_timeout and raft.election_jitter, or " + remedy);
     };
     if (round >= timeout) {
         warn("/cluster/disk",
              "a write and a sync take at least " + write_duration(round) + " on its slowest disk",
              "make the disk faster");
-    } else {
+    } else if (vote >= timeout) {
         warn("/cluster/network", "a vote takes at least " + write_duration(vote),
              "lower the latency");
+    } else if (round + vote >= timeout + jitter / 2) {  // the candidate syncs before it asks
+        warn("/cluster/disk",
+             "an election, with two syncs in turn, takes at least " + write_duration(round + vote),
+             "make the disk faster");
+    } else if (std::int64_t const request = round + cluster.latency.smallest();
+               request > 2 * jitter) {
+        m.findings.warn(
+            m.span("/tuning"), "/tuning", "SCN111",
+            fmt::format("votes may split again and again: a vote request takes at least {}, and "
+                        "raft.election_jitter is {}",
+                        write_duration(request), write_duration(jitter)),
+            "raise raft.election_jitter to " + write_duration(timeout));
     }
 }
 
 void check_tuning(Meaning& m) {
     std::int64_t heartbeat = broker::RaftTuning{}.heartbeat.nanoseconds();
     std::int64_t timeout = broker::RaftTuning{}.election_timeout.nanoseconds();
+    broker::Duration jitter = broker::RaftTuning{}.election_jitter;
     std::string at;
     for (const TuningSpec::Knob& knob : m.scenario.tuning.knobs) {
         std::string const pointer = pointer_to("/tuning", knob.name);
@@ -212,6 +228,8 @@ void check_tuning(Meaning& m) {
         } else if (knob.name == "raft.election_timeout") {
             timeout = knob.value.smallest();
             at = at.empty() ? pointer : at;
+        } else if (knob.name == "raft.election_jitter") {
+            jitter = broker::Duration{knob.value.smallest()};
         } else if (knob.name == "wal.segment_bytes") {
             check_segments(m, knob.value, pointer);
         }
@@ -223,7 +241,7 @@ void check_tuning(Meaning& m) {
                             write_duration(heartbeat), write_duration(timeout)));
     }
     check_length(m, heartbeat);
-    check_elections(m, timeout);
+    check_elections(m, {.election_timeout = broker::Duration{timeout}, .election_jitter = jitter});
 }
 
 }  // namespace brokersim
