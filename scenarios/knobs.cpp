@@ -235,7 +235,7 @@ const KnobRow rows[] = {
          "it"),
      BROKERSIM_KNOB(broker.pipelined_max), few_rare},
     {key("broker.fetch_max_bytes", size, 1, gib,
-         "maximum bytes per partition in a fetch response; it has at least one batch"),
+         "maximum bytes of a fetch response; it has at least one batch"),
      BROKERSIM_KNOB(broker.fetch_max_bytes), one_rare},
     {key("broker.hot_buffer_bytes", size, 0, gib,
          "bytes of the newest entries of a partition kept in memory for consumers and followers; "
