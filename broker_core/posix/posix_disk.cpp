@@ -336,9 +336,13 @@ std::uint64_t PosixDisk::spare_reserve_bytes() const {
 
 int PosixDisk::perform_with_removals(const Op& op, std::size_t overtaken) {
     int error = perform_with_reserve(op);
-    bool const is_repeatable = op.kind != Kind::sync && op.kind != Kind::sync_dir;
-    for (std::size_t place = 0; place < overtaken && is_repeatable && lacks_space(error); ++place) {
+    bool const is_repeatable = op.kind != Kind::sync && op.kind != Kind::sync_dir &&
+                               (op.file == FileHandle{} || files_.at(op.file).error == 0);
+    constexpr unsigned removals_max = 16;  // each may block the event loop for milliseconds
+    unsigned left = is_repeatable ? removals_max : 0;
+    for (std::size_t place = 0; place < overtaken && left > 0 && lacks_space(error); ++place) {
         if (Op& earlier = pending_[place]; earlier.kind == Kind::remove && !earlier.error) {
+            --left;
             earlier.error = perform(earlier);
             listed_.reset();
             error = perform_with_reserve(op);

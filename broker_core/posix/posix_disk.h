@@ -116,7 +116,7 @@ private:
     [[nodiscard]] std::vector<std::string> all_names() const;
     /// For an operation on an open file.
     void submit(Op op);
-    /// Returns 0 or errno. If space is short, performs the removals among the first `overtaken`
+    /// Returns 0 or errno. If space is short, performs some removals among the first `overtaken`
     /// pending operations.
     int perform_with_removals(const Op& op, std::size_t overtaken);
     int perform_with_reserve(const Op& op);
