@@ -20,6 +20,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <optional>
+#include <utility>
 #include <vector>
 
 namespace brokersim {
@@ -77,21 +78,25 @@ public:
             lost_at_ = now;
         }
     }
-    /// Faults add so much to the travel of a message over a link that still delivers.
-    void look_at_delay(std::uint32_t from, std::uint32_t to, Duration added, Time now) {
-        if (added > Duration{}) {
-            Delay& delay = delays_[from * hosts_ + to];
-            delay.added = now < delay.counts_until ? std::max(delay.added, added) : added;
-            delay.counts_until = now + window(now);
-        }
+    /// Faults add so much to the travel of a message over a link that still delivers. more: by how
+    /// much that extends the window.
+    void look_at_delay(std::uint32_t from, std::uint32_t to, Duration added, Duration more,
+                       Time now) {
+        Delay& delay = delays_[from * hosts_ + to];
+        delay.unchanged.look(std::exchange(delay.last, added) == added, now);
+        bool const forgets =
+            now >= delay.counts_until || delay.unchanged.lasted(window(now, more), now);
+        delay.largest = forgets ? added : std::max(delay.largest, added);
+        delay.counts_until = now + window(now);
     }
-    /// The largest such delay between two of these hosts. A window without any forgets it.
+    /// The largest such delay between two of these hosts. It counts until a smaller one, or none,
+    /// has lasted for its own window.
     [[nodiscard]] Duration delay_among(std::uint32_t set, Time now) const {
         Duration largest;
         for (std::size_t link = 0; link < delays_.size(); ++link) {
             if (now < delays_[link].counts_until &&
                 ((set >> (link / hosts_)) & (set >> (link % hosts_)) & 1U) != 0) {
-                largest = std::max(largest, delays_[link].added);
+                largest = std::max(largest, delays_[link].largest);
             }
         }
         return largest;
@@ -186,7 +191,9 @@ private:
         Time count_at;
     };
     struct Delay {
-        Duration added;
+        Duration largest;
+        Duration last;
+        Lasting unchanged;
         Time counts_until;
     };
     Duration window_;

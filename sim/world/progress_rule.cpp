@@ -51,6 +51,10 @@ Duration window_of(const Setting& setting, Duration delay = {}) {
     return election * 10 * collisions + (round_of(setting) + delay * 2) * 32;
 }
 
+Duration extension_by(const Setting& setting, Duration delay) {
+    return delay == Duration{} ? delay : window_of(setting, delay) - window_of(setting);
+}
+
 Duration stall_window_of(const Setting& setting) {
     // Leaders count heartbeats, each of which may be a little late; then one transfer may fail. At
     // least eight looks: between two of them, a host or link may have failed for a moment.
@@ -132,8 +136,7 @@ std::optional<Duration> ProgressRule::able_quorum(PartitionId partition) const {
         if (!enough) {
             continue;
         }
-        Duration const more =
-            window_of(setting_, watch_.delay_among(set, now)) - window_of(setting_);
+        Duration const more = extension_by(setting_, watch_.delay_among(set, now));
         if (watch_.could_get_on(partition.value(), set, now, more)) {
             least = std::min(least.value_or(more), more);
         }
@@ -197,9 +200,10 @@ void ProgressRule::look() {
         for (std::uint32_t other = 0; other < cluster_.hosts().size(); ++other) {
             LinkState const state = setting_.network.state_of(host.index(), other, delay_max);
             watch_.look_at_link(host.index(), other, state, now);
-            if (state != LinkState::fails && other != host.index()) {
-                watch_.look_at_delay(host.index(), other,
-                                     setting_.network.delay_of(host.index(), other), now);
+            Duration const delay = setting_.network.delay_of(host.index(), other);
+            if (delay > Duration{} && state != LinkState::fails && other != host.index()) {
+                watch_.look_at_delay(host.index(), other, delay, extension_by(setting_, delay),
+                                     now);
             }
         }
     }

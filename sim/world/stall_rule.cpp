@@ -53,9 +53,13 @@ void StallRule::look(PartitionId partition) {
             continue;
         }
         checks_.violations().checked(Rule::l7);
+        std::uint32_t replicas = 0;
+        for (const Host& other : cluster_.hosts()) {
+            replicas |= other.serving(partition) != nullptr ? 1U << other.index() : 0U;
+        }
         // The window holds four round trips. Heartbeats and their answers may be lost, as in L6.
         Duration const window =
-            (window_ + watch_.delay_among(UINT32_MAX, now) * 8) * (watch_.is_lossy(now) ? 2 : 1);
+            (window_ + watch_.delay_among(replicas, now) * 8) * (watch_.is_lossy(now) ? 2 : 1);
         if (stalls_.overdue(partition.value(), host.index(), window, now)) {
             checks_.violations().add("L7", host.number, [&] {
                 return fmt::format(

@@ -103,4 +103,15 @@ TEST_CASE("L6: a window counts once, and one that did not count is checked again
     CHECK(watch.windows() == 4);  // after 11, 19, 27 and 35 s
 }
 
+TEST_CASE("L6: a delay counts for its own link, until a smaller one has lasted", "[sim]") {
+    ProgressWatch watch{3, 1, Duration{100}};
+    watch.look_at_delay(0, 1, Duration{9}, Duration{900}, Time{0});
+    for (std::int64_t now = 10; now <= 300; now += 10) {
+        watch.look_at_delay(0, 1, Duration{1}, Duration{100}, Time{now});
+        CHECK(watch.delay_among(0b011, Time{now}).nanoseconds() == (now < 220 ? 9 : 1));
+    }
+    CHECK(watch.delay_among(0b101, Time{300}).nanoseconds() == 0);
+    CHECK(watch.delay_among(0b011, Time{400}).nanoseconds() == 0);
+}
+
 }  // namespace brokersim
