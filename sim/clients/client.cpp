@@ -114,6 +114,7 @@ void Client::send(std::uint32_t broker, const RequestTag& tag, Duration timeout,
 
 void Client::send_without_answer(std::uint32_t broker, const RequestTag& tag, Bytes frame) {
     CHECK(links_[broker].open);
+    links_[broker].has_unanswerable = true;
     port_.send(*links_[broker].connection, tag, std::move(frame));
 }
 
@@ -157,7 +158,8 @@ void Client::break_link(Link& link, bool close) {
         port_.close(connection);
     }
     auto const broker = static_cast<std::uint32_t>(&link - links_.data());
-    if (!was_open || !failed.empty()) {
+    // With acks=0, a broker that no longer leads can say so only by closing the connection.
+    if (std::exchange(link.has_unanswerable, false) || !was_open || !failed.empty()) {
         if (broker == cluster_.contact()) {
             cluster_.next_contact();
         }

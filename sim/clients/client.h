@@ -129,7 +129,8 @@ protected:
 private:
     struct Link {
         std::optional<std::uint32_t> connection;
-        bool open = false;  // connected, and the broker's versions are known to fit
+        bool open = false;              // connected, and the broker's versions are known to fit
+        bool has_unanswerable = false;  // it has carried a request with acks=0
         Time connect_deadline = Time::never();
         Time retry_at;  // not before
         broker::Fifo<Request> requests;

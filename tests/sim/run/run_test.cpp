@@ -61,6 +61,17 @@ TEST_CASE("run: the log says when a datagram is lost because its broker is down"
     CHECK(lost.count > 0);
 }
 
+TEST_CASE("run: a producer with acks=0 follows a transfer of the leadership", "[sim]") {
+    Scenario const scenario = small_scenario(R"json(,
+        "cluster": {"brokers": 3, "topics": [{"name": "orders"}]},
+        "workload": {"messages": 300, "rate": "100/s", "acks": "0", "idempotent": false},
+        "faults": {"script": [
+            {"id": "move", "at": "1s", "do": "transfer_leader", "target": "follower(orders/0)"}]}
+    )json");
+
+    CHECK(run_once(scenario, 1).judgement.count(reports::Code::recovered) >= 290);
+}
+
 TEST_CASE("run: the same seed gives the same hash, twice in one process", "[sim]") {
     for (const char* path : scenarios) {
         Scenario const scenario = test::library_scenario(path);
