@@ -9,6 +9,12 @@ namespace broker::wal {
 
 /// Call once linked_ holds the segments of the log, and places_ its entries.
 void Wal::take_indexes(FoundIndexes& found, const RecoveredLog& log) {
+    for (LinkedSegment& segment : linked_) {
+        segment.indexed = found.present.erase(segment.id) > 0;
+    }
+    for (SegmentId const gone : found.present) {
+        stale_.push_back(index_name(partition_, gone));
+    }
     if (log.report.damaged) {
         // The next start reads everything again.
         indexing_ = false;
@@ -17,12 +23,6 @@ void Wal::take_indexes(FoundIndexes& found, const RecoveredLog& log) {
     }
     if (found.marked) {
         indexes_.found_mark();
-    }
-    for (LinkedSegment& segment : linked_) {
-        segment.indexed = found.present.erase(segment.id) > 0;
-    }
-    for (SegmentId const gone : found.present) {
-        stale_.push_back(index_name(partition_, gone));
     }
     for (MissingIndex& missing : found.missing) {
         sealed_indexes_.push_back(SealedIndex{missing.segment, std::move(missing.content)});
