@@ -246,6 +246,7 @@ void Producer::send_batches(std::span<const Part> parts, std::uint32_t broker) {
     name_parts(tag, parts.size(), [&](RequestTag& of, std::size_t place) {
         of.partition = parts[place].partition;
         of.batch_crc = parts[place].batch->crc;
+        of.batch_bytes = static_cast<std::uint32_t>(parts[place].batch->records.size());
         of.producer_id = parts[place].batch->pid;
         of.producer_epoch = parts[place].batch->epoch;
         of.batch = parts[place].batch->cookie;

@@ -15,6 +15,8 @@ brokersim_library(brokersim_oracle brokersim::oracle SIM_HEADERS
             invariants/heartbeats.cpp invariants/incoming_snapshots.cpp
             invariants/lagging_followers.cpp invariants/relayed_sync.cpp
             invariants/idle_tails.cpp invariants/append_bytes.cpp invariants/snapshot_transfers.cpp
+            invariants/compaction_backlog.cpp invariants/move_targets.cpp
+            invariants/fetch_limits.cpp invariants/pre_votes.cpp invariants/producer_expiry.cpp
             invariants/violation.cpp loss_ledger.cpp node_records.cpp
             post_mortem/mechanism.cpp post_mortem/post_mortem.cpp post_mortem/producers.cpp
             post_mortem/recovery.cpp post_mortem/standstill.cpp

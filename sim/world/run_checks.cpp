@@ -106,7 +106,7 @@ void RunChecks::on_disk(std::uint32_t node, PartitionId partition) {
         sends_.on_facts(node, state.facts());
         leaders_.before_facts(node, state);
         raft_.on_step(node, state, step.clock.wall, step.damage_met);
-        leaders_.on_facts(node, state, raft_.members(), step.clock.monotonic);
+        leaders_.on_facts(node, state, step.event, raft_.members(), step.clock.monotonic);
     }
     // Also in the last step of a process, whose messages still leave.
     if (const auto* const datagram = std::get_if<broker::DatagramReceived>(&step.event)) {

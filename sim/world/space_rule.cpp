@@ -6,6 +6,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <map>
 #include <vector>
 
 namespace brokersim {
@@ -67,6 +68,34 @@ void check_replaced(const Host& host, const broker::Topics& topics, Violations& 
     }
 }
 
+/// Counts snapshots, of which a log needs one, and the indexes of removed segments.
+void check_leftovers(const Host& host, const broker::Topics& topics, Violations& violations) {
+    constexpr std::string_view index_suffix = ".index";
+    const auto& names = host.disk->files().names();
+    std::map<broker::PartitionId, std::uint64_t> counts;
+    for (const auto& [name, inode] : names) {
+        bool const is_index = name.ends_with(index_suffix);
+        if (!is_index && !name.ends_with(".base")) {
+            continue;
+        }
+        std::string const owner =
+            is_index ? name.substr(0, name.size() - index_suffix.size()) + ".log" : name;
+        std::optional<broker::wal::ParsedName> const parsed = broker::wal::parse_name(owner);
+        if (parsed && (!is_index || !names.contains(owner))) {
+            ++counts[parsed->partition];
+        }
+    }
+    for (const auto& [partition, count] : counts) {
+        violations.checked(Rule::l8);
+        if (count > segments_in_reserve && host.serving(partition) != nullptr) {
+            violations.add("L8.files", host.number, [&] {
+                return fmt::format("n{} keeps {} snapshots or indexes of removed segments of {}",
+                                   host.number, count, topics.label(partition));
+            });
+        }
+    }
+}
+
 /// The log is stored, so all but its newest payloads can be read back from the disk.
 void check_memory(const Host& host, const RunConfig& config, const broker::Topics& topics,
                   Violations& violations) {
@@ -82,6 +111,13 @@ void check_memory(const Host& host, const RunConfig& config, const broker::Topic
             violations.add("L8.memory", host.number, [&] {
                 return fmt::format("n{} keeps {} bytes of payloads of {} in memory; it may keep {}",
                                    host.number, log.whole_bytes(), topics.label(info.id), most);
+            });
+        }
+        std::size_t const undo = replica->producers().undo_size();
+        if (undo > 0 && replica->raft().commit() == log.last_index()) {
+            violations.add("L8.undo", host.number, [&] {
+                return fmt::format("n{} keeps {} undo records for committed entries of {}",
+                                   host.number, undo, topics.label(info.id));
             });
         }
     }
@@ -112,6 +148,7 @@ void check_space(const Host& host, const RunConfig& config, const broker::Topics
     // A snapshot that is being written replaces segments that the broker removes next.
     if (host.disk->operations().none_in_flight()) {
         check_replaced(host, topics, violations);
+        check_leftovers(host, topics, violations);
     }
     // The log writer prepares segments for entries that it has yet to write.
     for (const broker::PartitionInfo& info : topics.partitions()) {

@@ -35,6 +35,10 @@ void LeaderChecks::on_datagram(std::uint32_t node, broker::BrokerId to, ByteSpan
         lagging_.on_heartbeat(*partition, *message);
     } else if (kind == MessageKind::snapshot_reply && decodes()) {
         incoming_.on_reply(node, *partition, *message);
+    } else if (kind == MessageKind::pre_vote_reply && decodes()) {
+        pre_votes_.on_reply(*partition, *message, now);
+    } else if (kind == MessageKind::vote && decodes()) {
+        pre_votes_.on_vote_request(*partition, *message);
     }
 }
 
@@ -55,7 +59,7 @@ void LeaderChecks::before_facts(std::uint32_t node, const broker::Node& state) {
 }
 
 void LeaderChecks::on_facts(std::uint32_t node, const broker::Node& state,
-                            const MembershipRules& members, Time now) {
+                            const broker::Event& event, const MembershipRules& members, Time now) {
     broker::Member const self{broker::BrokerId{node}, truth_.disk_of(node)};
     for (const broker::Fact& fact : state.facts()) {
         if (fact.kind == broker::FactKind::fate) {
@@ -68,17 +72,52 @@ void LeaderChecks::on_facts(std::uint32_t node, const broker::Node& state,
         }
         if (fact.kind == broker::FactKind::became_leader) {
             messages_.on_leader(node, *replica, members.named(fact.partition, self));
+            expiry_.on_leader(node, fact.partition, now);
         } else if (fact.kind == broker::FactKind::appended) {
-            in_sync_.on_appended(node, *replica, now);
-            // The oracle no longer follows a deleted log, so any append there may change members.
-            if (logs_.has_ended(fact.partition) ||
-                logs_.memory(node, fact.partition).configuration_index(fact.last) >= fact.index) {
-                transfers_.on_reconfigured(*replica);
-                lagging_.on_reconfigured(node, *replica);
-            }
+            on_appended(node, *replica, fact, event, now);
+        } else if (fact.kind == broker::FactKind::admin_accepted) {
+            on_admin(node, *replica, std::get<broker::AdminRequested>(event));
         } else if (fact.kind == broker::FactKind::compacted) {
             transfers_.on_compacted(node, *replica, now);
         }
+    }
+}
+
+void LeaderChecks::on_appended(std::uint32_t node, const broker::Replica& leader,
+                               const broker::Fact& fact, const broker::Event& event, Time now) {
+    in_sync_.on_appended(node, leader, now);
+    // The oracle no longer follows a deleted log, so any append there may change members.
+    if (!logs_.has_ended(fact.partition)) {
+        expiry_.on_appended(node, fact, leader.producers(), now);
+        const InfoLog& memory = logs_.memory(node, fact.partition);
+        if (memory.configuration_index(fact.last) < fact.index) {
+            return;
+        }
+        moves_.on_configuration(node, fact.partition, *memory.configuration_at(fact.last), event,
+                                now);
+    }
+    transfers_.on_reconfigured(leader);
+    lagging_.on_reconfigured(node, leader);
+}
+
+void LeaderChecks::on_admin(std::uint32_t node, const broker::Replica& leader,
+                            const broker::AdminRequested& request) {
+    moves_.on_admin(node, request);
+    const auto* const deletion = std::get_if<broker::DeleteRecords>(&request.what);
+    if (deletion == nullptr || logs_.has_ended(request.partition)) {
+        return;
+    }
+    const InfoLog& memory = logs_.memory(node, request.partition);
+    const EntryInfo* const last = memory.at(memory.last_index());
+    std::int64_t const start =
+        std::max(leader.log_start().value(), last == nullptr ? 0 : last->log_start);
+    violations_.checked(Rule::b11);
+    if (start < deletion->before.value()) {
+        violations_.add("B11.ignored", node, [&] {
+            return fmt::format("n{} accepts to delete {} below offset {}, and keeps it from {} on",
+                               node, topics_.label(request.partition), deletion->before.value(),
+                               start);
+        });
     }
 }
 
@@ -121,6 +160,8 @@ void LeaderChecks::on_delivered_to_follower(std::uint32_t node, const broker::Re
     auto const kind = static_cast<MessageKind>(message.front());
     if (kind == MessageKind::vote && broker::raft::decode(message, received_)) {
         messages_.on_vote_request(node, replica, received_.message);
+    } else if (kind == MessageKind::pre_vote && broker::raft::decode(message, received_)) {
+        pre_votes_.on_request(replica, received_.message, now);
     } else if (kind == MessageKind::vote_reply && broker::raft::decode(message, received_)) {
         messages_.on_vote_reply(node, replica, received_.message);
     } else if (kind == MessageKind::snapshot && broker::raft::decode(message, received_)) {

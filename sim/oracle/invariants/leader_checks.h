@@ -8,6 +8,9 @@
 //   in_sync_rule.h    replicas in sync, for clients and for batches that it accepts: B19
 //   relayed_sync.h    the same, as other brokers pass it on: B19
 //   snapshot_transfers.h  the progress of snapshots: L9
+//   producer_expiry.h  the marks of the producer clock: B10, L8
+//   move_targets.h    the voters that a partition moves to: R21
+//   pre_votes.h       candidates that would depose a working leader: R26
 #pragma once
 
 #include "broker_core/broker/node.h"
@@ -18,6 +21,9 @@
 #include "sim/oracle/invariants/lagging_followers.h"
 #include "sim/oracle/invariants/membership_rules.h"
 #include "sim/oracle/invariants/message_rules.h"
+#include "sim/oracle/invariants/move_targets.h"
+#include "sim/oracle/invariants/pre_votes.h"
+#include "sim/oracle/invariants/producer_expiry.h"
 #include "sim/oracle/invariants/quorum_contact.h"
 #include "sim/oracle/invariants/relayed_sync.h"
 #include "sim/oracle/invariants/snapshot_transfers.h"
@@ -39,7 +45,10 @@ public:
           relayed_{evidence, tuning},
           messages_{evidence, tuning},
           transfers_{evidence, tuning, lagging_},
-          incoming_{evidence, tuning} {}
+          incoming_{evidence, tuning},
+          expiry_{evidence, tuning},
+          moves_{evidence, tuning},
+          pre_votes_{evidence, tuning} {}
 
     // Nodes are numbered from 1; times are by the monotonic clock of the node.
     /// A datagram leaves the node.
@@ -49,6 +58,7 @@ public:
         if (std::optional<PartitionId> const partition = datagram_partition(datagram.bytes)) {
             messages_.on_heard(*partition, broker::BrokerId{node}, datagram.from);
         }
+        moves_.on_heard(node, datagram.from, now);
         relayed_.on_delivered(node, datagram.bytes, now);
     }
     /// The leader has handled a datagram of its partition.
@@ -68,8 +78,8 @@ public:
     /// Looks for ends of leaderships among the facts of a step, before the other rules apply them.
     void before_facts(std::uint32_t node, const broker::Node& state);
     /// Looks for new leaderships, appends and answers among the facts of a step.
-    void on_facts(std::uint32_t node, const broker::Node& state, const MembershipRules& members,
-                  Time now);
+    void on_facts(std::uint32_t node, const broker::Node& state, const broker::Event& event,
+                  const MembershipRules& members, Time now);
     /// The answer to a request leaves. payload: without its length.
     void on_answer(std::uint32_t node, const RequestTag& tag, ByteSpan payload,
                    const broker::Node& state, Time now);
@@ -81,6 +91,12 @@ public:
     }
 
 private:
+    void on_appended(std::uint32_t node, const broker::Replica& leader, const broker::Fact& fact,
+                     const broker::Event& event, Time now);
+    /// The leader has accepted the request. Checks B11.ignored: its log orders a requested
+    /// deletion.
+    void on_admin(std::uint32_t node, const broker::Replica& leader,
+                  const broker::AdminRequested& request);
     void on_metadata(std::uint32_t node, const RequestTag& tag, ByteSpan payload,
                      const broker::Node& state, Time now);
     /// B13.stale: a response that waited names the leader that its broker knows when it leaves.
@@ -97,6 +113,9 @@ private:
     MessageRules messages_;
     SnapshotTransfers transfers_;
     IncomingSnapshots incoming_;
+    ProducerExpiry expiry_;
+    MoveTargets moves_;
+    PreVotes pre_votes_;
     broker::raft::Received received_;
 };
 

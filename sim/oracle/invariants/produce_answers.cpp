@@ -27,6 +27,15 @@ Mechanisms false_duplicate(const RequestTag& tag, const broker::Replica* replica
         Mechanism::old_epoch_accepted);
 }
 
+/// Whether the error cannot apply to the batch. Simulated producers send well-formed requests.
+bool is_groundless(KafkaError error, const RequestTag& tag, std::uint32_t batch_bytes_max) {
+    return error == KafkaError::corrupt_message || error == KafkaError::invalid_record ||
+           error == KafkaError::invalid_request || error == KafkaError::invalid_required_acks ||
+           error == KafkaError::unsupported_version ||
+           (error == KafkaError::message_too_large && tag.batch_bytes <= batch_bytes_max) ||
+           (error == KafkaError::not_enough_replicas && tag.acks == 1 && tag.producer_id < 0);
+}
+
 }  // namespace
 
 void SendInvariants::on_produce(std::uint32_t node, const RequestTag& tag,
@@ -43,6 +52,13 @@ void SendInvariants::on_produce(std::uint32_t node, const RequestTag& tag,
         check_remembered(node, tag, epoch, "rejected as out of order");
     }
     if (part.error != KafkaError::none) {
+        if (is_groundless(part.error, tag, batch_bytes_max_)) {
+            violations_.add("B14.cause", node, [&] {
+                return fmt::format("n{} refused a valid batch of {} bytes for {} (acks={}) with {}",
+                                   node, tag.batch_bytes, topics_.label(PartitionId{tag.partition}),
+                                   tag.acks == 1 ? "1" : "all", protocol::name_of(part.error));
+            });
+        }
         return;
     }
     ++successes_;

@@ -29,6 +29,7 @@ RaftInvariants::RaftInvariants(const Evidence& evidence, const broker::Tuning& t
       commits_{evidence, elections_, entries_},
       snapshots_{evidence, elections_, entries_, broker::producer_options(tuning.broker)},
       retention_{evidence, tuning},
+      backlog_{evidence, tuning},
       recovery_{evidence} {}
 
 void RaftInvariants::on_step(std::uint32_t node, const broker::Node& broker, Time wall,
@@ -80,6 +81,10 @@ void RaftInvariants::on_fact(std::uint32_t node, const broker::Node& broker,
         case broker::FactKind::appended:
             entries_.on_appended(node, current, fact.index, fact.last, false);
             retention_.on_appended(node, fact, wall_);
+            if (current.leads() && fact.last == current.raft().log().last_index() &&
+                broker.state() == broker::NodeState::running) {
+                retention_.check_acting(node, current, wall_);
+            }
             break;
         case broker::FactKind::committed:
             on_committed(node, broker, fact);
@@ -104,6 +109,9 @@ void RaftInvariants::on_fact(std::uint32_t node, const broker::Node& broker,
             break;
         case broker::FactKind::log_start:
             retention_.on_log_start(node, partition, fact);
+            if (!broker.over()) {
+                backlog_.on_log_start(node, current);
+            }
             break;
         case broker::FactKind::admin_accepted:
         case broker::FactKind::admin_refused:

@@ -9,6 +9,7 @@
 
 #include "sim/oracle/invariants/checker.h"
 #include "sim/oracle/invariants/commit_rules.h"
+#include "sim/oracle/invariants/compaction_backlog.h"
 #include "sim/oracle/invariants/election_rules.h"
 #include "sim/oracle/invariants/entry_rules.h"
 #include "sim/oracle/invariants/membership_rules.h"
@@ -90,6 +91,7 @@ private:
     CommitRules commits_;
     SnapshotRules snapshots_;
     RetentionRules retention_;
+    CompactionBacklog backlog_;
     RecoveryRules recovery_;
     std::vector<PartitionId> cuts_;
     Time wall_;  // of the node that made the step

@@ -133,6 +133,46 @@ void RetentionRules::check_limits(std::uint32_t node, PartitionId partition, Log
     }
 }
 
+bool RetentionRules::owes_deletion(const InfoLog& memory, const broker::Replica& leader,
+                                   Limits limits, Time wall) const {
+    const broker::raft::Raft& raft = leader.raft();
+    const EntryInfo* const last = memory.at(raft.log().last_index());
+    if (last == nullptr || last->control || last->log_start != leader.log_start().value() ||
+        !leader.watermark_known() || !raft.accepts_proposals() ||
+        logs_.lineage(leader.partition()) != Term{}) {
+        return false;
+    }
+    LogIndex index = memory.index_of(last->log_start);
+    while (index != LogIndex{} && memory.at(index)->control) {
+        ++index;
+    }
+    const EntryInfo* const first = index <= raft.commit() ? memory.at(index) : nullptr;
+    return first != nullptr &&
+           (is_old(*first, limits.time, wall - patience_) ||
+            (limits.bytes != 0 &&
+             leader.retained_bytes() > limits.bytes + segment_bytes_ + first->batch_bytes));
+}
+
+void RetentionRules::check_acting(std::uint32_t node, const broker::Replica& leader, Time wall) {
+    constexpr std::uint32_t steps_max = 8;  // a commit late in a step is seen only in the next one
+    PartitionId const partition = leader.partition();
+    Limits const limits = limits_of(partition);
+    if (limits.bytes == 0 && limits.time == Duration{}) {
+        return;
+    }
+    violations_.checked(Rule::b11);
+    std::uint32_t& steps = replicas_[place_of(node, partition)].steps_over_limit;
+    steps = owes_deletion(logs_.memory(node, partition), leader, limits, wall) ? steps + 1 : 0;
+    if (steps > steps_max) {
+        violations_.add("B11.busy", node, [&] {
+            return fmt::format(
+                "n{} has appended to {} {} times beyond its retention, and deletes nothing of its "
+                "{} bytes",
+                node, topics_.label(partition), steps, leader.retained_bytes());
+        });
+    }
+}
+
 void RetentionRules::check_acted(std::uint32_t node, const broker::Replica& replica, Time wall) {
     PartitionId const partition = replica.partition();
     const InfoLog& committed = logs_.committed(partition);

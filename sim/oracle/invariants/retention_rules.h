@@ -3,6 +3,7 @@
 //
 //   B11.early  records went that no limit, neither by size nor by age, let go
 //   B11.kept   a limit is exceeded, and the records stay
+//   B11.busy   a limit is exceeded, and the leader appends batch after batch without a deletion
 //
 // The age of a batch is that of its latest record, by the clock of the leader that deletes it.
 #pragma once
@@ -40,6 +41,8 @@ public:
     }
     /// The committed log was replaced from this entry on.
     void on_replaced(PartitionId partition, LogIndex first);
+    /// A running leader has appended entries in the step that is over.
+    void check_acting(std::uint32_t node, const broker::Replica& leader, Time wall);
     /// The faults are over, and the cluster has settled: what the limits let go is gone.
     void check_acted(std::uint32_t node, const broker::Replica& replica, Time wall);
     /// Where the records of a partition begin by its committed log.
@@ -63,8 +66,9 @@ private:
     };
 
     struct ReplicaState {
-        LogIndex moved_by;       // the last entry that moved the start of the records
-        std::int64_t start = 0;  // of the records
+        LogIndex moved_by;                   // the last entry that moved the start of the records
+        std::int64_t start = 0;              // of the records
+        std::uint32_t steps_over_limit = 0;  // in a row, each with an append
     };
 
     [[nodiscard]] std::size_t place_of(std::uint32_t node, PartitionId partition) const {
@@ -73,6 +77,9 @@ private:
     [[nodiscard]] Limits limits_of(PartitionId partition) const;
     /// Whether the batch was older than the limit at this time.
     [[nodiscard]] static bool is_old(const EntryInfo& batch, broker::Duration limit, Time wall);
+    /// Whether the leader could delete its first batch, and has no deletion under way.
+    [[nodiscard]] bool owes_deletion(const InfoLog& memory, const broker::Replica& leader,
+                                     Limits limits, Time wall) const;
     /// B11, once per entry that moves the start of the records from `former` to `start`.
     void check_limits(std::uint32_t node, PartitionId partition, LogIndex entry,
                       std::int64_t former, std::int64_t start);

@@ -76,6 +76,7 @@
 //     must agree: into a joint configuration from its old voters, out of it to its new ones (Raft
 //     paper, section 6). Only an operator may force another set: that of the remaining voters.
 //     Every node uses the last configuration in its log, committed or not, also after a truncation.
+//     move_targets.h: a reassignment begins only if the leader hears a majority of the new voters.
 // R22 SnapshotSound: snapshot_rules.h
 //     A snapshot is at a committed entry, with its term and the members of that place. It is byte
 //     for byte the same on every node that made it or received it, and its producers are those of
@@ -102,7 +103,8 @@
 //     (thesis 6.2). One that cannot transfer its leadership as asked refuses. One that stops
 //     transfers it to a voter with its whole log, if it hears one. A node that knows its removal to
 //     be permanent does not campaign; until then it does. A leader that abandons a transfer reports
-//     the reason.
+//     the reason. pre_votes.h: a candidate needs a pre-vote, which no follower grants while it
+//     hears its leader.
 //
 // The broker, as its clients see it.
 //
@@ -129,7 +131,7 @@
 //     answer falls behind either, whichever node gives it (Raft thesis 6.4).
 // B7  FetchContiguous: send_invariants.h
 //     A fetch is given the batch that holds its offset, and the ones right behind it, without a
-//     gap.
+//     gap. fetch_limits.h: only the first batch of a response may exceed the size limits.
 // B8  ProducerOrder: the judge, reports/judge.h; in the committed log it is part of B3
 //     Messages of one idempotent producer stand in the order in which it sent them.
 // B9  DedupAnswer: send_invariants.h
@@ -140,13 +142,15 @@
 // B10 ProducerStateFunctional: snapshot_rules.h
 //     The table of idempotent producers is the fold of the log: when a node becomes leader, and on
 //     every replica when the run has settled. Of expired producers, the last used leave it last.
+//     producer_expiry.h: the clock that expires them is never ahead of the leader's own.
 // B11 Retention: retention_rules.h, send_invariants.h
 //     An entry that moves the start of the records moves it to the same place on every replica, and
 //     not beyond what is committed (KAFKA-5634). A limit by size deletes only what exceeds it, down
-//     to the last batch, and a limit by age only what is older, by the clock of the leader. Once
-//     the faults are over, both have acted. The start that clients are shown is at most the
+//     to the last batch, and a limit by age only what is older, by the clock of the leader. Both
+//     act under load, and have acted at the end. The start that clients are shown is at most the
 //     committed end, and never falls from one request to a later one, by the same measure as B6. No
 //     batch that ends before it is served. Every replica counts the retained bytes exactly.
+//     leader_checks.h: a leader that accepts a deletion of records orders it in its log.
 // B12 Bytes: send_invariants.h
 //     Batches are served whole, each with the term that it was appended in.
 // B13 OneResponse: send_invariants.h, leader_checks.h
@@ -160,6 +164,8 @@
 //     lives. An error code that proves to a client that nothing was appended leaves only with that
 //     fate. Success leaves only with the fate "committed", or "appended" where acks=1 (KAFKA-13574:
 //     a leader that loses its leadership knows nothing of what it had appended).
+//     send_invariants.h: no valid batch is refused as invalid or too large, and none with acks=1
+//     for lack of replicas.
 // B15 CleanShutdown: recovery_rules.h
 //     After a graceful stop every entry that the node held is durable.
 // B16 CorruptionNeverSilent: recovery_rules.h
@@ -210,8 +216,10 @@
 //     entries, gives up its leadership within a bound.
 // L8  sim/world/space_rule.h
 //     After the faults, a broker holds no more than a few segments of disk space that it allocated
-//     and does not use, nor more than a few segments that a snapshot has replaced. It keeps no more
-//     payloads in memory than broker.hot_buffer_bytes.
+//     and does not use, nor more than a few files that a snapshot has replaced. It keeps no more
+//     payloads in memory than broker.hot_buffer_bytes, and no undo records of committed entries.
+//     producer_expiry.h: idle producers expire, and leave the table.
+//     compaction_backlog.h: snapshots replace deleted entries while clients write.
 //     idle_tails.h: at all times, a replica whose records are all deleted removes them from its log
 //     within a bound, also without further writes.
 //     sim/world/full_disk_rule.h: without other faults, a full disk blocks no commit that its

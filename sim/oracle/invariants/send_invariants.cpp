@@ -3,6 +3,7 @@
 
 #include "broker_core/protocol/frame.h"
 #include "sim/clients/request_parts.h"
+#include "sim/oracle/invariants/fetch_limits.h"
 #include "sim/oracle/invariants/producer_order.h"
 
 #include <fmt/core.h>
@@ -19,6 +20,7 @@ SendInvariants::SendInvariants(const Evidence& evidence, const broker::Tuning& t
       acks1_{tuning.broker.acks1},
       linearizable_{tuning.raft.read_index},
       producer_idle_limit_ms_{idle_limit_ms(tuning.broker.producer_expiry)},
+      batch_bytes_max_{tuning.broker.message_max_bytes},
       fates_{violations_},
       lookups_{evidence},
       fetch_bytes_max_{tuning.broker.fetch_max_bytes} {
@@ -112,6 +114,9 @@ void SendInvariants::on_fetch_answer(std::uint32_t node, const RequestTag& tag, 
                 found_error_ = found_error_ || part.error != KafkaError::none;
             }
         }
+    }
+    if (fetched_bytes_ > std::min(part_bytes_max_, fetch_bytes_max_)) {
+        check_fetch_limits(violations_, node, *answer, {part_bytes_max_, fetch_bytes_max_});
     }
     each_part(node, tag, answer, broker,
               [&](const RequestTag& of, const auto& part, std::int64_t epoch) {

@@ -123,6 +123,7 @@ private:
     broker::Acks1 acks1_;
     bool linearizable_;                    // ListOffsets asks a quorum first
     std::int64_t producer_idle_limit_ms_;  // by the producer clock
+    std::uint32_t batch_bytes_max_;
     AttemptFates fates_;
     OffsetLookups lookups_;
     std::vector<Shown> shown_;

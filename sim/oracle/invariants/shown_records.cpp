@@ -1,5 +1,6 @@
 // What readers are shown: records, watermarks, and where the records begin and end.
 #include "broker_core/partition/record_batch.h"
+#include "sim/oracle/invariants/fetch_limits.h"
 #include "sim/oracle/invariants/send_invariants.h"
 #include "sim/oracle/post_mortem/step.h"
 
@@ -66,14 +67,8 @@ void SendInvariants::on_fetch(std::uint32_t node, const RequestTag& tag,
     ByteSpan records = part.records;
     std::int64_t next = -1;  // where the batch under way must begin; of the first one: unknown
     LogIndex index;          // of the batch before
-    while (records.size() >= partition_ns::batch_header_size_bytes) {
+    while (std::uint64_t const size = first_batch_bytes(records)) {
         partition_ns::RecordBatchView const batch{records};
-        std::uint64_t const size =
-            partition_ns::batch_length_overhead_bytes +
-            static_cast<std::uint64_t>(std::max<std::int32_t>(batch.length_bytes(), 0));
-        if (size > records.size()) {
-            break;
-        }
         std::int64_t const base = batch.base_offset().value();
         std::int64_t const end = batch.last_offset().value() + 1;
         violations_.checked(Rule::b5);

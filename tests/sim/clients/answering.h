@@ -56,6 +56,7 @@ struct Answering : WatchedCluster {
         tag.kind = RequestKind::fetch;
         tag.correlation_id = 1;
         tag.version = 11;
+        tag.fetch_bytes = tag.fetch_bytes == 0 ? 1 << 20 : tag.fetch_bytes;
         if (!records.empty() && tag.fetch_offset == 0) {
             tag.fetch_offset = broker::partition::RecordBatchView{records}.base_offset().value();
         }

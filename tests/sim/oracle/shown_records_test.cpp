@@ -61,6 +61,23 @@ TEST_CASE("B7: a fetch returns another offset than requested, or a gap", "[sim]"
     CHECK(bench.fired_all() == "B7");
 }
 
+TEST_CASE("B7: only the first batch may exceed the limit of a fetch", "[sim]") {
+    Answering bench;
+    bench.settle();
+    Bytes two = bench.batch_at(2);
+    broker::append(two, bench.batch_at(3));
+    RequestTag tag;
+    tag.fetch_bytes = 1;
+    bench.show_watermark(3, tag, bench.batch_at(2));
+    tag.fetch_bytes = static_cast<std::int32_t>(two.size());
+    bench.show_watermark(3, tag, two);
+    CHECK(bench.fired_all().empty());
+
+    --tag.fetch_bytes;
+    bench.show_watermark(3, tag, two);
+    CHECK(bench.fired_all() == "B7");
+}
+
 TEST_CASE("B12: a batch is served truncated, or with another leader epoch", "[sim]") {
     Answering bench;
     Bytes batch = bench.batch_at(2);

@@ -1,0 +1,42 @@
+// Looks at each joint configuration in the step that appends it.
+#include "sim/oracle/invariants/move_targets.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+
+namespace brokersim {
+
+void MoveTargets::on_admin(std::uint32_t node, const broker::AdminRequested& request) {
+    if (const auto* const change = std::get_if<broker::ChangeMembers>(&request.what)) {
+        ordered_.emplace(node, request.partition, change->voters);
+    }
+}
+
+void MoveTargets::on_configuration(std::uint32_t node, PartitionId partition,
+                                   const broker::raft::Configuration& members,
+                                   const broker::Event& event, Time now) {
+    using broker::raft::ids_of;
+    if (const auto* const datagram = std::get_if<broker::DatagramReceived>(&event)) {
+        on_heard(node, datagram->from, now);
+    } else if (const auto* const request = std::get_if<broker::AdminRequested>(&event)) {
+        on_admin(node, *request);
+    }
+    if (!members.joint() || ids_of(members.voters) == ids_of(members.outgoing) ||
+        ordered_.contains({node, partition, members.voters})) {
+        return;
+    }
+    auto const heard = std::ranges::count_if(members.voters, [&](const broker::Member& voter) {
+        Time const at = heard_at(node, voter.id);
+        return voter.id.value() == node || (at != Time::never() && now - at <= timeout_);
+    });
+    violations_.checked(Rule::r21);
+    if (2 * heard <= std::ssize(members.voters)) {
+        violations_.add("R21.target", node, [&] {
+            return fmt::format("n{} moves {} to {} voters, and has lately heard only {} of them",
+                               node, topics_.label(partition), members.voters.size(), heard);
+        });
+    }
+}
+
+}  // namespace brokersim

@@ -1,0 +1,48 @@
+// MoveTargets: a reassignment moves a partition only to a live majority. Checks R21.target.
+//
+// A joint configuration commits nothing without a majority of the new voters, and no later request
+// can revoke it. So the leader must have heard such a majority within its election timeout. The
+// rule leaves out changes that an administrator orders from the leader directly, and those that
+// only replace a disk.
+#pragma once
+
+#include "sim/oracle/invariants/checker.h"
+
+#include <cstdint>
+#include <set>
+#include <tuple>
+#include <vector>
+
+namespace brokersim {
+
+class MoveTargets : Checker {
+public:
+    MoveTargets(const Evidence& evidence, const broker::Tuning& tuning)
+        : Checker{evidence},
+          timeout_{tuning.raft.election_timeout},
+          brokers_{topics_.brokers()},
+          heard_at_(brokers_ * brokers_, Time::never()) {}
+
+    // Nodes are numbered from 1; times are by the monotonic clock of the node.
+    void on_heard(std::uint32_t node, broker::BrokerId from, Time now) {
+        heard_at(node, from) = now;
+    }
+    /// The node has accepted this request.
+    void on_admin(std::uint32_t node, const broker::AdminRequested& request);
+    /// The leader has appended this configuration, in a step with that event.
+    void on_configuration(std::uint32_t node, PartitionId partition,
+                          const broker::raft::Configuration& members, const broker::Event& event,
+                          Time now);
+
+private:
+    Time& heard_at(std::uint32_t node, broker::BrokerId from) {
+        return heard_at_[(node - 1) * brokers_ + from.value() - 1];
+    }
+
+    Duration timeout_;
+    std::size_t brokers_;
+    std::vector<Time> heard_at_;
+    std::set<std::tuple<std::uint32_t, PartitionId, std::vector<broker::Member>>> ordered_;
+};
+
+}  // namespace brokersim
