@@ -20,6 +20,8 @@ set(mutant_names
     appends-postpone-heartbeats
     backlog-waits-for-heartbeat
     batch-across-the-limit
+    batch-overtakes-expired-one
+    batches-postpone-expiry
     big-batch-never-fetched
     boot-trusts-the-cache
     cache-believed-twice
@@ -36,6 +38,7 @@ set(mutant_names
     copied-frame-cut-short
     cut-keeps-stable
     damage-forgotten-by-restart
+    dead-follower-pins-log
     dedup-window-of-one
     deposed-leader-sends-notices
     directory-not-synced
@@ -47,11 +50,13 @@ set(mutant_names
     equal-reassignments-answered-for-ever
     error-mapped-to-success
     expiry-not-undone
+    fetch-limit-ignored
     fetch-offset-of-32-bits
     fetch-outlives-its-topic
     files-stay-open
     final-commit-outlives-cut
     first-bad-frame-ends-log
+    follower-time-expires-producers
     forgotten-producer-overtakes
     frame-header-unprotected
     frame-length-unbounded
@@ -79,6 +84,7 @@ set(mutant_names
     leader-counts-unsynced-self
     leader-known-means-leader
     leadership-never-returns
+    learner-confirms-read
     log-dropped-behind-snapshot
     lookup-finds-deleted
     mark-before-the-sync
@@ -86,14 +92,18 @@ set(mutant_names
     message-outruns-its-term
     metadata-composed-too-early
     min-bytes-ignored
+    min-insync-for-acks-one
+    move-to-dead-majority
     new-epoch-begins-anywhere
     new-leader-forgets-producers
     newer-epoch-served
     no-final-group-on-shutdown
+    no-pre-vote
     offset-reserved-late
     old-append-survives-its-term
     old-offset-in-new-epoch
     old-records-wait-for-size
+    old-snapshots-stay
     old-term-committed-by-count
     one-refusal-refuses-the-rest
     one-waiter-woken
@@ -103,7 +113,9 @@ set(mutant_names
     pending-group-dropped
     places-survive-cut
     poll-oversleeps
+    pre-vote-despite-leader
     prevote-refusal-without-term
+    producer-clock-stands
     producer-state-survives-cut
     producer-timeout-ignored
     promise-outlives-its-term
@@ -129,7 +141,9 @@ set(mutant_names
     responses-in-completion-order
     restart-as-leader
     retained-bytes-never-fall
+    retention-waits-for-quiet
     seal-not-synced
+    second-deletion-ignored
     segment-name-mismatch
     segments-removed-before-base
     short-read-is-the-end
@@ -158,6 +172,7 @@ set(mutant_names
     truncate-on-overlap
     truncate-to-own-watermark
     two-writers-one-batch
+    undo-log-grows
     unknown-fate-called-definite
     unknown-producer-overtakes
     unknown-topic-deleted
