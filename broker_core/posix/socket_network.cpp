@@ -300,7 +300,7 @@ bool SocketNetwork::send_out() {
             stream.ended = true;  // next() reports it to the node
             stream.out.clear();
             stream.sent = 0;
-            watch();
+            watch();  // ends its interest, or epoll would report it in every turn
         }
         if (is_broken || (was_backed_up && !connection.is_backed_up())) {
             has_event = true;

@@ -17,6 +17,7 @@ void MoveTargets::on_configuration(std::uint32_t node, PartitionId partition,
                                    const broker::raft::Configuration& members,
                                    const broker::Event& event, Time now) {
     using broker::raft::ids_of;
+    // The rules see the entries of a step before its event, which may be their cause.
     if (const auto* const datagram = std::get_if<broker::DatagramReceived>(&event)) {
         on_heard(node, datagram->from, now);
     } else if (const auto* const request = std::get_if<broker::AdminRequested>(&event)) {
