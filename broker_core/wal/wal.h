@@ -439,7 +439,6 @@ private:
     std::vector<std::string> orphans_;    // their files, which go once the new log is durable
     std::optional<Installing> installing_;
     std::vector<LogIndex> base_files_;  // on the disk, ascending; the last one is valid
-    Term base_term_;                    // of the last one
     Fifo<Bytes> spare_;                 // buffers of finished groups, for reuse
 
     Generation generation_;  // incremented by each truncation and install
