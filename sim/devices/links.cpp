@@ -105,7 +105,6 @@ Duration Links::added_delay(std::uint32_t ends, std::uint32_t word) {
 }
 
 Duration Links::delay_of(std::uint32_t from, std::uint32_t to, Duration latency_max) const {
-    constexpr std::int64_t beyond_any_run = INT64_MAX / 16;
     Duration slowed = latency_max;
     Duration added;
     for (const MessageFault& fault : faults_) {
@@ -117,7 +116,7 @@ Duration Links::delay_of(std::uint32_t from, std::uint32_t to, Duration latency_
         } else if (fault.kind == FaultKind::reorder) {
             added += fault.by * 10;  // the largest that is drawn
         } else if (fault.kind == FaultKind::slow_link && fault.factor > 1) {
-            slowed = std::min(slowed, Duration{beyond_any_run / fault.factor}) * fault.factor;
+            slowed = slowed_by(slowed, fault.factor);
         }
     }
     return slowed - latency_max + added;

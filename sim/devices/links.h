@@ -69,6 +69,13 @@ enum class LinkState : std::uint8_t {
     fails,  // it is cut or holds messages back, loses more, or is too slow
 };
 
+/// The latency of a link that is `factor` times slower. Saturates, so that sums cannot overflow.
+inline Duration slowed_by(Duration latency, std::int64_t factor) {
+    constexpr std::int64_t beyond_any_run = INT64_MAX / 16;
+    bool const overflows = factor > 1 && latency.nanoseconds() > beyond_any_run / factor;
+    return overflows ? Duration{beyond_any_run} : latency * factor;
+}
+
 class Links {
 public:
     Links(std::uint32_t brokers, std::uint32_t clients);

@@ -24,9 +24,7 @@ void TravelTimes::take_other_seed(std::uint64_t seed) {
 
 Duration TravelTimes::delayed(std::int64_t latency, std::uint32_t ends, std::uint32_t word) {
     std::int64_t const factor = latency > 0 ? links_.slowed(ends, word) : 1;
-    constexpr std::int64_t beyond_any_run = INT64_MAX / 16;
-    bool const overflows = factor > 1 && latency > beyond_any_run / factor;
-    return Duration{overflows ? beyond_any_run : latency * factor} + links_.added_delay(ends, word);
+    return slowed_by(Duration{latency}, factor) + links_.added_delay(ends, word);
 }
 
 Time TravelTimes::client_arrival(std::uint32_t from, std::uint32_t to, std::uint32_t word) {
