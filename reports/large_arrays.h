@@ -39,7 +39,12 @@ template <class T>
     }
     std::vector<T> larger;
     larger.reserve(capacity);
-    prefer_huge_pages(larger.data(), capacity * sizeof(T));
+    // An array that doubles may use only the start of its last huge page. That waste must stay a
+    // small share of it.
+    constexpr std::size_t doubled_bytes_min = std::size_t{16} << 20U;
+    if (capacity > 2 * array.size() || capacity * sizeof(T) >= doubled_bytes_min) {
+        prefer_huge_pages(larger.data(), capacity * sizeof(T));
+    }
     static_assert(std::is_trivially_copyable_v<T>);
     constexpr std::size_t step = (std::size_t{4} << 20U) / sizeof(T);
     std::span<T> rest{array};

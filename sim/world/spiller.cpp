@@ -1,6 +1,8 @@
 // Memory grows with what brokers write to their disks, and with what returns from the file.
 #include "sim/world/spiller.h"
 
+#include "reports/large_arrays.h"
+
 #include <algorithm>
 
 namespace brokersim {
@@ -27,6 +29,7 @@ void Spiller::spill_if_due() {
     checks_.truth().spill(file);
     checks_.logs().spill(file);
     checks_.raft().spill(file);
+    reports::release_free_heap();
 }
 
 }  // namespace brokersim
