@@ -81,6 +81,15 @@ class BitRot final : public WithRestart {
     }
 };
 
+/// The spot of a hard state is its first slot, and either slot may hold the newest vote.
+Spot in_either_slot(FaultScene& scene, std::uint32_t host, Spot spot) {
+    std::vector<Spot> const states = spots_of(scene, host, DamageAt::hard_state);
+    if (std::ranges::count(states, spot.inode, &Spot::inode) > 0) {
+        spot.offset += scene.random.below(2) * broker::wal::hard_state_slot_stride;
+    }
+    return spot;
+}
+
 class SectorError final : public WithRestart {
     bool strike(FaultScene& scene, std::uint32_t host) override {
         std::vector<Spot> const spots = spots_for(scene, host);
@@ -89,7 +98,7 @@ class SectorError final : public WithRestart {
         }
         constexpr std::uint64_t unit = 512;
         std::uint64_t const sector = scene.disks.disk(host).spec().sector;
-        Spot const spot = spots[scene.random.below(spots.size())];
+        Spot const spot = in_either_slot(scene, host, spots[scene.random.below(spots.size())]);
         std::uint64_t const run = (1 + scene.random.below(8)) * unit;
         std::uint64_t const begin = spot.offset / sector * sector;
         scene.disks.disk(host).faults().damage.hide(scene.index, spot.inode, begin,
@@ -137,7 +146,7 @@ private:
             return false;
         }
         std::uint64_t const at = scene.random.below(spots.size());
-        const Spot& spot = spots[at];
+        Spot const spot = in_either_slot(scene, host, spots[at]);
         ByteSpan const right = bytes_at(scene, host, spot);
         Bytes wrong;
         if (kind_ == FaultKind::read_flip) {
