@@ -249,6 +249,7 @@ void Producer::send_batches(std::span<const Part> parts, std::uint32_t broker) {
         of.batch_bytes = static_cast<std::uint32_t>(parts[place].batch->records.size());
         of.producer_id = parts[place].batch->pid;
         of.producer_epoch = parts[place].batch->epoch;
+        of.first_sequence = parts[place].batch->base_sequence;
         of.batch = parts[place].batch->cookie;
     });
     // Without an answer the broker could refuse it only by closing the connection.

@@ -59,6 +59,7 @@ struct RequestTag {
     std::uint64_t batch = 0;          // produce: what the producer calls the batch
     std::int64_t producer_id = -1;    // produce: of the batch; -1: not idempotent
     std::int16_t producer_epoch = 0;  // produce: of the batch
+    std::int32_t first_sequence = 0;  // produce: of the batch
     std::uint32_t batch_bytes = 0;    // produce
     std::int64_t answer_epoch = -1;   // as arrival_epoch, when the answer left
     Duration max_wait;                // fetch, produce (acks=all): the broker may keep it so long

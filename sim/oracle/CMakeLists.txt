@@ -7,6 +7,7 @@ brokersim_library(brokersim_oracle brokersim::oracle SIM_HEADERS
             invariants/in_sync_rule.cpp invariants/leader_checks.cpp invariants/leader_returns.cpp
             invariants/long_polls.cpp invariants/membership_rules.cpp invariants/message_rules.cpp
             invariants/offset_lookups.cpp invariants/owed_answers.cpp invariants/produce_answers.cpp
+            invariants/anchors.cpp invariants/handovers.cpp invariants/sync_proofs.cpp
             invariants/produce_waits.cpp invariants/producer_order.cpp
             invariants/quorum_contact.cpp invariants/raft_invariants.cpp
             invariants/recovery_rules.cpp invariants/repeated_appends.cpp

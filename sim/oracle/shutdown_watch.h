@@ -17,6 +17,7 @@ public:
         bool is_delayed = false;     // by a fault: its steps or its timers
         std::uint64_t disk_ops = 0;  // submitted so far
         bool is_disk_busy = false;
+        bool has_open_batches = true;  // they wait for replicas, or for the window of their group
     };
     struct Windows {
         Duration stop;
@@ -29,8 +30,10 @@ public:
     Overdue look(const View& view, const Windows& windows, Time now) {
         using broker::NodeState;
         bool const is_bound = !view.is_delayed && view.incarnation == last_.incarnation;
-        bool const needs_disk =
-            view.state == NodeState::final_commit || view.state == NodeState::syncing;
+        bool const drains = view.state == NodeState::stopping || view.state == NodeState::draining;
+        bool const needs_disk = view.state == NodeState::final_commit ||
+                                view.state == NodeState::syncing ||
+                                (drains && !view.has_open_batches);
         bool const uses_disk = view.is_disk_busy || view.disk_ops != last_.disk_ops;
         stop_.look(is_bound, now);
         handover_.look(is_bound && view.state == NodeState::handover, now);

@@ -268,6 +268,9 @@ void ClientSet::close(std::uint32_t connection) {
     if (calm_since_ && progress_.is_healthy(host) && given_up.reaches(host.incarnation)) {
         checks_.on_given_up(given_up, setting_.now(), *calm_since_);
     }
+    if (given_up.reaches(host.incarnation) && host.is_idle(setting_.now())) {
+        checks_.on_given_up_at_idle(given_up, *host.node());
+    }
     setting_.network.connections().close_by_client(connection);
 }
 

@@ -59,6 +59,11 @@ bool Host::runs_freely(Time now) const {
            !is_delayed(now);
 }
 
+bool Host::is_idle(Time now) const {
+    return runs_freely(now) && process.event == nullptr && inbox.backlog.empty() &&
+           disk->operations().none_in_flight();
+}
+
 void credit_stalls(const Host& host, Time now, FaultEngine& faults) {
     host.limits.stalls.credit(now, [&](std::uint32_t element) { faults.mark_effective(element); });
 }

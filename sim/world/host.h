@@ -199,6 +199,8 @@ struct Host {
     [[nodiscard]] bool is_delayed(Time now) const;
     /// Up and serving, not delayed, and without a memory limit. Says nothing else about its disk.
     [[nodiscard]] bool runs_freely(Time now) const;
+    /// It runs freely, has handled all events, and waits for no disk operation.
+    [[nodiscard]] bool is_idle(Time now) const;
     /// Down, and it will not start by itself.
     [[nodiscard]] bool broken() const {
         return state == HostState::failed || state == HostState::refuses;

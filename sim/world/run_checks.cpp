@@ -12,8 +12,28 @@ using broker::PartitionId;
 namespace {
 
 /// A broker ignores what it receives while it exits, and of a partition that it deletes.
-bool ignores(const broker::Node& state, const broker::Replica& replica) {
-    return state.state() == broker::NodeState::syncing || replica.deleted();
+bool ignores(broker::NodeState state, const broker::Replica& replica) {
+    return state == broker::NodeState::syncing || replica.deleted();
+}
+
+void check_elections(Violations& violations, const RaftInvariants& raft,
+                     const broker::Topics& topics, Time now, const RunConfig& config) {
+    // Followers that hear their leader do not campaign, so elections are bounded by the timeouts
+    // that fit into the run, and by transfers that an administrator or a stopping broker starts.
+    Duration const least = config.tuning.raft.election_timeout - config.tuning.raft.heartbeat;
+    std::int64_t const timeouts =
+        now.nanoseconds() / std::max<std::int64_t>(least.nanoseconds(), 1'000'000);
+    std::uint64_t const transfers = config.plan.size() * config.brokers;
+    std::uint64_t const most = static_cast<std::uint64_t>(timeouts) * 4 + transfers + 4;
+    for (const broker::PartitionInfo& info : topics.partitions()) {
+        violations.checked(Rule::l5);
+        if (raft.elections(info.id) > most) {
+            violations.add("L5", 0, [&] {
+                return fmt::format("{} had {} leaders in {} s", topics.label(info.id),
+                                   raft.elections(info.id), now.nanoseconds() / 1'000'000'000);
+            });
+        }
+    }
 }
 
 void check_snapshots(Violations& violations, const std::vector<NodeLife>& lives,
@@ -102,6 +122,7 @@ void RunChecks::on_disk(std::uint32_t node, PartitionId partition) {
     if (!enabled_) {
         return;
     }
+    leaders_.begin_step(node, state);
     if (!state.facts().empty()) {
         sends_.on_facts(node, state.facts());
         leaders_.before_facts(node, state);
@@ -113,7 +134,7 @@ void RunChecks::on_disk(std::uint32_t node, PartitionId partition) {
         leaders_.on_heard(node, *datagram, step.clock.monotonic);
     }
     if (!state.over()) {
-        check_beliefs(node, state, step.event);
+        check_beliefs(node, state, step);
         for (PartitionId const partition : state.stepped()) {
             check_stepped(node, state, partition, step.event);
         }
@@ -121,8 +142,8 @@ void RunChecks::on_disk(std::uint32_t node, PartitionId partition) {
     }
 }
 
-void RunChecks::check_beliefs(std::uint32_t node, const broker::Node& state,
-                              const broker::Event& event) {
+void RunChecks::check_beliefs(std::uint32_t node, const broker::Node& state, const Step& step) {
+    const broker::Event& event = step.event;
     auto const look_at = [&](PartitionId partition) {
         if (const broker::Replica* const replica = state.replica(partition)) {
             beliefs_.on_step(node, *replica);
@@ -134,7 +155,7 @@ void RunChecks::check_beliefs(std::uint32_t node, const broker::Node& state,
         if (replica != nullptr) {
             beliefs_.on_step(node, *replica);
         }
-        if (replica != nullptr && !ignores(state, *replica)) {
+        if (replica != nullptr && !ignores(step.began_in, *replica)) {
             if (replica->leads()) {
                 leaders_.on_delivered(node, *replica, datagram->bytes, clock_.monotonic);
             } else if (replica->serving()) {
@@ -155,7 +176,7 @@ void RunChecks::check_stepped(std::uint32_t node, const broker::Node& state, Par
                               const broker::Event& event) {
     const broker::Replica* const replica = state.replica(partition);
     if (replica != nullptr && replica->leads()) {
-        if (!ignores(state, *replica)) {
+        if (!ignores(state.state(), *replica)) {
             leaders_.on_leader_step(node, *replica);  // timers fire in any step
             if (std::holds_alternative<broker::DeadlineReached>(event)) {
                 leaders_.on_leader_timer(node, *replica, clock_.monotonic);
@@ -211,6 +232,12 @@ void RunChecks::on_given_up(const Connection& connection, Time now, Time well_si
     }
 }
 
+void RunChecks::on_given_up_at_idle(const Connection& connection, const broker::Node& state) {
+    if (enabled_) {
+        owed_.on_given_up_at_idle(connection, state);
+    }
+}
+
 void RunChecks::on_removed(std::uint32_t node, std::uint32_t incarnation, PartitionId partition) {
     if (enabled_) {
         owed_.on_let_go(node, incarnation, partition);
@@ -233,27 +260,8 @@ void RunChecks::on_end(Time now, std::uint32_t node, const broker::Replica& repl
     }
 }
 
-void RunChecks::check_elections(Time now, const RunConfig& config) {
-    // Followers that hear their leader do not campaign, so elections are bounded by the timeouts
-    // that fit into the run, and by transfers that an administrator or a stopping broker starts.
-    Duration const least = config.tuning.raft.election_timeout - config.tuning.raft.heartbeat;
-    std::int64_t const timeouts =
-        now.nanoseconds() / std::max<std::int64_t>(least.nanoseconds(), 1'000'000);
-    std::uint64_t const transfers = config.plan.size() * config.brokers;
-    std::uint64_t const most = static_cast<std::uint64_t>(timeouts) * 4 + transfers + 4;
-    for (const broker::PartitionInfo& info : topics_.partitions()) {
-        violations_.checked(Rule::l5);
-        if (raft_.elections(info.id) > most) {
-            violations_.add("L5", 0, [&] {
-                return fmt::format("{} had {} leaders in {} s", topics_.label(info.id),
-                                   raft_.elections(info.id), now.nanoseconds() / 1'000'000'000);
-            });
-        }
-    }
-}
-
 void RunChecks::check_work(Time now, const RunConfig& config, const std::vector<NodeLife>& lives) {
-    check_elections(now, config);
+    check_elections(violations_, raft_, topics_, now, config);
     check_snapshots(violations_, lives, config.brokers);
 }
 

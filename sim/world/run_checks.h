@@ -56,6 +56,7 @@ public:
         const broker::Event& event;
         broker::Instant clock;    // of the node
         bool damage_met = false;  // its disk has given this process wrong bytes
+        broker::NodeState began_in = broker::NodeState::running;
     };
     /// The node made a step.
     void on_step(std::uint32_t node, const broker::Node& state, const Step& step);
@@ -77,6 +78,8 @@ public:
     void on_answered(const Connection& connection);
     /// The client gives up a connection, when since `well_since` only the broker could delay it.
     void on_given_up(const Connection& connection, Time now, Time well_since);
+    /// The client gives up a connection to a broker that has nothing to do.
+    void on_given_up_at_idle(const Connection& connection, const broker::Node& state);
     /// The broker removed its replica of the partition.
     void on_removed(std::uint32_t node, std::uint32_t incarnation, broker::PartitionId partition);
 
@@ -94,10 +97,9 @@ public:
     void check_work(Time now, const RunConfig& config, const std::vector<NodeLife>& lives);
 
 private:
-    void check_beliefs(std::uint32_t node, const broker::Node& state, const broker::Event& event);
+    void check_beliefs(std::uint32_t node, const broker::Node& state, const Step& step);
     void check_stepped(std::uint32_t node, const broker::Node& state, broker::PartitionId partition,
                        const broker::Event& event);
-    void check_elections(Time now, const RunConfig& config);
 
     const broker::Topics& topics_;
     bool enabled_;

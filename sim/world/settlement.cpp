@@ -12,11 +12,33 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <charconv>
 
 namespace brokersim {
 
 using broker::LogIndex;
 using broker::PartitionId;
+
+namespace {
+
+/// Not Configuration::members(): a leader that overlooks a member would overlook it here, too.
+std::vector<broker::Member> members_of(const broker::raft::Configuration& configuration) {
+    std::vector<broker::Member> all = configuration.voters;
+    all.insert(all.end(), configuration.outgoing.begin(), configuration.outgoing.end());
+    all.insert(all.end(), configuration.learners.begin(), configuration.learners.end());
+    return all;
+}
+
+/// Not broker::owner_of(), for the same reason. File names begin with "p" and the number.
+std::optional<PartitionId> partition_of_file(std::string_view name) {
+    std::uint32_t number = 0;
+    bool const has_one =
+        name.starts_with('p') &&
+        std::from_chars(name.data() + 1, name.data() + name.size(), number).ec == std::errc{};
+    return has_one ? std::optional{PartitionId{number}} : std::nullopt;
+}
+
+}  // namespace
 
 Settlement::Settlement(const Setting& setting, RunChecks& checks, const Cluster& cluster,
                        Processes& processes, ClientSet& clients, TopicLives& lives,
@@ -172,7 +194,7 @@ std::optional<Stuck> Settlement::half_deleted() const {
             continue;
         }
         for (const auto& [name, inode] : host.disk->files().names()) {
-            std::optional<PartitionId> const owner = broker::owner_of(name);
+            std::optional<PartitionId> const owner = partition_of_file(name);
             if (owner && is_to_go[owner->value()] && name != broker::deletion_mark_name(*owner)) {
                 return unmet("L3", [&] {
                     return fmt::format("n{} still has {} of {}, which was deleted", host.number,
@@ -218,14 +240,34 @@ std::optional<Stuck> Settlement::differing_replicas() const {
         if (std::optional<Stuck> differ = differing_replicas(info)) {
             return differ;
         }
+        if (std::optional<Stuck> waiting = waiting_change(info.id)) {
+            return waiting;
+        }
     }
     return std::nullopt;
+}
+
+std::optional<Stuck> Settlement::waiting_change(PartitionId partition) const {
+    const Host& leader = cluster_[*cluster_.leader_of(partition.value())];
+    const auto& joining =
+        std::get<broker::raft::Leader>(leader.replica(partition)->raft().role()).joining;
+    auto const can_catch_up = [&](const broker::Member& voter) {
+        const Host& host = cluster_[voter.id.value() - 1];
+        return host.up() && !host.left_behind && host.disk_uuid == voter.disk;
+    };
+    if (!joining || !std::ranges::all_of(joining->target.voters, can_catch_up)) {
+        return std::nullopt;
+    }
+    return unmet("L3", [&] {
+        return fmt::format("n{} has accepted a change of the members of {}, and does not make it",
+                           leader.number, setting_.topics.label(partition));
+    });
 }
 
 std::optional<Stuck> Settlement::differing_replicas(const broker::PartitionInfo& info) const {
     std::uint32_t const leader = *cluster_.leader_of(info.id.value());
     const broker::Replica& leading = *cluster_[leader].replica(info.id);
-    for (const broker::Member& member : leading.raft().configuration().members()) {
+    for (const broker::Member& member : members_of(leading.raft().configuration())) {
         const Host& host = cluster_[member.id.value() - 1];
         if (host.state == HostState::refuses || host.left_behind) {
             continue;  // it will never equal the others, and the run says so

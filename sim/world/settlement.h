@@ -54,6 +54,8 @@ private:
     [[nodiscard]] std::optional<Stuck> unacknowledged_message();
     [[nodiscard]] std::optional<Stuck> differing_replicas() const;
     [[nodiscard]] std::optional<Stuck> differing_replicas(const broker::PartitionInfo& info) const;
+    /// A change of members whose new voters all run.
+    [[nodiscard]] std::optional<Stuck> waiting_change(broker::PartitionId partition) const;
     [[nodiscard]] bool begin_alike(const broker::Replica& one, const broker::Replica& other) const;
     [[nodiscard]] bool are_equal(std::uint32_t leader, const broker::Replica& leading,
                                  std::uint32_t node, const broker::Replica& replica) const;

@@ -5,6 +5,8 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+
 namespace brokersim {
 namespace {
 
@@ -15,6 +17,13 @@ ShutdownWatch::Windows shutdown_windows(const broker::Tuning& tuning, Duration s
     return {.stop = window(tuning.broker.shutdown_grace),
             .handover = window(tuning.raft.transfer_timeout),
             .idle_disk = window(retry_on_full_disk)};
+}
+
+bool has_open_batches(const Host& host, const broker::Topics& topics) {
+    return std::ranges::any_of(topics.partitions(), [&](const broker::PartitionInfo& info) {
+        const broker::Replica* const replica = host.serving(info.id);
+        return replica != nullptr && (replica->has_waiters() || replica->wal().has_open_group());
+    });
 }
 
 }  // namespace
@@ -36,7 +45,8 @@ void ShutdownRule::look(const Host& host) {
         .state = host.node()->state(),
         .is_delayed = host.is_delayed(now) || now < host.process.busy_until,
         .disk_ops = disk.submitted(),
-        .is_disk_busy = !disk.none_in_flight()};
+        .is_disk_busy = !disk.none_in_flight(),
+        .has_open_batches = has_open_batches(host, setting_.topics)};
     checks_.violations().checked(Rule::l11, view.is_delayed ? 0 : 1);
     auto const report = [&](const char* rule, std::string_view what, Duration window) {
         checks_.violations().add(rule, host.number, [&] {
@@ -46,7 +56,11 @@ void ShutdownRule::look(const Host& host) {
     };
     switch (watches_[host.index()].look(view, windows_, now)) {
         case ShutdownWatch::Overdue::idle_disk:
-            report("L11.idle", "has waited for its idle disk", windows_.idle_disk);
+            report("L11.idle",
+                   view.state <= broker::NodeState::draining
+                       ? "has waited for requests that wait for nothing"
+                       : "has waited for its idle disk",
+                   windows_.idle_disk);
             break;
         case ShutdownWatch::Overdue::handover:
             report("L11.handover", "has waited for a successor", windows_.handover);

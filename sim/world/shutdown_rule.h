@@ -8,7 +8,7 @@
 //   L11.handover  it waits for a successor for longer than raft.transfer_timeout
 //   L11.grace     it still runs after broker.shutdown_grace
 //
-// While the broker still answers the requests that it has admitted, only L11.grace applies.
+// While admitted batches wait for replicas or for their group commit, only L11.grace applies.
 #pragma once
 
 #include "sim/oracle/shutdown_watch.h"

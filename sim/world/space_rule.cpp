@@ -96,6 +96,31 @@ void check_leftovers(const Host& host, const broker::Topics& topics, Violations&
     }
 }
 
+/// Counts temporary files, and segments to which the newest one does not lead back.
+void check_orphans(const Host& host, const DiskTruth& truth, const broker::Topics& topics,
+                   Violations& violations) {
+    std::map<broker::PartitionId, std::uint64_t> counts;
+    for (const auto& [name, inode] : host.disk->files().names()) {
+        std::optional<broker::wal::ParsedName> const parsed = broker::wal::parse_name(name);
+        if (parsed && parsed->kind == broker::wal::ParsedName::Kind::temporary) {
+            ++counts[parsed->partition];
+        }
+    }
+    for (const broker::PartitionInfo& info : topics.partitions()) {
+        std::uint64_t& count = counts[info.id];
+        for (const Segment& segment : truth.files(host.number, info.id).segments) {
+            count += segment.linked && segment.passed_over ? 1U : 0U;
+        }
+        violations.checked(Rule::l8);
+        if (count > segments_in_reserve && host.serving(info.id) != nullptr) {
+            violations.add("L8.files", host.number, [&] {
+                return fmt::format("n{} keeps {} temporary files or abandoned segments of {}",
+                                   host.number, count, topics.label(info.id));
+            });
+        }
+    }
+}
+
 /// The log is stored, so all but its newest payloads can be read back from the disk.
 void check_memory(const Host& host, const RunConfig& config, const broker::Topics& topics,
                   Violations& violations) {
@@ -113,6 +138,16 @@ void check_memory(const Host& host, const RunConfig& config, const broker::Topic
                                    host.number, log.whole_bytes(), topics.label(info.id), most);
             });
         }
+        std::uint64_t held = 0;
+        for (LogIndex index = log.last_shed().next(); index <= log.last_index(); ++index) {
+            held += log.at(index).payload.size();
+        }
+        if (held != log.whole_bytes()) {
+            violations.add("L8.memory", host.number, [&] {
+                return fmt::format("n{} keeps {} bytes of payloads of {} in memory, and counts {}",
+                                   host.number, held, topics.label(info.id), log.whole_bytes());
+            });
+        }
         std::size_t const undo = replica->producers().undo_size();
         if (undo > 0 && replica->raft().commit() == log.last_index()) {
             violations.add("L8.undo", host.number, [&] {
@@ -120,6 +155,18 @@ void check_memory(const Host& host, const RunConfig& config, const broker::Topic
                                    host.number, undo, topics.label(info.id));
             });
         }
+    }
+}
+
+/// All logs are stored, so only a produce request that awaits its response holds admitted bytes.
+void check_admitted(const Host& host, Violations& violations) {
+    broker::NodeMetrics const metrics = host.node()->metrics();
+    violations.checked(Rule::l8);
+    if (metrics.admitted_bytes > 0 && metrics.requests_unanswered == metrics.fetches_parked) {
+        violations.add("L8.admission", host.number, [&] {
+            return fmt::format("n{} has no batch in flight, and counts {} bytes of them",
+                               host.number, metrics.admitted_bytes);
+        });
     }
 }
 
@@ -140,8 +187,8 @@ bool keeps_damaged_files(const Host& host, const broker::Topics& topics) {
 
 }  // namespace
 
-void check_space(const Host& host, const RunConfig& config, const broker::Topics& topics,
-                 Violations& violations) {
+void check_space(const Host& host, const DiskTruth& truth, const RunConfig& config,
+                 const broker::Topics& topics, Violations& violations) {
     if (keeps_damaged_files(host, topics)) {
         return;
     }
@@ -158,6 +205,10 @@ void check_space(const Host& host, const RunConfig& config, const broker::Topics
         }
     }
     check_memory(host, config, topics, violations);
+    check_admitted(host, violations);
+    if (host.disk->operations().none_in_flight()) {
+        check_orphans(host, truth, topics, violations);
+    }
     std::size_t const partitions = topics.partitions().size();
     std::vector<const DiskFile*> const segments = segments_of(host.disk->files());
     // A segment also ends where the next frame does not fit. That frame is in another one.

@@ -82,7 +82,7 @@ void Steps::step(Host& host, const broker::Event& event) {
     if (host.process.timers.next().is_late) [[unlikely]] {
         credit_late_timer(host, setting_.now(), faults_);
     }
-    StepDone const done{event, host.clock.at(setting_.now()), submitted};
+    StepDone const done{event, host.clock.at(setting_.now()), submitted, host.node()->state()};
     host.process.event = &event;
     try {
         host.node()->step(done.clock, event);
@@ -154,7 +154,7 @@ void Steps::credit_memory(Host& host) {
         setting_.trace.observer()->on_step(host.number, incarnation, node);
     }
     bool const damage_met = host.disk->faults().damage.met() > host.process.trouble_before.damage;
-    checks_.on_step(host.number, node, {done.event, done.clock, damage_met});
+    checks_.on_step(host.number, node, {done.event, done.clock, damage_met, done.began_in});
     if (!node.facts().empty()) {
         for (broker::PartitionId const partition : checks_.raft().take_cuts()) {
             setting_.declare_loss(partition);

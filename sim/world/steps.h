@@ -41,6 +41,7 @@ private:
         const broker::Event& event;
         broker::Instant clock;
         std::uint64_t submitted;
+        broker::NodeState began_in;
     };
     void after_step(Host& host, const StepDone& done);
     void trace_facts(const Host& host) const;

@@ -358,7 +358,7 @@ void World::check_unused_space() {
     for (const Host& host : parts_.cluster.hosts()) {
         bool const settled = !parts_.settlement.stuck() && host.runs_freely(scheduler_.now());
         if (parts_.checks.enabled() && settled && !host.disk->faults().damage.any()) {
-            check_space(host, config_, topics_, parts_.checks.violations());
+            check_space(host, parts_.checks.truth(), config_, topics_, parts_.checks.violations());
         }
     }
 }

@@ -263,12 +263,21 @@ void Beliefs::check_membership(std::uint32_t node, const broker::Replica& replic
     const raft::Configuration& members = raft.configuration();
     broker::Member const self{broker::BrokerId{node}, truth_.disk_of(node)};
     violations_.checked(Rule::r26);
-    if (members.joint() || members.is_voter(self) || !raft.leads_with_own_commit()) {
+    if ((!members.joint() && members.is_voter(self)) || !raft.leads_with_own_commit()) {
         return;
     }
     const InfoLog& memory = logs_.memory(node, replica.partition());
     LogIndex const changed = memory.configuration_index(memory.last_index());
-    if (changed <= raft.anchor()) {
+    if (changed > raft.anchor()) {
+        return;
+    }
+    if (members.joint()) {
+        violations_.add("R21.joint", node, [&] {
+            return fmt::format(
+                "n{} leads {} and does not leave the joint configuration at {}, which is committed",
+                node, topics_.label(replica.partition()), changed.value());
+        });
+    } else {
         violations_.add("R26.removed", node, [&] {
             return fmt::format(
                 "n{} still leads {} in term {}, though the members at {} are committed without it",

@@ -1,5 +1,5 @@
 // Beliefs: what a node believes after a step, of itself and of others, against the truth of the
-// disks. Checks R12, R14, R15, R19, R20, R25 and, of leaders in office, R26.
+// disks. Checks R12, R14, R15, R19, R20, R25 and, of leaders in office, R21 and R26.
 //
 // A rule of a leader looks at what moved since the last step: a few comparisons each time.
 #pragma once

@@ -1,9 +1,11 @@
 // HeldRequests: hands requests that wait at a broker to the rules about them.
 //
-//   long_polls.h     fetches that wait for records: B18
-//   produce_waits.h  produce requests that wait for replicas: B20
+//   long_polls.h       fetches that wait for records: B18
+//   produce_waits.h    produce requests that wait for replicas: B20
+//   admission_limit.h  the bytes of those requests: L8
 #pragma once
 
+#include "sim/oracle/invariants/admission_limit.h"
 #include "sim/oracle/invariants/long_polls.h"
 #include "sim/oracle/invariants/produce_waits.h"
 
@@ -13,7 +15,9 @@ class HeldRequests {
 public:
     HeldRequests(const Evidence& evidence, const VirtualNetwork& network,
                  const broker::Tuning& tuning)
-        : polls_{evidence, network}, produces_{evidence, network, tuning.broker.request_timeout} {}
+        : polls_{evidence, network},
+          produces_{evidence, network, tuning.broker.request_timeout},
+          admission_{evidence.violations, tuning.broker.admission_bytes} {}
 
     /// A request reaches the broker, which may answer it in the step that begins now.
     void on_arrival(std::uint32_t node, std::uint32_t connection, const RequestTag& tag) {
@@ -26,6 +30,9 @@ public:
         polls_.on_step_over(node, broker, clock);
         produces_.on_step_over(node, broker, clock,
                                std::holds_alternative<broker::DeadlineReached>(event));
+        if (const auto* const request = std::get_if<broker::RequestReceived>(&event)) {
+            admission_.on_request(node, request->frame.size(), broker.admitted_bytes());
+        }
     }
     /// The answer to a fetch leaves. bytes: of records.
     void on_fetched(std::uint32_t node, const broker::Node& broker, const RequestTag& tag,
@@ -44,6 +51,7 @@ public:
 private:
     LongPolls polls_;
     ProduceWaits produces_;
+    AdmissionLimit admission_;
 };
 
 }  // namespace brokersim

@@ -2,12 +2,29 @@
 #include "sim/oracle/invariants/leader_checks.h"
 
 #include "sim/clients/request_parts.h"
+#include "sim/oracle/invariants/metadata_shape.h"
 
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <utility>
 
 namespace brokersim {
+namespace {
+
+/// The term in which the replica follows this leader; 0 if it does not, or if its broker may have
+/// heard of a later term of that leader, as those outside the group do.
+Term followed_term(const DiskTruth& truth, const broker::Replica* replica, std::int32_t leader) {
+    if (replica == nullptr || !replica->serving() || replica->ending() || leader <= 0 ||
+        std::cmp_not_equal(replica->raft().leader().value(), leader)) {
+        return Term{};
+    }
+    Term const latest =
+        truth.hard_state(static_cast<std::uint32_t>(leader), replica->partition()).term;
+    return latest == replica->raft().term() ? latest : Term{};
+}
+
+}  // namespace
 
 void LeaderChecks::on_datagram(std::uint32_t node, broker::BrokerId to, ByteSpan datagram,
                                Time now) {
@@ -39,6 +56,8 @@ void LeaderChecks::on_datagram(std::uint32_t node, broker::BrokerId to, ByteSpan
         pre_votes_.on_reply(*partition, *message, now);
     } else if (kind == MessageKind::vote && decodes()) {
         pre_votes_.on_vote_request(*partition, *message);
+    } else if (kind == MessageKind::timeout_now) {
+        handovers_.on_timeout_now_sent(node, *partition);
     }
 }
 
@@ -67,12 +86,16 @@ void LeaderChecks::on_facts(std::uint32_t node, const broker::Node& state,
             continue;
         }
         const broker::Replica* const replica = state.replica(fact.partition);
+        if (fact.kind == broker::FactKind::stepped_down && replica != nullptr) {
+            handovers_.on_stepped_down(node, *replica, event);
+        }
         if (replica == nullptr || !replica->leads()) {
             continue;
         }
         if (fact.kind == broker::FactKind::became_leader) {
             messages_.on_leader(node, *replica, members.named(fact.partition, self));
             expiry_.on_leader(node, fact.partition, now);
+            anchors_.on_leader(node, *replica);
         } else if (fact.kind == broker::FactKind::appended) {
             on_appended(node, *replica, fact, event, now);
         } else if (fact.kind == broker::FactKind::admin_accepted) {
@@ -93,8 +116,8 @@ void LeaderChecks::on_appended(std::uint32_t node, const broker::Replica& leader
         if (memory.configuration_index(fact.last) < fact.index) {
             return;
         }
-        moves_.on_configuration(node, fact.partition, *memory.configuration_at(fact.last), event,
-                                now);
+        handovers_.on_reconfigured(node, leader);
+        moves_.on_configuration(node, leader, *memory.configuration_at(fact.last), event, now);
     }
     transfers_.on_reconfigured(leader);
     lagging_.on_reconfigured(node, leader);
@@ -144,7 +167,7 @@ void LeaderChecks::on_delivered(std::uint32_t node, const broker::Replica& leade
     lagging_.on_reply(leader, reply, now);
     in_sync_.on_reply(node, leader, reply, now);
     if (reply.kind == broker::raft::MessageKind::append_reply) {
-        messages_.on_append_reply(leader.partition(), reply, now);
+        messages_.on_append_reply(leader, reply, now);
         confirmations_.on_append_reply(node, leader, reply);
     }
 }
@@ -166,6 +189,8 @@ void LeaderChecks::on_delivered_to_follower(std::uint32_t node, const broker::Re
         messages_.on_vote_reply(node, replica, received_.message);
     } else if (kind == MessageKind::snapshot && broker::raft::decode(message, received_)) {
         incoming_.on_chunk(node, replica.partition(), received_, now);
+    } else if (kind == MessageKind::timeout_now && broker::raft::decode(message, received_)) {
+        handovers_.on_timeout_now(node, replica, received_.message);
     }
 }
 
@@ -186,6 +211,13 @@ void LeaderChecks::on_metadata(std::uint32_t node, const RequestTag& tag, ByteSp
         tag.arrived_at < violations_.now() && state.state() == broker::NodeState::running;
     for (const protocol::MetadataTopic& topic : answer->topics) {
         for (const protocol::MetadataPartition& named : topic.partitions) {
+            if (const char* const flaw =
+                    metadata_flaw(*answer, named, static_cast<std::int32_t>(node))) {
+                violations_.add("B13.metadata", node, [&] {
+                    return fmt::format("the metadata of n{} for {}/{} names {}", node, topic.name,
+                                       named.index, flaw);
+                });
+            }
             std::optional<PartitionId> const id = topics_.find(topic.name, named.index);
             if (id && may_be_stale) {
                 check_named_leader(node, *id, named.leader_id, state.leader_of(*id, now));
@@ -195,7 +227,8 @@ void LeaderChecks::on_metadata(std::uint32_t node, const RequestTag& tag, ByteSp
                 in_sync_.on_metadata(node, tag, *replica, named, now);
             } else if (id && hears_notices && named.error == protocol::KafkaError::none &&
                        named.leader_id != static_cast<std::int32_t>(node)) {
-                relayed_.on_metadata(node, tag, *id, named, now);
+                relayed_.on_metadata(node, tag, *id, named,
+                                     followed_term(truth_, replica, named.leader_id), now);
             }
         }
     }

@@ -11,10 +11,14 @@
 //   producer_expiry.h  the marks of the producer clock: B10, L8
 //   move_targets.h    the voters that a partition moves to: R21
 //   pre_votes.h       candidates that would depose a working leader: R26
+//   handovers.h       leaders that leave on purpose: R26
+//   anchors.h         permanent commits: R7, R8
 #pragma once
 
 #include "broker_core/broker/node.h"
+#include "sim/oracle/invariants/anchors.h"
 #include "sim/oracle/invariants/confirmations.h"
+#include "sim/oracle/invariants/handovers.h"
 #include "sim/oracle/invariants/heartbeats.h"
 #include "sim/oracle/invariants/in_sync_rule.h"
 #include "sim/oracle/invariants/incoming_snapshots.h"
@@ -48,9 +52,15 @@ public:
           incoming_{evidence, tuning},
           expiry_{evidence, tuning},
           moves_{evidence, tuning},
-          pre_votes_{evidence, tuning} {}
+          pre_votes_{evidence, tuning},
+          handovers_{evidence},
+          anchors_{evidence, tuning.wal.durability} {}
 
     // Nodes are numbered from 1; times are by the monotonic clock of the node.
+    /// Before the other calls for a step.
+    void begin_step(std::uint32_t node, const broker::Node& state) {
+        handovers_.begin_step(node, state);
+    }
     /// A datagram leaves the node.
     void on_datagram(std::uint32_t node, broker::BrokerId to, ByteSpan datagram, Time now);
     /// A datagram has reached the node.
@@ -67,6 +77,8 @@ public:
     /// The leader has made a step in which its timers may have fired.
     void on_leader_step(std::uint32_t node, const broker::Replica& leader) {
         contact_.on_step(node, leader);
+        handovers_.on_leader_step(node, leader);
+        anchors_.on_leader_step(node, leader);
     }
     /// The event of that step was its timer.
     void on_leader_timer(std::uint32_t node, const broker::Replica& leader, Time now) {
@@ -88,6 +100,7 @@ public:
         relayed_.on_down(node);
         messages_.on_down(node);
         incoming_.on_down(node);
+        handovers_.on_down(node);
     }
 
 private:
@@ -116,6 +129,8 @@ private:
     ProducerExpiry expiry_;
     MoveTargets moves_;
     PreVotes pre_votes_;
+    Handovers handovers_;
+    Anchors anchors_;
     broker::raft::Received received_;
 };
 

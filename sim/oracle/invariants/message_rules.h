@@ -39,9 +39,10 @@ public:
     void on_heard(PartitionId partition, broker::BrokerId receiver, broker::BrokerId sender) {
         bytes_.on_heard(partition, receiver, sender);
     }
-    /// The leader `node` has handled this reply to one of its appends.
-    void on_append_reply(PartitionId partition, const broker::raft::Message& reply, Time now) {
-        appends_.on_reply(partition, reply, now);
+    /// The leader has handled this reply to one of its appends.
+    void on_append_reply(const broker::Replica& leader, const broker::raft::Message& reply,
+                         Time now) {
+        appends_.on_reply(leader.partition(), reply, leader.wal().stored(), now);
     }
     /// The same for a reply of an earlier term.
     void on_late_append_reply(PartitionId partition, const broker::raft::Message& reply) {

@@ -13,10 +13,34 @@ void MoveTargets::on_admin(std::uint32_t node, const broker::AdminRequested& req
     }
 }
 
-void MoveTargets::on_configuration(std::uint32_t node, PartitionId partition,
+void MoveTargets::check_new_voters(std::uint32_t node, const broker::Replica& replica,
+                                   const broker::raft::Configuration& joint) {
+    using broker::raft::is_among;
+    const auto& leader = std::get<broker::raft::Leader>(replica.raft().role());
+    for (const broker::raft::Leader::Peer& peer : leader.peers) {
+        if (!is_among(joint.voters, peer.member) || is_among(joint.outgoing, peer.member)) {
+            continue;
+        }
+        violations_.checked(Rule::r21);
+        if (peer.progress.match() < leader.first_own) {
+            violations_.add("R21.learner", node, [&] {
+                return fmt::format(
+                    "n{} makes n{} a voter of {}, which has confirmed {} of {} committed entries",
+                    node, peer.member.id.value(), topics_.label(replica.partition()),
+                    peer.progress.match().value(), replica.raft().commit().value());
+            });
+        }
+    }
+}
+
+void MoveTargets::on_configuration(std::uint32_t node, const broker::Replica& leader,
                                    const broker::raft::Configuration& members,
                                    const broker::Event& event, Time now) {
     using broker::raft::ids_of;
+    PartitionId const partition = leader.partition();
+    if (members.joint()) {
+        check_new_voters(node, leader, members);
+    }
     // The rules see the entries of a step before its event, which may be their cause.
     if (const auto* const datagram = std::get_if<broker::DatagramReceived>(&event)) {
         on_heard(node, datagram->from, now);

@@ -4,6 +4,9 @@
 // can revoke it. So the leader must have heard such a majority within its election timeout. The
 // rule leaves out changes that an administrator orders from the leader directly, and those that
 // only replace a disk.
+//
+// R21.learner, of every change: a new voter has caught up as a learner (Raft thesis 4.2.1), at
+// least to the leader's term.
 #pragma once
 
 #include "sim/oracle/invariants/checker.h"
@@ -30,11 +33,13 @@ public:
     /// The node has accepted this request.
     void on_admin(std::uint32_t node, const broker::AdminRequested& request);
     /// The leader has appended this configuration, in a step with that event.
-    void on_configuration(std::uint32_t node, PartitionId partition,
+    void on_configuration(std::uint32_t node, const broker::Replica& leader,
                           const broker::raft::Configuration& members, const broker::Event& event,
                           Time now);
 
 private:
+    void check_new_voters(std::uint32_t node, const broker::Replica& replica,
+                          const broker::raft::Configuration& joint);
     Time& heard_at(std::uint32_t node, broker::BrokerId from) {
         return heard_at_[(node - 1) * brokers_ + from.value() - 1];
     }

@@ -1,6 +1,8 @@
 // L4: answers that will not come.
 #include "sim/oracle/invariants/owed_answers.h"
 
+#include "sim/clients/request_parts.h"
+
 #include <fmt/core.h>
 
 namespace brokersim {
@@ -21,6 +23,32 @@ void OwedAnswers::on_given_up(const Connection& connection, Time now, Time well_
             return fmt::format("n{} has not answered request {} of client {} for {} ms",
                                connection.broker + 1, tag.correlation_id, connection.client + 1,
                                (now - tag.arrived_at).nanoseconds() / 1'000'000);
+        });
+    }
+}
+
+void OwedAnswers::on_given_up_at_idle(const Connection& connection, const broker::Node& broker) {
+    if (connection.arrived == 0) {
+        return;
+    }
+    const RequestTag& tag = connection.expected.front();
+    bool may_wait = tag.kind == RequestKind::produce || tag.kind == RequestKind::fetch;  // B20, B18
+    if (tag.kind == RequestKind::list_offsets) {  // for a quorum to confirm the leader
+        for_each_part(tag, [&](const RequestTag& part, std::size_t) {
+            const broker::Replica* const replica =
+                broker.replica(broker::PartitionId{part.partition});
+            may_wait =
+                may_wait || (replica != nullptr && replica->leads() &&
+                             !std::get<broker::raft::Leader>(replica->raft().role()).reads.empty());
+        });
+    }
+    violations_.checked(Rule::l4);
+    if (!may_wait) {
+        violations_.add("L4.idle", connection.broker + 1, [&] {
+            return fmt::format(
+                "n{} has not answered request {} of client {}, which waits neither for the disk "
+                "nor for a quorum",
+                connection.broker + 1, tag.correlation_id, connection.client + 1);
         });
     }
 }

@@ -6,13 +6,14 @@
 // where a broken one forgets it.
 //
 //   L4.owed    a client gave up a request that a healthy broker had for a second
+//   L4.idle    a client gave up a request for metadata or offsets that waits for nothing
 //   L4.unread  a broker has answered every request it read from a connection, but reads no more
 //   L4.gone    a broker no longer hosts a partition, but a request for it is unanswered
 #pragma once
 
 #include "broker_core/base/ids.h"
 #include "broker_core/base/time.h"
-#include "broker_core/broker/topics.h"
+#include "broker_core/broker/node.h"
 #include "sim/devices/virtual_network.h"
 #include "sim/oracle/invariants/violation.h"
 
@@ -28,6 +29,8 @@ public:
     /// The client closes the connection. well_since: since when nothing but the broker itself could
     /// delay an answer.
     void on_given_up(const Connection& connection, broker::Time now, broker::Time well_since);
+    /// The same at any time, while the broker has no event to handle and its disk no operation.
+    void on_given_up_at_idle(const Connection& connection, const broker::Node& broker);
     /// The process at the other end has answered on it.
     void on_answer(const Connection& connection);
     /// This incarnation of a broker has ended its replica of the partition.

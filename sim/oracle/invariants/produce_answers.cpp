@@ -36,6 +36,25 @@ bool is_groundless(KafkaError error, const RequestTag& tag, std::uint32_t batch_
            (error == KafkaError::not_enough_replicas && tag.acks == 1 && tag.producer_id < 0);
 }
 
+/// Whether the error contradicts the producer's last batch in the leader's table, which B10 and R22
+/// check. Requires that the term has not changed since the request arrived, so the log only grew.
+bool contradicts_last_batch(KafkaError error, const RequestTag& tag, const broker::Replica& leader,
+                            const InfoLog& log) {
+    const auto& producers = leader.producers().producers();
+    auto const known = producers.find(broker::ProducerId{tag.producer_id});
+    if (known == producers.end() ||
+        known->second.last().last_offset.value() >= log.end_offset(tag.arrival_end)) {
+        return false;  // the table may have been different when the leader decided
+    }
+    std::int16_t const epoch = known->second.epoch().value();
+    std::int32_t const last = known->second.last().last_sequence.value();
+    std::int32_t const next = tag.producer_epoch > epoch || last == INT32_MAX ? 0 : last + 1;
+    return tag.producer_epoch >= epoch &&
+           (error == KafkaError::invalid_producer_epoch ||
+            error == KafkaError::unknown_producer_id ||
+            (error == KafkaError::out_of_order_sequence_number && tag.first_sequence == next));
+}
+
 }  // namespace
 
 void SendInvariants::on_produce(std::uint32_t node, const RequestTag& tag,
@@ -52,10 +71,15 @@ void SendInvariants::on_produce(std::uint32_t node, const RequestTag& tag,
         check_remembered(node, tag, epoch, "rejected as out of order");
     }
     if (part.error != KafkaError::none) {
-        if (is_groundless(part.error, tag, batch_bytes_max_)) {
+        PartitionId const partition{tag.partition};
+        bool const has_same_log = replica != nullptr && replica->leads() &&
+                                  tag.arrival_epoch == epoch && !logs_.has_ended(partition);
+        if (is_groundless(part.error, tag, batch_bytes_max_) ||
+            (has_same_log &&
+             contradicts_last_batch(part.error, tag, *replica, logs_.memory(node, partition)))) {
             violations_.add("B14.cause", node, [&] {
                 return fmt::format("n{} refused a valid batch of {} bytes for {} (acks={}) with {}",
-                                   node, tag.batch_bytes, topics_.label(PartitionId{tag.partition}),
+                                   node, tag.batch_bytes, topics_.label(partition),
                                    tag.acks == 1 ? "1" : "all", protocol::name_of(part.error));
             });
         }

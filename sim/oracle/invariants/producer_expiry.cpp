@@ -63,6 +63,16 @@ void ProducerExpiry::on_mark(std::uint32_t node, PartitionId partition, std::int
 
 void ProducerExpiry::check_table(std::uint32_t node, PartitionId partition,
                                  const broker::partition::ProducerState& table) {
+    std::int64_t const marked_ms = logs_.memory(node, partition).at(table.last_index())->clock_ms;
+    violations_.checked(Rule::b10);
+    std::int64_t const clock_ms = table.log_time_ms() - broker::partition::log_time_begin_ms;
+    if (clock_ms != marked_ms) {
+        violations_.add("B10.clock", node, [&] {
+            return fmt::format(
+                "n{} has the producer clock of {} at {} ms; its log has marked {} ms", node,
+                topics_.label(partition), clock_ms, marked_ms);
+        });
+    }
     violations_.checked(Rule::l8);
     if (table.producers().size() <= options_.idle_max) {
         return;

@@ -2,7 +2,8 @@
 // rules about idempotent producers believe those marks.
 //
 //   B10.clock     a mark counts time that has not passed, or that passed before the leadership or
-//                 long before the last batch. Active producers expire, and retries are stored twice
+//                 long before the last batch. Active producers expire, and retries are stored
+//                 twice. Or the clock of the table is not the sum of the marks
 //   L8.clock      a leader with several producers writes no mark, so none of them ever expires
 //   L8.producers  after a batch, the table holds more expired producers than it may keep
 #pragma once

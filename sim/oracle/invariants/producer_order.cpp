@@ -48,6 +48,7 @@ ProducerOrder::ProducerOrder(const broker::partition::ProducerStateOptions& opti
     : strict_{options.unknown_producer == broker::partition::UnknownProducer::strict &&
               (options.idle_max == 0 || options.idle_max >= producers_of_a_run_max)},
       keeps_epochs_{options.idle_max >= producers_of_a_run_max},
+      idle_max_{options.idle_max},
       idle_limit_ms_{idle_limit_ms(options.expiry)} {}
 
 std::optional<ProducerOrder::Disorder> ProducerOrder::commit(broker::LogIndex index,
@@ -105,8 +106,10 @@ std::optional<std::int64_t> ProducerOrder::differing(
             continue;
         }
         const Producer& last = steps[behind - 1];
-        // It may have expired before the clock reached its present value.
-        bool const may_lack = clock_ms_ - last.last_use_ms >= idle_limit_ms_;
+        // It may have expired before the clock reached its present value. A table forgets
+        // only what exceeds its limit, and records that it did.
+        bool const may_lack = clock_ms_ - last.last_use_ms >= idle_limit_ms_ &&
+                              table.has_forgotten() && table.producers().size() >= idle_max_;
         bool const same =
             told && found->second.epoch().value() == last.epoch &&
             (std::int64_t{found->second.last().last_sequence.value()} + 1) % sequences == last.next;

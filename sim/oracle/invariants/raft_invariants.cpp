@@ -30,7 +30,8 @@ RaftInvariants::RaftInvariants(const Evidence& evidence, const broker::Tuning& t
       snapshots_{evidence, elections_, entries_, broker::producer_options(tuning.broker)},
       retention_{evidence, tuning},
       backlog_{evidence, tuning},
-      recovery_{evidence} {}
+      recovery_{evidence},
+      proofs_{evidence, tuning.wal} {}
 
 void RaftInvariants::on_step(std::uint32_t node, const broker::Node& broker, Time wall,
                              bool damage_met) {
@@ -52,6 +53,7 @@ void RaftInvariants::on_step(std::uint32_t node, const broker::Node& broker, Tim
         if (changes_log(fact) && !logs_.has_ended(fact.partition) &&
             broker.replica(fact.partition) != nullptr) {
             members_.check_current(node, *broker.replica(fact.partition));
+            proofs_.on_log_changed(node, *broker.replica(fact.partition), fact);
         }
     }
 }

@@ -2,7 +2,7 @@
 //
 // Each rule is defined in rule.h, and checked by the class of its subject:
 //   election_rules.h  membership_rules.h  entry_rules.h     commit_rules.h
-//   snapshot_rules.h  retention_rules.h   recovery_rules.h
+//   snapshot_rules.h  retention_rules.h   recovery_rules.h  sync_proofs.h
 // beliefs.h looks at the same steps from the node's point of view, send_invariants.h at what leaves
 // it.
 #pragma once
@@ -16,6 +16,7 @@
 #include "sim/oracle/invariants/recovery_rules.h"
 #include "sim/oracle/invariants/retention_rules.h"
 #include "sim/oracle/invariants/snapshot_rules.h"
+#include "sim/oracle/invariants/sync_proofs.h"
 
 #include <cstdint>
 #include <utility>
@@ -93,6 +94,7 @@ private:
     RetentionRules retention_;
     CompactionBacklog backlog_;
     RecoveryRules recovery_;
+    SyncProofs proofs_;
     std::vector<PartitionId> cuts_;
     Time wall_;  // of the node that made the step
 };

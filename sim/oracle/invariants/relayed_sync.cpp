@@ -32,7 +32,8 @@ void RelayedSync::on_notice(std::uint32_t node, ByteSpan datagram, Time now) {
 }
 
 void RelayedSync::on_metadata(std::uint32_t node, const RequestTag& tag, PartitionId partition,
-                              const broker::protocol::MetadataPartition& named, Time now) {
+                              const broker::protocol::MetadataPartition& named, Term term,
+                              Time now) {
     const Heard& heard = heard_.at(node, partition);
     // This rule skips responses that waited behind others on their connection.
     bool const is_fresh =
@@ -46,7 +47,14 @@ void RelayedSync::on_metadata(std::uint32_t node, const RequestTag& tag, Partiti
         broker::BrokerId const id{static_cast<std::uint32_t>(voter)};
         bool const is_reported =
             now < heard.expires && std::ranges::count(heard.newest.voters, id) > 0;
-        if (!is_reported && std::ranges::count(named.isr_nodes, voter) == 0) {
+        bool const is_named = std::ranges::count(named.isr_nodes, voter) > 0;
+        if (is_reported && is_named && heard.newest.term == term && voter != named.leader_id) {
+            violations_.add("B19.relayed", node, [&] {
+                return fmt::format(
+                    "n{} names n{} as in sync for {}, against the notice of its leader", node,
+                    voter, topics_.label(partition));
+            });
+        } else if (!is_reported && !is_named) {
             violations_.add("B19.relayed", node, [&] {
                 return fmt::format(
                     "n{} does not name n{} as in sync for {}, though no current notice of a leader "

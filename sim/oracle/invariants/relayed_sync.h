@@ -3,7 +3,7 @@
 //
 // Such a broker knows only the leader's notices (broker_core/broker/sync_notice.h). It omits a
 // voter only if the newest notice that reached it names that voter and has not expired, or if it
-// has just started and may have missed one.
+// has just started and may have missed one. It must omit the voter if that notice is of its leader.
 #pragma once
 
 #include "broker_core/broker/sync_notice.h"
@@ -33,8 +33,9 @@ public:
         }
     }
     /// An answer of the node leaves, which names another broker as the leader of the partition.
+    /// term: in which the node follows that leader; 0: it does not.
     void on_metadata(std::uint32_t node, const RequestTag& tag, PartitionId partition,
-                     const broker::protocol::MetadataPartition& named, Time now);
+                     const broker::protocol::MetadataPartition& named, Term term, Time now);
     void on_down(std::uint32_t node);
 
 private:

@@ -55,7 +55,7 @@ void RepeatedAppends::count_single(PartitionId partition, const Message& append,
         // A leader that reads entries back counts their whole frames.
         return broker::wal::frame_bytes(entry.control ? largest_control : entry.batch_bytes);
     };
-    // The next one was there before the leader sent anything else.
+    // The next one was stored before the leader sent anything else.
     bool const could_take_next = append.count == 1 && sent != nullptr && next != nullptr &&
                                  append.index.next() < link.leader_end &&
                                  bytes_of(*sent) + bytes_of(*next) <= append_bytes_;
@@ -71,7 +71,7 @@ void RepeatedAppends::count_single(PartitionId partition, const Message& append,
     } else if (!begins_segment(append.index.next().next())) {
         ++link.singles;
     }
-    link.leader_end = memory.last_index();
+    link.leader_end = link.stored;
     violations_.checked(Rule::l5);
     if (link.singles == most) {
         violations_.add("L5.singles", append.from.value(), [&] {
@@ -124,9 +124,11 @@ void RepeatedAppends::on_snapshot(PartitionId partition, const Message& snapshot
     }
 }
 
-void RepeatedAppends::on_reply(PartitionId partition, const Message& reply, Time now) {
+void RepeatedAppends::on_reply(PartitionId partition, const Message& reply, LogIndex stored,
+                               Time now) {
     Link& link = link_of(partition, reply, Member{reply.to, reply.to_disk},
                          Member{reply.from, reply.from_disk});
+    link.stored = stored;
     bool const has_sent = link.end != LogIndex{};  // since the change of members
     if (reply.reject) {
         link.refused_since = link.refused_since.value_or(now);

@@ -28,8 +28,9 @@ public:
     void on_append(PartitionId partition, const broker::raft::Message& append, Time now);
     /// A part of a snapshot leaves: the entries behind it follow again.
     void on_snapshot(PartitionId partition, const broker::raft::Message& snapshot);
-    /// The leader has handled the reply.
-    void on_reply(PartitionId partition, const broker::raft::Message& reply, Time now);
+    /// The leader has handled the reply. stored: the end of what it can read back from its log.
+    void on_reply(PartitionId partition, const broker::raft::Message& reply, LogIndex stored,
+                  Time now);
     /// The leader has handled a reply of an earlier term, which must change nothing.
     void on_late_reply(PartitionId partition, const broker::raft::Message& reply);
 
@@ -45,7 +46,8 @@ private:
         LogIndex steady_at;                 // .. namely up to here
         std::optional<Time> refused_since;  // since then: the first rejection
         bool has_late_reply = false;        // since then, one of an earlier term
-        LogIndex leader_end;                // the leader's log, at its last append
+        LogIndex stored;                    // by the leader, at the last reply
+        LogIndex leader_end;                // the same, before its last append
         std::uint32_t singles = 0;          // appends in a row of one entry, though it had more
     };
 

@@ -28,8 +28,11 @@
 // R7  CommitOnDurableQuorum: commit_rules.h
 //     When a leader's commit index reaches an entry, a majority of the voters stores it, by the
 //     truth of their disks.
+//     anchors.h: where entries count before they are synced, a commit is permanent only once a
+//     quorum has synced it.
 // R8  CommitTermRule: commit_rules.h
 //     The entry that R7 counts has the leader's own term (Raft paper 5.4.2).
+//     anchors.h: the same holds for permanent commits.
 // R9  Monotone: election_rules.h, commit_rules.h
 //     On one disk the durable term never falls, and the vote never changes within a term. Within an
 //     incarnation the commit index never falls.
@@ -77,6 +80,7 @@
 //     paper, section 6). Only an operator may force another set: that of the remaining voters.
 //     Every node uses the last configuration in its log, committed or not, also after a truncation.
 //     move_targets.h: a reassignment begins only if the leader hears a majority of the new voters.
+//     New voters catch up as learners, and a committed joint configuration ends at once.
 // R22 SnapshotSound: snapshot_rules.h
 //     A snapshot is at a committed entry, with its term and the members of that place. It is byte
 //     for byte the same on every node that made it or received it, and its producers are those of
@@ -90,6 +94,8 @@
 //     that says so, may it recover less: all that stood before the first damage. A node does
 //     not destroy what it has synced: a power loss of an honest disk takes no committed entry that
 //     was durable there.
+//     sync_proofs.h: the log records how far it is synced, so that a recovery can tell damage from
+//     a torn tail.
 // R25 AsyncCompletionSafe: beliefs.h, sim/world/steps.cpp
 //     What a node counts as stable of its own log is stored on its disk, entry for entry. A
 //     completion of an earlier log, or of a sync that was submitted before the write completed,
@@ -105,6 +111,8 @@
 //     be permanent does not campaign; until then it does. A leader that abandons a transfer reports
 //     the reason. pre_votes.h: a candidate needs a pre-vote, which no follower grants while it
 //     hears its leader.
+//     handovers.h: a leader that stops or leaves tells a complete successor to campaign, and that
+//     one does.
 //
 // The broker, as its clients see it.
 //
@@ -129,6 +137,7 @@
 //     shown, or some record acknowledged (acks=all), is shown no smaller one by the leader of that
 //     epoch or a later one. No record at or above it is served. With raft.read_index no ListOffsets
 //     answer falls behind either, whichever node gives it (Raft thesis 6.4).
+//     The last stable offset equals the high watermark.
 // B7  FetchContiguous: send_invariants.h
 //     A fetch is given the batch that holds its offset, and the ones right behind it, without a
 //     gap. fetch_limits.h: only the first batch of a response may exceed the size limits.
@@ -158,6 +167,7 @@
 //     with one part for each of its partitions, and none follows the close of its connection. No
 //     partition that the broker leads is called unknown. Metadata names the leaders that the broker
 //     knows when the response leaves.
+//     metadata_shape.h: metadata has the address of each leader, and only replicas are in sync.
 // B14 FateTruth: attempt_fates.h, entry_rules.h
 //     A batch that was accepted is appended exactly once, and no other batch is. An attempt whose
 //     fate the broker knows as "not appended" was not appended, nor will it be while this process
@@ -166,6 +176,7 @@
 //     a leader that loses its leadership knows nothing of what it had appended).
 //     send_invariants.h: no valid batch is refused as invalid or too large, and none with acks=1
 //     for lack of replicas.
+//     No leader refuses a known producer's next batch as out of order or fenced.
 // B15 CleanShutdown: recovery_rules.h
 //     After a graceful stop every entry that the node held is durable.
 // B16 CorruptionNeverSilent: recovery_rules.h
@@ -186,6 +197,7 @@
 //     A leader refuses batches with acks=all while fewer replicas are in sync than
 //     min_insync_replicas demands (Kafka: NOT_ENOUGH_REPLICAS). It names none as in sync to clients
 //     that has long lacked entries.
+//     Followers omit the voters that the notice of their leader names.
 // B20 ProduceWait: produce_waits.h
 //     A produce request with acks=all is answered when the time is over for which its producer lets
 //     the broker wait for the replicas (timeout_ms of Kafka's produce request).
@@ -202,6 +214,7 @@
 //     further records.
 // L3  sim/world/settlement.cpp
 //     All replicas of a partition are equal.
+//     An accepted change of members is complete if its voters run.
 // L4  sim/world/settlement.cpp; at all times: owed_answers.h
 //     No client waits for an answer that will not come.
 // L5  sim/world/run_checks.cpp, sim/run, sim/harness
@@ -224,6 +237,7 @@
 //     within a bound, also without further writes.
 //     sim/world/full_disk_rule.h: without other faults, a full disk blocks no commit that its
 //     reserve could hold, and no log whose records are all deleted.
+//     admission_limit.h: batches in flight stay within broker.admission_bytes.
 // L9  sim/world/catch_up_rule.h
 //     A follower that is back stores what had been committed within a bound, also while clients
 //     write. snapshot_transfers.h: a leader does not restart a transfer that makes progress,

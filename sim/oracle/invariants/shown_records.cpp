@@ -52,6 +52,13 @@ void SendInvariants::on_fetch(std::uint32_t node, const RequestTag& tag,
     std::int64_t const watermark = part.high_watermark.value();
     std::int64_t const start = part.log_start_offset.value();
     on_watermark(node, tag, watermark, epoch);
+    if (part.last_stable_offset != part.high_watermark) {  // the broker has no transactions
+        violations_.add("B6.stable", node, [&] {
+            return fmt::format("n{} showed last stable offset {} of {} with watermark {}", node,
+                               part.last_stable_offset.value(), topics_.label(partition),
+                               watermark);
+        });
+    }
     on_log_start(node, tag, start, epoch);
     check_left_out(node, tag, part, epoch);
     // Entries of a history that is over may have been truncated while the answer waited in the
@@ -150,6 +157,14 @@ void SendInvariants::check_left_out(std::uint32_t node, const RequestTag& tag,
 void SendInvariants::on_list_offsets(std::uint32_t node, const RequestTag& tag,
                                      const protocol::ListOffsetsPartitionResponse& part,
                                      std::int64_t epoch, const broker::Node& broker) {
+    if (part.error == KafkaError::unsupported_version &&
+        tag.timestamp_ms >= protocol::timestamp_earliest) {
+        violations_.add("B17.refused", node, [&] {
+            return fmt::format("n{} refused a valid look-up in {} with {}", node,
+                               topics_.label(PartitionId{tag.partition}),
+                               protocol::name_of(part.error));
+        });
+    }
     if (part.error != KafkaError::none || logs_.has_ended(PartitionId{tag.partition})) {
         return;
     }

@@ -1,6 +1,7 @@
 // Tests of B19 where clients and brokers ask which replicas are in sync.
 #include "sim/oracle/invariants/in_sync_rule.h"
 
+#include "sim/oracle/invariants/metadata_shape.h"
 #include "sim/oracle/invariants/relayed_sync.h"
 #include "tests/sim/clients/answering.h"
 
@@ -127,9 +128,44 @@ TEST_CASE("B19: another broker omits a voter only while the newest notice names 
     RequestTag tag;
     tag.arrived_at = Time{} + Duration{3600'000'000'000};
     cluster.violations.at(1, tag.arrived_at);
-    rule.on_metadata(2, tag, PartitionId{}, names_in_sync({1, 2}), asked);
+    rule.on_metadata(2, tag, PartitionId{}, names_in_sync({1, 2}), Term{1}, asked);
 
     CHECK(cluster.fired("B19") == is_wrong);
+}
+
+TEST_CASE("B19: another broker omits a voter that the notice of its leader names", "[sim]") {
+    WatchedCluster cluster{3, 0, 3};
+    broker::Tuning const tuning;
+    RelayedSync rule{cluster.evidence(), tuning};
+    broker::OutOfSync const notice{PartitionId{}, Term{1}, 1, {BrokerId{3}}};
+    Time const now = Time{} + tuning.raft.election_timeout * 4;
+    for (Time const at : {Time{}, now}) {
+        rule.on_delivered(2, broker::encode_sync_notice(broker::ClusterId{1}, {&notice, 1}), at);
+    }
+    RequestTag tag;
+    tag.arrived_at = now;
+    cluster.violations.at(1, now);
+    Term const followed = GENERATE(Term{}, Term{1}, Term{2});
+
+    rule.on_metadata(2, tag, PartitionId{}, names_in_sync({1, 2, 3}), followed, now);
+
+    CHECK(cluster.fired("B19") == (followed == notice.term));
+}
+
+TEST_CASE("B13: the parts of a metadata response agree", "[sim]") {
+    protocol::MetadataResponse answer;
+    auto const is_flawed = [&](const protocol::MetadataPartition& named) {
+        return metadata_flaw(answer, named, 2) != nullptr;
+    };
+    CHECK(is_flawed(names_in_sync({1})));
+    answer.brokers.add() = {.node_id = 1, .host = "n1", .port = 9092};
+    CHECK_FALSE(is_flawed(names_in_sync({1})));
+    CHECK(is_flawed(names_in_sync({1, 4})));
+    for (std::int32_t const in_sync : {1, 2}) {
+        protocol::MetadataPartition leaderless = names_in_sync({in_sync});
+        leaderless.error = protocol::KafkaError::leader_not_available;
+        CHECK(is_flawed(leaderless) == (in_sync != 2));
+    }
 }
 
 }  // namespace brokersim

@@ -50,7 +50,7 @@ struct Follower {
                                  .term = Term{1},
                                  .reject = reject,
                                  .index = LogIndex{index}},
-                         now);
+                         LogIndex{}, now);
     }
 };
 
@@ -270,6 +270,13 @@ TEST_CASE("L5: a leader sends old entries one by one, though several fit", "[sim
     tuning.raft.max_append_bytes = GENERATE(1U, 200U, 1000U);
     bool const fit = tuning.raft.max_append_bytes == 1000;
     RepeatedAppends appends{cluster.evidence(), tuning};
+    bool const is_stored = GENERATE(false, true);  // else the leader cannot read them back
+    appends.on_reply(PartitionId{0},
+                     Message{.kind = MessageKind::append_reply,
+                             .from = BrokerId{2},
+                             .to = BrokerId{1},
+                             .term = Term{1}},
+                     LogIndex{is_stored ? 16U : 1U}, Time{1});
     for (std::uint64_t behind = 0; behind < 10; ++behind) {
         CHECK(cluster.fired_all().empty());
         appends.on_append(PartitionId{0},
@@ -285,7 +292,7 @@ TEST_CASE("L5: a leader sends old entries one by one, though several fit", "[sim
         }
     }
 
-    CHECK(cluster.fired("L5") == fit);
+    CHECK(cluster.fired("L5") == (fit && is_stored));
 }
 
 TEST_CASE("R26: a leader tells a node to campaign that lacks its last entry", "[sim]") {

@@ -47,6 +47,14 @@ TEST_CASE_METHOD(StoppingBroker,
     CHECK(after(1) == Overdue::stop);
 }
 
+TEST_CASE_METHOD(StoppingBroker, "L11: a stop drains only while batches are open", "[sim]") {
+    view.state = GENERATE(NodeState::stopping, NodeState::draining);
+    CHECK(after(8) == Overdue::no);
+    view.has_open_batches = false;
+    CHECK(after(2) == Overdue::no);
+    CHECK(after(1) == Overdue::idle_disk);
+}
+
 TEST_CASE_METHOD(StoppingBroker, "L11: each phase of a stop has its own time", "[sim]") {
     view.state = NodeState::draining;
     CHECK(after(8) == Overdue::no);

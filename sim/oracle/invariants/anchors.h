@@ -1,0 +1,42 @@
+// Anchors: R7 and R8 for permanent commits, in the modes where entries commit before they are
+// synced. Snapshots and changes of members rely on the anchor, and so do the rules about them.
+//
+//   R7.anchor  a leader's anchor reaches an entry that no quorum has synced
+//   R8.anchor  or one of an earlier term, which a later leader can still replace
+#pragma once
+
+#include "sim/oracle/invariants/checker.h"
+#include "sim/oracle/invariants/memberships.h"
+#include "sim/oracle/invariants/per_replica.h"
+
+#include <cstdint>
+
+namespace brokersim {
+
+/// Nodes are numbered from 1.
+class Anchors : Checker {
+public:
+    Anchors(const Evidence& evidence, broker::Durability durability)
+        : Checker{evidence},
+          applies_{durability != broker::Durability::fsync},
+          members_{topics_},
+          seen_{topics_} {}
+
+    void on_leader(std::uint32_t node, const broker::Replica& leader) {
+        seen_.at(node, leader.partition()) = leader.raft().anchor();
+    }
+    void on_leader_step(std::uint32_t node, const broker::Replica& leader) {
+        if (applies_ && leader.raft().anchor() > seen_.at(node, leader.partition())) {
+            check(node, leader);
+        }
+    }
+
+private:
+    void check(std::uint32_t node, const broker::Replica& leader);
+
+    bool applies_;
+    Memberships members_;
+    PerReplica<LogIndex> seen_;
+};
+
+}  // namespace brokersim
