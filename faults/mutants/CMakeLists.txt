@@ -12,9 +12,11 @@ set(mutant_names
     ack-own-last-index
     acks-all-as-one
     admission-leaks
+    admission-unbounded
     age-of-the-first-record
     all-clear-is-no-news
     all-clear-is-not-kept
+    anchor-of-earlier-term
     append-behind-torn-tail
     append-time-ignored
     appends-postpone-heartbeats
@@ -60,9 +62,11 @@ set(mutant_names
     forgotten-producer-overtakes
     frame-header-unprotected
     frame-length-unbounded
+    frames-prove-nothing
     frontier-claims-unsynced
     grace-never-ends
     group-write-overwrites-segment
+    guard-forgets-too-few
     handover-without-timeout
     hard-state-slot-unchecked
     heartbeat-commit-unclamped
@@ -74,6 +78,7 @@ set(mutant_names
     in-sync-by-the-newest-check
     install-confirmed-unsynced
     install-keeps-conflicting-tail
+    joint-forever
     joint-quorum-of-union
     last-frame-not-replayed
     last-group-never-synced
@@ -83,10 +88,12 @@ set(mutant_names
     later-sequence-overtakes
     leader-counts-unsynced-self
     leader-known-means-leader
+    leaderless-all-in-sync
     leadership-never-returns
     learner-confirms-read
     log-dropped-behind-snapshot
     lookup-finds-deleted
+    lookup-never-resumed
     mark-before-the-sync
     members-count-as-in-sync
     message-outruns-its-term
@@ -97,6 +104,7 @@ set(mutant_names
     new-epoch-begins-anywhere
     new-leader-forgets-producers
     newer-epoch-served
+    next-sequence-refused
     no-final-group-on-shutdown
     no-pre-vote
     offset-reserved-late
@@ -133,6 +141,7 @@ set(mutant_names
     rejection-repeats-window
     rejection-seems-stale
     removed-leader-stays
+    removed-leader-tells-nobody
     removed-voter-campaigns
     removed-voter-never-runs
     replay-keeps-cut-suffix
@@ -144,6 +153,7 @@ set(mutant_names
     retention-waits-for-quiet
     seal-not-synced
     second-deletion-ignored
+    second-slot-trusted
     segment-name-mismatch
     segments-removed-before-base
     short-read-is-the-end
@@ -156,15 +166,19 @@ set(mutant_names
     snapshot-refuses-wrapped-batch
     snapshot-stamped-current-term
     snapshot-without-producers
+    stable-offset-unset
     stale-ack-accepted
     stalled-leader-stays
     start-keeps-unused-space
     stop-forgets-deletion-mark
+    stop-skips-handover
     sync-completion-aba
     sync-opens-all-queued
     sync-retried-and-believed
+    table-ignores-clock-marks
     tail-repair-not-synced
     term-and-vote-apart
+    timeout-now-ignored
     timestamps-expire-producers
     torn-tail-searched-for-ever
     torn-tail-stops-node
@@ -182,6 +196,7 @@ set(mutant_names
     vote-for-everybody
     vote-ignores-the-log
     vote-reply-before-sync
+    voter-joins-unheard
     votes-while-damaged
     watermark-stored-not-maxed
     window-counts-no-bytes
