@@ -47,6 +47,9 @@ struct WalTuning {
     // Indexes also count after a restart of the machine, if the broker had stopped cleanly. Turn it
     // off for disks that lose synced data with the power.
     bool trust_clean_stop = true;
+    // An operator may have put back an old hard state. Otherwise only a bug of the broker leaves
+    // two sound slots that are older than the log, and Raft's CHECK reports it.
+    bool files_may_be_restored = false;
 };
 
 struct RaftTuning {

@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::uint64_t segment_magic = 0x314c41574b524258ULL;  // "XBRKWAL1"
 constexpr std::uint16_t segment_version = 2;
-constexpr std::size_t segment_fields_bytes = 8 + 2 + 8 + 4 + 8 + 4 + 8 + 8 + 8 + 8 + 8 + 8 + 4;
+constexpr std::size_t segment_fields_bytes = 8 + 2 + 8 + 4 + 8 + 4 + 8 + 8 + 8 + 8 + 8 + 8 + 4 + 8;
 
 /// Also covers the position, which binds a frame to it.
 inline std::uint32_t header_crc_of(ByteSpan header, SegmentId segment, std::uint64_t offset) {
@@ -118,6 +118,7 @@ Bytes encode_segment_header(const SegmentHeader& header) {
     append_le(sector, header.previous.value());
     append_le(sector, header.previous_length);
     append_le(sector, header.previous_chain);
+    append_le(sector, header.floor.value());
     CHECK(sector.size() == segment_fields_bytes);
     sector.resize(segment_header_bytes);
     store_le(sector.data() + segment_header_bytes - 4, segment_header_crc(sector));
@@ -151,6 +152,7 @@ std::optional<SegmentHeader> decode_segment_header(ByteSpan bytes) {
     header.previous = SegmentId{reader.le<std::uint64_t>()};
     header.previous_length = reader.le<std::uint64_t>();
     header.previous_chain = reader.le<std::uint32_t>();
+    header.floor = Term{reader.le<std::uint64_t>()};
     return header;
 }
 

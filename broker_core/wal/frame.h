@@ -126,6 +126,9 @@ struct SegmentHeader {
     SegmentId previous;  // 0: this is the first segment
     std::uint64_t previous_length = 0;
     std::uint32_t previous_chain = 0;  // header_crc of the last valid frame before this segment
+    /// Of the hard state, if a start made this segment for a damaged log; else 0. Older brokers
+    /// write zeros here, and ignore the field.
+    Term floor = {};
 
     friend bool operator==(const SegmentHeader&, const SegmentHeader&) = default;
 };

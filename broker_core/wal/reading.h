@@ -11,6 +11,7 @@
 #include "broker_core/wal/clean_mark.h"
 #include "broker_core/wal/recovery.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <set>
@@ -42,6 +43,7 @@ struct Reading {
     std::optional<CleanMark> mark;
     Base base;
     HardStateSlot slot;
+    bool lacks_other_slot = false;
     RecoveredLog log;
     /// The files are not as a clean stop leaves them: a torn tail, damage, an unreadable slot or
     /// mark.
@@ -49,14 +51,23 @@ struct Reading {
     FoundIndexes indexes;
     /// The log is damaged, and the payloads that salvage_log() needs were not kept.
     bool lacks_payloads = false;
+    Term segment_floor;       // the largest in the headers of segments
+    SegmentId last_original;  // all later segments have a floor
+
+    /// The term that the hard state had reached before the other files were written.
+    [[nodiscard]] Term proven_term() const {
+        return std::max(last_term_of(log, base),
+                        segment_floor == Term{} ? Term{} : segment_floor.next());
+    }
 };
 
 struct ReadingLimits {
-    std::uint64_t newest_bytes;   // of payloads that stay complete
-    std::uint64_t index_bytes;    // smaller segments get no index
-    std::uint64_t small_bytes;    // a smaller last segment is replaced (recover_log)
-    std::uint64_t segment_bytes;  // that the log allocates for a segment
-    bool trust_clean_stop;        // see WalTuning
+    std::uint64_t newest_bytes;          // of payloads that stay complete
+    std::uint64_t index_bytes;           // smaller segments get no index
+    std::uint64_t small_bytes;           // a smaller last segment is replaced (recover_log)
+    std::uint64_t segment_bytes;         // that the log allocates for a segment
+    bool trust_clean_stop;               // see WalTuning
+    SegmentId last_segment{UINT64_MAX};  // later ones are left out
 };
 
 /// Errors: damaged, if the log cannot start (boot.cpp); foreign; io_error.

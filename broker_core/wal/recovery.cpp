@@ -390,15 +390,13 @@ Result<RecoveredLog> recover_log(const std::vector<SegmentScan>& segments,
     }
     if (chain->empty()) {
         bool const nothing_expected = segments.empty() && base.index == LogIndex{};
-        return nothing_expected || base.installed
+        return nothing_expected
                    ? Result<RecoveredLog>{void_log(segments, log.fresh, base)}
                    : fail(ErrorCode::damaged, "wal: a segment of the chain is missing");
     }
     const SegmentHeader& first = *chain->front()->header;
     if (first.first_index > base.index.next()) {
-        return base.installed ? Result<RecoveredLog>{void_log(segments, log.fresh, base)}
-                              : fail(ErrorCode::damaged,
-                                     "wal: entries between the base and the log are missing");
+        return fail(ErrorCode::damaged, "wal: entries between the base and the log are missing");
     }
     Replay replay{first.first_index, first.term_before, pages};
     replay.reserve(*chain);

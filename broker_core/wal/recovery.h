@@ -6,7 +6,7 @@
 //
 //   where the first bad frame is found                            | verdict
 //   --------------------------------------------------------------+---------------------------
-//   no segment begins at or before the first entry after the base | damaged; base installed: void
+//   no segment begins at or before the first entry after the base | damaged
 //   the log lacks the last entry of the base                      | damaged; base installed: void
 //   before the defined end of a segment that has a successor      | damaged: it was sealed
 //   a segment with a successor is missing or has a bad header     | damaged
@@ -20,7 +20,7 @@
 // "Bad" means any of: invalid header checksum (which covers position and length), payload checksum
 // or chain; an index out of sequence; a decreasing term; an unreadable sector.
 // "Void": the leader's snapshot replaced a log that contradicts it or ends before it; none of that
-// log is valid any more.
+// log is valid any more. Its segments stay until the new log has one, so a gap is always damage.
 // "Damaged": entries are lost that may have been acknowledged. salvage_log() continues with the
 // entries before the damage; boot.cpp defines when that is allowed, and when the log does not
 // start.
@@ -95,6 +95,7 @@ struct RecoveryReport {
     bool replaced = false;            // the log was void, replaced by an installed base
     bool damaged = false;             // entries are lost that may have been acknowledged
     LogIndex base;                    // last entry of the base; 0: none
+    bool awaits_repair = false;       // of this damage, or of one that an earlier start found
 };
 
 struct RecoveredLog {
@@ -112,6 +113,17 @@ struct RecoveredLog {
     std::vector<UnusedEnd> unused;    // of `segments`
     RecoveryReport report;
 };
+
+inline LogIndex last_index_of(const RecoveredLog& log, const Base& base) {
+    return base.index + log.heads.size() + log.entries.size();
+}
+
+inline Term last_term_of(const RecoveredLog& log, const Base& base) {
+    if (!log.entries.empty()) {
+        return log.entries.back().term;
+    }
+    return log.heads.empty() ? base.term : log.heads.back().term;
+}
 
 /// Moves the heads to the other entries, for callers that want all entries alike.
 void unpack_heads(RecoveredLog& log);

@@ -197,6 +197,7 @@ bool is_replaced_by(const SegmentScan& segment, const SegmentScan& newer) {
     }
     SegmentHeader renamed = *segment.header;
     renamed.segment = newer.id;
+    renamed.floor = newer.header->floor;
     bool same = renamed == newer.header;
     for (std::size_t i = 0; same && i < segment.frames.size(); ++i) {
         ScannedFrame const own = segment.frames[i];

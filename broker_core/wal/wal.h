@@ -261,6 +261,10 @@ private:
         LogIndex behind_base;
         std::uint64_t length = 0;  // of its content, once it has a successor
     };
+    struct Removal {
+        OpId op;
+        std::string name;
+    };
     /// An installed base being written.
     struct Installing {
         Base base;
@@ -339,6 +343,7 @@ private:
     void close_abandoned();
     void remove_orphans();
     bool is_of_directory(const DiskDone& done);
+    bool is_of_removal(const DiskDone& done);
     bool is_of_reader(const DiskDone& done);
     bool is_of_sync(const DiskDone& done);
     bool is_of_write(const DiskDone& done);
@@ -405,8 +410,9 @@ private:
     /// Segments that are no longer part of a damaged log, but may be the only copy of their
     /// entries.
     std::vector<std::string> set_aside_;
-    std::vector<OpId> removals_;
-    std::vector<OpId> truncations_;  // that give back unused space
+    std::vector<Removal> removals_;
+    std::vector<std::string> unremoved_;  // their removal failed
+    std::vector<OpId> truncations_;       // that give back unused space
     // Removed before the log opens: a clean-shutdown mark, and damaged bases.
     std::vector<std::string> obsolete_files_;
     std::vector<OpId> boot_removals_;

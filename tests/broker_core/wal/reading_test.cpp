@@ -234,4 +234,28 @@ TEST_CASE("wal boot: a misdirected slot is not used", "[wal]") {
     CHECK(read_hard_state(file, disk_identity, PartitionId{0})->sequence == 3);
 }
 
+TEST_CASE("wal: a log with a later term than its remaining hard-state slot does not start",
+          "[wal]") {
+    StoredLog at{1};
+    at.disk.faults().damage.show(1, at.state(), 20, some(1));
+
+    Result<Booted> const booted = at.boot();
+
+    REQUIRE_FALSE(booted.has_value());
+    CHECK(booted.error().code == ErrorCode::damaged);
+    CHECK(at.pending() == 0);
+}
+
+TEST_CASE("wal: a hard state with a term and without any segment is damage", "[wal]") {
+    StoredLog at{1};
+    at.disk.remove(OpId{}, "p0-0000000000000001.log");
+    at.complete_all();
+
+    Result<Booted> const booted = at.boot();
+
+    REQUIRE(booted.has_value());
+    CHECK(booted->report.damaged);
+    CHECK(booted->hard_state.floor == Term{3});
+}
+
 }  // namespace broker::wal
