@@ -3,7 +3,7 @@
 #include "broker_core/posix/accept_loss.h"
 
 #include "broker_core/posix/damage.h"
-#include "broker_core/posix/whole_file.h"
+#include "broker_core/posix/sole_repair.h"
 
 #include <fmt/format.h>
 
@@ -62,28 +62,7 @@ Result<std::vector<SoundPart>> recover_all(PosixDisk& disk, const NodeConfig& co
 
 std::string in_words(const std::optional<DamagedPlace>& place) {
     return place ? fmt::format("file {} is damaged at byte {}", place->file, place->offset)
-                 : std::string{"a file is missing"};
-}
-
-Result<void> return_vote(PosixDisk& disk, const wal::DiskIdentity& identity,
-                         PartitionId partition) {
-    std::string const name = wal::hard_state_name(partition);
-    Result<Bytes> const content = disk.read_all(name);
-    if (!content) {
-        return tl::unexpected{content.error()};
-    }
-    Result<wal::HardStateSlot> slot = wal::read_hard_state(*content, identity, partition);
-    if (!slot) {
-        return tl::unexpected{slot.error()};
-    }
-
-    slot->state.floor = Term{};
-    slot->sequence = (slot->sequence + 1) | 1U;  // odd numbers use the first slot
-    Bytes file = wal::encode_hard_state_slot(*slot);
-    file.resize(wal::hard_state_slot_stride);
-    ++slot->sequence;
-    append(file, wal::encode_hard_state_slot(*slot));
-    return replace_file(disk, name, file);
+                 : std::string{"a file is missing, or a start has cut the log"};
 }
 
 }  // namespace
@@ -92,10 +71,22 @@ Result<void> accept_loss(PosixDisk& disk, const NodeConfig& config, const SoleRe
                          const Log& log) {
     const Topics& topics = *config.topics;
     // Before the recovery, which replaces the damaged files.
-    std::vector<std::optional<DamagedPlace>> places;
+    std::vector<std::optional<DamagedPlace>> places(topics.partitions().size());
+    std::vector<bool> is_restored(places.size());
     for (const PartitionInfo& info : topics.partitions()) {
-        places.push_back(sole.contains(info.id) ? find_damage(disk, config.identity, info.id)
-                                                : std::nullopt);
+        if (!sole.contains(info.id)) {
+            continue;
+        }
+        Result<SoleRepairs> const repairs = repair_sole_log(disk, config, info.id);
+        if (!repairs) {
+            return tl::unexpected{repairs.error()};
+        }
+        if (repairs->raised_term) {
+            log.say("{}: term and vote were out of date. It goes on with the term of its log",
+                    topics.label(info.id));
+        }
+        is_restored[info.id.value()] = repairs->restored_log;
+        places[info.id.value()] = find_damage(disk, config.identity, info.id);
     }
     Result<std::vector<SoundPart>> const parts = recover_all(disk, config);
     if (!parts) {
@@ -118,8 +109,13 @@ Result<void> accept_loss(PosixDisk& disk, const NodeConfig& config, const SoleRe
         if (Result<void> const returned = return_vote(disk, config.identity, info.id); !returned) {
             return returned;
         }
-        log.say("{}. It goes on with the records before the damage, below offset {}", damage,
-                part.end.value());
+        if (is_restored[info.id.value()]) {
+            log.say("{} goes on with its restored files, which hold the records below offset {}",
+                    topics.label(info.id), part.end.value());
+        } else {
+            log.say("{}. It goes on with the records before the damage, below offset {}", damage,
+                    part.end.value());
+        }
     }
     return {};
 }

@@ -46,6 +46,7 @@ std::optional<std::uint64_t> bad_segment_part(const wal::FileImage& image, Segme
 std::optional<DamagedPlace> find_damage(Disk& disk, const wal::DiskIdentity& identity,
                                         PartitionId partition) {
     std::vector<std::string> segments;
+    std::optional<DamagedPlace> first;
     for (const std::string& name : disk.list()) {
         std::optional<wal::ParsedName> const parsed = wal::parse_name(name);
         if (!parsed || parsed->partition != partition ||
@@ -64,8 +65,13 @@ std::optional<DamagedPlace> find_damage(Disk& disk, const wal::DiskIdentity& ide
         if (!sound) {
             return DamagedPlace{name, 0};
         }
+        // One bad slot may be a torn update, so a bad segment takes precedence.
+        if (parsed->kind == wal::ParsedName::Kind::hard_state &&
+            !wal::both_slots_readable(image->bytes, partition)) {
+            first = DamagedPlace{
+                name, wal::decode_hard_state_slot(image->bytes) ? wal::hard_state_slot_stride : 0};
+        }
     }
-    std::optional<DamagedPlace> first;
     std::optional<wal::SegmentHeader> successor;
     for (std::size_t i = segments.size(); i > 0; --i) {  // a header says where its predecessor ends
         const std::string& name = segments[i - 1];

@@ -210,8 +210,8 @@ private:
 
     void say_recovery(const wal::RecoveryReport& report) {
         std::string const name = topics_.label(report.partition);
-        if (report.damaged) {
-            bool const alone = lists_.sole.contains(report.partition);
+        bool const alone = lists_.sole.contains(report.partition);
+        if (report.damaged || (alone && report.awaits_repair)) {
             log_.say("{} recovered, damaged: {}", name,
                      alone ? "it has no other replica and stays without a leader; --accept-loss "
                              "goes on with the records before the damage"

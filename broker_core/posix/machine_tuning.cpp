@@ -42,6 +42,7 @@ Tuning machine_tuning() {
     Tuning tuning;
     tuning.wal.segment_bytes = 64 * mib;
     tuning.wal.group_early = true;
+    tuning.wal.files_may_be_restored = true;
     tuning.raft.election_timeout = 1'000_ms;
     tuning.raft.election_jitter = 1'000_ms;
     tuning.raft.heartbeat = 200_ms;

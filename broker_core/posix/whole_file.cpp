@@ -56,6 +56,16 @@ Result<void> replace_file(PosixDisk& disk, const std::string& name, ByteSpan con
     return complete_from(disk, removals);
 }
 
+Result<void> remove_file(PosixDisk& disk, const std::string& name) {
+    std::size_t const earlier = disk.pending();
+    disk.remove(OpId{}, name);
+    if (Result<void> const removed = complete_from(disk, earlier); !removed) {
+        return removed;
+    }
+    disk.sync_dir(OpId{});
+    return complete_from(disk, earlier);
+}
+
 Result<void> make_directory(const std::string& path) {
     std::filesystem::path const whole = std::filesystem::absolute(path);
     std::filesystem::path made;

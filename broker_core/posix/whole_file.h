@@ -13,6 +13,9 @@ namespace broker::posix {
 /// Errors: no_space, io_error.
 Result<void> replace_file(PosixDisk& disk, const std::string& name, ByteSpan content);
 
+/// Removes the file durably. Requirement and errors as above.
+Result<void> remove_file(PosixDisk& disk, const std::string& name);
+
 /// Creates the directory, and its parents, if they do not exist, and makes their names durable: a
 /// power loss would otherwise take them with everything in them. Errors: io_error.
 Result<void> make_directory(const std::string& path);

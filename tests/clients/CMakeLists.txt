@@ -30,6 +30,10 @@ add_test(NAME "clients: they continue in order after brokerd has forgotten them"
             $<TARGET_FILE:brokerd> ${producer} ${PROJECT_SOURCE_DIR}/build/clients)
 set_tests_properties("clients: they continue in order after brokerd has forgotten them"
     PROPERTIES TIMEOUT 1800)
+add_test(NAME "clients: they read every record of a restored log"
+    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/restore_test.py
+            $<TARGET_FILE:brokerd> ${producer} ${PROJECT_SOURCE_DIR}/build/clients)
+set_tests_properties("clients: they read every record of a restored log" PROPERTIES TIMEOUT 1800)
 add_test(NAME "clients: brokerd reports wrong directories and flags"
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/mistakes_test.py
             $<TARGET_FILE:brokerd> ${producer} ${PROJECT_SOURCE_DIR}/build/clients)
