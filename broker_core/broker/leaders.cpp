@@ -68,10 +68,12 @@ Node::Leadership Node::leadership_of(PartitionId partition, Time now) const {
     bool const serves = replica != nullptr && replica->serving();
     const HeardLeaders::Heard* const heard =
         is_deleted(partition) ? nullptr : heard_leaders_.find(partition, now);
-    // A broker that is no longer a member has a replica that learns nothing more.
-    if (heard != nullptr &&
-        (!serves || heard->term > replica->raft().term() ||
-         (heard->term == replica->raft().term() && replica->leader() == BrokerId{}))) {
+    // A broker that is no longer a member has a replica that learns nothing more. A lost election
+    // or damage may even have left it with a later term than the leader's.
+    if (heard != nullptr && (!serves || heard->term > replica->raft().term() ||
+                             (replica->leader() == BrokerId{} &&
+                              (heard->term == replica->raft().term() ||
+                               heard->log_end == replica->raft().log().last_index())))) {
         return Leadership{heard->leader, heard->voters, heard->term};
     }
     const HeardLeaders::Heard* const last = heard_leaders_.last(partition);
