@@ -22,7 +22,7 @@
 //       exceeded after inv; or, with acks=1, because a broker crashed or the leader changed after
 //       inv. A power loss exceeds the budget only if the history declares a durability in which
 //       records count as stored before they are synced. With `leaders_recorded`, a crash that keeps
-//       its disk does not count.
+//       its disk does not count. The loss of a visible message (J8) is never legal.
 //   J7  void: a poll observation that may come from a log that was legally lost, because the budget
 //       was exceeded after the poll and the message were sent, and the drain does not confirm it.
 //       Void observations count only in rules 6, 12 and 16, and for the positions of rule 13.
@@ -70,8 +70,8 @@
 //  12 POLL_NONMONOTONIC    a consumer received an offset at or below its position.
 //  13 POLL_SKIP            a consumer skipped an offset that is known to hold a record.
 //  14 OFFSET_GAP           the log that a client drained has a gap.
-//  15 READ_THEN_LOST       a record was read, and the drain lacks its value. A record that a
-//                          consumer has read must stay, acknowledged or not.
+//  15 READ_THEN_LOST       a record was read, and the drain lacks its value, or that copy of it. A
+//                          record that a consumer has read must stay, acknowledged or not.
 //  16 READ_ABOVE_HW        a record was served at or above the high watermark of the same response.
 //  17 HW_REGRESSION        a high watermark is lower than one shown before in the same or an
 //                          earlier epoch.

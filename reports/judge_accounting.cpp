@@ -173,7 +173,7 @@ private:
         if ((message.flags & there) != 0) {
             ++acked_seen_;
         } else if ((message.flags & message_flag::missing) != 0) {
-            ++((message.flags & message_flag::excused) != 0 ? sums_.excused : sums_.lost);
+            ++(Tables::may_be_lost(message) ? sums_.excused : sums_.lost);
         } else if ((message.flags & message_flag::removed) != 0) {
             ++sums_.excused;
         } else if ((message.flags & message_flag::below_start) != 0) {

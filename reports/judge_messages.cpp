@@ -36,9 +36,16 @@ KeyId smallest_sent_key(const Tables& tables, const Message& message) {
     return smallest;
 }
 
+/// Whether ops name just one record at this offset. Rules 7 and 8 report all other offsets.
+bool is_undisputed(const Tables& tables, const KeyTable& key, std::int64_t offset) {
+    std::uint32_t const slot = tables.lower_slot(key, offset);
+    const Sighting& only = tables.sightings[slot];
+    return only.next_in_slot == none && only.slot_flags == 0;
+}
+
 }  // namespace
 
-/// Rule 1: ACKED, missing (J12), not excused (J6).
+/// Rule 1: ACKED, missing (J12), and visible or not excused (J6).
 void lost_acked(const Tables& tables, Findings& findings) {
     findings.look(Code::lost_acked, tables.ordinary);
     for (const Message& message : tables.unusual) {
@@ -46,7 +53,7 @@ void lost_acked(const Tables& tables, Findings& findings) {
             continue;
         }
         findings.look(Code::lost_acked);
-        if (has(message, message_flag::missing) && !has(message, message_flag::excused)) {
+        if (has(message, message_flag::missing) && !Tables::may_be_lost(message)) {
             findings.add(Code::lost_acked,
                          {findings.key(message.key), findings.value("value", message.value),
                           Findings::number("offset", message.acked)});
@@ -170,7 +177,7 @@ void ack_offset_mismatch(const Tables& tables, Findings& findings) {
 }
 
 /// Rule 15: drained; a non-void poll observation (o, v), not foreign, o >= S, v not in the drain.
-/// Another copy of a counted message makes up for none, unless the log is compacted.
+/// Another copy of v makes up for it only if the log is compacted, or if another rule reports it.
 void read_then_lost(const Tables& tables, Findings& findings) {
     findings.look(Code::read_then_lost, tables.ordinary_drained);
     for (const Message& message : tables.unusual) {
@@ -180,15 +187,22 @@ void read_then_lost(const Tables& tables, Findings& findings) {
             continue;
         }
         findings.look(Code::read_then_lost);
-        if (has(message, message_flag::in_drain | message_flag::removed) &&
-            (tables.history.config.compacted || !tables.history.is_counted(message.value))) {
+        bool const is_kept = has(message, message_flag::in_drain | message_flag::removed);
+        if (is_kept && (tables.history.config.compacted ||
+                        tables.sightings[message.sightings].next_of_message == none)) {
+            continue;
+        }
+        std::vector<std::int64_t> const offsets = tables.visible_offsets(message);
+        bool const has_other_copy = is_kept && !tables.history.is_counted(message.value);
+        if (has_other_copy && offsets.size() > tables.copies_allowed(message)) {
             continue;
         }
         std::set<std::int64_t> drained;
         tables.for_each_offset(message, sighting::drained,
                                [&](std::int64_t offset) { drained.insert(offset); });
-        for (std::int64_t const offset : tables.visible_offsets(message)) {
-            if (offset >= key.start && !drained.contains(offset)) {
+        for (std::int64_t const offset : offsets) {
+            if (offset >= key.start && !drained.contains(offset) &&
+                (!has_other_copy || is_undisputed(tables, key, offset))) {
                 findings.add(Code::read_then_lost,
                              {findings.key(message.key), findings.value("value", message.value),
                               Findings::number("offset", offset)});

@@ -43,17 +43,15 @@ void recovered(const Tables& tables, Findings& findings) {
     }
 }
 
-/// ACKED, missing and excused; or handed, and not in the drain of a drained key, although it was
-/// neither removed nor read below the log start.
+/// Never read, and: ACKED, missing and excused; or handed to a drained key, and not removed.
 void lost_excused(const Tables& tables, Findings& findings) {
     for (const Message& message : tables.unusual) {
         const Send* send = tables.send_of(message);
         bool const excused_loss =
-            marked(message, message_flag::missing) && marked(message, message_flag::excused);
-        bool const handed_loss =
-            send != nullptr && send->handed && tables.key_of(message).drained() &&
-            !marked(message,
-                    message_flag::in_drain | message_flag::below_start | message_flag::removed);
+            marked(message, message_flag::missing) && Tables::may_be_lost(message);
+        bool const handed_loss = send != nullptr && send->handed &&
+                                 tables.key_of(message).drained() &&
+                                 !marked(message, message_flag::visible | message_flag::removed);
         if (excused_loss || handed_loss) {
             findings.add(Code::lost_excused, named(findings, message));
         }

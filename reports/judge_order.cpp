@@ -47,7 +47,8 @@ void raise_by_poll(const Tables& tables, const CompletedPoll& poll, Floors& floo
 }  // namespace
 
 /// Rule 10: not FAILED, inv exists, low <= floor. floor: the largest offset of the key that was
-/// known before inv, from acks in A of messages that are not excused, or from polls.
+/// known before inv, from acks in A of messages that are not excused, or from polls. An excused
+/// record may have been lost, and a delayed attempt may have stored it at the same offset again.
 [[gnu::flatten]] void realtime_reorder(const Tables& tables, Findings& findings) {
     if (!tables.history.config.realtime) {
         return;

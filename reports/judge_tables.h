@@ -130,6 +130,11 @@ public:
         const Send* send = send_of(message);
         return send != nullptr && send->status == Status::acked;
     }
+    /// J6 excuses no loss of a record that a consumer has read.
+    [[nodiscard]] static bool may_be_lost(const Message& message) {
+        return (message.flags & (message_flag::excused | message_flag::visible)) ==
+               message_flag::excused;
+    }
     [[nodiscard]] bool is_failed(const Message& message) const {
         const Send* send = send_of(message);
         return send != nullptr && send->status == Status::failed;

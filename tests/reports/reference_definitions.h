@@ -417,7 +417,7 @@ struct Reference {
 
     void gaps(const std::string& key, int rule);
 
-    void drained_rules(const std::string& key);
+    void drained_rules(const std::string& key, const std::map<Offset, std::set<Json>>& said);
 
     void producer_rules();
 

@@ -238,12 +238,12 @@ std::string Reference::accounting() const {
         bool const found = drained(m.key) ? value_in_drain(m.key, m.value) : !v.empty();
         bool const unseen = v.empty() && (drained(m.key) ? !m.a && start(m.key) > 0 && side(m) == 0
                                                          : !deleted_before(m.key, size()));
-        ++n[found                      ? "acked_found_2"
-            : missing(m) && excused(m) ? "excused"
-            : missing(m)               ? "lost"
-            : removed(m)               ? "excused"
-            : unseen                   ? "unseen"
-                                       : "below_start"];
+        ++n[found                                                            ? "acked_found_2"
+            : missing(m) && excused(m) && offsets_of(m.key, m.value).empty() ? "excused"
+            : missing(m)                                                     ? "lost"
+            : removed(m)                                                     ? "excused"
+            : unseen                                                         ? "unseen"
+                                                                             : "below_start"];
     }
     for (const auto& key : keys) {
         std::map<Json, Offset> copies;

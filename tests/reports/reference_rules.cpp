@@ -18,7 +18,7 @@ void Reference::message_rules() {
         const std::set<Offset>& v = offsets_of(m.key, m.value);
         Json const a = m.a ? Json(*m.a) : Json();
         bool const alien = foreign(m.key, m.value);
-        if (missing(m) && !excused(m)) {
+        if (missing(m) && !(excused(m) && v.empty())) {
             add(1, {{"key", m.key}, {"value", m.value}, {"offset", a}});
         }
         if (!alien && static_cast<Offset>(v.size()) > copies(m)) {
@@ -64,9 +64,8 @@ void Reference::message_rules() {
         if (m.status == "INDETERMINATE" && there) {
             add(25, {{"key", m.key}, {"value", m.value}});
         }
-        bool const handed_loss = m.handed && drained(m.key) && !there && !removed(m) &&
-                                 (!low(m) || *low(m) >= start(m.key));
-        if ((missing(m) && excused(m)) || handed_loss) {
+        bool const handed_loss = m.handed && drained(m.key) && !removed(m);
+        if (v.empty() && ((missing(m) && excused(m)) || handed_loss)) {
             add(26, {{"key", m.key}, {"value", m.value}});
         }
         if (m.status == "ACKED" && removed(m)) {
@@ -127,7 +126,7 @@ void Reference::offset_rules() {
             }
         }
         if (drained(key)) {
-            drained_rules(key);
+            drained_rules(key, by_offset);
         }
     }
 }
@@ -149,16 +148,22 @@ void Reference::gaps(const std::string& key, int rule) {
     }
 }
 
-void Reference::drained_rules(const std::string& key) {
+void Reference::drained_rules(const std::string& key,
+                              const std::map<Offset, std::set<Json>>& said) {
     const auto& records = drains.at(key)["records"];
     bool const from_disks = get(drains.at(key), "source", "").get<std::string>() == "oracle";
     if (get(config, "contiguous", true).get<bool>() && !compacted() && !from_disks) {
         gaps(key, unknown("control") ? 31 : 14);
     }
+    auto const is_lost_copy = [&](const Obs& o) {
+        return !compacted() && !in_drain(key, o.offset, o.value) && said.at(o.offset).size() == 1 &&
+               !corrupt(key).contains(o.offset) &&
+               std::ssize(offsets_of(key, o.value)) <= copies(*msg(key, o.value));
+    };
     std::set<Pair> lost;
     for (const Obs& o : obs) {
         if (o.key == key && !foreign(key, o.value) && o.offset >= start(key) &&
-            !value_in_drain(key, o.value) && !removed(*msg(key, o.value))) {
+            (!value_in_drain(key, o.value) || is_lost_copy(o)) && !removed(*msg(key, o.value))) {
             lost.insert({o.offset, o.value});
         }
     }
