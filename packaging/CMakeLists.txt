@@ -42,7 +42,7 @@ if(BROKERSIM_PLANTS)
         COMPONENT planted EXCLUDE_FROM_ALL)
     install(DIRECTORY ${PROJECT_BINARY_DIR}/sim/mutants/ DESTINATION lib/brokersim
         USE_SOURCE_PERMISSIONS COMPONENT planted EXCLUDE_FROM_ALL
-        FILES_MATCHING PATTERN "brokersim-*" PATTERN CMakeFiles EXCLUDE)
+        FILES_MATCHING PATTERN "brokersim-*" PATTERN "brokerd-*" PATTERN CMakeFiles EXCLUDE)
 endif()
 
 # For find_package(brokersim), on request: cmake --install FOLDER --component development. Real

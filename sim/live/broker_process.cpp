@@ -112,8 +112,9 @@ std::string brokerd_executable(const std::string& plant) {
     std::string const bug = plant.empty() ? "" : mutant_name(plant);
     std::filesystem::path const here = std::filesystem::path{own_executable()}.parent_path();
     std::string const name = bug.empty() ? "brokerd" : "brokerd-" + bug;
-    // Installed, all programs are in one folder; a build has one folder for each.
-    std::array const folders = {here, here / "../broker_core/posix", here / "../sim/mutants"};
+    // The first two are of an installation, the others of a build.
+    std::array const folders = {here, here / "../lib/brokersim", here / "../broker_core/posix",
+                                here / "../sim/mutants"};
     for (const std::filesystem::path& folder : folders) {
         std::error_code ignored;
         if (std::filesystem::exists(folder / name, ignored)) {
@@ -124,7 +125,8 @@ std::string brokerd_executable(const std::string& plant) {
         ExitCode::unsupported,
         bug.empty() ? fmt::format("brokerd is not beside {}; --brokerd names it", own_executable())
                     : fmt::format("no brokerd with the planted bug {} is built; "
-                                  "`cmake --build build/release --target {}` makes it",
+                                  "`cmake --build build/release --target {}` makes it, and "
+                                  "--brokerd names one in another place",
                                   bug, name)};
 }
 

@@ -280,7 +280,7 @@ private:
             print_line(seed_line(result, scenario_.hash));
         }
         LiveSums sums;
-        sums.add(result.judgement.sums);
+        sums.add(result.judgement);
         if (!command_.quiet || !expected) {
             say(fmt::format("round {:<3} {:<12} {}  {:.1f} s{}\n", number, name_of(result.verdict),
                             sums_text(sums), static_cast<double>(result.wall_ns) / 1e9,
@@ -301,7 +301,7 @@ private:
         outcome_.acked += static_cast<std::uint64_t>(result.judgement.sums.acked);
         outcome_.asked += result.asked;
         outcome_.never_sent += result.never_sent;
-        sums_.add(result.judgement.sums);
+        sums_.add(result.judgement);
         for (const NodeLife& life : result.lives) {
             probes_.add(life.probes);
         }

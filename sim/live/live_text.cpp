@@ -9,12 +9,14 @@
 
 namespace brokersim {
 
-void LiveSums::add(const reports::Sums& sums) {
+void LiveSums::add(const reports::Judgement& judgement) {
+    const reports::Sums& sums = judgement.sums;
     sent += sums.sends;
     acked += sums.acked;
     lost += sums.lost;
     duplicated += sums.extra_illegal;
-    lost_legally += sums.excused;
+    lost_legally += judgement.count(reports::Code::lost_excused);
+    duplicated_legally += sums.extra_legal;
 }
 
 std::string sums_text(const LiveSums& sums) {
@@ -22,6 +24,9 @@ std::string sums_text(const LiveSums& sums) {
                                    sums.acked, sums.lost, sums.duplicated);
     if (sums.lost_legally > 0) {
         broker::append_text(text, "  {} lost legally", sums.lost_legally);
+    }
+    if (sums.duplicated_legally > 0) {
+        broker::append_text(text, "  {} duplicated legally", sums.duplicated_legally);
     }
     return text;
 }

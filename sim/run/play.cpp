@@ -106,13 +106,6 @@ RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& o
         result.checks = world.violations().checks();
     }
     RunOutcome outcome = world.outcome();
-    bool const drained = outcome.drained;
-    bool const hung = outcome.hung;
-    bool const cut_off = outcome.cut_off;
-    std::size_t const partitions = outcome.partitions;
-    std::string unstored = why_unstored(scenario, outcome);
-    collect_outcome(options, std::move(outcome), result);
-
     reports::History& history = world.recorder().history();
     complete_header(scenario, seed, config, history);
     if (history.ops().size() >= long_history_ops) {
@@ -126,6 +119,12 @@ RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& o
         *options.history_json = reports::history_text_within(history, options.history_bytes_max);
     }
 
+    bool const drained = outcome.drained;
+    bool const hung = outcome.hung;
+    bool const cut_off = outcome.cut_off;
+    std::size_t const partitions = outcome.partitions;
+    std::string unstored = why_unstored(scenario, outcome, history, result.judgement);
+    collect_outcome(options, std::move(outcome), result);
     collect_faults(world.faults().elements(), result);
     collect_violated(result);
     collect_probes(scenario, config.tuning.raft.commit_before_own_sync, result);

@@ -173,16 +173,21 @@ void collect_violated(RunResult& result) {
     }
 }
 
-std::string why_unstored(const Scenario& scenario, const RunOutcome& outcome) {
+std::string why_unstored(const Scenario& scenario, const RunOutcome& outcome,
+                         const reports::History& history, const reports::Judgement& judgement) {
+    // With acks=0 no send fails. Under retention, such a message may have been stored and deleted.
+    std::uint64_t const dropped = judgement.sums.handed > 0 && !history.config.retention
+                                      ? judgement.count(Code::lost_excused)
+                                      : 0;
     const FaultSpec& faults = scenario.faults;
     bool const has_faults = faults.swarm || !faults.random.empty() || !faults.script.empty();
-    if (outcome.asked == 0 || outcome.never_sent + outcome.failed < outcome.asked ||
+    if (outcome.asked == 0 || outcome.never_sent + outcome.failed + dropped < outcome.asked ||
         (has_faults && outcome.too_large == 0) ||
         std::ranges::count(scenario.expect.reaches, name_of(broker::Probe::produce_refused)) > 0) {
         return {};
     }
     return fmt::format("no message of the workload was stored: {} failed, {} were never sent{}",
-                       outcome.failed, outcome.never_sent,
+                       outcome.failed + dropped, outcome.never_sent,
                        outcome.too_large > 0 ? "; brokers refused batches as too large" : "");
 }
 

@@ -38,7 +38,8 @@ void decide(RunResult& result, const Ending& ending);
 /// Why the workload proves nothing; empty if it does. The judge cannot tell, since the settle phase
 /// has messages of its own. A scenario may well be about faults that starve its workload, or demand
 /// refusals.
-std::string why_unstored(const Scenario& scenario, const RunOutcome& outcome);
+std::string why_unstored(const Scenario& scenario, const RunOutcome& outcome,
+                         const reports::History& history, const reports::Judgement& judgement);
 
 void add_void(RunResult& result, VoidReason kind, std::string text);
 

@@ -125,6 +125,14 @@ class OtherClusters(Live):
         self.assertIn("no message of the workload was stored: 10 failed", text)
         self.assertFalse(old.exists())
 
+    def test_workload_is_dropped(self):
+        """With acks=0, no producer learns of a refusal."""
+        workload = {"messages": 10, "payload": "8KiB", "acks": "0", "idempotent": False}
+        text = self.live(scenario(workload=workload), *self.hand_made("--message-bytes", "4KiB"),
+                         code=6)
+        self.assertIn("no message of the workload was stored", text)
+        self.assertIn("10 lost legally", text)
+
     def test_stop_of_paused_broker(self):
         """The stop command waits for the end of its broker, which a paused one never reaches."""
         script = [fault("rest", "pause", target="n2", **{"for": "1s"}),
