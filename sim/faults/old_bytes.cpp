@@ -102,18 +102,19 @@ public:
     }
 
 private:
-    bool gone_ = false;  // a sync had lied about the file, and the power loss itself removed it
+    bool gone_ = false;  // the power loss itself has removed the file, or sealed it
 
     /// The last synced frames of a partition, whose existence nothing else on the disk proves.
     struct Tail {
+        broker::PartitionId partition;
         std::vector<FrameSpan> frames;
     };
 
     static std::vector<Tail> tails_of(const FaultScene& scene, std::uint32_t host) {
         std::vector<Tail> tails;
         for (std::uint32_t number = 0; number < scene.cluster.partitions(); ++number) {
-            Tail tail{
-                unproven_frames(scene.disks.truth().files(host + 1, broker::PartitionId{number}))};
+            broker::PartitionId const partition{number};
+            Tail tail{partition, unproven_frames(scene.disks.truth().files(host + 1, partition))};
             if (!tail.frames.empty()) {
                 tails.push_back(std::move(tail));
             }
@@ -123,6 +124,12 @@ private:
     /// The disk with zeros from the frame `kept` of the tail to its end.
     static std::optional<DiskImage> without(const FaultScene& scene, std::uint32_t host,
                                             const Tail& tail, std::uint64_t kept) {
+        std::vector<std::uint32_t> const chain =
+            chain_files(scene.disks.truth().files(host + 1, tail.partition));
+        if (!chain.empty() && chain.back() != tail.frames[kept].inode) {
+            return std::nullopt;  // the power loss has kept a successor, so this is no tail any
+                                  // more
+        }
         const VirtualDisk& disk = scene.disks.disk(host);
         DiskImage image = disk.files().image();
         for (FileImage& file : image) {
