@@ -60,6 +60,7 @@ using broker::Time;
     X(slow_disk, disk, "disk operations take several times as long")                               \
     X(sync_error, disk, "syncs fail: some of their data is lost, and no later sync reports it")    \
     X(write_error, disk, "writes fail, and any part of their data may be stored")                  \
+    X(file_error, disk, "creates, renames, removals, resizes or syncs of the directory fail")      \
     X(read_error, disk, "a file is unreadable when a broker starts")                               \
     X(short_write, disk, "writes are short and report it; the broker writes the rest")             \
     X(short_read, disk, "reads are short, although the file continues")                            \
@@ -68,6 +69,7 @@ using broker::Time;
     X(sector_error, disk, "stored sectors become unreadable; the broker restarts")                 \
     X(misdirected_write, disk, "a write lands in the wrong place, so two places have wrong data")  \
     X(lost_write, disk, "a synced write never reaches the disk; a restart may reveal it")          \
+    X(lost_file, disk, "a segment file other than the newest vanishes; the broker restarts")       \
     X(read_flip, disk, "a restarting broker reads flipped bits once")                              \
     X(misdirected_read, disk, "a restarting broker reads data from the wrong place once")          \
     X(stale_read, disk, "a restarting broker reads older data once")                               \
@@ -205,9 +207,19 @@ enum class FullAt : std::uint8_t {
     rename,
 };
 
+/// Which operations a file_error strikes. Each may take effect although it fails.
+enum class ErrorAt : std::uint8_t {
+    any,  // a random one of the others
+    create,
+    rename,
+    remove,
+    resize,  // truncations and allocations
+    directory_sync,
+};
+
 /// Which part of the stored data is damaged.
 enum class DamageAt : std::uint8_t {
-    any,         // a random one of those present
+    any,         // a random one of those present, except index and mark
     payload,     // of a frame, with its padding
     header,      // of a frame
     segment,     // header of a segment
@@ -215,6 +227,8 @@ enum class DamageAt : std::uint8_t {
     snapshot,    // the file of a base
     length,      // of a frame's payload, in its header
     padding,     // the zeros after a frame's payload
+    index,       // the index file of a segment
+    mark,        // the mark of a clean stop, or the one that validates the indexes
 };
 
 /// Which write is lost.
@@ -353,8 +367,11 @@ struct Element {
     std::uint32_t percent = 50;  // delete_records: the share of readable records to delete
     /// Name of the topic; empty: a new one for create_topic, a random one for delete_topic.
     std::string topic;
-    std::uint32_t topic_index = 0;  // among the topics of the run
-    std::string heals;              // heal: id of a fault; empty: all
+    std::uint32_t topic_index = 0;    // among the topics of the run
+    std::string heals;                // heal: id of a fault; empty: all
+    ErrorAt error_at = ErrorAt::any;  // file_error
+    bool reassigns = false;  // changes of voters: as a client's reassignment, at any broker
+    bool gives_up = false;   // delete_topic: no further request after one was accepted
 };
 
 /// Whether it may have no target: random, or a random plan that was saved as a script.

@@ -113,14 +113,27 @@ constexpr Row table[] = {
         .of("before after any mid_frame").or_else("any"),
     key("args", "full_at", word, "disk_full: operation that fails; any: all but syncs")
         .of("any write sync create rename").or_else("any"),
-    key("args", "damage_at", word, "bit_rot, sector_error: what is damaged; any: drawn")
-        .of("any payload header segment hard_state snapshot length padding").or_else("any"),
+    key("args", "error_at", word,
+        "file_error: operation that fails, and may take effect anyway; any: drawn")
+        .of("any create rename remove resize directory_sync").or_else("any"),
+    key("args", "damage_at", word,
+        "bit_rot, sector_error: what is damaged; any: drawn, but never index or mark")
+        .of("any payload header segment hard_state snapshot length padding index mark")
+        .or_else("any"),
     key("args", "lost_at", word,
         "lost_write: middle: a write that later frames prove; tail: the last write")
         .of("any middle tail").or_else("any"),
     key("args", "asks_early", boolean,
         "membership changes: whether to ask even a leader that has not committed an entry in its "
         "term")
+        .or_else("false"),
+    key("args", "reassigns", boolean,
+        "changes of voters: whether a client asks any broker for a reassignment; else an operator "
+        "orders the change from the leader")
+        .or_else("false"),
+    key("args", "gives_up", boolean,
+        "delete_topic: whether the administrator stops asking once a leader has accepted; the next "
+        "leader may then keep the partition")
         .or_else("false"),
     key("args", "while_up", boolean,
         "disk damage: whether the broker keeps running; it finds the damage when it reads its "
@@ -175,6 +188,7 @@ constexpr Row table[] = {
     key("faults.random", "slow_disk", object, "random faults of this kind"),
     key("faults.random", "sync_error", object, "random faults of this kind"),
     key("faults.random", "write_error", object, "random faults of this kind"),
+    key("faults.random", "file_error", object, "random faults of this kind"),
     key("faults.random", "read_error", object, "random faults of this kind"),
     key("faults.random", "short_write", object, "random faults of this kind"),
     key("faults.random", "short_read", object, "random faults of this kind"),
@@ -205,6 +219,7 @@ constexpr Row table[] = {
     key("faults.random", "sector_error", object, "random faults of this kind"),
     key("faults.random", "misdirected_write", object, "random faults of this kind"),
     key("faults.random", "lost_write", object, "random faults of this kind"),
+    key("faults.random", "lost_file", object, "random faults of this kind"),
     key("faults.random", "read_flip", object, "random faults of this kind"),
     key("faults.random", "misdirected_read", object, "random faults of this kind"),
     key("faults.random", "stale_read", object, "random faults of this kind"),

@@ -37,97 +37,63 @@ ObjectWriter write_args(FaultKind kind, const Element& element,
                         const std::vector<DrawnField>& drawn) {
     std::string_view const has = rules_of(kind).args;
     ObjectWriter args{"args"};
-    if (has_word(has, "kind")) {
-        args.number("kind", static_cast<std::int64_t>(element.crash));
-    }
-    if (has_word(has, "shape") && element.crash_shape != CrashShape::drawn) {
-        args.number("shape", static_cast<std::int64_t>(element.crash_shape));
-    }
+    auto const write = [&](std::string_view key, auto value) {
+        if (has_word(has, key)) {
+            args.number(key, static_cast<std::int64_t>(value));
+        }
+    };
+    // For arguments that released scenarios lack: their resolved text and hash must stay.
+    auto const write_unless_default = [&](std::string_view key, auto value) {
+        if (value != decltype(value){}) {
+            write(key, value);
+        }
+    };
+    write("kind", element.crash);
+    write_unless_default("shape", element.crash_shape);
     if (has_word(has, "grace") && element.grace >= Duration{}) {
         write_field(args, "grace", ElementField::grace, element.grace.nanoseconds(), drawn);
     }
-    if (has_word(has, "probability")) {
-        args.number("probability", element.probability.parts_per_billion);
-    }
+    write("probability", element.probability.parts_per_billion);
     if (has_word(has, "by")) {
         write_field(args, "by", ElementField::by, element.by.nanoseconds(), drawn);
     }
     if (has_word(has, "factor")) {
         write_field(args, "factor", ElementField::factor, element.factor, drawn);
     }
-    if (has_word(has, "point")) {
-        args.number("point", static_cast<std::int64_t>(element.point));
-    }
-    if (has_word(has, "bytes_per_second")) {
-        args.number("bytes_per_second", element.bytes_per_second);
-        args.number("queue", element.queue);
-    }
+    write("point", element.point);
+    write("bytes_per_second", element.bytes_per_second);
+    write("queue", element.queue);
     if (has_word(has, "offset")) {
         args.duration("offset", element.offset);
     }
-    if (has_word(has, "ppm")) {
-        args.number("ppm", element.ppm);
-    }
-    if (has_word(has, "times")) {
-        args.number("times", element.times);
-    }
-    if (has_word(has, "counts_suspend")) {
-        args.number("counts_suspend", element.counts_suspend ? 1 : 0);
-    }
-    if (has_word(has, "graceful")) {
-        args.number("graceful", element.graceful ? 1 : 0);
-    }
-    if (has_word(has, "waits")) {
-        args.number("waits", element.waits ? 1 : 0);
-    }
-    if (has_word(has, "bytes")) {
-        args.number("bytes", static_cast<std::int64_t>(element.bytes));
-    }
-    if (has_word(has, "declared")) {
-        args.number("declared", element.declared ? 1 : 0);
-    }
-    if (has_word(has, "then_power")) {
-        args.number("then_power", element.then_power ? 1 : 0);
-    }
-    if (has_word(has, "keeps_identity")) {
-        args.number("keeps_identity", element.keeps_identity ? 1 : 0);
-    }
-    if (has_word(has, "retract")) {
-        args.number("retract", element.retract ? 1 : 0);
-    }
-    if (has_word(has, "full_at")) {
-        args.number("full_at", static_cast<std::int64_t>(element.full_at));
-    }
-    if (has_word(has, "damage_at")) {
-        args.number("damage_at", static_cast<std::int64_t>(element.damage_at));
-    }
-    if (has_word(has, "asks_early")) {
-        args.number("asks_early", element.asks_early ? 1 : 0);
-    }
-    if (has_word(has, "while_up")) {
-        args.number("while_up", element.while_up ? 1 : 0);
-    }
-    if (has_word(has, "lost_at")) {
-        args.number("lost_at", static_cast<std::int64_t>(element.lost_at));
-    }
-    if (has_word(has, "strikes")) {
-        args.number("strikes", static_cast<std::int64_t>(element.strikes));
-    }
-    if (has_word(has, "during")) {
-        args.number("during", static_cast<std::int64_t>(element.during));
-    }
-    if (has_word(has, "nth")) {
-        args.number("nth", element.nth);
-    }
+    write("ppm", element.ppm);
+    write("times", element.times);
+    write("counts_suspend", element.counts_suspend);
+    write("graceful", element.graceful);
+    write("waits", element.waits);
+    write("bytes", element.bytes);
+    write("declared", element.declared);
+    write("then_power", element.then_power);
+    write("keeps_identity", element.keeps_identity);
+    write("retract", element.retract);
+    write("full_at", element.full_at);
+    write("error_at", element.error_at);
+    write("damage_at", element.damage_at);
+    write("asks_early", element.asks_early);
+    write_unless_default("reassigns", element.reassigns);
+    write_unless_default("gives_up", element.gives_up);
+    write("while_up", element.while_up);
+    write("lost_at", element.lost_at);
+    write("strikes", element.strikes);
+    write("during", element.during);
+    write("nth", element.nth);
     if (has_word(has, "partition") && element.partition) {
         args.text("partition", element.partition_text);
     }
     if (has_word(has, "age") && element.age > Duration{}) {
         args.duration("age", element.age);
     }
-    if (has_word(has, "percent")) {
-        args.number("percent", element.percent);
-    }
+    write("percent", element.percent);
     if (has_word(has, "topic") && !element.topic.empty()) {
         args.text("topic", element.topic);
     }

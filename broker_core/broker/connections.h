@@ -103,6 +103,7 @@ public:
     [[nodiscard]] std::vector<wal::ProducePart> open_parts() const;
     /// The number of requests without a response.
     [[nodiscard]] std::uint64_t unanswered() const { return unanswered_; }
+    [[nodiscard]] std::size_t size() const { return connections_.size(); }
 
 private:
     struct Connection {

@@ -25,6 +25,7 @@ struct NodeMetrics {
     std::uint64_t fetches_parked = 0;
     std::uint64_t logs_short_of_space = 0;
     std::uint64_t logs_without_vote = 0;  // damaged; too many of them prevent elections
+    std::uint64_t connections = 0;        // of clients that have made a request
 
     /// Adds the counters of another incarnation.
     void add_counters(const NodeMetrics& other) {
@@ -43,6 +44,7 @@ struct NodeMetrics {
         fetches_parked += other.fetches_parked;
         logs_short_of_space += other.logs_short_of_space;
         logs_without_vote += other.logs_without_vote;
+        connections += other.connections;
     }
 };
 

@@ -116,6 +116,14 @@ public:
     [[nodiscard]] BrokerId leader_of(PartitionId partition, Time now) const {
         return leadership_of(partition, now).leader;
     }
+    /// What this broker tells clients of a partition; each list is ascending.
+    struct Placement {
+        BrokerId leader;  // 0: unknown
+        std::vector<BrokerId> voters;
+        std::vector<BrokerId> in_sync;
+        std::vector<BrokerId> moves_to;  // empty: no reassignment is under way
+    };
+    [[nodiscard]] Placement placement_of(PartitionId partition, Time now) const;
     [[nodiscard]] std::uint64_t admitted_bytes() const { return admitted_bytes_; }
     [[nodiscard]] NodeMetrics metrics() const;
 

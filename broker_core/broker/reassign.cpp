@@ -65,6 +65,13 @@ Node::Reassigning Node::reassigning(PartitionId partition, Time now) const {
     return state;
 }
 
+Node::Placement Node::placement_of(PartitionId partition, Time now) const {
+    Leadership const leadership = leadership_of(partition, now);
+    Reassigning const move = reassigning(partition, now);
+    return {leadership.leader, leadership.voters, in_sync_replicas(partition, leadership, now),
+            move.is_under_way() ? without(move.replicas, move.removing) : std::vector<BrokerId>{}};
+}
+
 Result<void> Node::wish_for(Instant now, PartitionId partition, const std::vector<BrokerId>& to) {
     Leadership const leadership = leadership_of(partition, now.monotonic);
     if (leadership.leader == BrokerId{}) {

@@ -17,6 +17,7 @@
 //    durable vanishes at power loss, even if its content was synced.
 //  - After a write or sync that reported an error, the file's content is unknown, and a later
 //    successful sync proves nothing about it (PostgreSQL fsync errors, 2018; ATC'20).
+//  - A create, rename, remove, truncate or allocate that reports io_error may have taken effect.
 //  - A full disk rejects with no_space every operation that needs more space: new names, bytes that
 //    no allocate() reserved, and the first sync of such bytes. A copy-on-write file system may also
 //    reject writes and syncs of reserved bytes. After a rejected sync, bytes that were not durable

@@ -81,7 +81,8 @@ struct Connection {
     bool answers_lost = false;      // requests still arrive, responses do not
     bool closed_by_client = false;
     bool closed_by_broker = false;
-    Time last_to_broker;  // deliveries keep their order
+    bool known_to_broker = false;  // from a request until the broker closes it, or sees its end
+    Time last_to_broker;           // deliveries keep their order
     Time last_to_client;
     broker::Fifo<RequestTag> expected;   // pending responses, in order
     std::size_t arrived = 0;             // how many of their requests reached the broker

@@ -36,9 +36,28 @@ void DiskDamage::mislead(std::uint32_t element, std::uint32_t inode, std::uint64
     overlays_.push_back(Overlay{element, inode, offset, length, std::move(shown), true});
 }
 
+void DiskDamage::lose(std::uint32_t element, std::uint32_t inode, std::uint64_t size_bytes) {
+    hide(element, inode, 0, size_bytes);
+    overlays_.back().lost = true;
+}
+
+bool DiskDamage::is_lost(std::uint32_t inode) const {
+    return std::ranges::any_of(overlays_,
+                               [=](const Overlay& one) { return one.inode == inode && one.lost; });
+}
+
+bool DiskDamage::list(std::uint32_t inode) {
+    if (!is_lost(inode)) {
+        return true;
+    }
+    fail_at(inode, 0);
+    return false;
+}
+
 void DiskDamage::lift(std::uint32_t element) {
-    std::erase_if(overlays_,
-                  [=](const Overlay& one) { return one.element == element && !one.cached; });
+    std::erase_if(overlays_, [=](const Overlay& one) {
+        return one.element == element && !one.cached && !one.lost;
+    });
 }
 
 void DiskDamage::drop_cached(std::uint32_t inode) {

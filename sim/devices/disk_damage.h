@@ -28,7 +28,14 @@ public:
     /// The next time that the machine reads these bytes from the media, it receives `shown`, and
     /// keeps that in its page cache.
     void mislead(std::uint32_t element, std::uint32_t inode, std::uint64_t offset, Bytes shown);
-    /// Removes the damage of an element. What the page cache holds stays.
+    /// No listing shows the file any more. It keeps its name until the broker has recovered without
+    /// it, so that the oracle and the budget treat it like an unreadable file.
+    void lose(std::uint32_t element, std::uint32_t inode, std::uint64_t size_bytes);
+    [[nodiscard]] bool is_lost(std::uint32_t inode) const;
+    /// Returns whether a listing shows the file.
+    bool list(std::uint32_t inode);
+    /// Removes the damage of an element. What the page cache holds stays, and a lost file stays
+    /// lost.
     void lift(std::uint32_t element);
     /// The machine reads this file from the media again.
     void drop_cached(std::uint32_t inode);
@@ -80,6 +87,7 @@ private:
         bool cached = false;   // it happened
         bool moot = false;     // the bytes below went back: they may be the very ones it shows
         bool covered = false;  // by a dirty page, until a sync heals it or a power loss exposes it
+        bool lost = false;     // the whole file
     };
     struct Reading {
         std::uint32_t element;

@@ -21,15 +21,38 @@ bool is_full_at(FullAt full_at, DiskWork work) {
         case DiskWork::sync_in_place:
         case DiskWork::sync_names:
         case DiskWork::read:
-        case DiskWork::free:
+        case DiskWork::remove:
+        case DiskWork::resize:
             break;
     }
     return false;
 }
 
-bool could_strike(FaultKind kind, FullAt full_at, DiskWork work) {
+bool fails_at(ErrorAt error_at, DiskWork work) {
+    switch (error_at) {
+        case ErrorAt::create:
+            return work == DiskWork::create;
+        case ErrorAt::rename:
+            return work == DiskWork::rename;
+        case ErrorAt::remove:
+            return work == DiskWork::remove;
+        case ErrorAt::resize:
+            return work == DiskWork::resize || work == DiskWork::allocate;
+        case ErrorAt::directory_sync:
+            return work == DiskWork::sync_names;
+        case ErrorAt::any:
+            break;  // the fault draws one of the others
+    }
+    return false;
+}
+
+bool could_strike(const DiskError& error, DiskWork work) {
+    FaultKind const kind = error.kind;
     if (kind == FaultKind::disk_full) {
-        return is_full_at(full_at, work);
+        return is_full_at(error.full_at, work);
+    }
+    if (kind == FaultKind::file_error) {
+        return fails_at(error.error_at, work);
     }
     if (kind == FaultKind::write_error || kind == FaultKind::short_write) {
         return work == DiskWork::write || work == DiskWork::grow;
@@ -73,7 +96,7 @@ bool DiskErrors::is_turn(Active& active, std::uint32_t inode) {
 
 bool DiskErrors::strikes(Active& active, DiskWork work, std::uint32_t inode, bool covers) {
     const DiskError& error = active.error;
-    if (!could_strike(error.kind, error.full_at, work) || is_no_error(error.kind)) {
+    if (!could_strike(error, work) || is_no_error(error.kind)) {
         return false;
     }
     if (error.kind != FaultKind::sync_error) {
@@ -156,8 +179,7 @@ void DiskErrors::mark_effective(const std::vector<std::uint32_t>& elements) {
 
 std::uint64_t DiskErrors::sync_chances(const DiskError& error) const {
     if (error.nth <= 1) {
-        return error.during == During::writeback ? covering_syncs_
-                                                 : chances(error.kind, error.full_at);
+        return error.during == During::writeback ? covering_syncs_ : chances(error);
     }
     std::uint64_t files = 0;
     for (const Active& active : errors_) {
@@ -168,12 +190,12 @@ std::uint64_t DiskErrors::sync_chances(const DiskError& error) const {
     return files;
 }
 
-std::uint64_t DiskErrors::chances(FaultKind kind, FullAt full_at) const {
+std::uint64_t DiskErrors::chances(const DiskError& error) const {
     std::uint64_t sum = 0;
     for (std::size_t work = 0; work < disk_work_count; ++work) {
         // What failed altogether cannot be cut short.
-        std::uint64_t const met = met_[work] - (is_no_error(kind) ? failed_[work] : 0);
-        sum += could_strike(kind, full_at, static_cast<DiskWork>(work)) ? met : 0;
+        std::uint64_t const met = met_[work] - (is_no_error(error.kind) ? failed_[work] : 0);
+        sum += could_strike(error, static_cast<DiskWork>(work)) ? met : 0;
     }
     return sum;
 }

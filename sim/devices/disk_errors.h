@@ -28,9 +28,10 @@ enum class DiskWork : std::uint8_t {
     create,
     rename,
     read,
-    free,  // needs neither space nor media: never struck
+    remove,
+    resize,  // without a need for space
 };
-inline constexpr std::size_t disk_work_count = 10;
+inline constexpr std::size_t disk_work_count = 11;
 
 struct DiskError {
     std::uint32_t element = 0;
@@ -39,6 +40,7 @@ struct DiskError {
     Strikes strikes = Strikes::once;
     During during = During::sync;  // sync_error
     std::uint32_t nth = 1;         // sync_error: the nth sync of a file, from when it is added on
+    ErrorAt error_at = ErrorAt::any;  // file_error
 };
 
 /// The errors that strike one operation.
@@ -75,13 +77,18 @@ public:
     /// These elements took effect without an error.
     void mark_effective(const std::vector<std::uint32_t>& elements);
     /// How many operations the kind of error could have struck so far.
-    [[nodiscard]] std::uint64_t chances(FaultKind kind, FullAt full_at) const;
+    [[nodiscard]] std::uint64_t chances(const DiskError& error) const;
     /// The same of a sync error: if it strikes in writeback, syncs that had anything to write; if
     /// it waits for an nth sync, the files that had so many while it was in force.
     [[nodiscard]] std::uint64_t sync_chances(const DiskError& error) const;
     /// Errors reported so far; a lack of space is none, and counted apart.
     [[nodiscard]] std::uint64_t reported() const { return reported_; }
     [[nodiscard]] std::uint64_t refused() const { return refused_; }
+    /// Removals and resizes that failed, and may have left their space in use.
+    [[nodiscard]] std::uint64_t failed_cleanups() const {
+        return failed_[static_cast<std::size_t>(DiskWork::remove)] +
+               failed_[static_cast<std::size_t>(DiskWork::resize)];
+    }
     /// Elements that struck since the last call.
     std::vector<std::uint32_t> take_effective();
 

@@ -74,7 +74,7 @@ struct DiskFile {
     bool in_use = false;
     bool spared = false;     // syncs of it never lie, and no power loss spoils its durable bytes
     bool essential = false;  // it may take space from the reserve
-    bool refused = false;    // its create found no space: every operation on the handle fails
+    bool refused = false;    // its create failed: every operation on the handle fails
     bool unopened = false;   // too many files were open: every operation on the handle fails
 
     /// What the machine reads of `length` bytes from `offset` on; zeros where nothing was written.

@@ -23,6 +23,18 @@ void DiskFiles::change_name(const DiskOperation& op) {
     }
 }
 
+void DiskFiles::unlink_lost() {
+    std::vector<std::string> lost;
+    for (const auto& [name, inode] : names()) {
+        if (faults_.damage.is_lost(inode)) {
+            lost.push_back(name);
+        }
+    }
+    for (std::string& name : lost) {
+        directory_.remove(contents_.next_sequence(), std::move(name));
+    }
+}
+
 void DiskFiles::remove(std::uint32_t inode) {
     faults_.owed.forget_file(inode);
     contents_.remove(inode);
@@ -51,6 +63,7 @@ void DiskFiles::close_all() {
 }
 
 void DiskFiles::read_from_media() {
+    ++machine_start_;
     contents_.close_all();
     faults_.damage.drop_all_cached();
     watcher_.power_lost(node_);
@@ -83,6 +96,8 @@ void DiskFiles::keep_named() {
 }
 
 void DiskFiles::replace(const DiskImage& image) {
+    ++machine_start_;
+    faults_.lies.clear();
     // First, because the other files may have the names of those that are lost.
     watcher_.power_lost(node_);
     Directory::Names names;

@@ -37,6 +37,8 @@ public:
 
     /// A create, rename or remove completes.
     void change_name(const DiskOperation& op);
+    /// Removes the names of the files that DiskDamage::lose() has hidden.
+    void unlink_lost();
     /// A sync of the directory covers the changes of names up to this sequence.
     void sync_names(std::uint64_t up_to) { remove_all(directory_.sync(up_to)); }
     /// The same for the names of one file, and every change of names before them.
@@ -54,8 +56,10 @@ public:
     /// After a power loss: the machine sees the durable names and reads the durable bytes, and the
     /// watcher is notified of each file that is left.
     void read_from_media();
-    /// These files take the place of all others, durably.
+    /// These files take the place of all others, durably. Requires that nothing is in flight.
     void replace(const DiskImage& image);
+    /// See broker::Disk::machine_start().
+    [[nodiscard]] std::uint64_t machine_start() const { return machine_start_; }
 
     /// The files as a power loss would leave them that keeps exactly what is durable.
     [[nodiscard]] DiskImage image() const;
@@ -98,6 +102,7 @@ private:
     Directory directory_;
     std::vector<std::uint32_t> replaced_;  // by a create of their name; they still take space
     MemoryPages page_file_;
+    std::uint64_t machine_start_ = 1;
 };
 
 }  // namespace brokersim

@@ -48,14 +48,15 @@ DiskWork OperationRunner::work_of(const DiskOperation& op) const {
                        : DiskWork::write;
         case Kind::allocate:
             return op.offset > files_.contents().at(op.inode).allocated ? DiskWork::allocate
-                                                                        : DiskWork::free;
+                                                                        : DiskWork::resize;
         case Kind::read:
             return DiskWork::read;
-        case Kind::truncate:
         case Kind::remove:
+            return DiskWork::remove;
+        case Kind::truncate:
             break;
     }
-    return DiskWork::free;
+    return DiskWork::resize;
 }
 
 bool OperationRunner::covers_anything(const DiskOperation& sync) const {
@@ -113,8 +114,13 @@ void OperationRunner::write_back(std::uint32_t inode) {
     faults_.owed.owe(inode, elements);
 }
 
-void OperationRunner::fail(DiskOperation& op) {
-    if (op.is_write()) {
+void OperationRunner::fail(DiskOperation& op, DiskOutcome outcome) {
+    bool const changes_metadata =
+        !op.is_write() && op.kind != Kind::sync && op.kind != Kind::sync_dir;
+    // POSIX promises unchanged names only for errors other than EIO.
+    if (changes_metadata && outcome == DiskOutcome::io_error && random_.below(2) == 0) {
+        perform(op);
+    } else if (op.is_write()) {
         std::uint64_t const choice = random_.below(3);
         write_part(op, draw_part(op, choice));
     } else if (op.kind == Kind::create) {

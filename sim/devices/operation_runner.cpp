@@ -82,12 +82,12 @@ DiskDone OperationRunner::complete(DiskOperation& op) {
         return {op.id, outcome};
     }
     if (strike.outcome != DiskOutcome::ok) {
-        fail(op);
+        fail(op, strike.outcome);
         errors.report(strike.elements, strike.outcome);
         return {op.id, strike.outcome};
     }
     if (spec_.capacity > 0 && !has_room_for(op)) {
-        fail(op);
+        fail(op, DiskOutcome::no_space);
         errors.report_full(work);
         return {op.id, DiskOutcome::no_space};
     }

@@ -41,7 +41,7 @@ private:
     broker::DiskOutcome sync(DiskOperation& op);
     /// Reports the errors that earlier syncs and writebacks left to this one.
     broker::DiskOutcome report_owed(std::uint32_t inode);
-    void fail(DiskOperation& op);
+    void fail(DiskOperation& op, broker::DiskOutcome outcome);
     /// How many bytes are written of a write that was cut short: none (choice 0), up to a drawn
     /// page border (1), or all (2).
     std::uint64_t draw_part(const DiskOperation& op, std::uint64_t choice);

@@ -70,7 +70,9 @@ std::vector<std::string> VirtualDisk::list() {
     std::vector<std::string> names;
     names.reserve(files_.names().size());
     for (const auto& [name, inode] : files_.names()) {
-        names.push_back(name);
+        if (faults_.damage.list(inode)) {
+            names.push_back(name);
+        }
     }
     return names;
 }
@@ -257,15 +259,7 @@ CrashReport VirtualDisk::crash_power(std::optional<SurvivalShape> shape, LieFate
     faults_.lies.clear();
     faults_.answers = {};  // the watcher reads anew what survives
     files_.read_from_media();
-    ++machine_start_;
     return report;
-}
-
-void VirtualDisk::replace(const DiskImage& image) {
-    CHECK(operations_.none_in_flight());
-    faults_.lies.clear();
-    files_.replace(image);
-    ++machine_start_;
 }
 
 void VirtualDisk::heal() {

@@ -44,7 +44,7 @@ public:
     void read(OpId op, std::string_view name, std::uint64_t offset, std::uint64_t length) override;
     [[nodiscard]] broker::UnwrittenEnd unwritten_end(std::string_view name) override;
     void drop_cached(std::string_view name) override;
-    [[nodiscard]] std::uint64_t machine_start() const override { return machine_start_; }
+    [[nodiscard]] std::uint64_t machine_start() const override { return files_.machine_start(); }
     FileHandle create(OpId op, std::string_view name) override;
     FileHandle reopen(std::string_view name) override;
     void close(FileHandle file) override;
@@ -69,13 +69,12 @@ public:
     /// of the bytes that syncs lied about is lost.
     CrashReport crash_power(std::optional<SurvivalShape> shape = std::nullopt,
                             LieFate lies = LieFate::come_true, NamesFate names = NamesFate::drawn);
-    /// The whole disk is replaced by another one. Requires that nothing is in flight.
-    void replace(const DiskImage& image);
     /// From now on there is space, and syncs do not lie because of the disk's profile.
     void heal();
 
     [[nodiscard]] const DiskSpec& spec() const { return spec_; }
     [[nodiscard]] const DiskOperations& operations() const { return operations_; }
+    [[nodiscard]] DiskFiles& files() { return files_; }
     [[nodiscard]] const DiskFiles& files() const { return files_; }
     [[nodiscard]] DiskFaults& faults() { return faults_; }
     [[nodiscard]] const DiskFaults& faults() const { return faults_; }
@@ -90,7 +89,6 @@ private:
     DiskFiles files_;
     OperationRunner runner_;
     PowerLoss power_loss_;
-    std::uint64_t machine_start_ = 1;
 };
 
 /// Whether the disk has space for so many bytes more.

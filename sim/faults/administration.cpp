@@ -222,7 +222,7 @@ std::optional<broker::AdminRequested> compose(FaultScene& scene, std::uint32_t p
     if (!change) {
         return std::nullopt;
     }
-    if (kind == FaultKind::replace_voter) {  // as a client asks for it
+    if (kind == FaultKind::replace_voter || scene.element.reassigns) {  // as a client asks for it
         request.what = broker::ReassignPartition{broker::raft::ids_of(change->voters)};
     } else {
         request.what = *change;

@@ -449,6 +449,9 @@ std::unique_ptr<ActiveFault> make_damage(FaultKind kind) {
     if (kind == FaultKind::lost_write) {
         return make_lost_write();
     }
+    if (kind == FaultKind::lost_file) {
+        return make_lost_file();
+    }
     if (kind == FaultKind::stale_read) {
         return make_stale_read();
     }

@@ -1,7 +1,9 @@
 // Places where recovery detects damage.
 #include "sim/faults/damaged_places.h"
 
+#include "broker_core/wal/clean_mark.h"
 #include "broker_core/wal/hard_state.h"
+#include "broker_core/wal/segment_index.h"
 #include "sim/oracle/disk/proven_frames.h"
 #include "sim/oracle/disk_truth.h"
 
@@ -35,6 +37,21 @@ Spot spot_in(const FaultScene& scene, std::uint32_t host, const FrameSpan& frame
                                   ? frame.end
                                   : payload + broker::load_le<std::uint32_t>(bytes.data());
     return {frame.inode, end, frame.end - std::min(end, frame.end)};
+}
+
+/// Adds the indexes or the marks of a partition, each as a whole.
+void add_side_files(const DiskFiles& files, broker::PartitionId partition, DamageAt where,
+                    std::vector<Spot>& spots) {
+    namespace wal = broker::wal;
+    for (const auto& [name, inode] : files.names()) {
+        bool const is_meant =
+            where == DamageAt::index
+                ? wal::parse_index_name(name, partition).has_value()
+                : name == wal::clean_mark_name(partition) || name == wal::read_mark_name(partition);
+        if (is_meant) {
+            spots.push_back(Spot{inode, 0, files.durable_bytes(inode).size()});
+        }
+    }
 }
 
 }  // namespace
@@ -73,6 +90,10 @@ std::vector<Spot> spots_of(const FaultScene& scene, std::uint32_t host, DamageAt
                 for (std::uint32_t const inode : base_files(truth.files(host + 1, partition))) {
                     spots.push_back(Spot{inode, 0, disk.files().durable_bytes(inode).size()});
                 }
+                break;
+            case DamageAt::index:
+            case DamageAt::mark:
+                add_side_files(disk.files(), partition, where, spots);
                 break;
             case DamageAt::any:
                 break;

@@ -234,6 +234,7 @@ private:
     virtual bool strike(FaultScene& scene, std::uint32_t host) = 0;
 };
 
+std::unique_ptr<ActiveFault> make_lost_file();
 // Both in old_bytes.cpp.
 std::unique_ptr<ActiveFault> make_lost_write();
 std::unique_ptr<ActiveFault> make_stale_read();

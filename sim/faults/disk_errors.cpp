@@ -1,5 +1,6 @@
-// Disks that report errors: sync_error, write_error, read_error, disk_full. Also disks that process
-// only part of a request and report that, which no broker has to stop for: short_write, short_read.
+// Disks that report errors: sync_error, write_error, file_error, read_error, disk_full. Also disks
+// that process only part of a request and report that, which no broker has to stop for:
+// short_write, short_read.
 //
 // A broker that receives an error stops, because its view of the disk may be wrong. A full disk
 // stops only a broker that counts entries as stored before their sync. The end of the fault stands
@@ -17,6 +18,10 @@ public:
     explicit ReportedError(FaultKind kind) : kind_{kind} {}
 
     bool begin(FaultScene& scene) override {
+        if (kind_ == FaultKind::file_error && scene.element.error_at == ErrorAt::any) {
+            constexpr auto last = static_cast<std::uint64_t>(ErrorAt::directory_sync);
+            scene.element.error_at = static_cast<ErrorAt>(1 + scene.random.below(last));
+        }
         for (std::uint32_t const host : scene.hosts) {
             scene.disks.disk(host).faults().errors.add(error_of(scene));
         }
@@ -67,7 +72,7 @@ public:
         for (std::uint32_t const host : scene.hosts) {
             const DiskErrors& errors = scene.disks.disk(host).faults().errors;
             sum += kind_ == FaultKind::sync_error ? errors.sync_chances(error_of(scene))
-                                                  : errors.chances(kind_, scene.element.full_at);
+                                                  : errors.chances(error_of(scene));
         }
         return sum;
     }
@@ -82,8 +87,8 @@ private:
     }
     [[nodiscard]] DiskError error_of(const FaultScene& scene) const {
         const Element& element = scene.element;
-        return DiskError{scene.index,     kind_,          element.full_at,
-                         element.strikes, element.during, element.nth};
+        return DiskError{scene.index,    kind_,       element.full_at, element.strikes,
+                         element.during, element.nth, element.error_at};
     }
 
     FaultKind kind_;

@@ -77,6 +77,7 @@ std::unique_ptr<ActiveFault> make_fault(FaultKind kind) {
             return make_forced_reconfiguration();
         case FaultKind::sync_error:
         case FaultKind::write_error:
+        case FaultKind::file_error:
         case FaultKind::read_error:
         case FaultKind::short_write:
         case FaultKind::short_read:
@@ -84,6 +85,7 @@ std::unique_ptr<ActiveFault> make_fault(FaultKind kind) {
             return make_disk_error(kind);
         case FaultKind::bit_rot:
         case FaultKind::sector_error:
+        case FaultKind::lost_file:
         case FaultKind::misdirected_write:
         case FaultKind::lost_write:
         case FaultKind::stale_read:

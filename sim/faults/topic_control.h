@@ -33,6 +33,8 @@ public:
     /// Sends a request to the partition's leader, and a reassignment to any broker. Returns whether
     /// that broker accepted it.
     virtual bool administrate(const broker::AdminRequested& request) = 0;
+    /// The administrator does not repeat an accepted deletion, so the partition may stay.
+    virtual void give_up_deletion(std::uint32_t partition) { (void)partition; }
     /// Forced reconfiguration: tells a broker that `left` are the only remaining voters. Returns
     /// whether it accepted.
     virtual bool force_members(std::uint32_t host, std::uint32_t partition,

@@ -1,5 +1,6 @@
 // Deletes a topic: an administrator asks the leader of each of its partitions, and repeats that as
-// long as one is left, since what a leader accepted may be lost with its leadership.
+// long as one is left, since what a leader accepted may be lost with its leadership. With gives_up,
+// the first round that some leader accepts is the last one.
 #include "sim/faults/active_fault.h"
 
 #include <algorithm>
@@ -24,7 +25,7 @@ public:
             std::any_of(partitions_.begin(), partitions_.end(), [&](std::uint32_t partition) {
                 return std::binary_search(existing.begin(), existing.end(), partition);
             });
-        if (left) {
+        if (left && !scene.element.gives_up) {
             ask(scene);
             return;
         }
@@ -65,6 +66,12 @@ private:
             begun = scene.topics.administrate(broker::AdminRequested{
                         scene.index, broker::PartitionId{partition}, broker::DeletePartition{}}) ||
                     begun;
+        }
+        if (begun && scene.element.gives_up) {
+            scene.effective = true;
+            for (std::uint32_t const partition : partitions_) {
+                scene.topics.give_up_deletion(partition);
+            }
         }
         if (begun || asked_) {
             scene.stage_in(between_requests);

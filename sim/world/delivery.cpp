@@ -9,6 +9,7 @@
 #include "sim/world/client_set.h"
 #include "sim/world/cluster.h"
 #include "sim/world/disks.h"
+#include "sim/world/error_rules.h"
 #include "sim/world/machines.h"
 #include "sim/world/steps.h"
 
@@ -92,7 +93,13 @@ void Delivery::on_disk_done(const Work& work) {
         host.process.held_ops.push_back(HeldOperation{work.payload, Duration{}});
         return;
     }
-    steps_.step(host, complete(host, work.payload));
+    bool const is_directory_sync =
+        host.disk->operations().slots()[work.payload].kind == DiskOperation::Kind::sync_dir;
+    broker::Event const event = complete(host, work.payload);
+    steps_.step(host, event);
+    if (is_directory_sync && checks_.enabled() && host.incarnation == work.incarnation) {
+        check_directory_sync(host, std::get<broker::DiskDone>(event), checks_.violations());
+    }
 }
 
 [[gnu::always_inline]] inline broker::DiskDone Delivery::complete(Host& host, std::uint32_t slot) {
@@ -195,6 +202,7 @@ void Delivery::on_closed(const Work& work) {
     }
     setting_.network.connections().drop_unread(connection);
     if (host.up() && host.incarnation == work.incarnation && !machines_.defers(host, work)) {
+        connection.known_to_broker = false;
         steps_.step(host, broker::ConnectionClosed{id_of(work.target)});
     }
 }
@@ -242,6 +250,7 @@ void Delivery::on_unread(const Work& work) {
     }
     if (connection.unread.empty()) {
         connection.close_unread = false;
+        connection.known_to_broker = false;
         steps_.step(host, broker::ConnectionClosed{id_of(work.target)});
         return;
     }
@@ -267,11 +276,17 @@ void Delivery::deliver(Host& host, std::uint32_t connection, const FrameInFlight
     if (HeldRequests* const held = checks_.held(); held != nullptr && tag != nullptr) {
         held->on_arrival(host.number, connection, *tag);
     }
+    std::uint64_t const proposed = proposals_of(host);
     steps_.step(host, broker::RequestReceived{id_of(connection), payload});
+    if (!frame.owed && checks_.enabled() && host.up()) {
+        check_silent_request(host, setting_.network.connections().at(connection), proposed,
+                             checks_.violations());
+    }
 }
 
 const RequestTag* Delivery::note_arrival(Connection& connection, const Host& host,
                                          const FrameInFlight& request) const {
+    connection.known_to_broker = true;
     connection.took_silent = connection.took_silent || !request.owed;
     if (!request.owed || connection.arrived >= connection.expected.size()) {
         return nullptr;

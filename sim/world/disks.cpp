@@ -2,6 +2,7 @@
 // budget is based on.
 #include "sim/world/disks.h"
 
+#include "broker_core/base/check.h"
 #include "broker_core/base/hash.h"
 #include "sim/faults/fault_engine.h"
 #include "sim/world/cluster.h"
@@ -340,7 +341,8 @@ void Disks::replace_disk(std::uint32_t index, const DiskImage& image, bool new_i
         // Of the disk as well, not only of what the power loss took.
         losses_.excuse_next_loss(host.number);
     }
-    host.disk->replace(image);
+    CHECK(host.disk->operations().none_in_flight());
+    host.disk->files().replace(image);
     host.stopped_cleanly = false;
     if (image.empty()) {
         // Term and vote are gone. The budget made sure that no voter asks for that vote again.

@@ -11,7 +11,14 @@ namespace brokersim {
 DiskTrouble trouble_of(const VirtualDisk& disk) {
     const DiskFaults& faults = disk.faults();
     return {faults.errors.reported(), faults.errors.refused(), faults.damage.met(),
-            faults.damage.met_for_good()};
+            faults.damage.met_for_good(), faults.errors.failed_cleanups()};
+}
+
+bool Host::has_stored_logs(const broker::Topics& topics) const {
+    return std::ranges::all_of(topics.partitions(), [this](const broker::PartitionInfo& info) {
+        const broker::Replica* const own = serving(info.id);
+        return own == nullptr || own->raft().stable() >= own->raft().log().last_index();
+    });
 }
 
 bool Host::met_trouble(const broker::WalTuning& tuning) const {

@@ -84,6 +84,7 @@ struct DiskTrouble {
     std::uint64_t refusals = 0;  // for lack of space
     std::uint64_t damage = 0;    // wrong readings
     std::uint64_t permanent_damage = 0;
+    std::uint64_t failed_cleanups = 0;
 };
 DiskTrouble trouble_of(const VirtualDisk& disk);
 
@@ -217,6 +218,8 @@ struct Host {
         const broker::Replica* const found = replica(partition);
         return found != nullptr && found->serving() ? found : nullptr;
     }
+    /// Whether every replica that serves has stored its whole log.
+    [[nodiscard]] bool has_stored_logs(const broker::Topics& topics) const;
     /// Whether the disk failed this process: by an error, by wrong bytes, or for lack of space.
     /// A full disk counts only if it can reject the sync of entries that count as stored already.
     [[nodiscard]] bool met_trouble(const broker::WalTuning& tuning) const;

@@ -36,6 +36,12 @@ broker::NodeConfig config_of(const Setting& setting, const Host& host, const Dis
     return node;
 }
 
+bool has_damaged_mark(const VirtualDisk& disk, broker::PartitionId partition) {
+    std::optional<std::uint32_t> const inode =
+        disk.files().inode_named(broker::wal::clean_mark_name(partition));
+    return inode && disk.faults().damage.is_damaged(*inode);
+}
+
 }  // namespace
 
 Processes::Processes(const Setting& setting, RunChecks& checks, Cluster& cluster, Disks& disks,
@@ -168,7 +174,8 @@ void Processes::report_recovery(const Host& host,
                                 bool expected_clean) {
     for (const broker::wal::RecoveryReport& report : reports) {
         std::string const partition = setting_.topics.label(report.partition);
-        if (expected_clean && !report.clean_stop && !report.damaged) {
+        if (expected_clean && !report.clean_stop && !report.damaged &&
+            !has_damaged_mark(*host.disk, report.partition)) {
             checks_.violations().add("B15.mark", host.number, [&] {
                 return fmt::format("n{} stopped gracefully, and {} has no clean-shutdown mark",
                                    host.number, partition);

@@ -11,7 +11,8 @@ using broker::PartitionId;
 
 namespace {
 
-/// A broker ignores what it receives while it exits, and of a partition that it deletes.
+/// A broker ignores what it receives while it exits, and of a partition that it deletes. The state
+/// before a step tells that for its datagram; the state after it, for the timers that follow.
 bool ignores(broker::NodeState state, const broker::Replica& replica) {
     return state == broker::NodeState::syncing || replica.deleted();
 }
@@ -123,6 +124,9 @@ void RunChecks::on_disk(std::uint32_t node, PartitionId partition) {
         return;
     }
     leaders_.begin_step(node, state);
+    if (step.late_deadline < clock_.monotonic) {
+        leaders_.on_overdue_timer(node, clock_.monotonic - step.late_deadline);
+    }
     if (!state.facts().empty()) {
         sends_.on_facts(node, state.facts());
         leaders_.before_facts(node, state);
@@ -204,9 +208,7 @@ RunChecks::Answer RunChecks::on_response(Time now, std::uint32_t node, RequestTa
     answer.epoch = sends_.on_response(node, tag, payload, state);
     leaders_.on_answer(node, tag, payload, state, clock_.monotonic);
     answer.stored = static_cast<std::uint32_t>(sends_.successes() - successes);
-    if (std::uint64_t const bytes = sends_.found_records(); sends_.found_nothing() || bytes > 0) {
-        held_.on_fetched(node, state, tag, bytes, clock_.monotonic);
-    }
+    held_.on_response(node, state, tag, sends_.last_response(), clock_.monotonic);
     for (RequestTag& part : tag.further) {
         part.answer_epoch = term_at(state, PartitionId{part.partition});
     }

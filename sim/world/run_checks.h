@@ -57,6 +57,7 @@ public:
         broker::Instant clock;    // of the node
         bool damage_met = false;  // its disk has given this process wrong bytes
         broker::NodeState began_in = broker::NodeState::running;
+        Time late_deadline = Time::never();  // of a timer that a fault delays
     };
     /// The node made a step.
     void on_step(std::uint32_t node, const broker::Node& state, const Step& step);

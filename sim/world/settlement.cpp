@@ -4,6 +4,7 @@
 #include "sim/world/client_set.h"
 #include "sim/world/cluster.h"
 #include "sim/world/healed_core.h"
+#include "sim/world/metadata_rule.h"
 #include "sim/world/processes.h"
 #include "sim/world/settle_budget.h"
 #include "sim/world/standstill.h"
@@ -13,6 +14,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <utility>
 
 namespace brokersim {
 
@@ -76,13 +78,24 @@ bool Settlement::check() {
             processes_.start(host.index());
         }
     }
-    std::optional<Stuck> const why = unsettled();
+    std::optional<Stuck> why = unsettled();
     Time const now = setting_.now();
-    if (!why) {
+    if (why) {
+        settled_since_.reset();
+    } else {
         settled_since_ = settled_since_.value_or(now);
-        return now - *settled_since_ >= cluster_.largest_election_timeout() * 2;
+        if (now - *settled_since_ < cluster_.largest_election_timeout() * 2) {
+            return false;
+        }
+        why = misinformed_broker();
+        if (!why) {
+            return true;
+        }
+        if (!std::exchange(awaits_notices_, true)) {
+            deadline_ = std::max(deadline_, new_deadline() + cluster_.largest_election_timeout() *
+                                                                 notices_converge_in);
+        }
     }
-    settled_since_.reset();
     if (now >= deadline_ && core_.anybody_behind() && !core_.can_elect()) {
         core_.heal_everybody();
         deadline_ = new_deadline();
@@ -333,6 +346,21 @@ bool Settlement::are_equal(std::uint32_t leader, const broker::Replica& leading,
     const EntryInfo* const expected = checks_.logs().memory(leader, leading.partition()).at(end);
     const EntryInfo* const held = checks_.logs().memory(node, leading.partition()).at(end);
     return held != nullptr && expected != nullptr && held->chain == expected->chain;
+}
+
+std::optional<Stuck> Settlement::misinformed_broker() const {
+    for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
+        if (!counts(info.id)) {
+            continue;
+        }
+        const Host& leader = cluster_[*cluster_.leader_of(info.id.value())];
+        std::string const wrong = wrong_metadata(cluster_.hosts(), leader, info.id, setting_.now());
+        if (!wrong.empty()) {
+            return Stuck{"L3", fmt::format("in the metadata of {}, {}",
+                                           setting_.topics.label(info.id), wrong)};
+        }
+    }
+    return std::nullopt;
 }
 
 std::optional<Stuck> Settlement::starved_consumer() {

@@ -8,7 +8,7 @@
 //   L4  every request of a producer is answered
 //
 // Partitions whose standstill is excused (standstill.h) are left out. All of it must hold for two
-// election timeouts before the cluster counts as settled.
+// election timeouts. The cluster has settled once its metadata is right, too (metadata_rule.h).
 #pragma once
 
 #include "sim/world/host.h"
@@ -60,6 +60,7 @@ private:
     [[nodiscard]] bool are_equal(std::uint32_t leader, const broker::Replica& leading,
                                  std::uint32_t node, const broker::Replica& replica) const;
     [[nodiscard]] std::optional<Stuck> starved_consumer();
+    [[nodiscard]] std::optional<Stuck> misinformed_broker() const;
     /// Whether the rules apply to the partition.
     [[nodiscard]] bool counts(broker::PartitionId partition) const;
     [[nodiscard]] Time new_deadline() const;
@@ -74,6 +75,7 @@ private:
     Standstill& standstill_;
     Time deadline_;
     std::optional<Time> settled_since_;
+    bool awaits_notices_ = false;                   // the deadline includes their time
     std::vector<bool> message_sent_;                // by partition
     std::vector<std::vector<std::int64_t>> unfed_;  // by consumer and partition: its moves
     std::optional<Stuck> stuck_;

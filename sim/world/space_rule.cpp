@@ -121,55 +121,6 @@ void check_orphans(const Host& host, const DiskTruth& truth, const broker::Topic
     }
 }
 
-/// The log is stored, so all but its newest payloads can be read back from the disk.
-void check_memory(const Host& host, const RunConfig& config, const broker::Topics& topics,
-                  Violations& violations) {
-    std::uint64_t const most = config.tuning.broker.hot_buffer_bytes;
-    for (const broker::PartitionInfo& info : topics.partitions()) {
-        const broker::Replica* const replica = host.serving(info.id);
-        if (replica == nullptr) {
-            continue;
-        }
-        const broker::raft::Log& log = replica->raft().log();
-        violations.checked(Rule::l8);
-        if (log.whole_bytes() > most && log.last_shed() < replica->raft().commit()) {
-            violations.add("L8.memory", host.number, [&] {
-                return fmt::format("n{} keeps {} bytes of payloads of {} in memory; it may keep {}",
-                                   host.number, log.whole_bytes(), topics.label(info.id), most);
-            });
-        }
-        std::uint64_t held = 0;
-        for (LogIndex index = log.last_shed().next(); index <= log.last_index(); ++index) {
-            held += log.at(index).payload.size();
-        }
-        if (held != log.whole_bytes()) {
-            violations.add("L8.memory", host.number, [&] {
-                return fmt::format("n{} keeps {} bytes of payloads of {} in memory, and counts {}",
-                                   host.number, held, topics.label(info.id), log.whole_bytes());
-            });
-        }
-        std::size_t const undo = replica->producers().undo_size();
-        if (undo > 0 && replica->raft().commit() == log.last_index()) {
-            violations.add("L8.undo", host.number, [&] {
-                return fmt::format("n{} keeps {} undo records for committed entries of {}",
-                                   host.number, undo, topics.label(info.id));
-            });
-        }
-    }
-}
-
-/// All logs are stored, so only a produce request that awaits its response holds admitted bytes.
-void check_admitted(const Host& host, Violations& violations) {
-    broker::NodeMetrics const metrics = host.node()->metrics();
-    violations.checked(Rule::l8);
-    if (metrics.admitted_bytes > 0 && metrics.requests_unanswered == metrics.fetches_parked) {
-        violations.add("L8.admission", host.number, [&] {
-            return fmt::format("n{} has no batch in flight, and counts {} bytes of them",
-                               host.number, metrics.admitted_bytes);
-        });
-    }
-}
-
 /// Whether the broker keeps files that it does not use: all those of a damaged log stay until a
 /// leader sends entries, since they may be the only copy. The log of a deleted topic may never hear
 /// from one.
@@ -189,7 +140,10 @@ bool keeps_damaged_files(const Host& host, const broker::Topics& topics) {
 
 void check_space(const Host& host, const DiskTruth& truth, const RunConfig& config,
                  const broker::Topics& topics, Violations& violations) {
-    if (keeps_damaged_files(host, topics)) {
+    // A broker repeats a failed removal only when it needs the space, or at its next start.
+    bool const has_failed_cleanup =
+        trouble_of(*host.disk).failed_cleanups > host.process.trouble_before.failed_cleanups;
+    if (keeps_damaged_files(host, topics) || has_failed_cleanup) {
         return;
     }
     // A snapshot that is being written replaces segments that the broker removes next.
@@ -198,14 +152,9 @@ void check_space(const Host& host, const DiskTruth& truth, const RunConfig& conf
         check_leftovers(host, topics, violations);
     }
     // The log writer prepares segments for entries that it has yet to write.
-    for (const broker::PartitionInfo& info : topics.partitions()) {
-        const broker::Replica* const replica = host.serving(info.id);
-        if (replica != nullptr && replica->raft().stable() < replica->raft().log().last_index()) {
-            return;
-        }
+    if (!host.has_stored_logs(topics)) {
+        return;
     }
-    check_memory(host, config, topics, violations);
-    check_admitted(host, violations);
     if (host.disk->operations().none_in_flight()) {
         check_orphans(host, truth, topics, violations);
     }

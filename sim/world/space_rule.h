@@ -2,9 +2,8 @@
 //
 // Segments are allocated before they are written, and a process that dies leaves most of its last
 // one empty. If no start gave that back, a broker that restarts often would fill its disk with
-// zeros. The same holds for files that a snapshot has replaced or a crash has left, for payloads
-// that memory keeps beyond broker.hot_buffer_bytes, for admitted bytes, and for the undo log of the
-// producer table. Looked at once, when the cluster has settled.
+// zeros. The same holds for files that a snapshot has replaced or a crash has left. Looked at once,
+// when the cluster has settled.
 #pragma once
 
 #include "scenarios/run_config.h"

@@ -154,7 +154,10 @@ void Steps::credit_memory(Host& host) {
         setting_.trace.observer()->on_step(host.number, incarnation, node);
     }
     bool const damage_met = host.disk->faults().damage.met() > host.process.trouble_before.damage;
-    checks_.on_step(host.number, node, {done.event, done.clock, damage_met, done.began_in});
+    const ProcessTimers::Timer& timer = host.process.timers.next();
+    checks_.on_step(host.number, node,
+                    {done.event, done.clock, damage_met, done.began_in,
+                     timer.is_late ? timer.deadline : Time::never()});
     if (!node.facts().empty()) {
         for (broker::PartitionId const partition : checks_.raft().take_cuts()) {
             setting_.declare_loss(partition);
@@ -265,6 +268,7 @@ void Steps::note_recovered(Host& host) {
     host.process.files_at_recovery =
         static_cast<std::uint32_t>(host.disk->files().contents().all().size());
     host.process.damage_at_recovery = host.disk->faults().damage.met();
+    host.disk->files().unlink_lost();
     checks_.losses().recovered(host.number);
     announcements_.tell("node_recovered", host.index());
 }
@@ -285,6 +289,7 @@ void Steps::release_effects(Host& host) {
                 respond(host, effect);
                 break;
             case Effect::Kind::close:
+                setting_.network.connections().at(effect.to).known_to_broker = false;
                 setting_.network.connections().close_by_broker(effect.to);
                 break;
             case Effect::Kind::read:

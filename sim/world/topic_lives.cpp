@@ -207,8 +207,11 @@ bool TopicLives::administrate(const broker::AdminRequested& request) {
     }
     bool const deletes = std::holds_alternative<broker::DeletePartition>(request.what);
     bool const accepted = ask(cluster_[*leader], request);
-    Partition& partition = partitions_[request.partition.value()];
-    partition.deletion_accepted = partition.deletion_accepted || (deletes && accepted);
+    if (deletes && accepted) {
+        Partition& partition = partitions_[request.partition.value()];
+        partition.deletion_accepted = true;
+        partition.deletion_demanded = true;
+    }
     return accepted;
 }
 

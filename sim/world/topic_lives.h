@@ -35,9 +35,11 @@ public:
         return partitions_[partition.value()].deleted;
     }
     [[nodiscard]] bool any_deleted() const;
-    /// Whether a leader has accepted to delete the partition.
+    /// Whether a leader has accepted to delete the partition, and the administrator insists or it
+    /// is gone.
     [[nodiscard]] bool is_to_be_deleted(broker::PartitionId partition) const {
-        return partitions_[partition.value()].deletion_accepted;
+        const Partition& known = partitions_[partition.value()];
+        return known.deletion_demanded || known.deleted;
     }
     /// Whether some broker has begun to create the topic of this partition.
     [[nodiscard]] bool is_begun(const broker::PartitionInfo& info) const;
@@ -59,6 +61,9 @@ public:
     bool create_partition(std::uint32_t host, std::uint32_t partition,
                           std::uint32_t element) override;
     bool administrate(const broker::AdminRequested& request) override;
+    void give_up_deletion(std::uint32_t partition) override {
+        partitions_[partition].deletion_demanded = false;
+    }
     bool force_members(std::uint32_t host, std::uint32_t partition,
                        const broker::ForceMembers& left, std::uint32_t element) override;
 
@@ -78,6 +83,7 @@ private:
         bool deleted = false;
         bool was_forced = false;  // a forced reconfiguration came after its deletion
         bool deletion_accepted = false;
+        bool deletion_demanded = false;
     };
 
     Setting setting_;

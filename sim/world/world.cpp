@@ -8,6 +8,7 @@
 #include "sim/oracle/observer.h"
 #include "sim/world/accounting.h"
 #include "sim/world/disk_drain.h"
+#include "sim/world/memory_rule.h"
 #include "sim/world/settle_budget.h"
 #include "sim/world/space_rule.h"
 #include "sim/world/usual_events.h"
@@ -331,7 +332,7 @@ void World::begin_drain() {
             node, replica,
             is_excused ? std::nullopt : std::optional{host.clock.at(scheduler_.now()).wall});
     });
-    check_unused_space();
+    check_leaks();
     // Nothing after the sampled end is shown to any client: retention may still move the watermark.
     // In a stuck cluster, and in excused partitions, producers still wait for answers. What is
     // acknowledged behind the sampled end would look lost.
@@ -354,11 +355,12 @@ void World::begin_drain() {
     on_phase_event(Work{WorkKind::phase, 0, 0, static_cast<std::uint32_t>(Phase::drain)});
 }
 
-void World::check_unused_space() {
+void World::check_leaks() {
     for (const Host& host : parts_.cluster.hosts()) {
         bool const settled = !parts_.settlement.stuck() && host.runs_freely(scheduler_.now());
         if (parts_.checks.enabled() && settled && !host.disk->faults().damage.any()) {
             check_space(host, parts_.checks.truth(), config_, topics_, parts_.checks.violations());
+            check_memory(host, setting_, parts_.checks.violations());
         }
     }
 }

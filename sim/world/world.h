@@ -53,7 +53,7 @@ private:
     void heal();
     void look_again();
     void begin_drain();
-    void check_unused_space();
+    void check_leaks();
     /// Events of brokers and clients, not of the faults or of the looks at the cluster.
     [[nodiscard]] std::uint64_t cluster_events() const {
         return scheduler_.events() - harness_events_;

@@ -9,6 +9,31 @@
 
 namespace brokersim {
 
+bool Anchors::may_have_synced(const broker::Member& voter, PartitionId partition,
+                              LossLedger::EntryKey entry, Term term) const {
+    auto const [index, chain] = entry;
+    return truth_.durable_log(voter.id.value(), partition).holds(index, chain) ||
+           losses_.reason(voter, partition, index, chain) ||
+           truth_.term_of(voter, partition) > term;
+}
+
+void Anchors::on_heartbeat_reply(std::uint32_t node, PartitionId partition,
+                                 const broker::raft::Message& reply) {
+    if (!applies_ || reply.index <= seen_.at(node, partition) || logs_.has_ended(partition)) {
+        return;
+    }
+    const EntryInfo* const entry = logs_.memory(node, partition).at(reply.index);
+    violations_.checked(Rule::r12);
+    if (entry == nullptr || !may_have_synced({reply.from, reply.from_disk}, partition,
+                                             {reply.index, entry->chain}, reply.term)) {
+        violations_.add("R12.synced", reply.from.value(), [&] {
+            return fmt::format(
+                "n{} reports entry {} of {} as synced, and lacks that entry of its leader n{}",
+                reply.from.value(), reply.index.value(), topics_.label(partition), node);
+        });
+    }
+}
+
 void Anchors::check(std::uint32_t node, const broker::Replica& leader) {
     PartitionId const partition = leader.partition();
     Term const term = leader.raft().term();
@@ -29,16 +54,13 @@ void Anchors::check(std::uint32_t node, const broker::Replica& leader) {
     if (entry->term != term) {
         complain("R8.anchor", "is of an earlier term");
     }
-    // Since its reply, a voter may have lost the entry, or replaced it for a later leader.
-    auto const may_have_synced = [&](const broker::Member& voter) {
-        return truth_.durable_log(voter.id.value(), partition).holds(anchor, entry->chain) ||
-               losses_.reason(voter, partition, anchor, entry->chain) ||
-               truth_.term_of(voter, partition) > term;
+    auto const counts = [&](const broker::Member& voter) {
+        return may_have_synced(voter, partition, {anchor, entry->chain}, term);
     };
     violations_.checked(Rule::r7);
     if (!memory.any_configuration_since(before, members_.at(partition, memory, before),
                                         [&](const broker::raft::Configuration& members) {
-                                            return has_quorum(members, may_have_synced);
+                                            return has_quorum(members, counts);
                                         })) {
         complain("R7.anchor", "no quorum has synced");
     }

@@ -3,6 +3,7 @@
 //
 //   R7.anchor  a leader's anchor reaches an entry that no quorum has synced
 //   R8.anchor  or one of an earlier term, which a later leader can still replace
+//   R12.synced a follower reports as synced an entry that is not its leader's
 #pragma once
 
 #include "sim/oracle/invariants/checker.h"
@@ -30,8 +31,14 @@ public:
             check(node, leader);
         }
     }
+    /// The leader has handled a reply of its own term.
+    void on_heartbeat_reply(std::uint32_t node, PartitionId partition,
+                            const broker::raft::Message& reply);
 
 private:
+    /// Since its reply, a voter may have lost the entry, or replaced it for a later leader.
+    [[nodiscard]] bool may_have_synced(const broker::Member& voter, PartitionId partition,
+                                       LossLedger::EntryKey entry, Term term) const;
     void check(std::uint32_t node, const broker::Replica& leader);
 
     bool applies_;

@@ -8,6 +8,7 @@
 #include "sim/oracle/invariants/admission_limit.h"
 #include "sim/oracle/invariants/long_polls.h"
 #include "sim/oracle/invariants/produce_waits.h"
+#include "sim/oracle/invariants/response_summary.h"
 
 namespace brokersim {
 
@@ -34,13 +35,15 @@ public:
             admission_.on_request(node, request->frame.size(), broker.admitted_bytes());
         }
     }
-    /// The answer to a fetch leaves. bytes: of records.
-    void on_fetched(std::uint32_t node, const broker::Node& broker, const RequestTag& tag,
-                    std::uint64_t bytes, Time clock) {
-        if (bytes == 0) {
+    /// A response leaves.
+    void on_response(std::uint32_t node, const broker::Node& broker, const RequestTag& tag,
+                     const ResponseSummary& response, Time clock) {
+        if (response.found_nothing) {
             polls_.on_empty_answer(node, tag, clock);
-        } else {
-            polls_.on_records(node, broker, tag, bytes, clock);
+        } else if (response.fetched_bytes > 0 && !response.found_error) {
+            polls_.on_records(node, broker, tag, response.fetched_bytes, clock);
+        } else if (response.timed_out) {
+            produces_.on_timed_out(node, tag, clock);
         }
     }
     void on_down(std::uint32_t node) {

@@ -68,6 +68,9 @@ void InSyncRule::count(std::uint32_t node, Leadership& leadership, const broker:
             follower.out_since.reset();
         } else if (!follower.out_since) {
             follower.out_since = violations_.now();
+            follower.told_at = now;
+        } else if (now - follower.told_at > period_ * periods_late) {
+            report_untold(node, leader.partition(), follower);
         }
     }
     if (!is_known || in_sync >= topics_.topic_of(leader.partition()).min_insync_replicas) {
@@ -145,12 +148,21 @@ void InSyncRule::report_omitted(std::uint32_t node, PartitionId partition, const
     });
 }
 
+void InSyncRule::report_untold(std::uint32_t node, PartitionId partition,
+                               const Follower& follower) {
+    violations_.add("B19.untold", node, [&] {
+        return fmt::format("n{} leads {} and does not tell other brokers that n{} is out of sync",
+                           node, topics_.label(partition), follower.member.id.value());
+    });
+}
+
 void InSyncRule::on_appended(std::uint32_t node, const broker::Replica& leader, Time now) {
     Leadership& leadership = leaderships_.at(node, leader.partition());
     follow(leadership, leader, now);
     for (Follower& follower : leadership.followers) {
         if (!broker::raft::is_among(leader.raft().configuration().voters, follower.member)) {
             follower.forget();
+            follower.out_since.reset();
         }
     }
     count(node, leadership, leader, now);
@@ -196,7 +208,7 @@ void InSyncRule::on_notice(std::uint32_t node, const broker::OutOfSync& notice, 
         });
         return;
     }
-    const Leadership& leadership = leaderships_.at(node, notice.partition);
+    Leadership& leadership = leaderships_.at(node, notice.partition);
     if (leadership.term != notice.term) {
         violations_.add("B19.sender", node, [&] {
             return fmt::format(
@@ -206,9 +218,12 @@ void InSyncRule::on_notice(std::uint32_t node, const broker::OutOfSync& notice, 
         });
         return;
     }
-    for (const Follower& follower : leadership.followers) {
-        if (must_be_named(leadership, follower, now) &&
-            std::ranges::count(notice.voters, follower.member.id) > 0) {
+    for (Follower& follower : leadership.followers) {
+        if (std::ranges::count(notice.voters, follower.member.id) == 0) {
+            continue;
+        }
+        follower.told_at = now;
+        if (must_be_named(leadership, follower, now)) {
             report_omitted(node, notice.partition, follower, Mechanism::follower_not_announced,
                            "tells other brokers the opposite");
         }
@@ -261,6 +276,15 @@ void InSyncRule::check_named(std::uint32_t node, const RequestTag& tag,
                     topics_.label(leader.partition()), id);
             });
         }
+    }
+}
+
+void InSyncRule::on_overdue_timer(std::uint32_t node, Duration by) {
+    if (by <= period_ / 2) {
+        return;  // periods_late includes that much
+    }
+    for (const broker::PartitionInfo& info : topics_.partitions()) {
+        leaderships_.at(node, info.id).ends.clear();
     }
 }
 

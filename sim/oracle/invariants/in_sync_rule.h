@@ -4,6 +4,7 @@
 //   B19.named    it names one to clients that is not
 //   B19.omitted  it does not count one that is, or omits it for clients or other brokers
 //   B19.sender   a broker sends a notice about them for a term that it does not lead
+//   B19.untold   a leader does not tell the other brokers of a voter that is not
 //
 // A replica is in sync if it answers and stores what the leader had one or two periods of its
 // quorum check ago. The rule brackets that by the confirmations that reach the leader. A voter may
@@ -48,6 +49,8 @@ public:
                      const broker::protocol::MetadataPartition& named, Time now);
     /// A notice for another broker leaves.
     void on_notice(std::uint32_t node, const broker::OutOfSync& notice, Time now);
+    /// A fault has withheld the node's timer for so long, and its quorum checks with it.
+    void on_overdue_timer(std::uint32_t node, Duration by);
     void on_down(std::uint32_t node);
 
 private:
@@ -57,8 +60,9 @@ private:
         /// Since it last rejected an append and since it votes: it must count as in sync by this.
         LogIndex still_confirmed;
         std::optional<Time> out_since;  // in virtual time: it is a voter and not in sync
-        Time in_since;                  // in virtual time: it must be in sync without a break
-        Time in_until;                  // .. before this time, by the leader's clock
+        Time told_at;   // the last notice of that, or out_since, by the leader's clock
+        Time in_since;  // in virtual time: it must be in sync without a break
+        Time in_until;  // .. before this time, by the leader's clock
 
         void forget() {
             still_confirmed = LogIndex{};
@@ -90,6 +94,7 @@ private:
                                             Time now);
     void report_omitted(std::uint32_t node, PartitionId partition, const Follower& follower,
                         Mechanism mechanism, const char* how);
+    void report_untold(std::uint32_t node, PartitionId partition, const Follower& follower);
     void check_named(std::uint32_t node, const RequestTag& tag, const broker::Replica& leader,
                      const broker::protocol::MetadataPartition& named);
 

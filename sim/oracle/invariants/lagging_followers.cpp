@@ -45,6 +45,22 @@ void LaggingFollowers::on_reply(const broker::Replica& leader, const Message& re
     }
 }
 
+void LaggingFollowers::on_accepted(std::uint32_t node, const broker::Replica& leader,
+                                   LogIndex index) {
+    violations_.checked(Rule::l9);
+    for (const auto& peer : std::get<broker::raft::Leader>(leader.raft().role()).peers) {
+        const broker::raft::Progress& progress = peer.progress;
+        if (progress.next() == index && progress.replicating() && progress.may_send(tuning_)) {
+            violations_.add("L9.unsent", node, [&] {
+                return fmt::format(
+                    "n{} has appended entry {} of {}, and does not send it to n{}, which waits for "
+                    "it",
+                    node, index.value(), topics_.label(leader.partition()), peer.member.id.value());
+            });
+        }
+    }
+}
+
 void LaggingFollowers::on_reconfigured(std::uint32_t node, const broker::Replica& leader) {
     for (broker::BrokerId id{1}; id.value() <= topics_.brokers(); id = id.next()) {
         Follower& lagging = follower(node, leader.partition(), id);

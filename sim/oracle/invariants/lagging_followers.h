@@ -1,11 +1,11 @@
-// LaggingFollowers: a leader serves a follower that lacks entries. Checks L9.starved, L9.gap and
-// L9.idle.
+// LaggingFollowers: a leader serves a follower that lacks entries. Checks parts of L9.
 //
 // The bound of sim/world/catch_up_rule.h needs seconds without faults. These rules count the
 // replies that reach the leader instead, so no fault delays or excuses them:
 //   starved  a follower that lags and answers heartbeats gets entries, a probe or a snapshot
 //   gap      a leader does not go on pipelining behind a gap that the follower keeps reporting
 //   idle     the leader keeps an append in flight while the follower lacks committed entries
+//   unsent   new entries leave in the step that appends them, if the follower's window has room
 #pragma once
 
 #include "broker_core/broker/node.h"
@@ -24,6 +24,8 @@ public:
 
     /// The leader has handled a reply of its own term. The messages of that step have not left yet.
     void on_reply(const broker::Replica& leader, const broker::raft::Message& reply, Time now);
+    /// The leader has appended a batch of a client in this step.
+    void on_accepted(std::uint32_t node, const broker::Replica& leader, LogIndex index);
     /// The leader forgets the progress of the members that a new configuration removes.
     void on_reconfigured(std::uint32_t node, const broker::Replica& leader);
     /// An append or a chunk of a snapshot leaves.

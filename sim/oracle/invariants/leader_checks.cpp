@@ -98,6 +98,8 @@ void LeaderChecks::on_facts(std::uint32_t node, const broker::Node& state,
             anchors_.on_leader(node, *replica);
         } else if (fact.kind == broker::FactKind::appended) {
             on_appended(node, *replica, fact, event, now);
+        } else if (fact.kind == broker::FactKind::accepted && !state.over()) {
+            lagging_.on_accepted(node, *replica, fact.index);
         } else if (fact.kind == broker::FactKind::admin_accepted) {
             on_admin(node, *replica, std::get<broker::AdminRequested>(event));
         } else if (fact.kind == broker::FactKind::compacted) {
@@ -169,6 +171,8 @@ void LeaderChecks::on_delivered(std::uint32_t node, const broker::Replica& leade
     if (reply.kind == broker::raft::MessageKind::append_reply) {
         messages_.on_append_reply(leader, reply, now);
         confirmations_.on_append_reply(node, leader, reply);
+    } else if (reply.kind == broker::raft::MessageKind::heartbeat_reply) {
+        anchors_.on_heartbeat_reply(node, leader.partition(), reply);
     }
 }
 

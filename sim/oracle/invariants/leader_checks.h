@@ -61,6 +61,7 @@ public:
     void begin_step(std::uint32_t node, const broker::Node& state) {
         handovers_.begin_step(node, state);
     }
+    void on_overdue_timer(std::uint32_t node, Duration by) { in_sync_.on_overdue_timer(node, by); }
     /// A datagram leaves the node.
     void on_datagram(std::uint32_t node, broker::BrokerId to, ByteSpan datagram, Time now);
     /// A datagram has reached the node.

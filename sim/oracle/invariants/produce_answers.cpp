@@ -71,6 +71,7 @@ void SendInvariants::on_produce(std::uint32_t node, const RequestTag& tag,
         check_remembered(node, tag, epoch, "rejected as out of order");
     }
     if (part.error != KafkaError::none) {
+        last_.timed_out = last_.timed_out || part.error == KafkaError::request_timed_out;
         PartitionId const partition{tag.partition};
         bool const has_same_log = replica != nullptr && replica->leads() &&
                                   tag.arrival_epoch == epoch && !logs_.has_ended(partition);

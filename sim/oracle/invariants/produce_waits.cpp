@@ -20,10 +20,32 @@ void ProduceWaits::on_arrival(std::uint32_t node, std::uint32_t connection, cons
         return;
     }
     Waiting& waiting = waiting_[node - 1];
-    Time const ends = tag.wait_ends - tag.max_wait + std::min(tag.max_wait, longest_);
+    Time const ends = end_of_wait(tag);
     waiting.requests.push_back(Request{connection, tag.correlation_id, ends});
     waiting.first_end = std::min(waiting.first_end, ends);
     waiting.is_new = true;
+}
+
+Time ProduceWaits::end_of_wait(const RequestTag& tag) const {
+    return tag.wait_ends - tag.max_wait + std::min(tag.max_wait, longest_);
+}
+
+void ProduceWaits::on_timed_out(std::uint32_t node, const RequestTag& tag, Time clock) {
+    constexpr Duration rounding{1'000'000};  // requests state whole milliseconds
+    violations_.checked(Rule::b20);
+    if (clock + rounding < end_of_wait(tag)) {
+        complain("B20.early", node, tag, "reports a timeout before the time is over");
+    }
+}
+
+void ProduceWaits::check_drained(std::uint32_t node) {
+    for (const Request& each : waiting_[node - 1].requests) {
+        violations_.checked(Rule::b20);
+        if (const RequestTag* const tag = oldest(each)) {
+            complain("B20.drain", node, *tag, "stops without waiting for an admitted request");
+        }
+    }
+    waiting_[node - 1] = Waiting{};
 }
 
 void ProduceWaits::check_newest(std::uint32_t node, const broker::Node& broker) {

@@ -6,6 +6,8 @@
 //
 //   B20.overdue the time of a request is over, and the broker does not answer
 //   B20.asleep  the broker asks for no wake-up at the end of that time
+//   B20.early   it answers REQUEST_TIMED_OUT before that
+//   B20.drain   a stopping broker proceeds to its final commit while the request still waits
 //
 // The rule judges only the oldest request of a connection, as answers keep their order. It skips
 // requests that the replicas may have stored, as the leader then only waits for its own disk.
@@ -36,7 +38,12 @@ public:
         if (has_woken && clock >= waiting.first_end) {
             check_overdue(node, broker, clock);
         }
+        if (broker.state() > broker::NodeState::draining) {
+            check_drained(node);
+        }
     }
+    /// A response with REQUEST_TIMED_OUT leaves.
+    void on_timed_out(std::uint32_t node, const RequestTag& tag, Time clock);
     void on_down(std::uint32_t node) { waiting_[node - 1] = Waiting{}; }
 
 private:
@@ -51,6 +58,8 @@ private:
         bool is_new = false;             // the last one arrived in this step
     };
 
+    [[nodiscard]] Time end_of_wait(const RequestTag& tag) const;
+    void check_drained(std::uint32_t node);
     void check_newest(std::uint32_t node, const broker::Node& broker);
     void check_overdue(std::uint32_t node, const broker::Node& broker, Time clock);
     /// The tag of the request if it is the oldest one of a connection that still works.

@@ -45,6 +45,7 @@
 // R12 MatchSound: beliefs.h
 //     A leader counts entry m of a follower only if the follower's disk stores the leader's entry
 //     m. Once the follower has a later term the rule is off (Raft paper 5.3, matchIndex).
+//     anchors.h: a follower reports as synced only entries of its leader's log.
 // R13 NoCommittedTruncation: commit_rules.h
 //     A node never truncates an entry that it knows to be committed, or that was committed in the
 //     term of the leader that asks for it, or before. (Legal: a delayed append of a deposed leader
@@ -96,6 +97,7 @@
 //     was durable there.
 //     sync_proofs.h: the log records how far it is synced, so that a recovery can tell damage from
 //     a torn tail.
+//     sim/world/error_rules.h: a broker stops after a failed sync of its directory.
 // R25 AsyncCompletionSafe: beliefs.h, sim/world/steps.cpp
 //     What a node counts as stable of its own log is stored on its disk, entry for entry. A
 //     completion of an earlier log, or of a sync that was submitted before the write completed,
@@ -177,6 +179,7 @@
 //     send_invariants.h: no valid batch is refused as invalid or too large, and none with acks=1
 //     for lack of replicas.
 //     No leader refuses a known producer's next batch as out of order or fenced.
+//     sim/world/error_rules.h: a broker that drops a request with acks=0 closes its connection.
 // B15 CleanShutdown: recovery_rules.h
 //     After a graceful stop every entry that the node held is durable.
 // B16 CorruptionNeverSilent: recovery_rules.h
@@ -198,9 +201,11 @@
 //     min_insync_replicas demands (Kafka: NOT_ENOUGH_REPLICAS). It names none as in sync to clients
 //     that has long lacked entries.
 //     Followers omit the voters that the notice of their leader names.
+//     A leader keeps telling the other brokers of a voter that is out of sync.
 // B20 ProduceWait: produce_waits.h
 //     A produce request with acks=all is answered when the time is over for which its producer lets
 //     the broker wait for the replicas (timeout_ms of Kafka's produce request).
+//     No request times out earlier, and a stopping broker waits for those that it has admitted.
 // B21 LeaderEpoch: send_invariants.h
 //     A fetch that names a leader epoch is served under that epoch only, and refused as outdated or
 //     as unknown only if it is (KIP-320).
@@ -215,6 +220,8 @@
 // L3  sim/world/settlement.cpp
 //     All replicas of a partition are equal.
 //     An accepted change of members is complete if its voters run.
+//     sim/world/metadata_rule.h: every broker names the leader, the replicas and those in sync, and
+//     lists no reassignment that could finish.
 // L4  sim/world/settlement.cpp; at all times: owed_answers.h
 //     No client waits for an answer that will not come.
 // L5  sim/world/run_checks.cpp, sim/run, sim/harness
@@ -238,6 +245,7 @@
 //     sim/world/full_disk_rule.h: without other faults, a full disk blocks no commit that its
 //     reserve could hold, and no log whose records are all deleted.
 //     admission_limit.h: batches in flight stay within broker.admission_bytes.
+//     sim/world/memory_rule.h: a broker keeps no state of connections that have ended.
 // L9  sim/world/catch_up_rule.h
 //     A follower that is back stores what had been committed within a bound, also while clients
 //     write. snapshot_transfers.h: a leader does not restart a transfer that makes progress,
@@ -246,6 +254,7 @@
 //     heartbeats.h: a leader sends every member a message once per heartbeat interval.
 //     lagging_followers.h: the leader keeps appends to a lagging follower in flight, and resends
 //     rejected entries.
+//     A new batch leaves at once for each follower whose window has room.
 // L10 leader_returns.h
 //     With broker.preferred_leader_after, a leader begins to hand over to the preferred replica
 //     within a bound, once that one could lead.

@@ -104,18 +104,18 @@ void SendInvariants::on_fetch_answer(std::uint32_t node, const RequestTag& tag, 
                                      const broker::Node& broker) {
     broker::Result<protocol::FetchResponse> const answer =
         protocol::decode_fetch_response(body, tag.version);
-    found_nothing_ = !tag.missing_at;
-    found_error_ = tag.missing_at.has_value();
+    last_.found_nothing = !tag.missing_at;
+    last_.found_error = tag.missing_at.has_value();
     part_bytes_max_ = static_cast<std::uint64_t>(std::max(tag.fetch_bytes, 0));
     if (answer) {
         for (const protocol::FetchTopicResponse& topic : answer->topics) {
             for (const protocol::FetchPartitionResponse& part : topic.partitions) {
-                fetched_bytes_ += part.records.size();
-                found_error_ = found_error_ || part.error != KafkaError::none;
+                last_.fetched_bytes += part.records.size();
+                last_.found_error = last_.found_error || part.error != KafkaError::none;
             }
         }
     }
-    if (fetched_bytes_ > std::min(part_bytes_max_, fetch_bytes_max_)) {
+    if (last_.fetched_bytes > std::min(part_bytes_max_, fetch_bytes_max_)) {
         check_fetch_limits(violations_, node, *answer, {part_bytes_max_, fetch_bytes_max_});
     }
     each_part(node, tag, answer, broker,
@@ -127,8 +127,7 @@ void SendInvariants::on_fetch_answer(std::uint32_t node, const RequestTag& tag, 
 std::int64_t SendInvariants::on_response(std::uint32_t node, const RequestTag& tag,
                                          ByteSpan payload, const broker::Node& broker) {
     promises_.clear();
-    found_nothing_ = false;
-    fetched_bytes_ = 0;
+    last_ = {};
     broker::Result<protocol::ResponseFrame> const frame = protocol::decode_response_frame(payload);
     violations_.checked(Rule::b13);
     if (!frame || frame->correlation_id != tag.correlation_id) {

@@ -13,6 +13,7 @@
 #include "sim/oracle/invariants/attempt_fates.h"
 #include "sim/oracle/invariants/checker.h"
 #include "sim/oracle/invariants/offset_lookups.h"
+#include "sim/oracle/invariants/response_summary.h"
 
 #include <cstdint>
 #include <optional>
@@ -53,10 +54,7 @@ public:
     /// A promise of the last checked response that the committed log must keep; empty: there is no
     /// other one.
     [[nodiscard]] std::optional<Promise> take_promise();
-    /// Whether the last checked response was to a fetch, and had neither a record nor an error.
-    [[nodiscard]] bool found_nothing() const { return found_nothing_; }
-    /// Bytes of records in the last response, if it answers a fetch without an error; else 0.
-    [[nodiscard]] std::uint64_t found_records() const { return found_error_ ? 0 : fetched_bytes_; }
+    [[nodiscard]] const ResponseSummary& last_response() const { return last_; }
     [[nodiscard]] std::uint64_t acks_checked() const { return acks_checked_; }
     /// Answers to producers that said "stored", duplicates of earlier ones included.
     [[nodiscard]] std::uint64_t successes() const { return successes_; }
@@ -129,11 +127,9 @@ private:
     std::vector<Shown> shown_;
     std::vector<broker::raft::Configuration> first_members_;  // by partition
     std::vector<Promise> promises_;                           // of the last response
-    bool found_nothing_ = false;                              // likewise
-    bool found_error_ = false;                                // likewise
-    std::uint64_t fetched_bytes_ = 0;                         // likewise, of all parts
-    std::uint64_t part_bytes_max_ = 0;                        // as the fetch demands
-    std::uint64_t fetch_bytes_max_;                           // of all parts together
+    ResponseSummary last_;
+    std::uint64_t part_bytes_max_ = 0;  // as the fetch demands
+    std::uint64_t fetch_bytes_max_;     // of all parts together
     std::uint64_t acks_checked_ = 0;
     std::uint64_t successes_ = 0;
 };

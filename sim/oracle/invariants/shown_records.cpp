@@ -43,7 +43,8 @@ void check_epoch(Violations& violations, std::uint32_t node, const RequestTag& t
 
 void SendInvariants::on_fetch(std::uint32_t node, const RequestTag& tag,
                               const protocol::FetchPartitionResponse& part, std::int64_t epoch) {
-    found_nothing_ = found_nothing_ && part.error == KafkaError::none && part.records.empty();
+    last_.found_nothing =
+        last_.found_nothing && part.error == KafkaError::none && part.records.empty();
     check_epoch(violations_, node, tag, part.error, epoch);
     if (part.error != KafkaError::none || logs_.has_ended(PartitionId{tag.partition})) {
         return;
@@ -140,8 +141,8 @@ void SendInvariants::check_left_out(std::uint32_t node, const RequestTag& tag,
     // The first batch of an answer is returned whatever its size (KIP-74).
     violations_.checked(Rule::b7);
     bool const fits = next->batch_bytes <= part_bytes_max_ &&
-                      fetched_bytes_ + next->batch_bytes <= fetch_bytes_max_;
-    if (fetched_bytes_ == 0 || fits) {
+                      last_.fetched_bytes + next->batch_bytes <= fetch_bytes_max_;
+    if (last_.fetched_bytes == 0 || fits) {
         violations_.by(Mechanisms{Mechanism::fetch_offset_misplaced}.add_if(
             !fits, Mechanism::large_batch_left_out));
         violations_.add("B7.left_out", node, [&] {
@@ -149,7 +150,7 @@ void SendInvariants::check_left_out(std::uint32_t node, const RequestTag& tag,
                 "n{} served nothing of {} from offset {} on, with watermark {}: the next batch has "
                 "{} bytes, and the answer has {}",
                 node, topics_.label(partition), tag.fetch_offset, watermark, next->batch_bytes,
-                fetched_bytes_);
+                last_.fetched_bytes);
         });
     }
 }

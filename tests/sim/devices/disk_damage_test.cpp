@@ -270,13 +270,13 @@ TEST_CASE("disk: a restored image is what reads and power losses find", "[sim]")
     at.sync(at.log);
     at.crash_process();
 
-    at.disk.replace(old);
+    at.disk.files().replace(old);
     CHECK(at.read(log_name) == "aaaa");
     at.crash_power(SurvivalShape::drop_all);
     CHECK(at.read(log_name) == "aaaa");
     CHECK(at.disk.files().image() == old);
 
-    at.disk.replace({});
+    at.disk.files().replace({});
     CHECK(at.disk.list().empty());
     CHECK(at.disk.files().image().empty());
 }
@@ -312,7 +312,7 @@ TEST_CASE("disk: an image has the written data, and counts the zeros after it", 
         CHECK_FALSE(at.disk.files().image() == image);
     }
     SECTION("put back, the file is as long as it was") {
-        at.disk.replace(image);
+        at.disk.files().replace(image);
         CHECK(at.read(log_name) == "aaaa" + std::string(mebibyte - 4, '\0'));
     }
 }

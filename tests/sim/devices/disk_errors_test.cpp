@@ -4,6 +4,7 @@
 #include <catch2/catch.hpp>
 
 #include <algorithm>
+#include <set>
 #include <string>
 
 namespace brokersim {
@@ -175,13 +176,29 @@ TEST_CASE("disk errors: a file whose creation failed for lack of space uses none
     CHECK(bench.disk.list() == std::vector<std::string>{"f"});
 }
 
+TEST_CASE("disk errors: a rename that fails with EIO may have happened", "[sim]") {
+    std::set<std::string> names;
+    for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+        DiskWithPages bench{seed};
+        bench.disk.faults().errors.add(
+            {.kind = FaultKind::file_error, .error_at = ErrorAt::rename});
+        CHECK(bench.write(0, 'b') == DiskOutcome::ok);
+
+        bench.disk.rename(OpId{12}, "f", "g");
+
+        CHECK(bench.complete_at(0).outcome == DiskOutcome::io_error);
+        names.insert(bench.disk.list().at(0));
+    }
+    CHECK(names == std::set<std::string>{"f", "g"});
+}
+
 TEST_CASE("disk errors: a full disk can show at one kind of operation only", "[sim]") {
     DiskWithPages bench{1};
     bench.add(FaultKind::disk_full, Strikes::all, FullAt::sync);
 
     CHECK(bench.write(3 * 4096, 'b') == DiskOutcome::ok);
     CHECK(bench.sync() == DiskOutcome::no_space);
-    CHECK(bench.disk.faults().errors.chances(FaultKind::disk_full, FullAt::sync) == 2);
+    CHECK(bench.disk.faults().errors.chances({7, FaultKind::disk_full, FullAt::sync}) == 2);
 }
 
 TEST_CASE("disk errors: a read error hides a file, and the next read finds it", "[sim]") {

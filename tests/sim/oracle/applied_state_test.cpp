@@ -219,7 +219,7 @@ TEST_CASE("R17: entries that an older image lacks count as stored once", "[sim]"
     cluster.settle();
 
     for (std::uint32_t const host : {2U, 3U}) {
-        cluster.disk(host).replace(old[host - 2]);
+        cluster.disk(host).files().replace(old[host - 2]);
         cluster.raft.on_down(host);
     }
 
@@ -245,10 +245,10 @@ TEST_CASE("R4: a lost entry excuses no later leader after it is restored", "[sim
     CHECK_FALSE(excuses(1));
 
     cluster.losses.excuse_next_loss(2);
-    cluster.disk(2).replace(old);
+    cluster.disk(2).files().replace(old);
     CHECK(excuses(1));
     CHECK(excuses(9));
-    cluster.disk(2).replace(whole);
+    cluster.disk(2).files().replace(whole);
 
     CHECK(excuses(1));  // of the term in which it was lost, it may have voted without it
     CHECK_FALSE(excuses(2));

@@ -102,7 +102,7 @@ TEST_CASE("loss ledger: damage within the budget excuses the copy and no leader"
     LossyReplica replica{broker::Durability::fsync};
     replica.write_entry(Term{3}, true);
 
-    replica.disk.disk.replace(DiskImage{});
+    replica.disk.disk.files().replace(DiskImage{});
     replica.identify(broker::DiskUuid{2});
 
     CHECK(replica.reason() == LossReason::within_budget);
@@ -116,7 +116,7 @@ TEST_CASE("loss ledger: damage beyond the budget excuses leaders too, once", "[s
     replica.write_entry(Term{3}, true);
     replica.losses.excuse_next_loss(1);
 
-    replica.disk.disk.replace(DiskImage{});
+    replica.disk.disk.files().replace(DiskImage{});
 
     CHECK(replica.reason() == LossReason::beyond_budget);
     CHECK(replica.may_lack(LossLedger::any_term));
@@ -148,7 +148,7 @@ TEST_CASE("loss ledger: a reverted disk is damaged until it holds the committed 
     CHECK(replica.losses.has_caught_up(1));
 
     replica.losses.note_reverting(1, {LogIndex{1}});
-    replica.disk.disk.replace(DiskImage{});
+    replica.disk.disk.files().replace(DiskImage{});
     CHECK(!replica.losses.has_caught_up(1));
 
     replica.write_entry(Term{4}, true);

@@ -56,7 +56,7 @@ TEST_CASE("R24: a power loss of an honest disk takes a committed entry that was 
 
         cluster.raft.before_honest_power_loss(1);
         if (takes) {
-            cluster.disk(1).replace(older);
+            cluster.disk(1).files().replace(older);
         } else {
             cluster.disk(1).crash_power();
         }
@@ -106,7 +106,7 @@ TEST_CASE("R24: a start that was interrupted may have left its damage to the nex
                 file.written.write(20, Bytes{file.written.span()[20] ^ std::byte{1}});
             }
         }
-        cluster.disk(1).replace(image);
+        cluster.disk(1).files().replace(image);
         cluster.restart(1);
 
         CHECK(cluster.fired_all() == (is_second ? "" : "R24"));

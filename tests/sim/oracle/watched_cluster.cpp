@@ -51,7 +51,7 @@ void WatchedCluster::boot(std::uint32_t host) {
     };
     raft.on_start(machine.name, damage_met_ ? Unreadable{unreadable} : Unreadable{});
     if (shown_ != nullptr) {
-        machine.disk->disk.replace(*std::exchange(shown_, nullptr));
+        machine.disk->disk.files().replace(*std::exchange(shown_, nullptr));
     }
     REQUIRE(machine.node->boot().has_value());
     while (machine.disk->pending() > 0) {

@@ -1,0 +1,18 @@
+// L8: a broker frees the memory of finished work. Looked at once, when the cluster has settled.
+//
+//   L8.memory       payloads beyond broker.hot_buffer_bytes
+//   L8.undo         undo records of the producer table for committed entries
+//   L8.admission    admitted bytes without a batch in flight
+//   L8.connections  the state of connections that have ended
+#pragma once
+
+#include "sim/oracle/invariants/violation.h"
+#include "sim/world/host.h"
+#include "sim/world/setting.h"
+
+namespace brokersim {
+
+/// Requires that the broker serves and has been idle for a while.
+void check_memory(const Host& host, const Setting& setting, Violations& violations);
+
+}  // namespace brokersim
