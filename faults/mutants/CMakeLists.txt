@@ -16,11 +16,13 @@ set(mutant_names
     age-of-the-first-record
     all-clear-is-no-news
     all-clear-is-not-kept
+    anchor-counts-unsynced
     anchor-of-earlier-term
     append-behind-torn-tail
     append-time-ignored
     appends-postpone-heartbeats
     backlog-waits-for-heartbeat
+    base-sync-error-ignored
     batch-across-the-limit
     batch-overtakes-expired-one
     batches-postpone-expiry
@@ -29,6 +31,7 @@ set(mutant_names
     cache-believed-twice
     candidate-shows-unsynced-tail
     chunk-offset-only-grows
+    closed-connections-kept
     commit-before-prev-check
     commit-needs-half
     commit-waits-for-everybody
@@ -64,6 +67,7 @@ set(mutant_names
     frame-length-unbounded
     frames-prove-nothing
     frontier-claims-unsynced
+    gap-behind-installed-base
     grace-never-ends
     group-write-overwrites-segment
     guard-forgets-too-few
@@ -78,6 +82,7 @@ set(mutant_names
     in-sync-by-the-newest-check
     install-confirmed-unsynced
     install-keeps-conflicting-tail
+    install-keeps-deletion
     joint-forever
     joint-quorum-of-union
     last-frame-not-replayed
@@ -109,12 +114,14 @@ set(mutant_names
     no-pre-vote
     offset-reserved-late
     old-append-survives-its-term
+    old-match-survives-term
     old-offset-in-new-epoch
     old-records-wait-for-size
     old-snapshots-stay
     old-term-committed-by-count
     one-refusal-refuses-the-rest
     one-waiter-woken
+    outsider-ignores-leader
     partial-frame-left-behind
     payload-checksum-ignored
     payloads-stay-in-memory
@@ -127,6 +134,7 @@ set(mutant_names
     producer-state-survives-cut
     producer-timeout-ignored
     promise-outlives-its-term
+    proposals-wait-for-heartbeat
     quorum-list-unsorted
     quorum-of-two-periods
     read-back-past-commit
@@ -136,6 +144,7 @@ set(mutant_names
     read-index-unconfirmed
     read-joins-round
     reads-back-one-entry
+    reassignment-unheard
     recovered-frames-unchecked
     refused-after-wait-stays-muted
     rejection-repeats-window
@@ -160,6 +169,7 @@ set(mutant_names
     short-write-believed
     shutdown-writes-twice
     silent-follower-in-sync
+    silent-refusal-unclosed
     single-step-by-a-fresh-leader
     size-survives-snapshot
     snapshot-never-catches-up
@@ -171,8 +181,10 @@ set(mutant_names
     stalled-leader-stays
     start-keeps-unused-space
     stop-forgets-deletion-mark
+    stop-skips-drain
     stop-skips-handover
     sync-completion-aba
+    sync-notices-unrepeated
     sync-opens-all-queued
     sync-retried-and-believed
     table-ignores-clock-marks
@@ -198,6 +210,7 @@ set(mutant_names
     vote-reply-before-sync
     voter-joins-unheard
     votes-while-damaged
+    waiters-expire-together
     watermark-stored-not-maxed
     window-counts-no-bytes
     wiped-voter-accepted
