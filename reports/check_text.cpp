@@ -30,7 +30,7 @@ constexpr std::array<std::string_view, code_count> sentences{
     "{key}: consumer {process} was at offset {from} and then received {to}",
     "{key}: consumer {process} went from {from} to {to} and skipped {skipped}",
     "{key}: offsets {first} to {last} are missing",
-    "message {key} {value} was read at offset {offset} but is not in the log",
+    "message {key} {value} was read at offset {offset} and is gone from there",
     "record {key} {value} was served at offset {offset}, not below the high watermark {hw}",
     "{key}: the high watermark fell from {from} to {to}",
     "{key}: broker {node} showed high watermark {hw}, but only {have} brokers held it; {need} are "
