@@ -8,6 +8,7 @@
 #include "sim/live/playable.h"
 #include "sim/live/send_limit.h"
 #include "sim/run/run.h"
+#include "sim/world/setting.h"
 
 #include <cstdint>
 #include <functional>
