@@ -77,6 +77,8 @@ Result<SoleRepairs> repair_sole_log(PosixDisk& disk, const NodeConfig& config,
     }
     HardState& state = found->slot.state;
     if (found->proven_term() > state.term) {
+        // A state from before a salvage lacks its floor. Without that, the next start would delete
+        // the restored segments as stale.
         state = HardState{found->proven_term(), config.identity.node,
                           found->segment_floor >= state.term ? found->segment_floor : state.floor};
         if (Result<void> const written = write_both_slots(disk, found->slot); !written) {

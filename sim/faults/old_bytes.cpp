@@ -127,8 +127,7 @@ private:
         std::vector<std::uint32_t> const chain =
             chain_files(scene.disks.truth().files(host + 1, tail.partition));
         if (!chain.empty() && chain.back() != tail.frames[kept].inode) {
-            return std::nullopt;  // the power loss has kept a successor, so this is no tail any
-                                  // more
+            return std::nullopt;  // a successor has survived the power loss
         }
         const VirtualDisk& disk = scene.disks.disk(host);
         DiskImage image = disk.files().image();
