@@ -110,4 +110,14 @@ std::int64_t EarlierRounds::deleted(const FinalLogs& logs) const {
     return count;
 }
 
+std::int64_t EarlierRounds::deleted_offsets(const FinalLogs& logs) const {
+    std::int64_t count = 0;
+    for (const auto& [partition, now] : logs) {
+        auto const before = logs_.find(partition);
+        std::int64_t const start = before == logs_.end() ? 0 : before->second.start;
+        count += std::max<std::int64_t>(now.start - start, 0);
+    }
+    return count;
+}
+
 }  // namespace brokersim

@@ -29,6 +29,10 @@ using FinalLogs = std::map<std::string, FinalLog>;
 
 class EarlierRounds {
 public:
+    /// The partition was empty before the first round, and ended at this offset. Default: 0.
+    void begin_at(const std::string& partition, std::int64_t offset) {
+        logs_[partition].start = offset;
+    }
     void add(const RunConfig& round, FinalLogs logs);
     [[nodiscard]] bool wrote(broker::ByteSpan value) const;
     /// Reports their records that have left their offsets (B2), unless the log start has passed
@@ -36,6 +40,8 @@ public:
     void compare(const FinalLogs& logs, Violations& violations) const;
     /// Their records that the log start has passed since the last round.
     [[nodiscard]] std::int64_t deleted(const FinalLogs& logs) const;
+    /// How far all log starts have advanced since the last round, or since begin_at().
+    [[nodiscard]] std::int64_t deleted_offsets(const FinalLogs& logs) const;
 
 private:
     /// Whether the last read of any partition found it.

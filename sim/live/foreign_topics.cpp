@@ -121,7 +121,7 @@ void delete_topics(const std::string& cluster, const std::vector<broker::TopicCo
     check(results, count, "deleted");
 }
 
-std::uint32_t partitions_of_empty(const std::string& cluster, const std::string& topic) {
+std::vector<std::int64_t> ends_of_empty(const std::string& cluster, const std::string& topic) {
     KafkaClient const client = connect_kafka(RD_KAFKA_PRODUCER, cluster, "brokersim-admin", {});
     KafkaTopic const handle{rd_kafka_topic_new(client.get(), topic.c_str(), nullptr)};
     const struct rd_kafka_metadata* answer = nullptr;
@@ -137,6 +137,7 @@ std::uint32_t partitions_of_empty(const std::string& cluster, const std::string&
     if (partitions == 0) {
         throw LiveError{ExitCode::usage, fmt::format("the cluster has no topic {}", topic)};
     }
+    std::vector<std::int64_t> ends;
     for (std::int32_t partition = 0; partition < partitions; ++partition) {
         std::int64_t start = 0;
         std::int64_t end = 0;
@@ -153,8 +154,9 @@ std::uint32_t partitions_of_empty(const std::string& cluster, const std::string&
                                         "nothing was written to it",
                                         topic, topic, partition, *record)};
         }
+        ends.push_back(end);
     }
-    return static_cast<std::uint32_t>(partitions);
+    return ends;
 }
 
 }  // namespace brokersim

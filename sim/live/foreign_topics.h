@@ -12,8 +12,8 @@ namespace brokersim {
 void create_topics(const std::string& cluster, const std::vector<broker::TopicConfig>& topics);
 void delete_topics(const std::string& cluster, const std::vector<broker::TopicConfig>& topics);
 
-/// The partitions of an existing topic. Throws LiveError if there is none of that name, or if it
-/// holds a record.
-std::uint32_t partitions_of_empty(const std::string& cluster, const std::string& topic);
+/// The end offset of each partition of an existing topic. Throws LiveError if there is no topic of
+/// that name, or if it holds a record.
+std::vector<std::int64_t> ends_of_empty(const std::string& cluster, const std::string& topic);
 
 }  // namespace brokersim

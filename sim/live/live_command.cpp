@@ -48,7 +48,11 @@ Source source_of(const LiveCommand& command) {
         source.commands = parse_commands(command.commands);
         source.brokers = brokers_of(command.cluster);
         if (!command.topic.empty()) {
-            source.topic_partitions = partitions_of_empty(command.cluster, command.topic);
+            for (std::int64_t const end : ends_of_empty(command.cluster, command.topic)) {
+                source.earlier.begin_at(
+                    fmt::format("{}/{}", command.topic, source.topic_partitions), end);
+                ++source.topic_partitions;
+            }
         }
     }
     return source;

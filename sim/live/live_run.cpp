@@ -12,7 +12,6 @@
 
 #include <algorithm>
 #include <optional>
-#include <set>
 #include <utility>
 
 namespace brokersim {
@@ -23,27 +22,6 @@ constexpr Duration start_patience = second * 60;
 constexpr Duration settle_patience = second * 60;  // beyond the longest delivery timeout
 constexpr Duration stop_patience = second * 30;
 constexpr Duration read_patience = second * 120;
-
-/// With acks=0, only a poll shows that a message was stored.
-std::int64_t polled_below_start(const reports::History& history, const FinalLogs& logs) {
-    std::set<reports::ValueId> values;
-    for (const reports::History::Op& op : history.ops()) {
-        if (op.kind != reports::OpKind::poll) {
-            continue;
-        }
-        for (const reports::History::StoredPart& part : history.parts(op)) {
-            auto const log = part.key == reports::no_key
-                                 ? logs.end()
-                                 : logs.find(std::string{history.names.key_text(part.key)});
-            for (const reports::Record& record : history.records(part.records)) {
-                if (log != logs.end() && record.offset < log->second.start) {
-                    values.insert(record.value);
-                }
-            }
-        }
-    }
-    return std::ssize(values);
-}
 
 class Timeline final : public TraceSink {
 public:
@@ -240,7 +218,7 @@ private:
         bool const balanced = judge_history(history, options, result);
         outcome.history = reports::history_text(history);
         collect_faults(parts_.faults.elements(), result);
-        std::string const deleted = unasked_deletion(history, result.judgement.sums);
+        std::string const deleted = unasked_deletion(result.judgement.sums);
         Violations of_logs;
         of_logs.at(0, parts_.scheduler.now());
         if (!deleted.empty() && parts_.stage.is_own) {
@@ -275,18 +253,18 @@ private:
     }
 
     /// The judge excuses every message below the log start. Empty: the scenario does so, too.
-    [[nodiscard]] std::string unasked_deletion(const reports::History& history,
-                                               const reports::Sums& sums) const {
+    [[nodiscard]] std::string unasked_deletion(const reports::Sums& sums) const {
         if (deletes_records(parts_.config)) {
             return "";
         }
         std::int64_t const acked = sums.below_start + round_.earlier.deleted(logs_);
-        std::int64_t const deleted = acked > 0 ? acked : polled_below_start(history, logs_);
-        return deleted == 0 ? ""
-                            : fmt::format(
-                                  "the log start has passed {} {} messages, although the scenario "
-                                  "deletes no records",
-                                  deleted, acked > 0 ? "acknowledged" : "consumed");
+        // With acks=0, no client may have seen the records.
+        std::int64_t const deleted = acked > 0 ? acked : round_.earlier.deleted_offsets(logs_);
+        return deleted == 0
+                   ? ""
+                   : fmt::format(
+                         "the log start has passed {} {}, although the scenario deletes no records",
+                         deleted, acked > 0 ? "acknowledged messages" : "offsets");
     }
 
     const LiveRound& round_;

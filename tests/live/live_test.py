@@ -182,9 +182,10 @@ class OwnBrokers(Live):
         text = self.live(scenario(workload={"messages": 200, "rate": "200/s", "consumers": 0}),
                          "--brokerd", str(deleting), code=1)
         self.assertRegex(text, r"B11: the log start has passed \d+ acknowledged")
-        unacknowledged = {"messages": 200, "rate": "200/s", "acks": "0", "idempotent": False}
-        text = self.live(scenario(workload=unacknowledged), "--brokerd", str(deleting), code=1)
-        self.assertRegex(text, r"B11: the log start has passed \d+ (consumed|acknowledged)")
+        unseen = {"messages": 200, "rate": "200/s", "acks": "0", "idempotent": False,
+                  "consumers": 0}
+        text = self.live(scenario(workload=unseen), "--brokerd", str(deleting), code=1)
+        self.assertRegex(text, r"B11: the log start has passed \d+ (offsets|acknowledged)")
 
     def test_no_round(self):
         """Where no round could be played, there is nothing to sum up."""

@@ -36,6 +36,17 @@ std::string after_round(std::string_view letters, std::int64_t start = 0,
     return found;
 }
 
+TEST_CASE("a log start counts as a deletion beyond the end of the empty topic") {
+    EarlierRounds earlier;
+    FinalLogs const logs{{"t/0", {7, {}}}, {"t/1", {2, {}}}};
+    CHECK(earlier.deleted_offsets(logs) == 9);
+    earlier.begin_at("t/0", 4);
+    earlier.begin_at("t/1", 3);  // behind a control record
+    CHECK(earlier.deleted_offsets(logs) == 3);
+    earlier.add(RunConfig{}, logs);
+    CHECK(earlier.deleted_offsets(logs) == 0);
+}
+
 TEST_CASE("records of earlier rounds may expire or arrive late") {
     CHECK(after_round("abxnn").empty());
     CHECK(after_round("xn", 2).empty());
