@@ -243,7 +243,8 @@ private:
             deleted.empty()
                 ? why_unstored(round_.scenario, workload, history, result.judgement)
                 : deleted + "; they are lost, unless the cluster's own retention explains it";
-        if (!doubt.empty() && result.verdict == RunVerdict::pass) {
+        if (!doubt.empty() &&
+            (result.verdict == RunVerdict::pass || result.verdict == RunVerdict::inconclusive)) {
             result.verdict = RunVerdict::inconclusive;
             result.inconclusive_reasons.push_back(doubt);
         }

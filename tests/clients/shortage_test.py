@@ -42,7 +42,8 @@ class LostDisks(unittest.TestCase):
         for broker in (1, 2, 3):
             self.restart(cluster, broker)
         for broker in (1, 2, 3):
-            cluster.hear(broker, "accepts clients", times=cluster.said(broker).count("stopped") + 1)
+            wait_for(f"n{broker} accepts clients again", lambda broker=broker:
+                     "accepts clients" in cluster.said(broker).rpartition("stopped")[2])
 
         for topic in ("one", "three"):
             kcat.produce(cluster.brokers, topic, 0, 100)

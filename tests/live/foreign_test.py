@@ -138,7 +138,8 @@ class OtherClusters(Live):
         script = [fault("rest", "pause", target="n2", **{"for": "1s"}),
                   {"id": "stop", "at": "600ms", "do": "shutdown", "target": "n2", "for": "100ms"}]
         self.live(scenario(faults={"script": script}), *self.hand_made(), "--keep")
-        self.assertLess(self.time_of("n2 resume command"), self.time_of("n2 stop command"))
+        timeline = self.kept("timeline.txt")  # both may begin in the same millisecond
+        self.assertLess(timeline.index("n2 resume command"), timeline.index("n2 stop command"))
 
     def test_window_waits_for_command(self):
         script = [fault("stop", "shutdown", target="n2", **{"for": "100ms"}),
@@ -189,7 +190,8 @@ class OtherClusters(Live):
 
     def test_unexplained_log_start(self):
         """The cluster may have a retention of its own, but deleted messages prove nothing."""
-        text = self.live(scenario(workload={"messages": 200, "rate": "200/s", "consumers": 0}),
+        batched = {"messages": 200, "rate": "200/s", "consumers": 0, "batch_records": 10}
+        text = self.live(scenario(workload=batched),
                          *self.hand_made("--retention-time", "200ms"), code=6)
         self.assertRegex(text, r"inconclusive: the log start has passed \d+ acknowledged")
 

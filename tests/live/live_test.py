@@ -117,7 +117,7 @@ class OwnBrokers(Live):
             {"id": "joins", "at": "2s", "do": "add_voter", "target": "n3", **partition},
             {"id": "dies", "at": "3s", "do": "crash", "target": "leader(orders/0)", "for": "1s"},
         ]
-        text = self.live(scenario(workload={"messages": 500, "rate": "100/s"},
+        text = self.live(scenario(workload={"messages": 500, "rate": "100/s", "batch_records": 20},
                                   expect={"holds": ["safety"], "reaches": ["config_joint"]},
                                   faults={"script": script}))
         self.assertIn("502 acknowledged  0 lost  0 duplicated", text)
@@ -179,8 +179,8 @@ class OwnBrokers(Live):
         deleting = self.folder / "deleting-brokerd"
         deleting.write_text(f'#!/bin/sh\nexec {BROKERD} "$@" --retention-time 200ms\n')
         deleting.chmod(0o755)
-        text = self.live(scenario(workload={"messages": 200, "rate": "200/s", "consumers": 0}),
-                         "--brokerd", str(deleting), code=1)
+        batched = {"messages": 200, "rate": "200/s", "consumers": 0, "batch_records": 10}
+        text = self.live(scenario(workload=batched), "--brokerd", str(deleting), code=1)
         self.assertRegex(text, r"B11: the log start has passed \d+ acknowledged")
         unseen = {"messages": 200, "rate": "200/s", "acks": "0", "idempotent": False,
                   "consumers": 0}
