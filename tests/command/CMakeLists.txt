@@ -21,11 +21,14 @@ add_test(NAME "command: lists as people save them"
 file(GLOB scenario_folders RELATIVE ${PROJECT_SOURCE_DIR} CONFIGURE_DEPENDS
     ${PROJECT_SOURCE_DIR}/scenarios/library/*)
 list(REMOVE_ITEM scenario_folders scenarios/library/canaries)
-add_test(NAME "scenarios: the library and the regressions meet their expectations"
-    COMMAND brokersim run ${scenario_folders} scenarios/regressions --seeds 5
+add_test(NAME "scenarios: the library meets its expectations"
+    COMMAND brokersim run ${scenario_folders} --seeds 5
     WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-set_tests_properties("scenarios: the library and the regressions meet their expectations"
-    PROPERTIES TIMEOUT 1800 COST 45)
+add_test(NAME "scenarios: the regressions pass the seeds that they name"
+    COMMAND brokersim run scenarios/regressions
+    WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+set_tests_properties("scenarios: the library meets its expectations"
+    "scenarios: the regressions pass the seeds that they name" PROPERTIES TIMEOUT 1800 COST 25)
 # The tests of planted bugs are skipped if those are not built; `./dev test` builds them.
 function(brokersim_command_test name cost script)
     add_test(NAME ${name}
