@@ -36,7 +36,13 @@ void PowerLoss::spoil_sector(DiskFile& file, const Struck& struck, std::uint64_t
     std::uint64_t const begin = offset / spec_.sector * spec_.sector;
     std::uint64_t const end =
         std::max(offset + length, std::min<std::uint64_t>(begin + spec_.sector, synced.size()));
-    bool durable = false;  // the sector holds durable bytes that the write does not replace
+    auto const writes_begin = [begin](const FileChange& change) {
+        return change.offset <= begin && begin < change.offset + change.data.size();
+    };
+    // Whether the sector holds durable bytes that the write does not replace. Zeros before the
+    // write may be the end of a payload.
+    bool durable = begin < std::min<std::uint64_t>(offset, synced.size()) &&
+                   std::ranges::none_of(file.unsynced, writes_begin);
     for (std::uint64_t at = begin; at < end && at < synced.size(); ++at) {
         bool const rewritten = at >= offset && at < offset + length;
         durable = durable || (!rewritten && synced[at] != std::byte{0});
