@@ -14,6 +14,7 @@ brokersim_library(brokersim_oracle brokersim::oracle SIM_HEADERS
             invariants/retention_rules.cpp invariants/send_invariants.cpp
             invariants/shown_records.cpp invariants/snapshot_rules.cpp invariants/successors.cpp
             invariants/heartbeats.cpp invariants/incoming_snapshots.cpp
+            invariants/leader_lineage.cpp
             invariants/lagging_followers.cpp invariants/relayed_sync.cpp
             invariants/idle_tails.cpp invariants/append_bytes.cpp invariants/snapshot_transfers.cpp
             invariants/compaction_backlog.cpp invariants/move_targets.cpp

@@ -9,6 +9,22 @@
 #include <algorithm>
 
 namespace brokersim {
+namespace {
+
+/// The first term above `own` in the committed log from `first` on, else its last term. A later
+/// leader may have committed entries of a term below `own`.
+Term rival_term(const InfoLog& committed, LogIndex first, Term own) {
+    Term const last = committed.at(committed.last_index())->term;
+    if (last <= own) {
+        return last;
+    }
+    while (committed.at(first)->term <= own) {
+        ++first;
+    }
+    return committed.at(first)->term;
+}
+
+}  // namespace
 
 CommitRules::CommitRules(const Evidence& evidence, const ElectionRules& elections,
                          EntryRules& entries)
@@ -26,7 +42,16 @@ std::pair<Term, LogIndex> CommitRules::last_committed(PartitionId partition, Ter
     return *std::prev(later);
 }
 
+bool CommitRules::may_lack(PartitionId partition, LogIndex index, const EntryInfo& entry,
+                           Term leader) const {
+    return losses_.may_lack(partition, index, entry.chain, leader) ||
+           partitions_[partition.value()].leaders.excuses(losses_, partition, index, entry.term,
+                                                          leader);
+}
+
 void CommitRules::on_leader(std::uint32_t node, PartitionId partition, Term term) {
+    partitions_[partition.value()].leaders.on_elected(term, logs_.memory(node, partition),
+                                                      losses_.lost_any(partition));
     // Only entries of earlier terms count: a node may win an older term late. No node follows it,
     // and it cannot know what later leaders committed.
     std::pair<Term, LogIndex> const committed = last_committed(partition, term);
@@ -38,7 +63,7 @@ void CommitRules::on_leader(std::uint32_t node, PartitionId partition, Term term
     const EntryInfo* const own = logs_.memory(node, partition).at(last);
     violations_.checked(Rule::r4);
     bool const complete = truth == nullptr || (own != nullptr && own->chain == truth->chain);
-    if (!complete && !losses_.may_lack(partition, last, truth->chain, term)) {
+    if (!complete && !may_lack(partition, last, *truth, term)) {
         violations_.about(partition, last).add("R4", node, [&] {
             return fmt::format(
                 "n{} leads term {} of {} without entry {} of term {}, committed in term {}", node,
@@ -66,8 +91,7 @@ bool CommitRules::on_truncated(std::uint32_t node, const broker::Fact& fact) {
     bool const cuts_committed =
         same &&
         (fact.index <= commit || fact.index <= last_committed(partition, fact.term.next()).second);
-    bool const legal =
-        own != nullptr && losses_.may_lack(partition, fact.index, own->chain, fact.term);
+    bool const legal = own != nullptr && may_lack(partition, fact.index, *own, fact.term);
     bool const was_applied = fact.index <= commit;
     if (legal) {
         commit = std::min(commit, fact.index.previous());
@@ -92,8 +116,7 @@ bool CommitRules::on_installed(std::uint32_t node, const broker::Replica& curren
     LogIndex const start = current.raft().log().start();
     LogIndex const last = std::min(commit, start);
     const EntryInfo* const own = logs_.memory(node, partition).at(last);
-    bool const legal =
-        own != nullptr && losses_.may_lack(partition, last, own->chain, current.raft().term());
+    bool const legal = own != nullptr && may_lack(partition, last, *own, current.raft().term());
     if (legal) {
         commit = LogIndex{};
     }
@@ -172,7 +195,7 @@ LogIndex CommitRules::on_committed(std::uint32_t node, const broker::Replica& cu
     Term const term = current.raft().term();
     LogIndex const diverged = legal_divergence(node, partition, commit, term);
     Term const valid =
-        diverged == LogIndex{} ? Term{} : logs_.committed(partition).at(diverged)->term;
+        diverged == LogIndex{} ? Term{} : rival_term(logs_.committed(partition), diverged, term);
     bool const decides =
         current.raft().is_leader() && memory.at(commit)->term == term && term > valid;
     bool const replaces = diverged != LogIndex{} && decides;
@@ -194,6 +217,7 @@ LogIndex CommitRules::on_committed(std::uint32_t node, const broker::Replica& cu
         LogIndex& in_term = partitions_[partition.value()].last_by_term[term];
         if (in_term == LogIndex{}) {
             check_acknowledged(node, partition, term);
+            partitions_[partition.value()].leaders.on_first_commit(term, memory);
         }
         in_term = std::max(in_term, commit);
         check_quorum(node, current, commit, end_before);
@@ -270,7 +294,7 @@ void CommitRules::check_acknowledged(std::uint32_t node, PartitionId partition, 
     // Only entries of earlier terms: a node that wins an older term late cannot know of later ones.
     bool const owed = truth != nullptr && truth->term < term;
     bool const holds = owed && own != nullptr && own->chain == truth->chain;
-    if (owed && !holds && !losses_.may_lack(partition, last, truth->chain, term)) {
+    if (owed && !holds && !may_lack(partition, last, *truth, term)) {
         violations_.add("B2", node, [&] {
             return fmt::format(
                 "n{} begins to commit in term {} of {} without entry {}, which was acknowledged "
@@ -294,7 +318,7 @@ void CommitRules::check_copies(std::uint32_t node, PartitionId partition) {
     };
     violations_.checked(Rule::r17);
     if (meets_every_quorum(members, stored_on) ||
-        losses_.may_lack(partition, last, entry->chain, LossLedger::any_term)) {
+        may_lack(partition, last, *entry, LossLedger::any_term)) {
         return;
     }
     violations_.about(partition, last).add("R17", node, [&] {
@@ -328,10 +352,11 @@ LogIndex CommitRules::legal_divergence(std::uint32_t node, PartitionId partition
     }
     // The history that is over is that of the committed log, or that of a leader which resumes
     // after its successors had committed without what it counts. Its entry must be a legal loss.
-    bool const late = term < committed.at(high)->term;
+    Term const rival = rival_term(committed, high, term);
+    bool const late = term < rival;
     const EntryInfo& over = late ? *memory.at(high) : *committed.at(high);
-    Term const by = late ? committed.at(high)->term : term;
-    return losses_.may_lack(partition, high, over.chain, by) ? high : LogIndex{};
+    Term const by = late ? rival : term;
+    return may_lack(partition, high, over, by) ? high : LogIndex{};
 }
 
 void CommitRules::replace_committed(std::uint32_t node, PartitionId partition, LogIndex first,

@@ -10,6 +10,7 @@
 #include "sim/oracle/invariants/checker.h"
 #include "sim/oracle/invariants/election_rules.h"
 #include "sim/oracle/invariants/entry_rules.h"
+#include "sim/oracle/invariants/leader_lineage.h"
 #include "sim/oracle/invariants/memberships.h"
 #include "sim/oracle/shared_log.h"
 
@@ -61,6 +62,7 @@ private:
     struct Partition {
         SharedLog<Source> committed_by;         // R6, by index - 1
         std::map<Term, LogIndex> last_by_term;  // R4: that the term's leader committed
+        LeaderLineage leaders;
     };
 
     LogIndex& commit_of(std::uint32_t node, PartitionId partition) {
@@ -69,6 +71,9 @@ private:
     /// The last entry that leaders of terms before this one committed, and in which term; 0: none.
     [[nodiscard]] std::pair<Term, LogIndex> last_committed(PartitionId partition,
                                                            Term before) const;
+    /// Whether a legal loss excuses the leader of this term for lacking the entry.
+    [[nodiscard]] bool may_lack(PartitionId partition, LogIndex index, const EntryInfo& entry,
+                                Term leader) const;
     /// Adds entry `index` of the node's log to the committed log, as the first to report it.
     void commit_first(std::uint32_t node, PartitionId partition, LogIndex index);
     /// R6 of all entries that the node now calls committed.
