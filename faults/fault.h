@@ -69,7 +69,8 @@ using broker::Time;
     X(sector_error, disk, "stored sectors become unreadable; the broker restarts")                 \
     X(misdirected_write, disk, "a write lands in the wrong place, so two places have wrong data")  \
     X(lost_write, disk, "a synced write never reaches the disk; a restart may reveal it")          \
-    X(lost_file, disk, "a segment file other than the newest vanishes; the broker restarts")       \
+    X(lost_file, disk, "a segment file vanishes; the broker restarts")                             \
+    X(cut_file, disk, "a segment file loses its end; the broker restarts")                         \
     X(read_flip, disk, "a restarting broker reads flipped bits once")                              \
     X(misdirected_read, disk, "a restarting broker reads data from the wrong place once")          \
     X(stale_read, disk, "a restarting broker reads older data once")                               \

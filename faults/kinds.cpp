@@ -64,6 +64,7 @@ constexpr KindRules rules[] = {
     {K::misdirected_write, brokers, P::every, true, false, "while_up", W::no, D::all},
     {K::lost_write, brokers, P::every, true, false, "lost_at", W::no, D::all},
     {K::lost_file, brokers, P::every, false, false, "", W::no, D::all},
+    {K::cut_file, brokers, P::every, false, false, "", W::no, D::all},
     {K::read_flip, brokers, P::every, false, false, "while_up", W::no, D::all},
     {K::misdirected_read, brokers, P::every, false, false, "while_up", W::no, D::all},
     {K::stale_read, brokers, P::every, false, false, "", W::no, D::all},

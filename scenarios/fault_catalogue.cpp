@@ -38,7 +38,7 @@ constexpr std::array faults_of_the_world = {
     FaultRow{"FD-24", "a disk stalls, or is slow"},
     FaultRow{"FD-25", "a graceful stop in the middle of a group commit"},
     FaultRow{"FD-26", "a create, a rename, a removal, a resize or a sync of the directory fails"},
-    FaultRow{"FD-27", "a segment file is missing"},
+    FaultRow{"FD-27", "a segment file is missing, or has lost its end"},
     FaultRow{"FN-01", "datagrams are lost"},
     FaultRow{"FN-02", "datagrams are duplicated"},
     FaultRow{"FN-03", "datagrams are reordered"},

@@ -220,6 +220,7 @@ constexpr Row table[] = {
     key("faults.random", "misdirected_write", object, "random faults of this kind"),
     key("faults.random", "lost_write", object, "random faults of this kind"),
     key("faults.random", "lost_file", object, "random faults of this kind"),
+    key("faults.random", "cut_file", object, "random faults of this kind"),
     key("faults.random", "read_flip", object, "random faults of this kind"),
     key("faults.random", "misdirected_read", object, "random faults of this kind"),
     key("faults.random", "stale_read", object, "random faults of this kind"),

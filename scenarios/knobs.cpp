@@ -148,6 +148,15 @@ const KnobRow rows[] = {
          "sent, so that recovery can tell bit rot in the last group from a torn tail",
          "off sync"),
      BROKERSIM_KNOB(wal.frontier_slot), on_rare},
+    {key("wal.track_newest_segment", boolean, 0, 1,
+         "store the id and size of each new segment beside term and vote, so that recovery notices "
+         "if the newest one is missing or cut; brokerd does"),
+     BROKERSIM_KNOB(wal.track_newest_segment),
+     {}},
+    {key("wal.mirror_hard_state", boolean, 0, 1,
+         "store term and vote twice, so that damage to one copy loses no vote; brokerd does"),
+     BROKERSIM_KNOB(wal.mirror_hard_state),
+     {}},
     {key("wal.pad_groups", boolean, 0, 1,
          "pad each group of frames to a multiple of 512 bytes, so that no two groups share a "
          "sector of that size"),

@@ -50,6 +50,11 @@ struct WalTuning {
     // An operator may have put back an old hard state. Otherwise only a bug of the broker leaves
     // two sound slots that are older than the log, and Raft's CHECK reports it.
     bool files_may_be_restored = false;
+    // Record each new segment in the hard state before it receives frames. Costs one sync per
+    // segment, and lets recovery notice that the newest one is missing or has lost its end.
+    bool track_newest_segment = false;
+    // Write each hard-state slot twice, under one sync, so that damage to one copy loses no vote.
+    bool mirror_hard_state = false;
 };
 
 struct RaftTuning {

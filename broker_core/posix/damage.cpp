@@ -41,6 +41,24 @@ std::optional<std::uint64_t> bad_segment_part(const wal::FileImage& image, Segme
     return bad_frame(image, id, sealed ? std::optional{successor->previous_length} : std::nullopt);
 }
 
+/// Where the newest segment ends, if it is missing or shorter than the hard state records.
+std::optional<DamagedPlace> lost_end(Disk& disk, const wal::DiskIdentity& identity,
+                                     PartitionId partition,
+                                     const std::vector<std::string>& segments) {
+    Result<wal::HardStateSlot> const slot = wal::read_hard_state(
+        disk.read_all(wal::hard_state_name(partition)).value_or(Bytes{}), identity, partition);
+    if (!slot || !slot->newest || slot->newest->id == SegmentId{}) {
+        return std::nullopt;
+    }
+    std::string const name = wal::segment_name(partition, slot->newest->id);
+    if (!segments.empty() && segments.back() > name) {
+        return std::nullopt;
+    }
+    Result<wal::FileImage> const image = wal::read_written(disk, name);
+    std::uint64_t const size = image ? image->bytes.size() + image->unwritten_bytes : 0;
+    return size < slot->newest->size_bytes ? std::optional{DamagedPlace{name, size}} : std::nullopt;
+}
+
 }  // namespace
 
 std::optional<DamagedPlace> find_damage(Disk& disk, const wal::DiskIdentity& identity,
@@ -68,9 +86,13 @@ std::optional<DamagedPlace> find_damage(Disk& disk, const wal::DiskIdentity& ide
         // One bad slot may be a torn update, so a bad segment takes precedence.
         if (parsed->kind == wal::ParsedName::Kind::hard_state &&
             !wal::both_slots_readable(image->bytes, partition)) {
-            first = DamagedPlace{
-                name, wal::decode_hard_state_slot(image->bytes) ? wal::hard_state_slot_stride : 0};
+            first = DamagedPlace{name, wal::is_slot_readable(image->bytes, 0, partition)
+                                           ? wal::hard_state_slot_stride
+                                           : 0};
         }
+    }
+    if (std::optional<DamagedPlace> end = lost_end(disk, identity, partition, segments)) {
+        first = std::move(end);
     }
     std::optional<wal::SegmentHeader> successor;
     for (std::size_t i = segments.size(); i > 0; --i) {  // a header says where its predecessor ends

@@ -16,7 +16,7 @@ struct DamagedPlace {
 };
 
 /// The first damaged place, in the order of the log. Call it before the log changes its files.
-/// nullopt: every file is sound by itself, so a whole one is missing.
+/// A missing newest segment is damaged at byte 0. nullopt: another whole file is missing.
 std::optional<DamagedPlace> find_damage(Disk& disk, const wal::DiskIdentity& identity,
                                         PartitionId partition);
 

@@ -43,6 +43,8 @@ Tuning machine_tuning() {
     tuning.wal.segment_bytes = 64 * mib;
     tuning.wal.group_early = true;
     tuning.wal.files_may_be_restored = true;
+    tuning.wal.track_newest_segment = true;
+    tuning.wal.mirror_hard_state = true;
     tuning.raft.election_timeout = 1'000_ms;
     tuning.raft.election_jitter = 1'000_ms;
     tuning.raft.heartbeat = 200_ms;

@@ -5,6 +5,7 @@
 #include "broker_core/wal/reading.h"
 #include "broker_core/wal/segment_index.h"
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <vector>
@@ -76,10 +77,10 @@ Result<SoleRepairs> repair_sole_log(PosixDisk& disk, const NodeConfig& config,
         return repairs;  // the recovery reports why
     }
     HardState& state = found->slot.state;
-    if (found->proven_term() > state.term) {
+    if (found->proven_term() > state.term || found->state_is_cut) {
         // A state from before a salvage lacks its floor. Without that, the next start would delete
         // the restored segments as stale.
-        state = HardState{found->proven_term(), config.identity.node,
+        state = HardState{std::max(found->proven_term(), state.term), config.identity.node,
                           found->segment_floor >= state.term ? found->segment_floor : state.floor};
         if (Result<void> const written = write_both_slots(disk, found->slot); !written) {
             return tl::unexpected{written.error()};
@@ -93,6 +94,10 @@ Result<SoleRepairs> repair_sole_log(PosixDisk& disk, const NodeConfig& config,
     // behind the damage.
     Result<wal::Reading> const original = read_up_to(disk, config, partition, found->last_original);
     if (original && extends(*original, *found)) {
+        // First, because the hard state must not name a removed segment.
+        if (Result<void> const written = write_both_slots(disk, original->slot); !written) {
+            return tl::unexpected{written.error()};
+        }
         if (Result<void> const removed =
                 remove_segments_after(disk, partition, found->last_original);
             !removed) {

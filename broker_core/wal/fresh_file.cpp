@@ -206,6 +206,9 @@ void FreshFile::on_sync_done(DiskOutcome outcome) {
     if (outcome == DiskOutcome::ok) {
         phase_ = Phase::prepared;
         wants_space_ = false;
+        for (const Part& part : parts_) {
+            size_bytes_ = std::max(size_bytes_, part.offset + part.data.size());
+        }
         parts_.clear();
     } else if (outcome == DiskOutcome::no_space) {
         // The state of bytes whose sync was rejected is unknown, whatever a later sync reports.

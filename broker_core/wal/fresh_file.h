@@ -44,6 +44,8 @@ public:
 
     /// Written and synced under its temporary name.
     [[nodiscard]] bool prepared() const { return phase_ >= Phase::prepared; }
+    /// Requires prepared(). A reused file may be longer.
+    [[nodiscard]] std::uint64_t size_bytes() const { return size_bytes_; }
     [[nodiscard]] bool rename_submitted() const { return phase_ >= Phase::renaming; }
     [[nodiscard]] bool renamed() const { return phase_ == Phase::renamed; }
     /// Whether a rename is in flight. No other operation may remove the file meanwhile.
@@ -98,6 +100,7 @@ private:
     Phase phase_ = Phase::idle;
     std::vector<Part> parts_;  // the create first
     OpId op_;                  // the sync or rename in flight; 0: none
+    std::uint64_t size_bytes_ = 0;
     bool essential_ = false;
     bool sealed_ = false;
     bool failed_ = false;

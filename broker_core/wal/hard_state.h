@@ -7,7 +7,11 @@
 //
 // A slot may also record how far the log was synced, for recovery. No later frame proves that the
 // last synced frames were durable; without this record, bit rot in them looks like a write that a
-// power loss cut short.
+// power loss cut short. Likewise, no later segment names the newest one, so a slot may do that.
+//
+// Damage to the newer slot would look like a torn update. So each slot may have a mirror, two
+// blocks further on, which the same sync covers. Older brokers ignore the mirrors and the newest
+// segment, and drop both when they start.
 #pragma once
 
 #include "broker_core/base/hard_state.h"
@@ -32,7 +36,8 @@ struct DiskIdentity {
 
 inline constexpr std::uint64_t hard_state_slot_stride = 4096;
 inline constexpr std::uint64_t hard_state_slot_bytes = 60;
-inline constexpr std::uint64_t hard_state_slot_bytes_max = 80;  // with a synced end
+inline constexpr std::uint64_t hard_state_slot_bytes_max = 100;  // with both trailers
+inline constexpr std::uint64_t hard_state_mirror_offset = 2 * hard_state_slot_stride;
 
 /// The log is durable up to `end`, a position in this segment. Segment 0: unknown.
 struct SyncedEnd {
@@ -42,9 +47,20 @@ struct SyncedEnd {
     friend bool operator==(const SyncedEnd&, const SyncedEnd&) = default;
 };
 
+/// A segment whose name and size are durable. Only a newer one may replace it. Segment 0: unknown.
+struct NewestSegment {
+    SegmentId id;
+    std::uint64_t size_bytes = 0;  // the log lowers it durably before it truncates the file
+
+    [[nodiscard]] bool is_later_than(const NewestSegment& other) const {
+        return id > other.id || (id == other.id && size_bytes < other.size_bytes);
+    }
+};
+
 /// One slot: {sequence u64, term u64, vote u32, boots u32, cluster u64, node u32, disk u64,
-/// partition u32, floor u64, crc u32}, little endian. If the synced end is known, it is followed by
-/// {segment u64, end u64, crc u32 of the slot so far}.
+/// partition u32, floor u64, crc u32}, little endian. Two optional trailers follow, each with the
+/// crc u32 of the slot so far: at byte 60 the synced end {segment u64, end u64, crc}, at byte 80
+/// the newest segment {id u64, size u64, crc}.
 struct HardStateSlot {
     std::uint64_t sequence = 0;  // the slot with the larger one is current
     HardState state;
@@ -52,16 +68,19 @@ struct HardStateSlot {
     DiskIdentity identity;
     PartitionId partition;
     SyncedEnd synced = {};
+    std::optional<NewestSegment> newest = {};  // nullopt: the log does not track it
 };
 Bytes encode_hard_state_slot(const HardStateSlot& slot);
 std::optional<HardStateSlot> decode_hard_state_slot(ByteSpan bytes);
 
-/// Returns the current slot of a file, with the later synced end of both slots. Errors: damaged, if
-/// neither slot is readable (assuming "term 0" would permit a second vote); foreign, if it belongs
-/// to another cluster, node or disk. A slot of another partition, or one in the position of the
-/// other slot, is a misdirected write and counts as unreadable.
+/// Returns the current slot of a file, with the latest trailers of all slots. Errors: damaged, if
+/// no slot is readable (assuming "term 0" would permit a second vote); foreign, if it belongs to
+/// another cluster, node or disk. A slot of another partition, or one in the position of the other
+/// slot, is a misdirected write and counts as unreadable.
 Result<HardStateSlot> read_hard_state(ByteSpan file, const DiskIdentity& identity,
                                       PartitionId partition);
+/// Whether the slot at this offset, or its mirror, is readable.
+bool is_slot_readable(ByteSpan file, std::uint64_t at, PartitionId partition);
 /// If one slot is unreadable, a power loss may have cut an update short, or a read error occurred.
 bool both_slots_readable(ByteSpan file, PartitionId partition);
 
@@ -79,7 +98,7 @@ public:
 
     /// Starts to move the state to a new file, which holds `recovered` with an incremented boot
     /// count. The caller renames it once fresh_file().prepared(), then syncs the directory.
-    void begin(const HardStateSlot& recovered);
+    void begin(const HardStateSlot& recovered, bool mirrored = false);
     [[nodiscard]] FreshFile& fresh_file() { return fresh_file_; }
 
     /// Submits a new state and returns its number. Replaces a state that is not being written yet.
@@ -87,6 +106,8 @@ public:
     /// The same for the synced end of the log. An end that is not later than the last one is
     /// ignored.
     std::uint64_t store(const SyncedEnd& synced);
+    /// The same for the newest segment. Returns 0 if the slots do not track it.
+    std::uint64_t store(const NewestSegment& newest);
     /// Everything up to this number is durable.
     [[nodiscard]] std::uint64_t durable_number() const { return durable_number_; }
     /// The number and the value of the newest term and vote submitted.
@@ -109,6 +130,7 @@ public:
     [[nodiscard]] std::uint32_t boots() const { return boots_; }
 
 private:
+    [[nodiscard]] Bytes encode(std::uint64_t sequence, const HardState& state) const;
     std::uint64_t submit();
     void write_slot();
 
@@ -119,9 +141,9 @@ private:
     Probes& probes_;
     FreshFile fresh_file_;
 
-    OpId pending_op_;   // the write or sync of a slot in flight; 0: none
-    Bytes slot_bytes_;  // of the slot being written
-    std::uint64_t slot_offset_ = 0;
+    OpId pending_op_;                // the write or sync of a slot in flight; 0: none
+    Bytes slot_bytes_;               // of the slot being written
+    std::uint64_t slot_offset_ = 0;  // of the slot, then of its mirror
     bool syncing_ = false;
     bool rejected_ = false;  // the slot waits for space
 
@@ -133,6 +155,8 @@ private:
     HardState current_;                 // the newest one submitted
     HardState writing_;                 // in flight
     SyncedEnd synced_;                  // the newest one submitted
+    std::optional<NewestSegment> newest_;
+    bool mirrored_ = false;
     std::uint32_t boots_ = 0;
     std::optional<DurableVote> proof_;
     bool failed_ = false;

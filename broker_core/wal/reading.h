@@ -44,6 +44,7 @@ struct Reading {
     Base base;
     HardStateSlot slot;
     bool lacks_other_slot = false;
+    bool state_is_cut = false;  // the file ends before that slot, which no torn update explains
     RecoveredLog log;
     /// The files are not as a clean stop leaves them: a torn tail, damage, an unreadable slot or
     /// mark.

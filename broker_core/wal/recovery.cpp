@@ -2,11 +2,10 @@
 #include "broker_core/wal/recovery.h"
 
 #include "broker_core/base/check.h"
+#include "broker_core/wal/segment_chain.h"
 
 #include <algorithm>
-#include <functional>
 #include <iterator>
-#include <map>
 #include <optional>
 #include <ranges>
 
@@ -121,58 +120,6 @@ private:
     std::vector<RecoveredEntry> entries_;  // those behind
 };
 
-/// Whether no earlier segment is needed, present or not: this one and its successors hold every
-/// entry after the base. That can also be a segment with a predecessor, for instance if the newer
-/// base that covered the predecessor's entries is damaged.
-bool begins_log(const SegmentHeader& header, const Base& base) {
-    return header.first_index <= base.index.next();
-}
-
-/// Segments of a log, the first one first.
-using Chain = std::vector<const SegmentScan*>;
-
-bool is_foreign(const SegmentHeader& header, const DiskIdentity& identity, PartitionId partition) {
-    return DiskIdentity{header.cluster, header.node, header.disk} != identity ||
-           header.partition != partition;
-}
-
-/// The segments from first to last, linked by their headers; empty if one is missing. The names of
-/// segments outside the chain are added to `stale`, whatever the state of their files.
-Result<Chain> chain_of(const std::vector<SegmentScan>& segments, const DiskIdentity& identity,
-                       PartitionId partition, const Base& base, std::vector<std::string>& stale) {
-    // Newest first, by the id in the name, since a header may be unreadable.
-    std::map<SegmentId, const SegmentScan*, std::greater<>> files;
-    for (const SegmentScan& segment : segments) {
-        files.emplace(segment.id, &segment);
-    }
-    Chain chain;
-    SegmentId wanted = files.empty() ? SegmentId{} : files.begin()->first;
-    for (const auto& [id, segment] : files) {
-        const std::optional<SegmentHeader>& header = segment->header;
-        if (header && is_foreign(*header, identity, partition)) {
-            return fail(ErrorCode::foreign, "wal: segment of another cluster, node or disk");
-        }
-        if (id != wanted) {
-            stale.push_back(segment->name);
-            continue;
-        }
-        if (!header) {
-            return fail(ErrorCode::damaged, "wal: segment header unreadable");
-        }
-        if (header->segment != id) {
-            return fail(ErrorCode::damaged, "wal: segment file with a wrong name");
-        }
-        chain.push_back(segment);
-        wanted = begins_log(*header, base) ? SegmentId{} : header->previous;
-    }
-    if (wanted != SegmentId{}) {
-        chain.clear();
-        return chain;
-    }
-    std::reverse(chain.begin(), chain.end());
-    return chain;
-}
-
 CopiedFrame copy_of(const ScannedFrame& frame) {
     CHECK(frame.payload.size() == frame.length);
     auto const flags =
@@ -246,33 +193,6 @@ RecoveredLog void_log(const std::vector<SegmentScan>& segments, SegmentHeader fr
     log.report.replaced = !segments.empty();
     log.report.base = base.index;
     return log;
-}
-
-/// The chain that ends with the newest segment from which readable headers lead back to the base.
-Chain readable_chain(const std::vector<SegmentScan>& segments, const DiskIdentity& identity,
-                     PartitionId partition, const Base& base) {
-    std::map<SegmentId, const SegmentScan*> files;
-    for (const SegmentScan& segment : segments) {
-        files.emplace(segment.id, &segment);
-    }
-    std::map<SegmentId, const SegmentScan*> reached;
-    for (const auto& [id, segment] : files) {
-        const std::optional<SegmentHeader>& header = segment->header;
-        bool const ours =
-            header && header->segment == id && !is_foreign(*header, identity, partition);
-        if (ours && (begins_log(*header, base) || reached.contains(header->previous))) {
-            reached.emplace(id, segment);
-        }
-    }
-    Chain chain;
-    for (auto at = reached.empty() ? reached.end() : std::prev(reached.end());
-         at != reached.end();) {
-        chain.push_back(at->second);
-        const SegmentHeader& header = *at->second->header;
-        at = begins_log(header, base) ? reached.end() : reached.find(header.previous);
-    }
-    std::reverse(chain.begin(), chain.end());
-    return chain;
 }
 
 /// Replays frames up to the end that `next` defines, if there is one, and returns how many are
@@ -375,7 +295,7 @@ std::optional<RecoveredLog> salvage_log(const std::vector<SegmentScan>& segments
 
 Result<RecoveredLog> recover_log(const std::vector<SegmentScan>& segments,
                                  const DiskIdentity& identity, PartitionId partition,
-                                 SegmentId largest_id, const Base& base, const SyncedEnd& synced,
+                                 SegmentId largest_id, const Base& base, const HardStateSlot& slot,
                                  std::uint64_t small_bytes, PageFile* pages) {
     RecoveredLog log;
     log.fresh.cluster = identity.cluster;
@@ -387,6 +307,9 @@ Result<RecoveredLog> recover_log(const std::vector<SegmentScan>& segments,
     Result<Chain> const chain = chain_of(segments, identity, partition, base, log.stale);
     if (!chain) {
         return tl::unexpected{chain.error()};
+    }
+    if (slot.newest && lacks_newest(*chain, *slot.newest)) {
+        return fail(ErrorCode::damaged, "wal: the newest segment is missing or has lost its end");
     }
     if (chain->empty()) {
         bool const nothing_expected = segments.empty() && base.index == LogIndex{};
@@ -417,7 +340,7 @@ Result<RecoveredLog> recover_log(const std::vector<SegmentScan>& segments,
     const SegmentHeader& last_header = *last.header;
     log.segments.push_back(LinkedSegment{last.id, last_header.first_index});
     for (const SegmentScan& segment : segments) {
-        if (is_replaced_by(segment, last)) {
+        if (is_replaced_by(segment, last) && segment.header->floor != Term{}) {
             log.copies.push_back(segment.name);
         }
     }
@@ -427,7 +350,7 @@ Result<RecoveredLog> recover_log(const std::vector<SegmentScan>& segments,
     if (last.indexed) {
         proven = std::max(proven, last_header.base + last.end);
     }
-    if (synced.segment == last.id) {
+    if (const SyncedEnd& synced = slot.synced; synced.segment == last.id) {
         if (last_header.base + last.end < synced.end) {
             return fail(ErrorCode::damaged, "wal: bad frame before the synced end");
         }

@@ -10,6 +10,8 @@
 //   the log lacks the last entry of the base                      | damaged; base installed: void
 //   before the defined end of a segment that has a successor      | damaged: it was sealed
 //   a segment with a successor is missing or has a bad header     | damaged
+//   the hard state names a segment after the last one             | damaged: that one is missing
+//   that segment is shorter than the hard state records           | damaged: the file was cut
 //   a segment outside the chain, in any state                     | stale: removed
 //   last segment, a later valid frame claims it durable (frontier)| damaged: it was durable
 //   last segment, before the synced end in a hard-state slot      | damaged: it was durable
@@ -108,7 +110,7 @@ struct RecoveredLog {
     std::vector<CopiedFrame> copied;
     SegmentHeader fresh;              // the header of the new segment that continues the log
     std::vector<std::string> stale;   // files outside the chain, to be removed
-    std::vector<std::string> copies;  // those of them that hold nothing but frames of the chain
+    std::vector<std::string> copies;  // those that a salvage made, with only frames of the chain
     std::string superseded;           // segment that the new one replaces; empty: none
     std::vector<UnusedEnd> unused;    // of `segments`
     RecoveryReport report;
@@ -132,14 +134,14 @@ void unpack_heads(RecoveredLog& log);
 bool joins(const SegmentScan& segment, const SegmentHeader& successor);
 
 /// Recovers the log of one partition from its segments (in any order, without temporary files).
-/// largest_id: the largest segment id found on the disk, temporary files included. synced: how far
-/// the log is known to be synced, according to its hard state (hard_state.h). small_bytes: a last
+/// largest_id: the largest segment id found on the disk, temporary files included. slot: for the
+/// synced end and the newest segment that the hard state records. small_bytes: a last
 /// segment of at most this size is replaced. pages: for the heads, as for PagedList. Errors:
 /// damaged (see the table; nothing is changed), foreign (another cluster, node or disk).
 Result<RecoveredLog> recover_log(const std::vector<SegmentScan>& segments,
                                  const DiskIdentity& identity, PartitionId partition,
                                  SegmentId largest_id, const Base& base = {},
-                                 const SyncedEnd& synced = {}, std::uint64_t small_bytes = 0,
+                                 const HardStateSlot& slot = {}, std::uint64_t small_bytes = 0,
                                  PageFile* pages = nullptr);
 
 /// Recovers what a log that recover_log() calls damaged still proves: the entries before the first

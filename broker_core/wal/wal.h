@@ -17,7 +17,7 @@
 // Rotation: a frame that does not fit closes the group and starts the next segment, whose header
 // records where this one ends. The new file is written under a temporary name. It is renamed, and
 // the directory synced, only when the old segment is completely synced; only then does it receive
-// writes.
+// writes. With track_newest_segment, these also wait until the hard state names the segment.
 //
 // Truncation: the frame that truncates a conflicting suffix is synced before any frame after it is
 // written. flushed() decreases at once, and no sync in flight can raise it again.
@@ -259,7 +259,8 @@ private:
         // The base that covers all before this segment, and lets it go. An installed one must be
         // durable first. 0: none
         LogIndex behind_base;
-        std::uint64_t length = 0;  // of its content, once it has a successor
+        std::uint64_t length = 0;             // of its content, once it has a successor
+        std::uint64_t hard_state_number = 0;  // that names it: durable before it receives writes
     };
     struct Removal {
         OpId op;
@@ -348,6 +349,10 @@ private:
     bool is_of_sync(const DiskDone& done);
     bool is_of_write(const DiskDone& done);
     void advance_rotation();
+    void use_next_segment();
+    void give_back_unused(const std::vector<UnusedEnd>& unused,
+                          std::optional<NewestSegment>& newest);
+    void truncate_unused(const UnusedEnd& segment);
     void sort_stale_segments(const RecoveredLog& log, bool under_repair);
     void advance_boot();
     void begin_service();
@@ -411,8 +416,9 @@ private:
     /// entries.
     std::vector<std::string> set_aside_;
     std::vector<Removal> removals_;
-    std::vector<std::string> unremoved_;  // their removal failed
-    std::vector<OpId> truncations_;       // that give back unused space
+    std::vector<std::string> unremoved_;      // their removal failed
+    std::vector<OpId> truncations_;           // that give back unused space
+    std::vector<UnusedEnd> deferred_unused_;  // truncated once the new hard state is durable
     // Removed before the log opens: a clean-shutdown mark, and damaged bases.
     std::vector<std::string> obsolete_files_;
     std::vector<OpId> boot_removals_;

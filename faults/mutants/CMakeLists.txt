@@ -42,6 +42,7 @@ set(mutant_names
     conflict-replaces-one-entry
     copied-frame-cut-short
     cut-keeps-stable
+    cut-segment-looks-torn
     damage-forgotten-by-restart
     dead-follower-pins-log
     dedup-window-of-one
@@ -105,10 +106,12 @@ set(mutant_names
     metadata-composed-too-early
     min-bytes-ignored
     min-insync-for-acks-one
+    mirror-unwritten
     move-to-dead-majority
     new-epoch-begins-anywhere
     new-leader-forgets-producers
     newer-epoch-served
+    newest-segment-unmissed
     next-sequence-refused
     no-final-group-on-shutdown
     no-pre-vote
@@ -160,6 +163,7 @@ set(mutant_names
     restart-as-leader
     retained-bytes-never-fall
     retention-waits-for-quiet
+    rotation-unrecorded
     seal-not-synced
     second-deletion-ignored
     second-slot-trusted
@@ -195,6 +199,7 @@ set(mutant_names
     torn-tail-searched-for-ever
     torn-tail-stops-node
     transfer-fails-silently
+    trimmed-segment-looks-cut
     truncate-on-overlap
     truncate-to-own-watermark
     two-writers-one-batch

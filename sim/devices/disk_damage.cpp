@@ -6,6 +6,8 @@
 namespace brokersim {
 namespace {
 
+constexpr std::uint64_t beyond_all_files = 1ULL << 62U;  // bytes
+
 struct Range {
     std::uint64_t begin;
     std::uint64_t end;
@@ -36,14 +38,19 @@ void DiskDamage::mislead(std::uint32_t element, std::uint32_t inode, std::uint64
     overlays_.push_back(Overlay{element, inode, offset, length, std::move(shown), true});
 }
 
-void DiskDamage::lose(std::uint32_t element, std::uint32_t inode, std::uint64_t size_bytes) {
-    hide(element, inode, 0, size_bytes);
+void DiskDamage::lose(std::uint32_t element, std::uint32_t inode) {
+    hide(element, inode, 0, beyond_all_files);
     overlays_.back().lost = true;
 }
 
 bool DiskDamage::is_lost(std::uint32_t inode) const {
     return std::ranges::any_of(overlays_,
                                [=](const Overlay& one) { return one.inode == inode && one.lost; });
+}
+
+void DiskDamage::cut(std::uint32_t element, std::uint32_t inode, std::uint64_t offset) {
+    hide(element, inode, offset, beyond_all_files);
+    overlays_.back().cut = true;
 }
 
 bool DiskDamage::list(std::uint32_t inode) {
@@ -56,7 +63,7 @@ bool DiskDamage::list(std::uint32_t inode) {
 
 void DiskDamage::lift(std::uint32_t element) {
     std::erase_if(overlays_, [=](const Overlay& one) {
-        return one.element == element && !one.cached && !one.lost;
+        return one.element == element && !one.cached && !one.is_final();
     });
 }
 
@@ -78,14 +85,15 @@ void DiskDamage::cached_anew(std::uint32_t inode, std::uint64_t offset, std::uin
     });
     for (Overlay& one : overlays_) {
         Range const shared = common(one.offset, one.length, offset, length);
-        one.covered = one.covered || (!one.once && one.inode == inode && shared.begin < shared.end);
+        one.covered = one.covered || (!one.once && !one.is_final() && one.inode == inode &&
+                                      shared.begin < shared.end);
     }
 }
 
 void DiskDamage::overwritten(std::uint32_t inode, std::uint64_t offset, std::uint64_t length) {
     std::erase_if(overlays_, [=](const Overlay& one) {
         Range const shared = common(one.offset, one.length, offset, length);
-        return one.inode == inode && shared.begin < shared.end;
+        return one.inode == inode && !one.is_final() && shared.begin < shared.end;
     });
 }
 
@@ -142,7 +150,10 @@ bool DiskDamage::read(std::uint32_t inode, std::uint64_t offset, Bytes& content)
     std::uint64_t const length = readable(inode, offset, content.size());
     if (length == 0 && !content.empty()) {
         fail_at(inode, offset);
-        return false;
+        content.clear();
+        return std::ranges::any_of(overlays_, [=](const Overlay& one) {
+            return one.inode == inode && one.cut && one.offset <= offset;
+        });
     }
     content.resize(length);
     // Every overlay is compared with the right bytes, because any one of several would have

@@ -30,12 +30,14 @@ public:
     void mislead(std::uint32_t element, std::uint32_t inode, std::uint64_t offset, Bytes shown);
     /// No listing shows the file any more. It keeps its name until the broker has recovered without
     /// it, so that the oracle and the budget treat it like an unreadable file.
-    void lose(std::uint32_t element, std::uint32_t inode, std::uint64_t size_bytes);
+    void lose(std::uint32_t element, std::uint32_t inode);
     [[nodiscard]] bool is_lost(std::uint32_t inode) const;
+    /// Reads find the end of the file at `offset`. The oracle treats the rest as unreadable.
+    void cut(std::uint32_t element, std::uint32_t inode, std::uint64_t offset);
     /// Returns whether a listing shows the file.
     bool list(std::uint32_t inode);
-    /// Removes the damage of an element. What the page cache holds stays, and a lost file stays
-    /// lost.
+    /// Removes the damage of an element. What the page cache holds stays, and so does the loss of a
+    /// file or of its end.
     void lift(std::uint32_t element);
     /// The machine reads this file from the media again.
     void drop_cached(std::uint32_t inode);
@@ -88,6 +90,10 @@ private:
         bool moot = false;     // the bytes below went back: they may be the very ones it shows
         bool covered = false;  // by a dirty page, until a sync heals it or a power loss exposes it
         bool lost = false;     // the whole file
+        bool cut = false;      // the file ends here
+
+        /// Neither a repair nor a write that was still in flight brings the bytes back.
+        [[nodiscard]] bool is_final() const { return lost || cut; }
     };
     struct Reading {
         std::uint32_t element;

@@ -55,6 +55,12 @@ std::vector<Spot> spots_for(FaultScene& scene, std::uint32_t host) {
     return {};
 }
 
+/// 2, or 4 with their mirrors.
+std::uint64_t slots_in(const FaultScene& scene, std::uint32_t host, std::uint32_t inode) {
+    std::uint64_t const size = scene.disks.disk(host).files().durable_bytes(inode).size();
+    return size > broker::wal::hard_state_mirror_offset ? 4 : 2;
+}
+
 class BitRot final : public WithRestart {
     bool strike(FaultScene& scene, std::uint32_t host) override {
         std::vector<Spot> const spots = spots_for(scene, host);
@@ -63,6 +69,10 @@ class BitRot final : public WithRestart {
         }
         Spot spot = spots[scene.random.below(spots.size())];
         DiskDamage& damage = scene.disks.disk(host).faults().damage;
+        if (scene.element.damage_at == DamageAt::hard_state &&
+            slots_in(scene, host, spot.inode) > 2) {
+            return strike_mirrored(scene, host, spot);
+        }
         Bytes shown = rotten(scene, bytes_at(scene, host, spot));
         if (shown.empty() || !allowed(scene, host, DamageClass::detectable)) {
             return false;
@@ -79,13 +89,33 @@ class BitRot final : public WithRestart {
         }
         return true;
     }
+
+    /// One copy of a slot, or all four: both copies of only one slot look like a torn update.
+    static bool strike_mirrored(FaultScene& scene, std::uint32_t host, Spot spot) {
+        DiskDamage& damage = scene.disks.disk(host).faults().damage;
+        if (!allowed(scene, host, DamageClass::detectable)) {
+            return false;
+        }
+        std::uint64_t const slots = slots_in(scene, host, spot.inode);
+        std::uint64_t const drawn = scene.random.below(slots + 1);
+        bool const all = drawn == slots || damage.is_damaged(spot.inode);
+        for (std::uint64_t slot = 0; slot < slots; ++slot) {
+            spot.offset = slot * broker::wal::hard_state_slot_stride;
+            if (all || slot == drawn) {
+                damage.show(scene.index, spot.inode, spot.offset,
+                            rotten(scene, bytes_at(scene, host, spot)));
+            }
+        }
+        return true;
+    }
 };
 
 /// The spot of a hard state is its first slot, and either slot may hold the newest vote.
 Spot in_either_slot(FaultScene& scene, std::uint32_t host, Spot spot) {
     std::vector<Spot> const states = spots_of(scene, host, DamageAt::hard_state);
     if (std::ranges::count(states, spot.inode, &Spot::inode) > 0) {
-        spot.offset += scene.random.below(2) * broker::wal::hard_state_slot_stride;
+        spot.offset += scene.random.below(slots_in(scene, host, spot.inode)) *
+                       broker::wal::hard_state_slot_stride;
     }
     return spot;
 }
@@ -451,6 +481,9 @@ std::unique_ptr<ActiveFault> make_damage(FaultKind kind) {
     }
     if (kind == FaultKind::lost_file) {
         return make_lost_file();
+    }
+    if (kind == FaultKind::cut_file) {
+        return make_cut_file();
     }
     if (kind == FaultKind::stale_read) {
         return make_stale_read();

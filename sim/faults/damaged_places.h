@@ -234,7 +234,9 @@ private:
     virtual bool strike(FaultScene& scene, std::uint32_t host) = 0;
 };
 
+// Both in lost_file.cpp.
 std::unique_ptr<ActiveFault> make_lost_file();
+std::unique_ptr<ActiveFault> make_cut_file();
 // Both in old_bytes.cpp.
 std::unique_ptr<ActiveFault> make_lost_write();
 std::unique_ptr<ActiveFault> make_stale_read();

@@ -1,7 +1,8 @@
-// lost_file: a segment vanishes, as after a repair of the file system or an incomplete copy.
+// lost_file and cut_file: a segment vanishes or loses its end, as after a repair of the file system
+// or an incomplete copy.
 //
-// Its successor names it, so a recovery must report the damage. The newest segment is spared: its
-// loss is silent, like that of stale_image.
+// Its successor or the hard state records its name and size, so a recovery must report the damage.
+// The faults spare what neither records: that loss is silent, like that of stale_image.
 #include "sim/faults/damaged_places.h"
 #include "sim/oracle/disk/proven_frames.h"
 #include "sim/oracle/disk_truth.h"
@@ -9,20 +10,49 @@
 namespace brokersim {
 namespace {
 
+std::vector<RecordedSegment> recorded_on(const FaultScene& scene, std::uint32_t host) {
+    std::vector<RecordedSegment> all;
+    for (std::uint32_t const partition : scene.topics.existing_partitions()) {
+        std::vector<RecordedSegment> const some =
+            recorded_segments(scene.disks.truth().files(host + 1, broker::PartitionId{partition}));
+        all.insert(all.end(), some.begin(), some.end());
+    }
+    return all;
+}
+
+/// A log has many sealed segments, so newest ones get a share of their own.
+RecordedSegment draw_segment(FaultScene& scene, std::vector<RecordedSegment> segments) {
+    if (std::ranges::any_of(segments, &RecordedSegment::is_newest) && scene.random.below(3) == 0) {
+        std::erase_if(segments, [](const RecordedSegment& one) { return !one.is_newest; });
+    }
+    return segments[scene.random.below(segments.size())];
+}
+
 class LostFile final : public WithRestart {
     bool strike(FaultScene& scene, std::uint32_t host) override {
-        std::vector<std::uint32_t> sealed;
-        for (std::uint32_t const partition : scene.topics.existing_partitions()) {
-            std::vector<std::uint32_t> const chain =
-                chain_files(scene.disks.truth().files(host + 1, broker::PartitionId{partition}));
-            sealed.insert(sealed.end(), chain.begin(), chain.end() - (chain.empty() ? 0 : 1));
-        }
-        if (sealed.empty() || !allowed(scene, host, DamageClass::detectable)) {
+        std::vector<RecordedSegment> const segments = recorded_on(scene, host);
+        if (segments.empty() || !allowed(scene, host, DamageClass::detectable)) {
             return false;
         }
-        VirtualDisk& disk = scene.disks.disk(host);
-        std::uint32_t const inode = sealed[scene.random.below(sealed.size())];
-        disk.faults().damage.lose(scene.index, inode, disk.files().contents().at(inode).size);
+        scene.disks.disk(host).faults().damage.lose(scene.index,
+                                                    draw_segment(scene, segments).inode);
+        return true;
+    }
+};
+
+class CutFile final : public WithRestart {
+    bool strike(FaultScene& scene, std::uint32_t host) override {
+        std::vector<RecordedSegment> segments = recorded_on(scene, host);
+        std::erase_if(segments, [](const RecordedSegment& one) { return one.frames.empty(); });
+        if (segments.empty() || !allowed(scene, host, DamageClass::detectable)) {
+            return false;
+        }
+        RecordedSegment const segment = draw_segment(scene, segments);
+        const FrameSpan& frame = segment.frames[scene.random.below(segment.frames.size())];
+        // A cut between two frames leaves no torn one.
+        std::uint64_t const kept =
+            scene.random.below(2) == 0 ? 0 : scene.random.below(frame.end - frame.offset);
+        scene.disks.disk(host).faults().damage.cut(scene.index, segment.inode, frame.offset + kept);
         return true;
     }
 };
@@ -31,6 +61,10 @@ class LostFile final : public WithRestart {
 
 std::unique_ptr<ActiveFault> make_lost_file() {
     return std::make_unique<LostFile>();
+}
+
+std::unique_ptr<ActiveFault> make_cut_file() {
+    return std::make_unique<CutFile>();
 }
 
 }  // namespace brokersim

@@ -86,6 +86,7 @@ std::unique_ptr<ActiveFault> make_fault(FaultKind kind) {
         case FaultKind::bit_rot:
         case FaultKind::sector_error:
         case FaultKind::lost_file:
+        case FaultKind::cut_file:
         case FaultKind::misdirected_write:
         case FaultKind::lost_write:
         case FaultKind::stale_read:

@@ -30,6 +30,20 @@ broker::Bytes with_zeros(ByteSpan written, std::uint64_t size) {
     return bytes;
 }
 
+constexpr std::size_t state_slots = 2;  // their mirrors may follow
+
+/// An update counts once its mirror is durable, too: until then, damage to one copy can take it.
+std::optional<wal::HardStateSlot> complete_slot(const std::vector<broker::Bytes>& slots,
+                                                std::size_t place) {
+    std::size_t const mirror = place + state_slots;
+    auto const padded = [](ByteSpan bytes) {
+        return with_zeros(bytes, wal::hard_state_slot_bytes_max);
+    };
+    bool const is_complete =
+        mirror >= slots.size() || padded(slots[place]) == padded(slots[mirror]);
+    return is_complete ? intact_slot(slots[place]) : std::nullopt;
+}
+
 }  // namespace
 
 DiskTruth::DiskTruth(std::uint32_t nodes, std::uint32_t partitions, CommittedLinks committed,
@@ -152,7 +166,8 @@ void DiskTruth::durable(std::uint32_t node, std::uint32_t inode, std::uint64_t o
         return;
     }
     if (entry.is_state) {
-        std::size_t const slot = offset >= wal::hard_state_slot_stride ? 1 : 0;
+        std::size_t const slot = offset / wal::hard_state_slot_stride;
+        entry.slots.resize(std::max(entry.slots.size(), slot + 1));
         // A slot is written from its beginning on, sometimes in two parts.
         std::uint64_t const begin = offset - slot * wal::hard_state_slot_stride;
         entry.slots[slot].resize(begin);
@@ -184,8 +199,13 @@ void DiskTruth::read_state(std::uint32_t node, const File& file) {
     Replica& of = replica(node, file.partition);
     wal::SyncedEnd& synced = of.log.files().synced;
     synced = wal::SyncedEnd{};
-    for (const broker::Bytes& bytes : file.slots) {
-        std::optional<wal::HardStateSlot> const slot = intact_slot(bytes);
+    wal::NewestSegment& newest = of.log.files().newest;
+    newest = wal::NewestSegment{};
+    for (std::size_t place = 0; place < std::min(file.slots.size(), state_slots); ++place) {
+        std::optional<wal::HardStateSlot> const slot = complete_slot(file.slots, place);
+        if (slot && slot->newest && slot->newest->is_later_than(newest)) {
+            newest = *slot->newest;
+        }
         if (slot && slot->synced.end > synced.end) {
             synced = slot->synced;
         }
@@ -316,13 +336,11 @@ void DiskTruth::survived(std::uint32_t node, std::uint32_t inode, std::string_vi
     ByteSpan const content = head;
     if (entry.is_state) {
         entry.state_linked_durably = true;
-        for (std::size_t slot = 0; slot < 2; ++slot) {
-            std::uint64_t const at = slot * wal::hard_state_slot_stride;
-            ByteSpan const bytes = at < content.size() ? content.subspan(at) : ByteSpan{};
-            std::uint64_t const length =
-                std::min<std::uint64_t>(bytes.size(), wal::hard_state_slot_bytes_max);
-            entry.slots[slot].assign(bytes.begin(),
-                                     bytes.begin() + static_cast<std::ptrdiff_t>(length));
+        entry.slots.clear();
+        for (std::uint64_t at = 0; at < content.size(); at += wal::hard_state_slot_stride) {
+            ByteSpan const slot =
+                content.subspan(at, std::min(content.size() - at, wal::hard_state_slot_bytes_max));
+            entry.slots.emplace_back(slot.begin(), slot.end());
         }
         read_state(node, entry);
         return;

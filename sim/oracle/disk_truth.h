@@ -124,7 +124,7 @@ private:
         std::optional<SegmentId> remade_of;
         bool known = false;
         bool state_linked_durably = false;
-        broker::Bytes slots[2];      // state files: durable bytes of the two slots
+        std::vector<broker::Bytes> slots;  // state files: durable bytes of the slots and mirrors
         broker::Bytes head;          // others: written so far of a header that is not whole yet
         broker::Bytes durable_head;  // and durable, where writes need no sync
     };

@@ -126,6 +126,7 @@ void DiskLog::lose_power() {
     files_.newest_base_begun = LogIndex{};
     files_.early_removals.clear();
     files_.synced = wal::SyncedEnd{};
+    files_.newest = wal::NewestSegment{};
     written_.restart_at(0);
     durable_.restart_at(0);
 }

@@ -7,6 +7,8 @@
 namespace brokersim {
 namespace {
 
+constexpr std::uint64_t beyond_all_segments = UINT32_MAX;
+
 /// The end up to which the hard state or one of these frames says that the segment is durable.
 broker::WalPosition claimed_end(const ReplicaFiles& files, const Segment& segment,
                                 std::span<const Frame> frames, const Unreadable& unreadable = {}) {
@@ -61,6 +63,9 @@ std::vector<FrameSpan> unproven_frames(const ReplicaFiles& files, const Unreadab
         return unproven;
     }
     const Segment& last = *chain.back();
+    if (unreadable && unreadable(last.inode, beyond_all_segments, UINT64_MAX)) {
+        return unproven;  // the file is lost or cut, and the hard state records its size
+    }
     broker::WalPosition const claimed = claimed_end(files, last, last.frames(), unreadable);
     for (const Frame& frame : last.frames()) {
         if (frame.durable && last.header.base + frame.offset >= claimed) {
@@ -81,6 +86,28 @@ std::vector<std::uint32_t> chain_files(const ReplicaFiles& files) {
 std::vector<std::uint32_t> base_files(const ReplicaFiles& files) {
     const BaseFile* const base = files.newest_base(true);
     return base == nullptr ? std::vector<std::uint32_t>{} : std::vector{base->inode};
+}
+
+std::vector<RecordedSegment> recorded_segments(const ReplicaFiles& files) {
+    std::vector<RecordedSegment> recorded;
+    std::vector<const Segment*> const chain = files.durable_chain();
+    for (std::size_t i = 0; i < chain.size(); ++i) {
+        const Segment& segment = *chain[i];
+        bool const is_newest = i + 1 == chain.size();
+        if (is_newest && segment.header.segment != files.newest.id) {
+            break;
+        }
+        std::uint64_t const size =
+            is_newest ? files.newest.size_bytes : chain[i + 1]->header.previous_length;
+        recorded.push_back({segment.inode, is_newest, {}});
+        for (const Frame& frame : segment.frames()) {
+            if (frame.durable && frame.end <= size) {
+                recorded.back().frames.push_back(
+                    {segment.inode, frame.offset, frame.padded_from()});
+            }
+        }
+    }
+    return recorded;
 }
 
 }  // namespace brokersim

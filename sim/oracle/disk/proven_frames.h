@@ -34,4 +34,12 @@ using WantedBehind = std::function<std::uint64_t(std::uint32_t)>;
 /// The file of the base that a recovery would use, if there is one.
 [[nodiscard]] std::vector<std::uint32_t> base_files(const ReplicaFiles& files);
 
+/// A segment whose name and size its successor records, or else the hard state.
+struct RecordedSegment {
+    std::uint32_t inode = 0;
+    bool is_newest = false;
+    std::vector<FrameSpan> frames;  // the durable ones within that size, without their padding
+};
+std::vector<RecordedSegment> recorded_segments(const ReplicaFiles& files);
+
 }  // namespace brokersim

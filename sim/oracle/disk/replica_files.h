@@ -23,7 +23,7 @@ using broker::SegmentId;
 using broker::Term;
 
 /// Whether some of these bytes of a file permanently read as something else than was written.
-/// Empty: none do.
+/// Empty: none do. A file that is lost or cut is also unreadable beyond its former end.
 using Unreadable = std::function<bool(std::uint32_t inode, std::uint64_t begin, std::uint64_t end)>;
 
 /// What the file of a snapshot says of the log.
@@ -49,10 +49,11 @@ struct EarlyRemoval {
 
 /// durably: as a power loss would leave them; else as a crash of the process would.
 struct ReplicaFiles {
-    broker::Fifo<Segment> segments;  // ascending by id
-    std::vector<BaseFile> bases;     // ascending by index
-    broker::wal::SyncedEnd synced;   // the later one that the two slots of the hard state tell
-    LogIndex newest_base_begun;      // its file was created
+    broker::Fifo<Segment> segments;     // ascending by id
+    std::vector<BaseFile> bases;        // ascending by index
+    broker::wal::SyncedEnd synced;      // the later one that the two slots of the hard state tell
+    broker::wal::NewestSegment newest;  // the same
+    LogIndex newest_base_begun;         // its file was created
     std::vector<EarlyRemoval> early_removals;  // for post-mortems; recoveries make legal ones
 
     /// Adds a segment in its place by id, instead of a former one with that id. Returns the place.

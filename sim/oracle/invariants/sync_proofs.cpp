@@ -55,8 +55,14 @@ void SyncProofs::check(std::uint32_t node, PartitionId partition, const Sample& 
     };
     violations_.checked(Rule::r24);
     demand("a later frame", appended->frontier, frame_of(sample.synced));
-    if (has_slot_) {
+    if (tuning_.frontier_slot) {
         demand("its hard state", files.synced.end, appended);
+    }
+    if (tuning_.track_newest_segment) {
+        std::uint64_t const size = tuning_.preallocate ? files.newest.size_bytes : appended->end;
+        bool const is_named = files.newest.id == newest->header.segment;
+        demand("the newest segment in its hard state", newest->header.base + (is_named ? size : 0),
+               appended);
     }
 }
 

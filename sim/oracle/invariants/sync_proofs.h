@@ -3,7 +3,8 @@
 // A recovery tells damage from a torn tail only by these records (disk/proven_frames.h), and damage
 // faults spare the frames that lack one. So a log that records nothing would pass all other rules.
 // Each frame must prove the frames that were synced when it was appended; with wal.frontier_slot,
-// the hard state must prove each synced frame. The rule samples one frame in sixteen.
+// the hard state must prove each synced frame; with wal.track_newest_segment, it must name each
+// segment that has received one. The rule samples one frame in sixteen.
 #pragma once
 
 #include "sim/oracle/invariants/checker.h"
@@ -17,7 +18,7 @@ namespace brokersim {
 class SyncProofs : Checker {
 public:
     SyncProofs(const Evidence& evidence, const broker::WalTuning& tuning)
-        : Checker{evidence}, has_slot_{tuning.frontier_slot}, samples_{topics_} {}
+        : Checker{evidence}, tuning_{tuning}, samples_{topics_} {}
 
     void on_log_changed(std::uint32_t node, const broker::Replica& replica,
                         const broker::Fact& fact) {
@@ -39,7 +40,7 @@ private:
     void take_sample(std::uint32_t node, const broker::Replica& replica, LogIndex appended);
     void check(std::uint32_t node, PartitionId partition, const Sample& sample);
 
-    bool has_slot_;
+    broker::WalTuning tuning_;
     PerReplica<Sample> samples_;
 };
 

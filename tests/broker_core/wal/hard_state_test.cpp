@@ -72,7 +72,7 @@ TEST_CASE("hard state: a slot may also store how far the log is synced", "[wal]"
     slot.synced = SyncedEnd{SegmentId{3}, WalPosition{4711}};
     Bytes bytes = encode_hard_state_slot(slot);
 
-    REQUIRE(bytes.size() == hard_state_slot_bytes_max);
+    REQUIRE(bytes.size() == 80);
     CHECK(std::equal(silent.begin(), silent.end(), bytes.begin()));
     CHECK(decode_hard_state_slot(silent)->synced == SyncedEnd{});
     CHECK(decode_hard_state_slot(bytes)->synced == slot.synced);

@@ -117,6 +117,8 @@ public:
         broker::Random more{seed, "test.crash.more"};
         tuning_.recycle = more.below(2) == 0;
         tuning_.frontier_slot = more.below(2) == 0;
+        tuning_.track_newest_segment = more.below(2) == 0;
+        tuning_.mirror_hard_state = more.below(2) == 0;
     }
 
     /// Runs some incarnations of one log; false, with text(), at the first that breaks the

@@ -16,8 +16,8 @@ constexpr DiskIdentity disk_identity{ClusterId{1}, BrokerId{1}, DiskUuid{1}};
 /// A log of three entries, each in a group of its own, and a vote; its process has died.
 struct StoredLog : ManualDisk {
     explicit StoredLog(std::uint64_t seed, std::size_t payload = 100,
-                       std::byte content = std::byte{0x5a})
-        : ManualDisk{seed}, payload_bytes{payload} {
+                       std::byte content = std::byte{0x5a}, const WalTuning& chosen = {})
+        : ManualDisk{seed}, payload_bytes{payload}, tuning{chosen} {
         REQUIRE(boot().has_value());
         run();
         log->store(HardState{Term{3}, BrokerId{2}});
@@ -32,7 +32,7 @@ struct StoredLog : ManualDisk {
     }
     Result<Booted> boot() {
         probes.emplace();
-        log.emplace(WalTuning{}, disk_identity, PartitionId{}, disk, ops, *probes);
+        log.emplace(tuning, disk_identity, PartitionId{}, disk, ops, *probes);
         return log->boot();
     }
     void run() {
@@ -52,10 +52,13 @@ struct StoredLog : ManualDisk {
     }
 
     std::size_t payload_bytes;
+    WalTuning tuning;
     OpIds ops;
     std::optional<Probes> probes;
     std::optional<Wal> log;
 };
+
+constexpr WalTuning guarded{.track_newest_segment = true, .mirror_hard_state = true};
 
 Bytes some(std::size_t size) {
     return Bytes(size, std::byte{0x77});
@@ -256,6 +259,75 @@ TEST_CASE("wal: a hard state with a term and without any segment is damage", "[w
     REQUIRE(booted.has_value());
     CHECK(booted->report.damaged);
     CHECK(booted->hard_state.floor == Term{3});
+}
+
+TEST_CASE("wal boot: the hard state reveals a missing newest segment", "[wal]") {
+    StoredLog at{1, 30'000, std::byte{1}, guarded};
+    at.disk.remove(OpId{}, "p0-0000000000000002.log");
+    at.complete_all();
+
+    Result<Booted> const booted = at.boot();
+    at.run();
+
+    REQUIRE(booted.has_value());
+    CHECK(booted->report.damaged);
+    CHECK(booted->entries.size() == 2);
+    CHECK_FALSE(at.disk.files().inode_named("p0-0000000000000002.log").has_value());
+}
+
+TEST_CASE("wal boot: a cut of the newest segment is damage", "[wal]") {
+    StoredLog at{1, 100, std::byte{1}, guarded};
+    at.disk.faults().damage.cut(1, at.segment(), at.frame(3) + GENERATE(0U, 20U, 60U));
+    if (GENERATE(false, true)) {  // the cut has also taken the proof that this frame was durable
+        at.disk.faults().damage.show(1, at.segment(), at.frame(2) + 60, some(4));
+    }
+
+    Result<Booted> const booted = at.boot();
+
+    REQUIRE(booted.has_value());
+    CHECK(booted->report.damaged);
+}
+
+TEST_CASE("wal boot: a segment that the log has shortened is not cut", "[wal]") {
+    StoredLog at{1, 2'000, std::byte{1}, guarded};
+    REQUIRE(at.boot().has_value());
+    SECTION("by a start") {
+        while (at.disk.read_all("p0-0000000000000001.log")->size() == guarded.segment_bytes) {
+            at.log->on_disk_done(Time{}, at.complete_at(0));
+        }
+    }
+    SECTION("by a clean stop") {
+        do {
+            at.run();
+        } while (!at.log->mark_clean());
+        REQUIRE(at.disk.read_all("p0-0000000000000002.log")->size() < guarded.segment_bytes);
+    }
+    at.crash_process();
+
+    check_whole(at, 1);
+}
+
+TEST_CASE("wal boot: a mirrored vote survives the loss of any one block", "[wal]") {
+    StoredLog at{1, 100, std::byte{1}, guarded};
+    std::uint64_t const block = GENERATE(0U, 1U, 2U, 3U) * hard_state_slot_stride;
+    SECTION("that is wrong") {
+        at.disk.faults().damage.show(1, at.state(), block, some(hard_state_slot_stride));
+    }
+    SECTION("that is unreadable") {
+        at.disk.faults().damage.hide(1, at.state(), block, hard_state_slot_stride);
+    }
+
+    Result<Booted> const booted = at.boot();
+
+    REQUIRE(booted.has_value());
+    CHECK(booted->hard_state == HardState{Term{3}, BrokerId{2}});
+}
+
+TEST_CASE("wal boot: a hard state that ends before its second slot does not start", "[wal]") {
+    StoredLog at{1};
+    at.disk.faults().damage.cut(1, at.state(), hard_state_slot_stride);
+
+    CHECK_FALSE(at.boot().has_value());
 }
 
 }  // namespace broker::wal

@@ -45,7 +45,7 @@ public:
         } else if (command.name == "sync") {
             frontier_ = header_.base + image().bytes.size();
         } else if (command.name == "tell") {
-            synced_ = SyncedEnd{header_.segment, header_.base + image().bytes.size()};
+            slot_.synced = SyncedEnd{header_.segment, header_.base + image().bytes.size()};
         } else if (command.name == "rotate") {
             rotate();
         } else if (command.name == "fork") {
@@ -185,7 +185,7 @@ private:
 
     [[nodiscard]] std::string recover() const {
         auto const log = recover_log(test::scans_of(images_), identity_, PartitionId{},
-                                     header_.segment, base_, synced_);
+                                     header_.segment, base_, slot_);
         if (!log) {
             const char* const code = log.error().code == ErrorCode::foreign ? "foreign" : "damaged";
             return fmt::format("{}: {}", code, log.error().where);
@@ -225,7 +225,7 @@ private:
     LogIndex last_index_;
     Term term_;
     WalPosition frontier_;
-    SyncedEnd synced_;
+    HardStateSlot slot_;
 };
 
 void run_script(const char* name) {

@@ -84,6 +84,8 @@ constexpr Control controls[] = {
     {K::lost_write, R"j("at":"2s","target":"follower(orders/0)","args":{"lost_at":"tail"})j"},
     {K::lost_file, R"j("at":"5500ms","target":"n1")j",
      R"j({"id":"roll","at":"5s","do":"shutdown","target":"n1","for":"10ms"},)j"},
+    {K::cut_file, R"j("at":"5500ms","target":"n1")j",
+     R"j({"id":"roll","at":"5s","do":"shutdown","target":"n1","for":"10ms"},)j"},
     {K::stale_read, R"j("at":"2s","target":"leader(orders/0)")j"},
     {K::bit_rot, R"j("at":"2s","target":"follower(orders/0)")j"},
     {K::sector_error, R"j("at":"2s","target":"follower(orders/0)")j"},

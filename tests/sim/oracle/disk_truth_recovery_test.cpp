@@ -44,6 +44,7 @@ public:
         tuning_.pad_groups = more.below(2) == 0;
         tuning_.recycle = more.below(2) == 0;
         tuning_.frontier_slot = more.below(2) == 0;
+        tuning_.track_newest_segment = more.below(2) == 0;
         for (FaultKind const kind : {FaultKind::short_write, FaultKind::short_read}) {
             if (more.below(2) == 0) {
                 DiskError cut;
