@@ -64,7 +64,7 @@ bool is_complete(const std::vector<PartitionId>& missing, const DaemonConfig& co
 /// newest batches, which a start copies, and their uncommitted entries with the headers of their
 /// frames.
 ReserveSize reserve_size(const DaemonConfig& config, const HeldPartitions& held) {
-    constexpr std::uint64_t of_partition = 64 << 10;
+    constexpr std::uint64_t of_partition = 72 << 10;
     constexpr std::uint64_t busy_max = 16;
     constexpr std::uint64_t blocked_max = 3;  // each one that deletes records frees space for more
     std::uint64_t const partitions = std::max(partitions_formed(config), held.count());
@@ -90,7 +90,8 @@ int serve(const DaemonConfig& config) {
     if (!disk) {
         return refuse(log, config.directory, disk.error());
     }
-    if (config.new_disk == NewDisk::forms && !labelled_topics(config.directory).empty()) {
+    std::size_t const known_topics = labelled_topics(config.directory).size();
+    if (config.new_disk == NewDisk::forms && known_topics > 0) {
         log.say(
             "no longer needs --new-cluster; remove it, or after the loss of this disk an empty "
             "directory would pass for it");
@@ -129,7 +130,8 @@ int serve(const DaemonConfig& config) {
                 needed >> 20U);
     }
     Topics const topics{config.topics, brokers, {}, true};
-    Result<HeldPartitions> const held = HeldPartitions::read(**disk);
+    Result<HeldPartitions> const held =
+        HeldPartitions::read(**disk, topics, known_topics, BrokerId{config.id});
     if (!held) {
         return refuse(log, config.directory, held.error());
     }

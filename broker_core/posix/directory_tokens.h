@@ -36,7 +36,7 @@ public:
     [[nodiscard]] const std::vector<DirectoryToken>& known() const { return tokens_; }
     /// heard: known() of a peer, not empty. Remembers the peer's own token, unless it is foreign.
     PeerDirectory hear(std::span<const DirectoryToken> heard);
-    /// Writes the file if a token has changed and the disk is idle. Errors: no_space, io_error.
+    /// Writes the file if a token has changed. Errors: no_space, io_error.
     Result<void> store(PosixDisk& disk);
 
 private:

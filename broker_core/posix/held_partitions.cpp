@@ -2,6 +2,7 @@
 #include "broker_core/posix/held_partitions.h"
 
 #include "broker_core/broker/tombstone.h"
+#include "broker_core/posix/whole_file.h"
 #include "broker_core/wal/frame.h"
 
 #include <fmt/core.h>
@@ -11,6 +12,8 @@
 
 namespace broker::posix {
 namespace {
+
+constexpr const char* marker_name = "keeps-list";
 
 std::string lines_of(const std::set<PartitionId>& partitions) {
     std::string text;
@@ -22,16 +25,29 @@ std::string lines_of(const std::set<PartitionId>& partitions) {
 
 }  // namespace
 
-Result<HeldPartitions> HeldPartitions::read(PosixDisk& disk) {
+Result<HeldPartitions> HeldPartitions::read(PosixDisk& disk, const Topics& topics,
+                                            std::size_t known, BrokerId self) {
     HeldPartitions found;
     auto const parse = [&](std::istream& lines) {
         for (std::uint32_t id = 0; lines >> id;) {
             found.held_.emplace(id);
         }
     };
-    return found.file_.read(disk, parse, [&] { return lines_of(found.held_); }).map([&] {
-        return found;
-    });
+    if (Result<void> const read =
+            found.file_.read(disk, parse, [&] { return lines_of(found.held_); });
+        !read) {
+        return tl::unexpected{read.error()};
+    }
+    found.has_marker_ = disk.read_all(marker_name).has_value();
+    if (found.has_marker_ && found.held_.empty()) {
+        for (const PartitionInfo& info : topics.partitions()) {
+            if (info.topic < known && info.replicas.size() > 1 &&
+                std::ranges::binary_search(info.replicas, self)) {
+                found.add(info.id);
+            }
+        }
+    }
+    return found;
 }
 
 std::vector<PartitionId> HeldPartitions::missing(PosixDisk& disk) const {
@@ -53,7 +69,12 @@ void HeldPartitions::add(PartitionId partition) {
 }
 
 Result<void> HeldPartitions::store(PosixDisk& disk) {
-    return file_.store(disk, [this] { return lines_of(held_); });
+    Result<void> stored = file_.store(disk, [this] { return lines_of(held_); });
+    if (stored && !has_marker_ && !held_.empty()) {
+        stored = replace_file(disk, marker_name, as_bytes("held-partitions\n"));
+        has_marker_ = stored.has_value();
+    }
+    return stored;
 }
 
 }  // namespace broker::posix

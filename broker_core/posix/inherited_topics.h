@@ -29,8 +29,7 @@ public:
     /// topics: how many the peer lists; they do not contradict those of this broker. Returns
     /// whether the bound has become known.
     bool hear(BrokerId peer, std::size_t topics);
-    /// Writes the file if the bound has become known and the disk is idle. Errors: no_space,
-    /// io_error.
+    /// Writes the file if the bound has become known. Errors: no_space, io_error.
     Result<void> store(PosixDisk& disk);
 
 private:

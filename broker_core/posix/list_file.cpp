@@ -24,7 +24,7 @@ Result<void> ListFile::read(PosixDisk& disk, const std::function<void(std::istre
 }
 
 Result<void> ListFile::store(PosixDisk& disk, const Format& format) {
-    if (!is_stale_ || disk.oldest_urgent() < disk.pending()) {
+    if (!is_stale_) {
         return {};
     }
     Result<void> const stored = replace_file(disk, name_, as_bytes(format()));

@@ -23,7 +23,7 @@ public:
     Result<void> read(PosixDisk& disk, const std::function<void(std::istream&)>& parse,
                       const Format& format) const;
     void mark_stale() { is_stale_ = true; }
-    /// Writes the file if it is stale and only removals are pending. Errors: no_space, io_error.
+    /// Writes the file if it is stale. Errors: no_space, io_error.
     Result<void> store(PosixDisk& disk, const Format& format);
 
 private:

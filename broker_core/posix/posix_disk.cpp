@@ -341,7 +341,11 @@ int PosixDisk::perform_with_removals(const Op& op, std::size_t overtaken) {
     constexpr unsigned removals_max = 16;  // each may block the event loop for milliseconds
     unsigned left = is_repeatable ? removals_max : 0;
     for (std::size_t place = 0; place < overtaken && left > 0 && lacks_space(error); ++place) {
-        if (Op& earlier = pending_[place]; earlier.kind == Kind::remove && !earlier.error) {
+        Op& earlier = pending_[place];
+        if (earlier.kind != Kind::remove) {
+            break;  // a later removal may depend on this operation
+        }
+        if (!earlier.error) {
             --left;
             earlier.error = perform(earlier);
             listed_.reset();

@@ -25,7 +25,7 @@ public:
     [[nodiscard]] bool contains(PartitionId partition) const;
     /// Notes the members of a replica that is serving, unless its log is damaged.
     void update(const Replica& replica);
-    /// Writes the file if it is outdated and the disk is idle. Errors: no_space, io_error.
+    /// Writes the file if it is outdated. Errors: no_space, io_error.
     Result<void> store(PosixDisk& disk);
 
 private:
@@ -35,8 +35,8 @@ private:
     BrokerId self_;
     std::map<PartitionId, bool> moved_;  // whether this replica is the only one now
     ListFile file_{"moved-partitions",
-                   "disk: its file moved-partitions is unreadable; delete it, and start without "
-                   "--accept-loss"};
+                   "disk: its file moved-partitions is unreadable; restore it, or delete it and do "
+                   "not use --accept-loss until the partitions have leaders"};
 };
 
 }  // namespace broker::posix

@@ -1,8 +1,6 @@
 // A new file under a temporary name, renamed once it is synced.
 #include "broker_core/posix/whole_file.h"
 
-#include "broker_core/base/check.h"
-
 #include <cerrno>
 #include <fcntl.h>
 #include <filesystem>
@@ -40,20 +38,19 @@ Result<void> complete_from(PosixDisk& disk, std::size_t place) {
 }  // namespace
 
 Result<void> replace_file(PosixDisk& disk, const std::string& name, ByteSpan content) {
-    std::size_t const removals = disk.pending();
-    CHECK(disk.oldest_urgent() == removals);
+    std::size_t const earlier = disk.pending();
     std::string const written = name + ".new";
     FileHandle const file = disk.create(OpId{}, written);
     disk.mark_essential(file);
     disk.write(OpId{}, file, 0, content);
     disk.sync(OpId{}, file);
     disk.close(file);
-    if (Result<void> const synced = complete_from(disk, removals); !synced) {
+    if (Result<void> const synced = complete_from(disk, earlier); !synced) {
         return synced;
     }
     disk.rename(OpId{}, written, name);
     disk.sync_dir(OpId{});
-    return complete_from(disk, removals);
+    return complete_from(disk, earlier);
 }
 
 Result<void> remove_file(PosixDisk& disk, const std::string& name) {

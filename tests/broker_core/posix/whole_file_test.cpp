@@ -1,6 +1,8 @@
 // What must be durable before a broker relies on it.
 #include "broker_core/posix/whole_file.h"
 
+#include "broker_core/posix/list_file.h"
+
 #include <catch2/catch.hpp>
 
 #include <algorithm>
@@ -73,6 +75,20 @@ TEST_CASE("posix: operations overtake the removals of other files", "[posix]") {
     CHECK(disk.complete(disk.oldest_urgent()).op == OpId{2});
     CHECK(disk.complete(disk.oldest_urgent()).op == OpId{3});
     CHECK(disk.oldest_urgent() == disk.pending());
+}
+
+TEST_CASE("posix: a list is stored although the disk is never idle", "[posix]") {
+    Folder const folder;
+    auto const disk = PosixDisk::open(folder.path);
+    REQUIRE(disk.has_value());
+    (*disk)->sync_dir(OpId{1});
+    ListFile list{"list", ""};
+    list.mark_stale();
+
+    CHECK(list.store(**disk, [] { return "new"; }).has_value());
+
+    CHECK(std::filesystem::file_size(folder.path / "list") == 3);
+    CHECK((*disk)->complete().op == OpId{1});
 }
 
 TEST_CASE("posix: an allocation gets the space of the removals that it overtakes", "[posix]") {
