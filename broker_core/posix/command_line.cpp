@@ -30,6 +30,7 @@ struct Words {
     std::string listen;
     std::string listen_brokers;
     std::vector<std::string> topics;
+    std::vector<std::string> forced_leaders;
     bool new_cluster = false;
     bool new_disk = false;
 };
@@ -164,6 +165,11 @@ void add_data(CLI::App& app, Words& words, DaemonConfig& config) {
     app.add_flag("--accept-loss", config.accept_loss,
                  "where a partition has no other replica: go on with the records before a damage")
         ->group(group);
+    app.add_option("--force-leader", words.forced_leaders,
+                   "TOPIC/PARTITION:TERM, if its majority is lost permanently: go on with "
+                   "this broker as the only replica. Records that only others hold are lost")
+        ->type_name("ORDER")
+        ->group(group);
     app.add_flag_callback(
            "--check-after-reboot", [&config] { config.tuning.wal.trust_clean_stop = false; },
            "after a restart of the machine, read the whole log before serving, also after a clean "
@@ -247,6 +253,20 @@ void add_diagnosis(CLI::App& app, DaemonConfig& config) {
         ->group("Diagnosis");
 }
 
+std::vector<ForcedLeader> forced_leaders_of(const Words& words, const DaemonConfig& config) {
+    Topics const topics{config.topics, static_cast<std::uint32_t>(config.brokers.size())};
+    std::vector<ForcedLeader> orders;
+    for (const std::string& text : words.forced_leaders) {
+        std::optional<ForcedLeader> const order = parse_forced_leader(text, topics);
+        if (!order) {
+            refuse("--force-leader",
+                   text + " is not an existing partition with its term, such as orders/0:6");
+        }
+        orders.push_back(*order);
+    }
+    return orders;
+}
+
 void interpret(const Words& words, DaemonConfig& config) {
     config.brokers = addresses_of("--broker", words.brokers);
     config.advertised = addresses_of("--advertise", words.advertised);
@@ -281,6 +301,7 @@ void interpret(const Words& words, DaemonConfig& config) {
             wrong_topic_name(config.topics, config.directory)) {
         refuse("--topic", *wrong);
     }
+    config.forced_leaders = forced_leaders_of(words, config);
     config.new_disk = words.new_cluster ? NewDisk::forms
                       : words.new_disk  ? NewDisk::replaces
                                         : NewDisk::refuse;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "broker_core/posix/disk_label.h"
+#include "broker_core/posix/forced_leaders.h"
 #include "broker_core/posix/machine_tuning.h"
 #include "broker_core/posix/socket_network.h"
 
@@ -22,6 +23,7 @@ struct DaemonConfig {
     std::string directory;  // created if it does not exist
     NewDisk new_disk = NewDisk::refuse;
     bool accept_loss = false;  // see accept_loss.h
+    std::vector<ForcedLeader> forced_leaders;
     Tuning tuning;
     /// The size of a log file; nothing: fitted to the number of partitions.
     std::optional<std::uint64_t> segment_bytes;

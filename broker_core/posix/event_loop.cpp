@@ -56,7 +56,8 @@ public:
           watch_{prepared.watch},
           descriptors_{config.brokers.size()},
           node_{node, disk_, network_},
-          health_{log_, topics_, config.brokers} {
+          health_{log_, topics_, config.brokers},
+          forced_{log_, topics_, Member{identity_.node, identity_.disk}, config.forced_leaders} {
         network_.introduce_with([this](BrokerId peer) { return peers_.introduction(peer); });
         reserve_descriptors(std::max(partitions_formed(config), lists_.held.count()));
         if (descriptors_.limit() <
@@ -213,9 +214,10 @@ private:
         bool const alone = lists_.sole.contains(report.partition);
         if (report.damaged || (alone && report.awaits_repair)) {
             log_.say("{} recovered, damaged: {}", name,
-                     alone ? "it has no other replica and stays without a leader; --accept-loss "
-                             "goes on with the records before the damage"
-                           : "its peers must repair it");
+                     alone
+                         ? "it has no other replica and stays without a leader; --accept-loss "
+                           "goes on with the records before the damage"
+                         : "its peers must repair it, which takes a majority without this broker");
             say_damage(report.partition);
         } else if (report.torn) {
             log_.say("{} recovered, a torn tail is truncated: {} bytes that were not synced", name,
@@ -264,6 +266,9 @@ private:
                 log_.say("leads {} in term {}", topics_.label(fact.partition), fact.term.value());
             } else if (fact.kind == FactKind::stepped_down) {
                 log_.say("no longer leads {}", topics_.label(fact.partition));
+            } else if (fact.kind == FactKind::admin_refused) {
+                log_.say("could not force a leader for {}: {}", topics_.label(fact.partition),
+                         fact.reason);
             } else if (fact.kind == FactKind::transfer_failed) {
                 log_.say("could not transfer the leadership of {}: {}",
                          topics_.label(fact.partition), fact.reason);
@@ -284,6 +289,11 @@ private:
                 step(DatagramReceived{datagram->from, part});
             }
             busy = true;
+        }
+        if (!forced_.empty()) {
+            for (const AdminRequested& request : forced_.take_due(instant_now().monotonic, node_)) {
+                step(request);
+            }
         }
         busy = busy || disk_.pending() > 0;
         perform_disk_operations();
@@ -363,6 +373,7 @@ private:
     std::uint64_t files_ = 0;  // for which descriptors are reserved
     Node node_;
     Health health_;
+    ForcedLeaders forced_;
     UnsupportedRequests unsupported_;
     Time last_turn_;     // when its disk operations began
     Duration removing_;  // what its removals took

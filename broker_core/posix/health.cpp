@@ -49,6 +49,11 @@ void Health::look_at(Time now, const Replica& replica, BrokerId leader,
             "{} has no leader, so no client can write or read it: too few of its brokers run, "
             "reach each other and have a sound log{}",
             name, replica.raft().is_voter() ? "" : "; this broker, on this disk, is no voter");
+        const raft::Raft& raft = replica.raft();
+        log_.say("{} is in term {}; its last entry has term {} and index {}{}", name,
+                 raft.term().value(), raft.log().last_term().value(),
+                 raft.log().last_index().value(),
+                 raft.can_vote() ? "" : ", and its log is damaged");
     }
     bool const silent = !replica.raft().can_vote();
     if (partition.silenced && !silent) {

@@ -215,7 +215,8 @@ bool Raft::maybe_promote(Time now) {
 }
 
 Result<void> Raft::force_members(Time now, Configuration target) {
-    if (configuration() == target) {
+    bool const is_alone = target == Configuration{{config_.self}, {}, {}};
+    if (configuration() == target && (can_vote() || !is_alone)) {
         return {};
     }
     if (leader_is_heard(now)) {
@@ -224,11 +225,11 @@ Result<void> Raft::force_members(Time now, Configuration target) {
     const Configuration& present = configurations_.back().configuration;
     bool const of_them = std::all_of(target.voters.begin(), target.voters.end(),
                                      [&](const Member& voter) { return present.is_voter(voter); });
-    if (!of_them || !target.is_voter(config_.self)) {
+    if (!is_alone && (!of_them || !target.is_voter(config_.self))) {
         return fail(ErrorCode::invalid,
                     "raft: only current voters can be forced, including this one");
     }
-    if (Result<void> const checked = check_change(present, target); !checked) {
+    if (Result<void> const checked = check_change(present, target); !checked && !is_alone) {
         return checked;
     }
     probes_.reached(Probe::config_forced);

@@ -160,7 +160,8 @@ public:
                                 TargetQuorum quorum = TargetQuorum::assumed);
     /// Drops a waiting change with a verified quorum, unless it leads to these voters. Leader only.
     void cancel_change_unless(const std::vector<Member>& voters);
-    /// Forces a configuration of some of the current voters, including this node. The operator
+    /// Forces a configuration of some of the current voters, including this node, or of this node
+    /// alone: a learner may have the best log, and damage may have taken a promotion. The operator
     /// declares that the other voters are lost permanently: their disks must never vote again.
     /// Elections use `target` at once, in memory only, and need the votes of all its members. The
     /// elected leader writes `target` as the first entry of its term; from then on it is an

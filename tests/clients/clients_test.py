@@ -13,14 +13,7 @@ import unittest
 
 import programs
 from cluster import Cluster, Forwarder, free_port, wait_for
-from setting import BROKERD, client, numbers, run_cases
-
-
-def move(cluster, *replicas):
-    """Puts orders/0 on these brokers, and waits until they hold it."""
-    ids = ",".join(map(str, replicas))
-    moved = programs.run([*client("kafkajs").words, "move", cluster.brokers, "orders", "0", ids])
-    assert moved.strip() == ids, moved
+from setting import BROKERD, client, move, numbers, run_cases
 
 
 def flip_record(cluster, broker, number):

@@ -1,14 +1,17 @@
-"""A lone brokerd keeps every record if its operator restores or repairs a file.
+"""brokerd keeps every record if its operator restores a file or forces a leader.
 
   restore_test.py BROKERD PRODUCER MODULES [CASE ..]     setting.py says what these are
 """
 
+import os
+import re
 import shutil
+import signal
 import unittest
 
 import programs
 from cluster import Cluster
-from setting import BROKERD, client, run_cases
+from setting import BROKERD, client, move, numbers, run_cases
 
 RECORDS = [f"{number:04}" * 5000 for number in range(200)]
 RESTORED = "restored files, which hold the records below offset 200"
@@ -85,15 +88,68 @@ class LoneBroker(unittest.TestCase):
 
         self.assert_repaired("goes on with the records before the damage", sound)
 
-    def test_flipped_bit_in_newer_slot(self):
-        state = self.data / "p0.state"
-        content = bytearray(state.read_bytes())
-        content[20] ^= 1
-        state.write_bytes(content)
+    def assert_newest_restored(self, damage):
+        for witness in (*self.data.glob("p0.clean"), *self.data.glob("p0-*.index")):
+            witness.unlink()  # as after a crash
+        newest = self.segments[-1]
+        damage(newest)
+        self.start_damaged()
+        self.assertIn(newest.name, self.cluster.said(1))
+        self.start_damaged()
+        shutil.copy(self.backup / newest.name, newest)
 
-        self.assert_refused()
-        self.cluster.hear(1, "damaged in file p0.state at byte 0")
+        self.assert_repaired(RESTORED)
+
+    def test_newest_segment_is_missing(self):
+        self.assert_newest_restored(os.remove)
+
+    def test_newest_segment_is_cut(self):
+        self.assert_newest_restored(lambda path: os.truncate(path, 512))
+
+    def test_state_is_cut(self):
+        os.truncate(self.data / "p0.state", 4096)
+
         self.assert_repaired("goes on with the term of its log")
+
+
+class TwoReplicas(unittest.TestCase):
+    def setUp(self):
+        self.kcat = client("kcat")
+        self.cluster = self.enterContext(Cluster(BROKERD, 2, ("--topic", "orders:1:2"))).form()
+        self.kcat.produce(self.cluster.brokers, "orders", 0, 20)
+        self.cluster.end(2, signal.SIGKILL)
+        self.data = self.cluster.folder / "2"
+
+    def test_list_is_missing_too(self):
+        for file in (*self.data.glob("p0*"), self.data / "held-partitions"):
+            file.unlink()
+
+        self.cluster.start(2)
+
+        self.cluster.hear(2, "has held orders/0, and its file p0.state is missing")
+        self.assertEqual(self.cluster.processes.pop(2).wait(), 1)
+
+    def test_sound_replica_is_forced_to_lead(self):
+        cluster = self.cluster
+        os.truncate(max(self.data.glob("p0-*.log")), 512)
+        cluster.start(2)
+        cluster.hear(2, "index 0, and its log is damaged")
+        cluster.hear(1, "its last entry has")
+        flag = "--force-leader=orders/0:" + re.findall(r"is in term (\d+)", cluster.said(1))[-1]
+        cluster.end(1)
+
+        cluster.start(1, flag)
+        cluster.hear(1, "goes on with this broker as its only replica")
+        cluster.hear(1, "accepts clients", times=2)
+        self.kcat.produce(cluster.addresses[0], "orders", 20, 20)
+        move(cluster, 1, 2)
+        cluster.hear(2, "orders/0 is repaired")
+
+        cluster.end(1)
+        cluster.start(1, flag)
+        cluster.hear(1, "ignores --force-leader for orders/0")
+        cluster.hear(1, "accepts clients", times=3)
+        self.assertEqual(self.kcat.consume(cluster.brokers, "orders"), numbers(40))
 
 
 if __name__ == "__main__":

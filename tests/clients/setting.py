@@ -42,3 +42,10 @@ def numbers(count, first=0):
 
 def run_cases():
     unittest.main(argv=[sys.argv[0], *sys.argv[4:]], verbosity=2)
+
+
+def move(cluster, *replicas):
+    """Puts orders/0 on these brokers, and waits until they hold it."""
+    ids = ",".join(map(str, replicas))
+    moved = programs.run([*client("kafkajs").words, "move", cluster.brokers, "orders", "0", ids])
+    assert moved.strip() == ids, moved

@@ -53,6 +53,8 @@ TEST_CASE("brokerd: a wrong value is refused with its flag and what is allowed",
     std::vector<std::string> const topic{"--topic", "orders"};
     std::string const long_name(250, 'x');
     for (const Row& row : std::vector<Row>{
+             {{"--force-leader", "orders/0"}, "--force-leader", "orders/0:6"},
+             {{"--force-leader", "orders/1:7"}, "--force-leader", "existing partition"},
              {{"--retention-time", "7"}, "--retention-time", "ms, s, min, h or d"},
              {{"--retention-time=-1d"}, "--retention-time", "from 0 to 36500d"},
              {{"--preferred-leader-after", "30"}, "--preferred-leader-after", "from 0 to 1d"},

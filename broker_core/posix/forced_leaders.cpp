@@ -1,0 +1,66 @@
+// Decides whether an order applies; raft::Raft::force_members carries it out.
+#include "broker_core/posix/forced_leaders.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <charconv>
+
+namespace broker::posix {
+
+std::optional<ForcedLeader> parse_forced_leader(const std::string& text, const Topics& topics) {
+    for (const PartitionInfo& info : topics.partitions()) {
+        if (std::string const prefix = topics.label(info.id) + ":"; text.starts_with(prefix)) {
+            std::uint64_t term = 0;
+            const char* const last = text.data() + text.size();
+            auto const [end, error] = std::from_chars(text.data() + prefix.size(), last, term);
+            if (error == std::errc{} && end == last) {
+                return ForcedLeader{info.id, Term{term}};
+            }
+        }
+    }
+    return std::nullopt;
+}
+
+std::vector<AdminRequested> ForcedLeaders::take_due(Time now, const Node& node) {
+    constexpr Duration election_patience = 5_s;
+    std::vector<AdminRequested> requests;
+    if (!node.serving() || !node.accepting()) {
+        return requests;
+    }
+    serving_since_ = std::min(serving_since_, now);
+    std::erase_if(orders_, [&](const ForcedLeader& order) {
+        std::string const why = objection(order, now, node);
+        if (!why.empty()) {
+            log_.say("ignores --force-leader for {}: {}", topics_.label(order.partition), why);
+        }
+        return !why.empty();
+    });
+    if (now - serving_since_ < election_patience) {
+        return requests;
+    }
+    for (const ForcedLeader& order : std::exchange(orders_, {})) {
+        log_.say(
+            "{} goes on with this broker as its only replica: records that only others hold are "
+            "lost",
+            topics_.label(order.partition));
+        requests.push_back({0, order.partition, ForceMembers{{self_}}});
+    }
+    return requests;
+}
+
+std::string ForcedLeaders::objection(const ForcedLeader& order, Time now, const Node& node) const {
+    const Replica* const replica = node.replica(order.partition);
+    if (replica == nullptr) {
+        return "this broker has no replica of it";
+    }
+    if (BrokerId const leader = node.leader_of(order.partition, now); leader != BrokerId{}) {
+        return fmt::format("n{} leads it", leader.value());
+    }
+    Term const term = replica->raft().term();
+    return term == order.term
+               ? ""
+               : fmt::format("it is in term {}, not {}", term.value(), order.term.value());
+}
+
+}  // namespace broker::posix
