@@ -25,6 +25,9 @@ std::optional<LossReason> LossLedger::reason(const broker::Member& voter, Partit
     if (auto const excuse = of.excuses.find({index, chain}); excuse != of.excuses.end()) {
         return excuse->second.reason;
     }
+    if (of.overwritten.contains({index, chain})) {
+        return LossReason::overwritten;
+    }
     auto const lost = of.within_budget.find(voter.disk);
     if (lost != of.within_budget.end() && lost->second.contains(index, chain)) {
         return LossReason::within_budget;
@@ -127,9 +130,25 @@ void LossLedger::gave_up(std::uint32_t node, PartitionId partition, const Folded
     }
 }
 
+void LossLedger::overwrite(std::uint32_t node, PartitionId partition, LogIndex first) {
+    const FoldedLog& stored = truth_.stored_log(node, partition);
+    for (LogIndex i = first; i <= stored.last_index(); ++i) {
+        replica(node, partition).overwritten.emplace(i, stored.at(i)->chain);
+    }
+}
+
 void LossLedger::log_advanced(std::uint32_t node, PartitionId partition) {
+    Replica& of = replica(node, partition);
+    for (auto entry = of.overwritten.begin(); entry != of.overwritten.end();) {
+        if (truth_.stored_log(node, partition).holds(entry->first, entry->second)) {
+            ++entry;
+        } else {
+            of.excuses.insert_or_assign(*entry, Excuse{LossReason::overwritten, any_term});
+            entry = of.overwritten.erase(entry);
+        }
+    }
     // A copy that does not count as stored yet may vanish again without a new excuse.
-    for (auto& [entry, excuse] : replica(node, partition).excuses) {
+    for (auto& [entry, excuse] : of.excuses) {
         if (excuse.restored_in == any_term &&
             truth_.stored_log(node, partition).holds(entry.first, entry.second)) {
             excuse.restored_in = truth_.hard_state(node, partition).term;

@@ -15,6 +15,7 @@
 //                                         before then stays excused.
 //   beyond_budget           copy, leader  the same
 //   forced_reconfiguration  copy, leader  the same; or until the order is refused (take_back())
+//   overwritten             copy, leader  the same as not_synced
 //   within_budget           copy          the end of the run, for the disk that held the entry
 //   under_repair            copy          the node votes again. If its disk is replaced before
 //                                         that, within_budget takes over.
@@ -61,6 +62,8 @@ enum class LossReason : std::uint8_t {
     /// An operator ordered the remaining replicas to continue without the others, and damage had
     /// taken the entry from this one.
     forced_reconfiguration,
+    /// A leader that legally lacks it has replaced it.
+    overwritten,
     /// The disk lost it by damage within the fault budget: enough other copies remain.
     within_budget,
     /// The node found the damage itself, and grants no vote until its log is repaired.
@@ -108,6 +111,8 @@ public:
         return replica(node, partition).lost_last;
     }
 
+    /// The node's stored entries from `first` on are `overwritten`, once its disk drops them.
+    void overwrite(std::uint32_t node, PartitionId partition, LogIndex first);
     /// What the node's next power loss takes is `beyond_budget`.
     void excuse_next_loss(std::uint32_t node) { nodes_[node - 1].next_loss_excused = true; }
     [[nodiscard]] bool next_loss_is_excused(std::uint32_t node) const {
@@ -171,10 +176,12 @@ private:
         Excuses excuses;  // of the reasons that excuse leaders
         std::map<broker::DiskUuid, LostEntries> within_budget;
         std::set<EntryKey> under_repair;
+        std::set<EntryKey> overwritten;  // and still stored
         std::uint64_t lost_last = 0;
 
         [[nodiscard]] bool lost_any() const {
-            return !excuses.empty() || !within_budget.empty() || !under_repair.empty();
+            return !excuses.empty() || !within_budget.empty() || !under_repair.empty() ||
+                   !overwritten.empty();
         }
     };
     struct Node {

@@ -17,7 +17,7 @@ using broker::Time;
 struct Evidence {
     const broker::Topics& topics;
     const DiskTruth& truth;
-    const LossLedger& losses;
+    LossLedger& losses;
     ClusterLog& logs;
     Violations& violations;
     const RecordTimes* times = nullptr;  // nullptr: those of records are unknown

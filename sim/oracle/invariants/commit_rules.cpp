@@ -11,6 +11,24 @@
 namespace brokersim {
 namespace {
 
+/// The first entry of `other`, up to `end`, that `log` lacks; 0: none.
+LogIndex first_lacked(const InfoLog& log, const InfoLog& other, LogIndex end) {
+    auto const agrees = [&](LogIndex index) {
+        const EntryInfo* const own = log.at(index);
+        return own != nullptr && own->chain == other.at(index)->chain;
+    };
+    if (end == LogIndex{} || agrees(end)) {
+        return LogIndex{};
+    }
+    // Chains are cumulative, so agreement ends at one place.
+    LogIndex low{0};
+    while (low.next() < end) {
+        LogIndex const middle{(low.value() + end.value()) / 2};
+        (agrees(middle) ? low : end) = middle;
+    }
+    return end;
+}
+
 /// The first term above `own` in the committed log from `first` on, else its last term. A later
 /// leader may have committed entries of a term below `own`.
 Term rival_term(const InfoLog& committed, LogIndex first, Term own) {
@@ -28,7 +46,11 @@ Term rival_term(const InfoLog& committed, LogIndex first, Term own) {
 
 CommitRules::CommitRules(const Evidence& evidence, const ElectionRules& elections,
                          EntryRules& entries)
-    : Checker{evidence}, elections_{elections}, entries_{entries}, members_{topics_} {
+    : Checker{evidence},
+      ledger_{evidence.losses},
+      elections_{elections},
+      entries_{entries},
+      members_{topics_} {
     partitions_.resize(topics_.partitions().size());
     commits_.resize(std::size_t{topics_.brokers()} * partitions_.size());
 }
@@ -71,6 +93,13 @@ void CommitRules::on_leader(std::uint32_t node, PartitionId partition, Term term
                 committed.first.value());
         });
     }
+    if (!complete) {
+        const InfoLog& all = logs_.committed(partition);
+        LogIndex const first = first_lacked(logs_.memory(node, partition), all, last);
+        if (!may_lack(partition, first, *all.at(first), term)) {
+            partitions_[partition.value()].leaders.on_unexcused(term);
+        }
+    }
 }
 
 bool CommitRules::on_truncated(std::uint32_t node, const broker::Fact& fact) {
@@ -95,6 +124,7 @@ bool CommitRules::on_truncated(std::uint32_t node, const broker::Fact& fact) {
     bool const was_applied = fact.index <= commit;
     if (legal) {
         commit = std::min(commit, fact.index.previous());
+        ledger_.overwrite(node, partition, fact.index);
     }
     if (cuts_committed && !legal) {
         violations_.about(partition, fact.index).add("R13", node, [&] {
@@ -119,6 +149,16 @@ bool CommitRules::on_installed(std::uint32_t node, const broker::Replica& curren
     bool const legal = own != nullptr && may_lack(partition, last, *own, current.raft().term());
     if (legal) {
         commit = LogIndex{};
+    }
+    if (losses_.lost_any(partition)) {
+        const InfoLog& memory = logs_.memory(node, partition);
+        LogIndex const first =
+            first_lacked(logs_.history_of(partition, start, current.raft().log().term_at(start)),
+                         memory, memory.last_index());
+        if (first != LogIndex{} &&
+            may_lack(partition, first, *memory.at(first), current.raft().term())) {
+            ledger_.overwrite(node, partition, first);
+        }
     }
     if (start <= commit) {
         violations_.add("R22", node, [&] {
@@ -335,20 +375,9 @@ LogIndex CommitRules::legal_divergence(std::uint32_t node, PartitionId partition
                                        Term term) const {
     const InfoLog& committed = logs_.committed(partition);
     const InfoLog& memory = logs_.memory(node, partition);
-    auto const agrees = [&](LogIndex index) {
-        const EntryInfo* const own = memory.at(index);
-        return own != nullptr && own->chain == committed.at(index)->chain;
-    };
-    LogIndex const end = std::min(committed.last_index(), commit);
-    if (end == LogIndex{} || agrees(end)) {
+    LogIndex const high = first_lacked(memory, committed, std::min(committed.last_index(), commit));
+    if (high == LogIndex{}) {
         return LogIndex{};
-    }
-    // Chains are cumulative, so agreement ends at one place.
-    LogIndex low{0};
-    LogIndex high = end;
-    while (low.next() < high) {
-        LogIndex const middle{(low.value() + high.value()) / 2};
-        (agrees(middle) ? low : high) = middle;
     }
     // The history that is over is that of the committed log, or that of a leader which resumes
     // after its successors had committed without what it counts. Its entry must be a legal loss.

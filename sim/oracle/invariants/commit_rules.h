@@ -94,6 +94,7 @@ private:
     void replace_committed(std::uint32_t node, PartitionId partition, LogIndex first,
                            LogIndex commit, Term term);
 
+    LossLedger& ledger_;  // losses_, to record legal truncations
     const ElectionRules& elections_;
     EntryRules& entries_;
     Memberships members_;

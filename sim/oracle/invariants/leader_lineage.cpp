@@ -12,7 +12,9 @@ void LeaderLineage::on_elected(Term term, const InfoLog& log, bool after_legal_l
         last = last.previous();
     }
     Term const built_on = log.at(last) == nullptr ? Term{} : log.at(last)->term;
-    leaders_[term] = Leader{last.next(), built_on, after_legal_loss};
+    auto const before = leaders_.find(built_on);
+    bool const unexcused = before != leaders_.end() && before->second.unexcused;
+    leaders_[term] = Leader{last.next(), built_on, after_legal_loss, unexcused};
 }
 
 void LeaderLineage::on_first_commit(Term term, const InfoLog& log) {
@@ -43,7 +45,8 @@ bool LeaderLineage::excuses(const LossLedger& losses, PartitionId partition, Log
         return false;
     }
     auto const at = leaders_.find(leader);
-    if (at == leaders_.end() || !at->second.after_legal_loss || at->second.built_on <= written) {
+    if (at == leaders_.end() || !at->second.after_legal_loss || at->second.unexcused ||
+        at->second.built_on <= written) {
         return false;
     }
     auto const is_undone = [&](const auto& between) {

@@ -4,7 +4,7 @@
 // paper, figure 8). Only a commit in a term above that one prevents it. So after a legal loss, a
 // leader may lack an entry that every voter stores again, or that none has ever lost, if:
 //   - its log ends in a later term than that of the entry. The leader of that term lacked the
-//     entry, too, and R4 has checked its election; and
+//     entry, too, and its own election was legal; and
 //   - a legal loss has taken the first entry of each leader in between that committed one.
 #pragma once
 
@@ -21,6 +21,8 @@ namespace brokersim {
 class LeaderLineage {
 public:
     void on_elected(Term term, const InfoLog& log, bool after_legal_loss);
+    /// The leader lacks a committed entry without an excuse, so it passes none on.
+    void on_unexcused(Term term) { leaders_[term].unexcused = true; }
     void on_first_commit(Term term, const InfoLog& log);
     /// Whether this leader lacks the entry at `index` of term `written`, and may do so.
     /// LossLedger::any_term: one since the last commit.
@@ -32,6 +34,7 @@ private:
         LogIndex first_own;
         Term built_on;  // of the entry before
         bool after_legal_loss = false;
+        bool unexcused = false;
         std::optional<std::uint64_t> committed = {};  // the chain of its first entry
     };
 
