@@ -58,6 +58,9 @@ std::string ForcedLeaders::objection(const ForcedLeader& order, Time now, const 
         return fmt::format("n{} leads it", leader.value());
     }
     Term const term = replica->raft().term();
+    if (term == Term{}) {  // the order would fit every later empty disk, too
+        return "its replica is empty";
+    }
     return term == order.term
                ? ""
                : fmt::format("it is in term {}, not {}", term.value(), order.term.value());
