@@ -208,6 +208,22 @@ Result<Bytes> PosixDisk::read_bytes(std::string_view name, std::uint64_t offset,
     return content;
 }
 
+void PosixDisk::release_zeros(std::string_view name, std::uint64_t offset) {
+    CHECK(is_name(name));
+    std::string const path{name};
+    int const descriptor = uninterrupted(
+        [&] { return ::openat(directory_descriptor_, path.c_str(), O_WRONLY | O_CLOEXEC); });
+    if (descriptor < 0) {
+        return;
+    }
+    Closer const closer{descriptor};
+    auto const begin = static_cast<off_t>(offset);
+    if (off_t const end = ::lseek(descriptor, 0, SEEK_END); end > begin) {
+        (void)::fallocate(descriptor, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, begin,
+                          end - begin);
+    }
+}
+
 void PosixDisk::drop_cached(std::string_view name) {
     CHECK(is_name(name));
     std::string const path{name};

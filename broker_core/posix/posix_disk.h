@@ -44,6 +44,7 @@ public:
     void read(OpId op, std::string_view name, std::uint64_t offset, std::uint64_t length) override;
     [[nodiscard]] UnwrittenEnd unwritten_end(std::string_view name) override;
     void drop_cached(std::string_view name) override;
+    void release_zeros(std::string_view name, std::uint64_t offset) override;
     [[nodiscard]] std::uint64_t machine_start() const override { return machine_start_; }
     FileHandle create(OpId op, std::string_view name) override;
     FileHandle reopen(std::string_view name) override;

@@ -137,6 +137,21 @@ class NoSpace(unittest.TestCase):
                     other.write(bytes(4096))
         self.assertEqual(refused.exception.errno, errno.ENOSPC)
 
+    def test_start_without_reserve(self):
+        """The unused end of the newest log file gives the space."""
+        cluster = self.small_disk("orders")
+        producer = programs.SteadyProducer(client("librdkafka"), cluster.brokers, "orders",
+                                           1, 300, 1000, 1000)
+        self.assertEqual(producer.end(), 0, producer.summary)
+        cluster.end(1, signal.SIGKILL)
+        (self.disk / "data" / "reserve").unlink()
+        self.fill()
+
+        cluster.start(1)
+
+        cluster.hear(1, "accepts clients", times=2)
+        self.assertEqual(len(client("kcat").consume(cluster.brokers, "orders")), 300)
+
     def test_start(self):
         """The broker serves its records again, and a lower retention frees space."""
         kcat = client("kcat")
