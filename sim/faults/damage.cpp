@@ -1,6 +1,5 @@
 // Disks that store or return wrong data: bit_rot, sector_error, misdirected_write, read_flip,
-// misdirected_read, lost_fsync, stale_image, wipe, replace. lost_write and stale_read are in
-// old_bytes.cpp.
+// misdirected_read, lost_fsync, stale_image. damaged_places.h names the files of the other kinds.
 //
 // A broker reads its disk when it starts, so damage comes with a restart, which makes sure that the
 // broker reads it. Only places that a recovery can tell from a torn tail are damaged (class D):
@@ -383,87 +382,6 @@ private:
     bool over_ = false;
 };
 
-class Wipe final : public Budgeted {
-public:
-    bool begin(FaultScene& scene) override {
-        bool const keeps = scene.element.keeps_identity;
-        DamageClass const damage = keeps ? DamageClass::amnesia : DamageClass::detectable;
-        std::vector<std::uint32_t> wiped;
-        for (std::uint32_t const host : scene.hosts) {
-            if (scene.cluster.is_running(host) && allowed(scene, host, damage)) {
-                scene.disks.replace_disk(host, {}, !keeps);
-                scene.restart(host);
-                wiped.push_back(host);
-            }
-        }
-        scene.effective = keep_struck(scene, wiped);
-        return scene.effective;
-    }
-    [[nodiscard]] bool lasting() const override { return false; }
-};
-
-/// Gives a broker an empty disk, and looks whether it votes again. The fault lasts until then.
-class Replace final : public Budgeted {
-public:
-    bool begin(FaultScene& scene) override {
-        for (std::uint32_t const host : scene.hosts) {
-            if (scene.cluster.is_running(host) && is_member(scene, host) &&
-                allowed(scene, host, DamageClass::detectable)) {
-                scene.disks.replace_disk(host, {}, true);
-                scene.restart(host);
-                replaced_.push_back(host);
-            }
-        }
-        if (!replaced_.empty()) {
-            scene.stage_in(between_looks);
-        }
-        scene.effective = keep_struck(scene, replaced_);
-        return scene.effective;
-    }
-    void on_stage(FaultScene& scene) override {
-        bool over = true;
-        for (std::uint32_t const host : replaced_) {
-            for (std::uint32_t const number : scene.topics.existing_partitions()) {
-                over = is_back(scene, host, number) && over;
-            }
-        }
-        if (over) {
-            scene.end_in(Duration{});
-        } else {
-            scene.stage_in(between_looks);
-        }
-    }
-
-private:
-    static constexpr Duration between_looks{20'000'000};
-
-    /// Whether the broker is a member of any partition.
-    static bool is_member(const FaultScene& scene, std::uint32_t host) {
-        for (std::uint32_t number = 0; number < scene.cluster.partitions(); ++number) {
-            std::optional<PartitionView> const view = scene.cluster.partition_view(number);
-            if (view && view->members.contains(scene.cluster.member(host))) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /// Whether the members no longer name the former disk. The broker sees to that itself.
-    static bool is_back(const FaultScene& scene, std::uint32_t host, std::uint32_t partition) {
-        std::optional<PartitionView> const view = scene.cluster.partition_view(partition);
-        if (!view || view->members.joint()) {
-            return false;
-        }
-        broker::Member const self = scene.cluster.member(host);
-        std::vector<broker::Member> const members = view->members.members();
-        return std::none_of(members.begin(), members.end(), [&](const broker::Member& member) {
-            return member.id == self.id && member.disk != self.disk;
-        });
-    }
-
-    std::vector<std::uint32_t> replaced_;
-};
-
 }  // namespace
 
 std::unique_ptr<ActiveFault> make_damage(FaultKind kind) {
@@ -495,10 +413,10 @@ std::unique_ptr<ActiveFault> make_damage(FaultKind kind) {
         return std::make_unique<StaleImage>();
     }
     if (kind == FaultKind::wipe) {
-        return std::make_unique<Wipe>();
+        return make_wipe();
     }
     if (kind == FaultKind::replace) {
-        return std::make_unique<Replace>();
+        return make_replace();
     }
     return std::make_unique<WrongReading>(kind);
 }

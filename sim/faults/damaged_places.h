@@ -234,6 +234,9 @@ private:
     virtual bool strike(FaultScene& scene, std::uint32_t host) = 0;
 };
 
+// Both in empty_disk.cpp.
+std::unique_ptr<ActiveFault> make_wipe();
+std::unique_ptr<ActiveFault> make_replace();
 // Both in lost_file.cpp.
 std::unique_ptr<ActiveFault> make_lost_file();
 std::unique_ptr<ActiveFault> make_cut_file();
