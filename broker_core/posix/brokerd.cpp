@@ -26,6 +26,7 @@ void keep_freed_memory() {
 int main(int argc, char** argv) {
     keep_freed_memory();
     (void)std::signal(SIGXFSZ, SIG_IGN);  // a limit on the size of files then gives an I/O error
+    (void)std::signal(SIGPIPE, SIG_IGN);  // the reader of its log may end
     try {
         int exit_code = 0;
         auto const config = broker::posix::parse_command_line(argc, argv, exit_code);

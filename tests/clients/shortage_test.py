@@ -72,6 +72,17 @@ class LostDisks(unittest.TestCase):
             self.assertFalse((cluster.folder / "1" / "label").exists())
 
 
+class LostOutput(unittest.TestCase):
+    def test_reader_of_log_ends(self):
+        cluster = self.enterContext(Cluster(BROKERD, 1))
+        cluster.processes[1] = subprocess.Popen(cluster.command(1, "--new-cluster"),
+                                                stderr=subprocess.PIPE)
+        with cluster.processes[1].stderr as log:
+            self.assertTrue(any(b"accepts clients" in line for line in log))
+
+        self.assertEqual(cluster.end(1), 0)
+
+
 class SlowRemovals(unittest.TestCase):
     def test_retention(self):
         """The broker serves clients while it removes many segments, and a stop finishes that."""
