@@ -388,9 +388,9 @@ void SocketNetwork::accept_all() {
                 changed_.push_back(last_connection_);
                 continue;
             }
-            if (is_full || errno == EMFILE || errno == ENFILE) {
+            if (is_full || (errno != EAGAIN && errno != EINTR && errno != ECONNABORTED)) {
                 // The connection stays in the queue, and poll() would report it again at once.
-                short_of_descriptors_ = true;
+                short_of_descriptors_ |= is_full || errno == EMFILE || errno == ENFILE;
                 accept_not_before_ = Clock::now() + accept_after;
             }
             break;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <fcntl.h>
+#include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
@@ -10,6 +11,13 @@ namespace broker::posix {
 namespace {
 
 constexpr std::uint64_t step_bytes = 16 << 10;
+
+std::uint64_t allocated_bytes(int descriptor) {
+    struct stat status{};
+    return ::fstat(descriptor, &status) == 0
+               ? static_cast<std::uint64_t>(status.st_blocks) * S_BLKSIZE
+               : 0;
+}
 
 }  // namespace
 
@@ -32,8 +40,9 @@ void SpaceReserve::open(int directory, ReserveSize wanted) {
     auto const found =
         static_cast<std::uint64_t>(std::max<off_t>(::lseek(descriptor_, 0, SEEK_END), 0));
     // The file of a copied directory may be sparse.
-    size_bytes_ =
-        found > 0 && ::fallocate(descriptor_, 0, 0, static_cast<off_t>(found)) == 0 ? found : 0;
+    bool const is_allocated = allocated_bytes(descriptor_) >= found ||
+                              ::fallocate(descriptor_, 0, 0, static_cast<off_t>(found)) == 0;
+    size_bytes_ = is_allocated ? found : 0;
     inherited_bytes_ = size_bytes_ - std::min(size_bytes_, wanted_.bytes);
     fill();
 }

@@ -35,6 +35,18 @@ Result<void> complete_from(PosixDisk& disk, std::size_t place) {
                 "disk: a file in the data directory cannot be written");
 }
 
+/// Completes a change of a name, and makes it durable. No failure of that sync may be retried.
+Result<void> commit_name(PosixDisk& disk, std::size_t place) {
+    if (Result<void> const changed = complete_from(disk, place); !changed) {
+        return changed;
+    }
+    disk.sync_dir(OpId{});
+    if (!complete_from(disk, place)) {
+        return fail(ErrorCode::io_error, "disk: the data directory cannot be synced");
+    }
+    return {};
+}
+
 }  // namespace
 
 Result<void> replace_file(PosixDisk& disk, const std::string& name, ByteSpan content) {
@@ -49,18 +61,13 @@ Result<void> replace_file(PosixDisk& disk, const std::string& name, ByteSpan con
         return synced;
     }
     disk.rename(OpId{}, written, name);
-    disk.sync_dir(OpId{});
-    return complete_from(disk, earlier);
+    return commit_name(disk, earlier);
 }
 
 Result<void> remove_file(PosixDisk& disk, const std::string& name) {
     std::size_t const earlier = disk.pending();
     disk.remove(OpId{}, name);
-    if (Result<void> const removed = complete_from(disk, earlier); !removed) {
-        return removed;
-    }
-    disk.sync_dir(OpId{});
-    return complete_from(disk, earlier);
+    return commit_name(disk, earlier);
 }
 
 Result<void> make_directory(const std::string& path) {
