@@ -1,6 +1,7 @@
 # The broker on a real machine. No other folder of broker_core may include these files.
 brokersim_library(broker_posix broker::posix
-    SOURCES open_files.cpp posix_disk.cpp posix_page_file.cpp space_reserve.cpp
+    SOURCES disk_failures.cpp open_files.cpp posix_disk.cpp posix_page_file.cpp space_reserve.cpp
+            system_calls.cpp
     LINK broker::env)
 brokersim_library(broker_daemon broker::daemon
     SOURCES accept_loss.cpp amount.cpp cluster_layout.cpp daemon.cpp damage.cpp descriptors.cpp

@@ -90,6 +90,7 @@ int serve(const DaemonConfig& config) {
     if (!disk) {
         return refuse(log, config.directory, disk.error());
     }
+    (*disk)->failures().report_to([&log](const std::string& line) { log.say("{}", line); });
     std::size_t const known_topics = labelled_topics(config.directory).size();
     if (config.new_disk == NewDisk::forms && known_topics > 0) {
         log.say(

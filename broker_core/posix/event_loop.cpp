@@ -32,6 +32,9 @@ constexpr Duration full_disk_retry = 1_s;
 // bounds, the removals of a turn get as much time as the rest of the last one took.
 constexpr Duration removal_time_min = 10_ms;
 constexpr Duration removal_time_max = 200_ms;
+constexpr const char* refusal_advice =
+    "the system refused a file, so the disk may be sound: check the owner and mode of the files, "
+    "and the limit on open files";
 
 Instant instant_now() {
     auto const monotonic = std::chrono::steady_clock::now().time_since_epoch();
@@ -88,7 +91,9 @@ public:
         }();
         if (!booted) {
             log_.say("did not start: {}", booted.error().where);
-            if (booted.error().code == ErrorCode::damaged) {
+            if (disk_.failures().last_was_refusal()) {
+                log_.say("{}", refusal_advice);
+            } else if (booted.error().code == ErrorCode::damaged) {
                 for (const PartitionInfo& info : topics_.partitions()) {
                     say_damage(info.id);
                 }
@@ -140,6 +145,9 @@ public:
         log_.say("{}", clean                                ? "stopped"
                        : node_.state() == NodeState::closed ? "stopped uncleanly: grace period over"
                                                             : reason_of_failure());
+        if (node_.state() == NodeState::failed && disk_.failures().last_was_refusal()) {
+            log_.say("{}", refusal_advice);
+        }
         return clean ? exit_clean : exit_failed;
     }
 

@@ -46,7 +46,7 @@ void Health::look_at(Time now, const Replica& replica, BrokerId leader,
     } else if (!partition.leaderless && now - partition.leaderless_since > leaderless_max) {
         partition.leaderless = true;
         log_.say(
-            "{} has no leader, so no client can write or read it: too few of its brokers run, "
+            "{} has no leader that this broker hears: too few of its brokers run, "
             "reach each other and have a sound log{}",
             name, replica.raft().is_voter() ? "" : "; this broker, on this disk, is no voter");
         const raft::Raft& raft = replica.raft();

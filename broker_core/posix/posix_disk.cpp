@@ -3,10 +3,12 @@
 
 #include "broker_core/base/check.h"
 #include "broker_core/base/hash.h"
+#include "broker_core/posix/system_calls.h"
 
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstdio>
 #include <dirent.h>
@@ -22,16 +24,6 @@ namespace {
 
 constexpr char private_prefix = '+';
 constexpr mode_t file_mode = 0644;
-
-/// Repeats a call that a signal interrupted.
-template <class Call>
-auto uninterrupted(Call call) {
-    auto result = call();
-    while (result < 0 && errno == EINTR) {
-        result = call();
-    }
-    return result;
-}
 
 int error_of(int result) {
     return result < 0 ? errno : 0;
@@ -57,18 +49,6 @@ bool is_name(std::string_view name) {
     return legal && !name.empty() && name.size() <= name_bytes_max && name != "." && name != "..";
 }
 
-/// Closes a descriptor when the scope ends.
-class Closer {
-public:
-    explicit Closer(int descriptor) : descriptor_{descriptor} {}
-    Closer(const Closer&) = delete;
-    Closer& operator=(const Closer&) = delete;
-    ~Closer() { ::close(descriptor_); }
-
-private:
-    int descriptor_;
-};
-
 }  // namespace
 
 Result<std::unique_ptr<PosixDisk>> PosixDisk::open(std::string directory) {
@@ -80,7 +60,9 @@ Result<std::unique_ptr<PosixDisk>> PosixDisk::open(std::string directory) {
     }
     std::unique_ptr<PosixDisk> disk{new PosixDisk{std::move(directory), descriptor}};
     if (uninterrupted([&] { return ::flock(descriptor, LOCK_EX | LOCK_NB); }) != 0) {
-        return fail(ErrorCode::busy, "disk: another process uses the directory");
+        return errno == EWOULDBLOCK
+                   ? fail(ErrorCode::busy, "disk: another process uses the directory")
+                   : fail(ErrorCode::io_error, "disk: the directory cannot be locked");
     }
     disk->remove_private_names();
     return disk;
@@ -175,18 +157,22 @@ void PosixDisk::read(OpId op, std::string_view name, std::uint64_t offset, std::
 }
 
 Result<Bytes> PosixDisk::read_bytes(std::string_view name, std::uint64_t offset,
-                                    std::uint64_t length) const {
+                                    std::uint64_t length) {
     CHECK(is_name(name));
     std::string const path{name};
     int const descriptor = uninterrupted(
         [&] { return ::openat(directory_descriptor_, path.c_str(), O_RDONLY | O_CLOEXEC); });
+    auto const unreadable = [&](int error) {
+        failures_.add("read", name, error);
+        return fail(ErrorCode::io_error, "disk: read");
+    };
     if (descriptor < 0) {
-        return fail(errno == ENOENT ? ErrorCode::not_found : ErrorCode::io_error, "disk: read");
+        return errno == ENOENT ? fail(ErrorCode::not_found, "disk: read") : unreadable(errno);
     }
     Closer const closer{descriptor};
     struct stat status{};
     if (::fstat(descriptor, &status) != 0) {
-        return fail(ErrorCode::io_error, "disk: read");
+        return unreadable(errno);
     }
     auto const size = static_cast<std::uint64_t>(status.st_size);
     Bytes content(static_cast<std::size_t>(std::min(length, size - std::min(offset, size))));
@@ -201,7 +187,7 @@ Result<Bytes> PosixDisk::read_bytes(std::string_view name, std::uint64_t offset,
             break;
         }
         if (got <= 0) {
-            return fail(ErrorCode::io_error, "disk: read");  // also if the file became shorter
+            return unreadable(got < 0 ? errno : ENODATA);  // or the file became shorter
         }
         done += static_cast<std::size_t>(got);
     }
@@ -266,6 +252,9 @@ FileHandle PosixDisk::reopen(std::string_view name) {
     file.descriptor = uninterrupted(
         [&] { return ::openat(directory_descriptor_, path.c_str(), O_RDWR | O_CLOEXEC); });
     file.error = error_of(file.descriptor);
+    if (file.error != 0) {
+        failures_.add("open", name, file.error);
+    }
     return files_.add(std::move(file));
 }
 
@@ -333,11 +322,24 @@ DiskDone PosixDisk::complete(std::size_t place) {
     if (op.kind == Kind::create || op.kind == Kind::rename || op.kind == Kind::remove) {
         listed_.reset();
     }
-    DiskDone const done{op.id, outcome_of(op.error ? *op.error : perform_with_removals(op, place))};
+    int const error = op.error ? *op.error : perform_with_removals(op, place);
+    DiskDone const done{op.id, outcome_of(error)};
+    if (done.outcome == DiskOutcome::io_error) {
+        report(op, error);
+    }
     if (op.file != FileHandle{}) {
         files_.end_operation(op.file);
     }
     return done;
+}
+
+void PosixDisk::report(const Op& op, int error) {
+    constexpr std::array verbs = {"create", "write",  "truncate", "allocate", "sync",
+                                  "rename", "remove", "sync",     "read"};
+    static_assert(verbs.size() == static_cast<std::size_t>(Kind::read) + 1);
+    std::string const unnamed = op.kind == Kind::sync_dir ? directory_ : "a file in " + directory_;
+    failures_.add(verbs[static_cast<std::size_t>(op.kind)], op.from.empty() ? unnamed : op.from,
+                  error);
 }
 
 std::uint64_t PosixDisk::spare_reserve_bytes() const {
@@ -430,7 +432,7 @@ int PosixDisk::perform_on_file(const Op& op) {
         return error;
     }
     if (op.kind == Kind::write) {
-        return write_all(file.descriptor, op);
+        return write_all(file.descriptor, op.offset, op.data);
     }
     if (op.kind == Kind::truncate) {
         return error_of(uninterrupted(
@@ -440,41 +442,6 @@ int PosixDisk::perform_on_file(const Op& op) {
         return allocate_all(file.descriptor, static_cast<off_t>(op.offset));
     }
     return error_of(::fsync(file.descriptor));  // never retried: see the header
-}
-
-int PosixDisk::allocate_all(int descriptor, off_t size) {
-    struct stat before{};
-    if (::fstat(descriptor, &before) != 0) {
-        return errno;
-    }
-    int error = EINTR;
-    while (error == EINTR) {
-        // Returns the error instead of setting errno.
-        error = ::posix_fallocate(descriptor, 0, size);
-    }
-    if (error != 0) {
-        // It may have allocated part of the space, which other files need now.
-        (void)uninterrupted([&] { return ::ftruncate(descriptor, before.st_size); });
-    }
-    return error;
-}
-
-int PosixDisk::write_all(int descriptor, const Op& op) {
-    std::size_t done = 0;
-    while (done < op.data.size()) {
-        ssize_t const wrote = uninterrupted([&] {
-            return ::pwrite(descriptor, op.data.data() + done, op.data.size() - done,
-                            static_cast<off_t>(op.offset + done));
-        });
-        if (wrote < 0) {
-            return errno;
-        }
-        if (wrote == 0) {
-            return EIO;  // no progress and no error
-        }
-        done += static_cast<std::size_t>(wrote);
-    }
-    return 0;
 }
 
 }  // namespace broker::posix

@@ -16,6 +16,7 @@
 #pragma once
 
 #include "broker_core/env/disk.h"
+#include "broker_core/posix/disk_failures.h"
 #include "broker_core/posix/open_files.h"
 #include "broker_core/posix/posix_page_file.h"
 #include "broker_core/posix/space_reserve.h"
@@ -62,6 +63,8 @@ public:
     /// From now on, holds so much space for essential files and for new names. By default only the
     /// space that an earlier start has left.
     void keep_reserve(ReserveSize size = {}) { reserve_.open(directory_descriptor_, size); }
+    /// All but a lack of space, which the logs handle.
+    [[nodiscard]] DiskFailures& failures() { return failures_; }
     [[nodiscard]] std::size_t open_files() const { return files_.count(); }
     /// The number of operations submitted but not completed.
     [[nodiscard]] std::size_t pending() const { return pending_.size(); }
@@ -113,7 +116,7 @@ private:
     void remove_private_names();
     /// Returns at most `length` bytes. Errors: not_found, io_error.
     [[nodiscard]] Result<Bytes> read_bytes(std::string_view name, std::uint64_t offset,
-                                           std::uint64_t length) const;
+                                           std::uint64_t length);
     [[nodiscard]] std::vector<std::string> all_names() const;
     /// For an operation on an open file.
     void submit(Op op);
@@ -123,8 +126,7 @@ private:
     int perform_with_reserve(const Op& op);
     int perform(const Op& op);
     int perform_on_file(const Op& op);
-    static int write_all(int descriptor, const Op& op);
-    static int allocate_all(int descriptor, off_t size);
+    void report(const Op& op, int error);
 
     std::string directory_;
     int directory_descriptor_;
@@ -133,6 +135,7 @@ private:
     OpenFiles files_{directory_descriptor_};
     PosixPageFile page_file_{directory_descriptor_, private_page_file};
     SpaceReserve reserve_;
+    DiskFailures failures_;
     std::deque<Op> pending_;
     std::optional<std::vector<std::string>> listed_;
 };

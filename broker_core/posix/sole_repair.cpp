@@ -2,6 +2,7 @@
 #include "broker_core/posix/sole_repair.h"
 
 #include "broker_core/posix/whole_file.h"
+#include "broker_core/wal/file_image.h"
 #include "broker_core/wal/reading.h"
 #include "broker_core/wal/segment_index.h"
 
@@ -37,6 +38,15 @@ bool extends(const wal::Reading& longer, const wal::Reading& prefix) {
                                      : log.entries[at - log.heads.size()].term;
     };
     return shared == 0 || term_at(shared - 1) == last_term_of(prefix.log, prefix.base);
+}
+
+/// A reading skips such a file if the log can do without it.
+bool has_unreadable_file(Disk& disk, PartitionId partition) {
+    return std::ranges::any_of(disk.list(), [&](const std::string& name) {
+        std::optional<wal::ParsedName> const parsed = wal::parse_name(name);
+        return parsed && parsed->partition == partition &&
+               parsed->kind != wal::ParsedName::Kind::temporary && !wal::read_written(disk, name);
+    });
 }
 
 Result<void> write_both_slots(PosixDisk& disk, wal::HardStateSlot slot) {
@@ -89,6 +99,11 @@ Result<SoleRepairs> repair_sole_log(PosixDisk& disk, const NodeConfig& config,
     }
     if (state.floor == Term{}) {
         return repairs;
+    }
+    if (has_unreadable_file(disk, partition)) {
+        return fail(ErrorCode::io_error,
+                    "--accept-loss would delete a file that it cannot read, which may be intact. "
+                    "Make it readable, or remove it");
     }
     // A start that finds damage continues the sound part in a new segment, which hides the files
     // behind the damage.

@@ -65,6 +65,20 @@ class LoneBroker(unittest.TestCase):
 
         self.assert_repaired(RESTORED)
 
+    def test_restored_segment_is_unreadable(self):
+        """A link to itself stands for a wrong owner, which would not stop root."""
+        segment = self.segments[1]
+        segment.unlink()
+        self.start_damaged()
+        segment.symlink_to(segment.name)
+
+        self.cluster.start(1, "--accept-loss")
+        self.assertEqual(self.cluster.processes[1].wait(30), 75)
+        self.assertIn(f"cannot read {segment.name}: Too many levels", self.cluster.said(1))
+        segment.unlink()
+        shutil.copy(self.backup / segment.name, segment)
+        self.assert_repaired(RESTORED)
+
     def test_backup_copied_over_salvaged_log(self):
         self.segments[1].unlink()
         self.start_damaged()
