@@ -14,6 +14,12 @@ void on_signal(int number) {
     std::signal(SIGTERM, SIG_DFL);
 }
 
+void on_lost_output(int) {
+    if (stop_signal == 0) {
+        stop_signal = SIGTERM;
+    }
+}
+
 }  // namespace
 
 StopSignal::StopSignal() {
@@ -25,6 +31,18 @@ StopSignal::StopSignal() {
 StopSignal::~StopSignal() {
     std::signal(SIGINT, SIG_DFL);
     std::signal(SIGTERM, SIG_DFL);
+    for (int const number : further_) {
+        std::signal(number, SIG_DFL);
+    }
+}
+
+void StopSignal::catch_lost_output() {
+    for (int const number : {SIGHUP, SIGPIPE}) {
+        if (std::signal(number, SIG_IGN) != SIG_IGN) {
+            std::signal(number, &on_lost_output);
+            further_.push_back(number);
+        }
+    }
 }
 
 bool StopSignal::asked() const {

@@ -3,6 +3,8 @@
 
 #include "sim/harness/exit_code.h"
 
+#include <vector>
+
 namespace brokersim {
 
 /// While an instance exists, it catches SIGINT and SIGTERM. Only one may exist at a time.
@@ -13,9 +15,16 @@ public:
     StopSignal& operator=(const StopSignal&) = delete;
     ~StopSignal();
 
+    /// From now on, SIGHUP and SIGPIPE act as a first SIGTERM, however often they come. Ignored
+    /// ones stay so, as under nohup.
+    void catch_lost_output();
+
     [[nodiscard]] bool asked() const;
     /// 130 or 143.
     [[nodiscard]] ExitCode exit_code() const;
+
+private:
+    std::vector<int> further_;  // signals that it catches
 };
 
 }  // namespace brokersim

@@ -40,17 +40,25 @@ BrokerSocket::~BrokerSocket() {
     }
 }
 
-bool BrokerSocket::answers() const {
+bool BrokerSocket::ask() const {
     // Length 10, key 18, version 0, correlation id 1, an empty client id.
     constexpr std::array<unsigned char, 14> request{0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 1, 0, 0};
+    return is_connected() &&
+           ::send(socket_, request.data(), request.size(), MSG_NOSIGNAL) == std::ssize(request);
+}
+
+bool BrokerSocket::has_answer() const {
+    std::byte first{};
+    return is_connected() && ::recv(socket_, &first, 1, MSG_PEEK | MSG_DONTWAIT) > 0;
+}
+
+bool BrokerSocket::answers() const {
     std::array<std::byte, 4096> response{};
     auto const receive = [&](std::size_t size) {
         return size <= response.size() &&
                std::cmp_equal(::recv(socket_, response.data(), size, MSG_WAITALL), size);
     };
-    return is_connected() &&
-           ::send(socket_, request.data(), request.size(), MSG_NOSIGNAL) == std::ssize(request) &&
-           receive(sizeof(std::uint32_t)) &&
+    return ask() && receive(sizeof(std::uint32_t)) &&
            receive(broker::load_be<std::uint32_t>(response.data()));
 }
 

@@ -5,7 +5,7 @@
 
 namespace brokersim {
 
-/// Each call may block for two seconds.
+/// The constructor and answers() may block for two seconds.
 class BrokerSocket {
 public:
     explicit BrokerSocket(const BrokerAddress& broker);
@@ -16,6 +16,9 @@ public:
     [[nodiscard]] bool is_connected() const { return socket_ >= 0; }
     /// Whether the broker answers ApiVersions. A port forwarder accepts connections without one.
     [[nodiscard]] bool answers() const;
+    /// The same in two steps. ask() returns whether the request has left.
+    bool ask() const;
+    [[nodiscard]] bool has_answer() const;
 
 private:
     int socket_ = -1;

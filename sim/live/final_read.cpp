@@ -1,4 +1,4 @@
-// Asks for the ends of each partition, then reads up to them.
+// Asks for the ends of each partition, then reads at least up to them.
 #include "sim/live/final_read.h"
 
 #include "sim/live/live_clients.h"
@@ -91,7 +91,11 @@ void FinalRead::take(const rd_kafka_message_t& message) {
     Partition& partition = partitions_[id->value()];
     if (message.err == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
         // The last offsets may belong to control records, which no client receives.
-        partition.complete = partition.complete || message.offset >= partition.end;
+        // A stale broker may have named too low an end, which must not make records look lost.
+        if (!partition.complete && message.offset >= partition.end) {
+            partition.complete = true;
+            partition.end = message.offset;
+        }
     } else if (message.err == RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET && !partition.complete) {
         // Retention has overtaken the read, which begins again at the new log start.
         rd_kafka_consume_stop(message.rkt, message.partition);
@@ -99,7 +103,7 @@ void FinalRead::take(const rd_kafka_message_t& message) {
         ask(id->value());
     } else if (message.err == RD_KAFKA_RESP_ERR__BAD_MSG) {
         partition.corrupt.push_back(message.offset);
-    } else if (message.err == RD_KAFKA_RESP_ERR_NO_ERROR && message.offset < partition.end) {
+    } else if (message.err == RD_KAFKA_RESP_ERR_NO_ERROR && !partition.complete) {
         const auto* const bytes = static_cast<const std::byte*>(message.payload);
         if (std::optional<MessageIdentity> const identity = read_payload({bytes, message.len})) {
             partition.messages.push_back({message.offset, *identity});

@@ -58,6 +58,19 @@ bool survives(const BrokerSocket& socket) {
     return false;
 }
 
+std::unique_ptr<BrokerSocket> ask_paused(const BrokerAddress& broker) {
+    // Threads of the broker may run on until one of them has handled the signal.
+    std::this_thread::sleep_for(std::chrono::milliseconds{200});
+    auto socket = std::make_unique<BrokerSocket>(broker);
+    socket->ask();
+    return socket;
+}
+
+template <class T>
+bool is_ready(const std::future<T>& future) {
+    return future.valid() && future.wait_for(std::chrono::seconds{0}) == std::future_status::ready;
+}
+
 }  // namespace
 
 std::vector<BrokerAddress> brokers_of(const std::string& cluster) {
@@ -94,6 +107,14 @@ void ForeignBrokers::wait_for(ShellCommand& shell) const {
     while (!shell.exit_code() && std::chrono::steady_clock::now() < until) {
         work_();
     }
+}
+
+bool ForeignBrokers::work_during(const std::function<bool()>& question) const {
+    std::future<bool> answer = std::async(std::launch::async, question);
+    while (work_ && !is_ready(answer)) {
+        work_();
+    }
+    return answer.get();
 }
 
 void ForeignBrokers::act(std::string_view action, std::uint32_t broker,
@@ -139,11 +160,7 @@ void ForeignBrokers::end(std::string_view action, std::uint32_t broker) {
     auto socket = std::async(std::launch::async,
                              [&] { return std::make_unique<BrokerSocket>(brokers_[broker]); });
     act(action, broker, [&state] { state = State{.life = State::Life::down}; });
-    auto has_survived = std::async(std::launch::async, [&] { return survives(*socket.get()); });
-    while (work_ && has_survived.wait_for(std::chrono::seconds{0}) != std::future_status::ready) {
-        work_();
-    }
-    if (has_survived.get()) {
+    if (work_during([&] { return survives(*socket.get()); })) {
         state.life = State::Life::doubtful;
         throw LiveError{ExitCode::environment,
                         fmt::format("broker {} still answers after its {} command, which must "
@@ -170,14 +187,46 @@ void ForeignBrokers::pause(std::uint32_t broker) {
     State& state = states_[broker];
     if (state.life != State::Life::down) {  // else the round has yet to see that its stop is over
         state.is_paused = true;
+        state.probe = {};
         act("pause", broker, [] {});
+        state.probe = std::async(std::launch::async, ask_paused, brokers_[broker]);
+    }
+}
+
+void ForeignBrokers::await_resumed(std::uint32_t broker) const {
+    using namespace std::chrono_literals;
+    auto const is_frozen = [&] {
+        BrokerSocket const socket{brokers_[broker]};
+        if (!socket.is_connected() || socket.answers()) {
+            return false;
+        }
+        std::this_thread::sleep_for(50ms);  // a port forwarder closes the connection at once
+        return true;
+    };
+    auto const until = std::chrono::steady_clock::now() + 15s;
+    while (work_during(is_frozen)) {
+        if (std::chrono::steady_clock::now() > until) {
+            throw LiveError{ExitCode::environment,
+                            fmt::format("broker {} does not answer 15 s after its resume command, "
+                                        "and may still be paused",
+                                        brokers_[broker].id)};
+        }
     }
 }
 
 void ForeignBrokers::resume(std::uint32_t broker) {
     State& state = states_[broker];
     if (state.is_paused) {
+        bool const has_run = is_ready(state.probe) && state.probe.get()->has_answer();
         act("resume", broker, [&state] { state.is_paused = false; });
+        if (has_run) {
+            throw LiveError{ExitCode::environment,
+                            fmt::format("broker {} still answered after its pause command",
+                                        brokers_[broker].id)};
+        }
+        if (state.life == State::Life::serves) {
+            await_resumed(broker);
+        }
     }
     if (std::exchange(state.owes_stop, false)) {
         stop(broker);
@@ -188,6 +237,14 @@ void ForeignBrokers::restore(std::uint32_t broker) {
     State& state = states_[broker];
     if (state.life == State::Life::doubtful && !accepts_connections(brokers_[broker])) {
         state = State{.life = State::Life::down};
+    }
+    if (state.life == State::Life::doubtful) {
+        say(
+            fmt::format("brokersim: broker {} runs, but its last command may still end it; then "
+                        "start it yourself\n",
+                        brokers_[broker].id));
+    } else if (state.life == State::Life::down || state.is_paused) {
+        say(fmt::format("brokersim: restoring broker {}; please wait\n", brokers_[broker].id));
     }
     state.owes_stop = false;
     resume(broker);
@@ -212,8 +269,7 @@ BrokerState ForeignBrokers::look(std::uint32_t broker) {
         // A distant or silent host must not hold up the clients, which share this thread.
         if (!accepts.valid()) {
             accepts = std::async(std::launch::async, accepts_connections, brokers_[broker]);
-        } else if (accepts.wait_for(std::chrono::seconds{0}) == std::future_status::ready &&
-                   accepts.get()) {
+        } else if (is_ready(accepts) && accepts.get()) {
             life = State::Life::serves;
         }
     }

@@ -3,12 +3,14 @@
 
 #include "sim/engine/trace.h"
 #include "sim/live/broker_commands.h"
+#include "sim/live/broker_socket.h"
 #include "sim/live/brokers.h"
 #include "sim/live/shell_command.h"
 
 #include <cstdint>
 #include <functional>
 #include <future>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -50,6 +52,8 @@ private:
         bool is_paused = false;  // also if the pause has failed or was interrupted
         bool owes_stop = false;  // a paused process would never end, so its stop waits for resume
         std::future<bool> accepts;  // an attempt to connect, while it starts
+        /// A connection with a request that the paused broker must not answer.
+        std::future<std::unique_ptr<BrokerSocket>> probe;
     };
 
     /// Runs the command for an action, and calls `done` if that succeeds. Throws LiveError if it
@@ -57,6 +61,10 @@ private:
     void act(std::string_view action, std::uint32_t broker, const std::function<void()>& done);
     /// Works until the shell has ended, or has taken too long.
     void wait_for(ShellCommand& shell) const;
+    /// Works until another thread has the result of this question.
+    [[nodiscard]] bool work_during(const std::function<bool()>& question) const;
+    /// Throws LiveError if the broker keeps accepting connections without answering.
+    void await_resumed(std::uint32_t broker) const;
     void end(std::string_view action, std::uint32_t broker);
     void restore(std::uint32_t broker);
 

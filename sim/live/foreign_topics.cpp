@@ -7,8 +7,10 @@
 #include <fmt/core.h>
 
 #include <array>
+#include <chrono>
 #include <memory>
 #include <optional>
+#include <thread>
 
 namespace brokersim {
 namespace {
@@ -46,6 +48,49 @@ void check(const rd_kafka_topic_result_t* const* results, std::size_t count, con
                             what, why == nullptr ? "no reason given" : why)};
         }
     }
+}
+
+/// Repeats a request while its error says that an election is under way. Returns the last error.
+template <class Request>
+rd_kafka_resp_err_t await_leader(const Request& request) {
+    using namespace std::chrono;
+    auto const until = steady_clock::now() + std::chrono::milliseconds{patience_ms};
+    for (;; std::this_thread::sleep_for(100ms)) {
+        rd_kafka_resp_err_t const error = request();
+        bool const is_transient = error == RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE ||
+                                  error == RD_KAFKA_RESP_ERR_NOT_LEADER_FOR_PARTITION ||
+                                  error == RD_KAFKA_RESP_ERR_OFFSET_NOT_AVAILABLE;
+        if (!is_transient || steady_clock::now() > until) {
+            return error;
+        }
+    }
+}
+
+int count_partitions(rd_kafka_t* client, const std::string& topic) {
+    KafkaTopic const handle{rd_kafka_topic_new(client, topic.c_str(), nullptr)};
+    int partitions = 0;
+    rd_kafka_resp_err_t const error = await_leader([&] {
+        const struct rd_kafka_metadata* answer = nullptr;
+        rd_kafka_resp_err_t code = rd_kafka_metadata(client, 0, handle.get(), &answer, patience_ms);
+        if (answer != nullptr) {
+            if (answer->topic_cnt == 1) {
+                code = answer->topics[0].err;
+                partitions = answer->topics[0].partition_cnt;
+            }
+            rd_kafka_metadata_destroy(answer);
+        }
+        return code;
+    });
+    if (error != RD_KAFKA_RESP_ERR_NO_ERROR && error != RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART &&
+        error != RD_KAFKA_RESP_ERR_TOPIC_EXCEPTION) {
+        throw LiveError{ExitCode::environment,
+                        fmt::format("the cluster does not describe topic {}: {}", topic,
+                                    rd_kafka_err2str(error))};
+    }
+    if (partitions == 0) {
+        throw LiveError{ExitCode::usage, fmt::format("the cluster has no topic {}", topic)};
+    }
+    return partitions;
 }
 
 /// The offset of the first record from `start` on; nullopt: there is none. Control records, which
@@ -123,28 +168,19 @@ void delete_topics(const std::string& cluster, const std::vector<broker::TopicCo
 
 std::vector<std::int64_t> ends_of_empty(const std::string& cluster, const std::string& topic) {
     KafkaClient const client = connect_kafka(RD_KAFKA_PRODUCER, cluster, "brokersim-admin", {});
-    KafkaTopic const handle{rd_kafka_topic_new(client.get(), topic.c_str(), nullptr)};
-    const struct rd_kafka_metadata* answer = nullptr;
-    rd_kafka_resp_err_t const error =
-        rd_kafka_metadata(client.get(), 0, handle.get(), &answer, patience_ms);
-    int const partitions = error == RD_KAFKA_RESP_ERR_NO_ERROR && answer->topic_cnt == 1 &&
-                                   answer->topics[0].err == RD_KAFKA_RESP_ERR_NO_ERROR
-                               ? answer->topics[0].partition_cnt
-                               : 0;
-    if (answer != nullptr) {
-        rd_kafka_metadata_destroy(answer);
-    }
-    if (partitions == 0) {
-        throw LiveError{ExitCode::usage, fmt::format("the cluster has no topic {}", topic)};
-    }
+    int const partitions = count_partitions(client.get(), topic);
     std::vector<std::int64_t> ends;
     for (std::int32_t partition = 0; partition < partitions; ++partition) {
         std::int64_t start = 0;
         std::int64_t end = 0;
-        if (rd_kafka_query_watermark_offsets(client.get(), topic.c_str(), partition, &start, &end,
-                                             patience_ms) != RD_KAFKA_RESP_ERR_NO_ERROR) {
+        rd_kafka_resp_err_t const error = await_leader([&] {
+            return rd_kafka_query_watermark_offsets(client.get(), topic.c_str(), partition, &start,
+                                                    &end, patience_ms);
+        });
+        if (error != RD_KAFKA_RESP_ERR_NO_ERROR) {
             throw LiveError{ExitCode::environment,
-                            fmt::format("{}/{} has no leader", topic, partition)};
+                            fmt::format("{}/{} has no leader that names its offsets: {}", topic,
+                                        partition, rd_kafka_err2str(error))};
         }
         std::optional<std::int64_t> const record =
             end > start ? first_record(cluster, topic, partition, start) : std::nullopt;

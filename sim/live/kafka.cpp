@@ -70,6 +70,7 @@ KafkaClient connect_kafka(rd_kafka_type_t type, const std::string& brokers, cons
     rd_kafka_conf_t* const conf = rd_kafka_conf_new();
     KafkaSettings all = {{"bootstrap.servers", brokers},
                          {"client.id", name},
+                         {"allow.auto.create.topics", "false"},
                          // A broker that is back must not wait for its clients.
                          {"reconnect.backoff.ms", "50"},
                          {"reconnect.backoff.max.ms", "500"},

@@ -43,6 +43,20 @@ std::optional<std::uint32_t> LeaderWatch::place_of(std::int32_t id) const {
                                : std::optional{static_cast<std::uint32_t>(found - ids_.begin())};
 }
 
+PartitionHolders LeaderWatch::holders_of(const rd_kafka_metadata_partition& partition) const {
+    PartitionHolders holders;
+    holders.leader = place_of(partition.leader);
+    if (!holders.leader && partition.leader >= 0) {
+        holders.unknown_leader = partition.leader;
+    }
+    for (int at = 0; at < partition.replica_cnt; ++at) {
+        if (auto const replica = place_of(partition.replicas[at])) {
+            holders.replicas.push_back(*replica);
+        }
+    }
+    return holders;
+}
+
 void LeaderWatch::watch() {
     int patience_ms = patience_min_ms;
     bool has_answered = false;
@@ -56,16 +70,11 @@ void LeaderWatch::watch() {
                 for (int k = 0; k < topic.partition_cnt; ++k) {
                     const rd_kafka_metadata_partition& one = topic.partitions[k];
                     auto const id = topics_.find(std::string_view{topic.topic}, one.id);
-                    if (!id || one.err != RD_KAFKA_RESP_ERR_NO_ERROR) {
+                    if (!id || (one.err != RD_KAFKA_RESP_ERR_NO_ERROR &&
+                                one.err != RD_KAFKA_RESP_ERR_REPLICA_NOT_AVAILABLE)) {
                         continue;
                     }
-                    PartitionHolders& holders = found[id->value()];
-                    holders.leader = place_of(one.leader);
-                    for (int at = 0; at < one.replica_cnt; ++at) {
-                        if (auto const replica = place_of(one.replicas[at])) {
-                            holders.replicas.push_back(*replica);
-                        }
-                    }
+                    found[id->value()] = holders_of(one);
                 }
             }
             rd_kafka_metadata_destroy(answer);

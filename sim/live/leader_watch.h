@@ -17,6 +17,7 @@ namespace brokersim {
 struct PartitionHolders {
     std::optional<std::uint32_t> leader;  // nothing: none
     std::vector<std::uint32_t> replicas;
+    std::optional<std::int32_t> unknown_leader;  // its id, which `ids` lacks
 };
 
 class LeaderWatch {
@@ -34,6 +35,7 @@ public:
 
 private:
     void watch();
+    [[nodiscard]] PartitionHolders holders_of(const rd_kafka_metadata_partition& partition) const;
     [[nodiscard]] std::optional<std::uint32_t> place_of(std::int32_t id) const;
 
     const broker::Topics& topics_;

@@ -7,6 +7,8 @@
 #include "sim/world/announcements.h"
 #include "sim/world/client_set.h"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <array>
 #include <chrono>
@@ -174,6 +176,17 @@ void LiveProducer::on_failure(rd_kafka_resp_err_t error) {
     too_large_ += error == RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE ? 1U : 0U;
 }
 
+std::string LiveProducer::fatal_error() const {
+    std::array<char, 512> why{};
+    rd_kafka_resp_err_t const error = rd_kafka_fatal_error(client_.get(), why.data(), why.size());
+    return error == RD_KAFKA_RESP_ERR_NO_ERROR
+               ? ""
+               : fmt::format(
+                     "producer p{} stopped with the fatal error {}, and {} of its messages failed: "
+                     "{}",
+                     number_ + 1, rd_kafka_err2name(error), failed_, why.data());
+}
+
 bool LiveProducer::has_unanswered() const {
     return std::ranges::any_of(open_, [](std::uint64_t messages) { return messages > 0; });
 }
@@ -325,6 +338,15 @@ void LiveClients::count_failures(RunOutcome& outcome) const {
     for (std::uint32_t i = 0; i < producers_count(); ++i) {
         producers_[i]->count_failures(outcome);
     }
+}
+
+std::string LiveClients::fatal_error() const {
+    for (const std::unique_ptr<LiveProducer>& producer : producers_) {
+        if (std::string error = producer->fatal_error(); !error.empty()) {
+            return error;
+        }
+    }
+    return "";
 }
 
 bool LiveClients::awaits(std::uint32_t partition) const {

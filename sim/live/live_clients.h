@@ -50,6 +50,8 @@ public:
         outcome.failed += failed_;
         outcome.too_large += too_large_;
     }
+    /// Why librdkafka refuses all further messages; empty: it does not.
+    [[nodiscard]] std::string fatal_error() const;
     [[nodiscard]] ProducerAcks acks() const { return config_.acks; }
 
     // KafkaReports
@@ -124,6 +126,8 @@ public:
     [[nodiscard]] LiveProducer& settler() { return *producers_.back(); }
     /// Of the producers of the workload.
     void count_failures(RunOutcome& outcome) const;
+    /// That of the first producer with one; else empty.
+    [[nodiscard]] std::string fatal_error() const;
     void stop_consumers() { consumers_.clear(); }
 
     // Senders

@@ -3,6 +3,7 @@
 
 #include "broker_core/posix/machine_tuning.h"
 #include "sim/faults/fault_engine.h"
+#include "sim/live/live_error.h"
 #include "sim/live/missing.h"
 
 #include <fmt/core.h>
@@ -27,6 +28,13 @@ LiveCluster::LiveCluster(const Setting& setting, const LiveHosts& hosts,
 void LiveCluster::look(const LeaderWatch& watch) {
     std::vector<PartitionHolders> now = watch.holders();
     for (std::uint32_t partition = 0; partition < now.size(); ++partition) {
+        if (std::optional<std::int32_t> const id = now[partition].unknown_leader) {
+            throw LiveError{
+                ExitCode::environment,
+                fmt::format("broker {} leads {}, but the cluster did not list it at the start; run "
+                            "again when all brokers are up",
+                            *id, setting_.topics.label(broker::PartitionId{partition}))};
+        }
         std::optional<std::uint32_t> const leader = now[partition].leader;
         if (leader && leader != holders_[partition].leader) {
             events_.push_back(LiveEvent{LiveEvent::Kind::leader, setting_.now_ns(), *leader + 1,

@@ -213,6 +213,9 @@ private:
             return;
         } catch (const LiveError& error) {
             fail(error.code, error.what());
+            if (!error.timeline.empty()) {
+                (void)write_file(folder + "/timeline.txt", error.timeline);
+            }
         } catch (const std::filesystem::filesystem_error& error) {
             fail(ExitCode::environment, error.what());
         }
@@ -235,7 +238,17 @@ private:
                 return build(plan, folder, setting, std::move(on_arrival));
             },
             [this] { return signal_.asked() || failed_; }};
-        LiveOutcome played = play_live(round);
+        LiveOutcome played;
+        try {
+            played = play_live(round);
+        } catch (const LiveError&) {
+            for (const broker::TopicConfig& topic : plan.config.topics) {
+                say(makes_topics
+                        ? fmt::format("brokersim: topic {} stays on the cluster\n", topic.name)
+                        : "");
+            }
+            throw;
+        }
         if (!command_.topic.empty()) {
             source_.earlier.add(plan.config, std::move(played.logs));
         }
@@ -436,7 +449,10 @@ ExitCode play_scenario(const LiveCommand& command, Scenario scenario, Source& so
 
 ExitCode live_command(const LiveCommand& command) {
     try {
-        StopSignal const signal;
+        StopSignal signal;
+        if (!command.cluster.empty()) {
+            signal.catch_lost_output();  // which must not leave the user's broker down
+        }
         std::vector<Scenario> const scenarios = load_all(command);
         Source source = source_of(command);
         ExitCode code = ExitCode::ok;

@@ -14,6 +14,7 @@ struct LiveError : std::runtime_error {
     LiveError(ExitCode why, const std::string& text) : std::runtime_error{text}, code{why} {}
 
     ExitCode code;
+    std::string timeline;  // of the round so far, if it had begun
 };
 
 }  // namespace brokersim

@@ -58,6 +58,7 @@ public:
         }
         return judge();
     }
+    std::string take_timeline() { return timeline_.take(); }
 
 private:
     void enter(Phase phase, const char* name) {
@@ -68,6 +69,11 @@ private:
 
     void warm_up() {
         enter(Phase::warm_up, "start");
+        for (std::size_t i = 0; i < parts_.stage.ids.size(); ++i) {
+            if (std::int32_t const id = parts_.stage.ids[i]; std::cmp_not_equal(id, i + 1)) {
+                parts_.trace.line([&] { return fmt::format("n{} is broker {}", i + 1, id); });
+            }
+        }
         for (const NodeStart& start : parts_.config.starts) {
             parts_.scheduler.push(Time{} + start.at,
                                   Work{WorkKind::node_start, start.broker - 1, 0, 0});
@@ -169,11 +175,13 @@ private:
                                       "faults",
                                       producer, seconds)};
         }
-        std::optional<broker::PartitionId> const partition = parts_.cluster.leaderless();
-        return {"L1", partition ? fmt::format("{} has no leader {} s after the faults",
-                                              parts_.topics.label(*partition), seconds)
-                                : fmt::format("a broker accepts no clients {} s after the faults",
-                                              seconds)};
+        if (std::optional<broker::PartitionId> const partition = parts_.cluster.leaderless()) {
+            return {"L1", fmt::format("{} has no leader {} s after the faults",
+                                      parts_.topics.label(*partition), seconds)};
+        }
+        auto const silent = std::ranges::find_if_not(parts_.hosts, &LiveHost::serves);
+        return {"L1", fmt::format("n{} accepts no clients {} s after the faults",
+                                  silent - parts_.hosts.begin() + 1, seconds)};
     }
 
     void read() {
@@ -225,6 +233,10 @@ private:
             of_logs.add("B11", 0, [&] { return std::string{deleted}; });
         }
         round_.earlier.compare(logs_, of_logs);
+        if (!parts_.clients.has_unanswered() && parts_.observations.is_current() &&
+            result.judgement.sums.extra_legal > 0) {
+            parts_.observations.check_totals(parts_.config.run_id, logs_, of_logs);
+        }
         result.violations.insert(result.violations.end(), of_logs.list().begin(),
                                  of_logs.list().end());
         collect_violated(result);
@@ -235,13 +247,9 @@ private:
             collect_probes(round_.scenario, false, result);
         }
         decide(result, Ending{drained_, balanced, false, false});
-        RunOutcome workload;
-        workload.asked = result.asked;
-        workload.never_sent = result.never_sent;
-        parts_.clients.count_failures(workload);
         std::string const doubt =
             deleted.empty()
-                ? why_unstored(round_.scenario, workload, history, result.judgement)
+                ? why_workload_failed(result, history)
                 : deleted + "; they are lost, unless the cluster's own retention explains it";
         if (!doubt.empty() &&
             (result.verdict == RunVerdict::pass || result.verdict == RunVerdict::inconclusive)) {
@@ -251,6 +259,20 @@ private:
         outcome.timeline = timeline_.take();
         outcome.logs = std::move(logs_);
         return outcome;
+    }
+
+    /// Empty: the workload was played well enough for a verdict.
+    [[nodiscard]] std::string why_workload_failed(const RunResult& result,
+                                                  const reports::History& history) const {
+        if (std::string fatal = parts_.clients.fatal_error(); !fatal.empty()) {
+            return fatal;
+        }
+        RunOutcome workload;
+        workload.asked = result.asked;
+        workload.never_sent = result.never_sent;
+        parts_.clients.count_failures(workload);
+        return why_unstored(round_.scenario, workload, history, result.judgement,
+                            parts_.stage.is_own);
     }
 
     /// The judge excuses every message below the log start. Empty: the scenario does so, too.
@@ -281,7 +303,13 @@ private:
 }  // namespace
 
 LiveOutcome play_live(const LiveRound& round) {
-    return LiveRun{round}.play();
+    LiveRun run{round};
+    try {
+        return run.play();
+    } catch (LiveError& error) {
+        error.timeline = run.take_timeline();
+        throw;
+    }
 }
 
 }  // namespace brokersim

@@ -1,6 +1,8 @@
 // Turns what clients saw into the ops of a history.
 #include "sim/live/observations.h"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <array>
 
@@ -105,6 +107,28 @@ void Observations::on_crash(const LiveEvent& event) {
 bool Observations::is_current() const {
     return std::ranges::all_of(producers_,
                                [](const Producer& one) { return one.bounds.is_current(); });
+}
+
+void Observations::check_totals(std::uint64_t run_id, const FinalLogs& logs,
+                                Violations& violations) const {
+    std::vector<std::uint64_t> stored(producers_.size());
+    for (const auto& [partition, log] : logs) {
+        for (const FinalLog::Record& record : log.records) {
+            if (record.message.run == run_id && record.message.client - 1 < stored.size()) {
+                ++stored[record.message.client - 1];
+            }
+        }
+    }
+    for (std::size_t i = 0; i < stored.size(); ++i) {
+        if (std::uint64_t const sent = producers_[i].bounds.transmissions(); stored[i] > sent) {
+            violations.add("B4", 0, [&] {
+                return fmt::format(
+                    "the logs hold {} records of producer p{}, which transmitted only {} with all "
+                    "retries: the cluster has made at least {} of the duplicates",
+                    stored[i], i + 1, sent, stored[i] - sent);
+            });
+        }
+    }
 }
 
 reports::SendFields Observations::fields_of(const Seen& sent) const {

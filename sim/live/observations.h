@@ -44,6 +44,9 @@ public:
 
     /// Whether the statistics of all producers cover their deliveries.
     [[nodiscard]] bool is_current() const;
+    /// B4: no producer has more records in the logs than it has transmitted. Requires:
+    /// is_current().
+    void check_totals(std::uint64_t run_id, const FinalLogs& logs, Violations& violations) const;
     /// Writes everything into the recorder's history. Before is_current(), legal copies may look
     /// wrong.
     void record();

@@ -45,6 +45,8 @@ public:
 
     /// Whether the statistics cover every delivery so far. The bounds below require that.
     [[nodiscard]] bool is_current() const { return changes_.size() >= reports_needed_; }
+    /// Of all messages together, which is far less than the sum of their bounds.
+    [[nodiscard]] std::uint64_t transmissions() const { return latest_.transmissions; }
     [[nodiscard]] std::uint32_t attempts_max(std::uint32_t message) const;
     /// Under how many pairs of producer id and epoch the producer can have sent it. Brokers
     /// recognise a retry only under the same pair (T18).

@@ -174,7 +174,8 @@ void collect_violated(RunResult& result) {
 }
 
 std::string why_unstored(const Scenario& scenario, const RunOutcome& outcome,
-                         const reports::History& history, const reports::Judgement& judgement) {
+                         const reports::History& history, const reports::Judgement& judgement,
+                         bool faults_excuse) {
     // With acks=0 no send fails. Under retention, such a message may have been stored and deleted.
     std::uint64_t const dropped = judgement.sums.handed > 0 && !history.config.retention
                                       ? judgement.count(Code::lost_excused)
@@ -182,7 +183,7 @@ std::string why_unstored(const Scenario& scenario, const RunOutcome& outcome,
     const FaultSpec& faults = scenario.faults;
     bool const has_faults = faults.swarm || !faults.random.empty() || !faults.script.empty();
     if (outcome.asked == 0 || outcome.never_sent + outcome.failed + dropped < outcome.asked ||
-        (has_faults && outcome.too_large == 0) ||
+        (has_faults && faults_excuse && outcome.too_large == 0) ||
         std::ranges::count(scenario.expect.reaches, name_of(broker::Probe::produce_refused)) > 0) {
         return {};
     }

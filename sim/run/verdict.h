@@ -37,9 +37,10 @@ void decide(RunResult& result, const Ending& ending);
 
 /// Why the workload proves nothing; empty if it does. The judge cannot tell, since the settle phase
 /// has messages of its own. A scenario may well be about faults that starve its workload, or demand
-/// refusals.
+/// refusals. faults_excuse: false for brokers whose own settings may be the cause.
 std::string why_unstored(const Scenario& scenario, const RunOutcome& outcome,
-                         const reports::History& history, const reports::Judgement& judgement);
+                         const reports::History& history, const reports::Judgement& judgement,
+                         bool faults_excuse = true);
 
 void add_void(RunResult& result, VoidReason kind, std::string text);
 

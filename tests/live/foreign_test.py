@@ -16,13 +16,13 @@ import unittest
 sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / "clients"))
 from cluster import Cluster, free_port, wait_for  # noqa: E402
 from live_case import BROKERD, MOCK, SLOW_CONNECT, TOP, Live, fault, scenario  # noqa: E402
-from lying_proxy import UNANSWERED, LyingProxy  # noqa: E402
+from lying_proxy import TWICE, UNANSWERED, LyingProxy  # noqa: E402
 
-UNKNOWN_SERVER_ERROR, NOT_LEADER = -1, 6
+UNKNOWN_SERVER_ERROR, NOT_LEADER, NOT_ENOUGH_REPLICAS, OUT_OF_ORDER = -1, 6, 19, 45
 
 
 class OtherClusters(Live):
-    def hand_made(self, *flags, before_stop="true"):
+    def hand_made(self, *flags, before_stop="true", **replaced):
         """Starts brokers as a user would, and returns the options that hand them to `live`.
 
         The start command leaves its broker in the background, with the output of its shell.
@@ -43,7 +43,7 @@ class OtherClusters(Live):
         ended = f"while grep -qs '^State:.[^Z]' /proc/{pid}/status; do sleep 0.05; done"
         commands = {"kill": f"kill -9 {pid}; {ended}", "start": f"sh {start} {{node}}",
                     "stop": f"{before_stop}; kill {pid}; {ended}",
-                    "pause": f"kill -STOP {pid}", "resume": f"kill -CONT {pid}"}
+                    "pause": f"kill -STOP {pid}", "resume": f"kill -CONT {pid}", **replaced}
         return ["--cluster", cluster.brokers, "--topic", "orders",
                 *(word for pair in commands.items() for word in ("--on", "=".join(pair)))]
 
@@ -98,6 +98,35 @@ class OtherClusters(Live):
             os.killpg(process.pid, signal.SIGINT)  # as a terminal does
             self.assertEqual(process.wait(30), 130)
         self.assertNotEqual((self.folder / "2.pid").read_text(), first)
+
+    def test_lost_terminal(self):
+        """Neither SIGHUP nor a closed pipe leaves the broker down."""
+        begun = self.folder / "begun"
+        words = self.hand_made(before_stop=f"touch {begun}")
+        first = (self.folder / "2.pid").read_text()
+        script = [fault("stop", "shutdown", target="n2", **{"for": "15s"})]
+        with subprocess.Popen(self.words(scenario(faults={"script": script}), *words), cwd=TOP,
+                              stderr=subprocess.PIPE, start_new_session=True,
+                              preexec_fn=lambda: signal.signal(signal.SIGHUP, signal.SIG_DFL)
+                              ) as process:
+            wait_for("the stop command", begun.exists)
+            process.stderr.close()
+            os.killpg(process.pid, signal.SIGHUP)
+            self.assertEqual(process.wait(30), 143)
+        self.assertNotEqual((self.folder / "2.pid").read_text(), first)
+
+    def test_pause_misses_its_broker(self):
+        script = [fault("rest", "pause", target="n2", **{"for": "3s"})]
+        text = self.live(scenario(faults={"script": script}), *self.hand_made(pause="true"),
+                         code=75)
+        self.assertIn("broker 2 still answered after its pause command", text)
+        self.assertIn("n2 resume command", self.kept("timeline.txt"))
+
+    def test_resume_misses_its_broker(self):
+        script = [fault("rest", "pause", target="n2", **{"for": "100ms"})]
+        text = self.live(scenario(faults={"script": script}), *self.hand_made(resume="true"),
+                         code=75)
+        self.assertIn("broker 2 does not answer 15 s after its resume command", text)
 
     def test_failing_command(self):
         """It has killed its broker, which is started again. The next scenario is not played."""
@@ -230,14 +259,14 @@ class OtherClusters(Live):
             mock.stdin.close()
         self.assertIn("0 lost  0 duplicated", text)
 
-    def behind_proxy(self, error_for, workload, code):
+    def behind_proxy(self, error_for, workload, code, lag=0):
         """Plays the workload on one broker behind a LyingProxy."""
         behind, front = free_port(), free_port()
         cluster = Cluster(BROKERD, brokers=1, flags=(
             "--topic", "orders", "--listen", f"127.0.0.1:{behind}",
             "--listen-brokers", f"127.0.0.1:{free_port()}", "--advertise", f"127.0.0.1:{front}"))
         self.addCleanup(cluster.__exit__)
-        self.proxy = LyingProxy(front, behind, error_for)
+        self.proxy = LyingProxy(front, behind, error_for, lag)
         self.addCleanup(self.proxy.close)
         cluster.form()
         # More replicas than the cluster has must not excuse its refusals.
@@ -253,6 +282,27 @@ class OtherClusters(Live):
         once = {"messages": 200, "rate": "200/s", "idempotent": False, "retry_attempts": 0,
                 "max_in_flight": 1}
         self.assertIn("LOST_ACKED", self.behind_proxy(lambda n: None if n % 50 else 0, once, 1))
+
+    def test_one_retry_explains_one_copy(self):
+        """Each message took long enough for a retry, but the producer made only one."""
+        def double(number):
+            time.sleep(0.05)
+            return NOT_ENOUGH_REPLICAS if number == 1 else TWICE if number <= 20 else None
+
+        slow = {"producers": 1, "messages": 20, "rate": "100/s", "idempotent": False,
+                "batch_records": 1, "retry_backoff": "10ms", "request_timeout": "20s"}
+        self.assertIn("B4: the logs hold 39 records of producer p1, which transmitted only 21",
+                      self.behind_proxy(double, slow, 1))
+
+    def test_fatal_error_of_producer(self):
+        single = {"producers": 1, "messages": 20, "rate": "100/s", "batch_records": 1,
+                  "max_in_flight": 1}
+        text = self.behind_proxy(lambda n: OUT_OF_ORDER if n == 5 else None, single, 6)
+        self.assertIn("p1 stopped with the fatal error OUT_OF_ORDER_SEQUENCE_NUMBER", text)
+
+    def test_stale_end_offset(self):
+        text = self.behind_proxy(lambda n: None, {"messages": 20, "rate": "100/s"}, 0, lag=3)
+        self.assertIn("21 acknowledged  0 lost", text)
 
     def test_first_batch_overtaken(self):
         """If brokerd stored the second batch, librdkafka would report the first as delivered."""

@@ -4,7 +4,8 @@ import socket
 import struct
 import threading
 
-PRODUCE = 0
+PRODUCE, LIST_OFFSETS = 0, 2
+TWICE = "twice"  # instead of an error code: the broker gets it twice
 UNANSWERED = "unanswered"  # instead of an error code: the broker gets it, then the line is silent
 
 
@@ -60,8 +61,12 @@ class Request:
 
 
 class LyingProxy:
-    def __init__(self, port, target, error_for):
-        """error_for(N): the error code that the Nth produce request gets; None: it passes."""
+    def __init__(self, port, target, error_for, lag=0):
+        """error_for(N): the error code that the Nth produce request gets; None: it passes.
+
+        lag: by how much the offsets in answers to ListOffsets (versions 1 to 3) are too low.
+        """
+        self.lag = lag
         self.target, self.error_for, self.produced, self.dropped = target, error_for, 0, 0
         self.timeouts_ms = []  # of the produce requests
         self.listener = socket.create_server(("127.0.0.1", port))
@@ -96,12 +101,20 @@ class LyingProxy:
                     far.sendall(struct.pack(">i", len(frame)) + frame)
                     while True:
                         read_frame(near)
-                if error is not None:
+                if error == TWICE:
+                    far.sendall(2 * (struct.pack(">i", len(frame)) + frame))
+                    answer, _ = read_frame(far), read_frame(far)
+                elif error is not None:
                     self.dropped += 1
                     answer = request.answer(error, 1_000_000 + self.produced)
                 else:
                     far.sendall(struct.pack(">i", len(frame)) + frame)
                     answer = read_frame(far)
+                if request.api == LIST_OFFSETS and self.lag:
+                    (offset,) = struct.unpack(">q", answer[-8:])
+                    if offset > self.lag:
+                        self.dropped += 1
+                        answer = answer[:-8] + struct.pack(">q", offset - self.lag)
                 near.sendall(struct.pack(">i", len(answer)) + answer)
         except OSError:
             pass
