@@ -92,6 +92,7 @@ using broker::Time;
     X(delete_topic, administration, "a topic is deleted, and clients stop using it")               \
     X(force_reconfigure, administration,                                                           \
       "the remaining brokers are forced to continue alone; all others are permanently removed")    \
+    X(force_leader, administration, "the furthest replica goes on alone; the others rejoin")       \
     X(heal, control, "ends one fault, or all faults, early")
 
 enum class FaultKind : std::uint8_t {

@@ -347,10 +347,13 @@ void check_limits(Meaning& m) {
     for (std::size_t i = 0; i < m.scenario.faults.script.size(); ++i) {
         const Element& element = m.scenario.faults.script[i];
         check_damage(m, element, pointer_to("/faults/script", i));
-        if (element.kind == FaultKind::force_reconfigure && limits.budget == Budget::strict &&
+        bool const forces =
+            element.kind == FaultKind::force_reconfigure || element.kind == FaultKind::force_leader;
+        if (forces && limits.budget == Budget::strict &&
             m.good({pointer_to("/faults/script", i), "/faults/limits"})) {
             m.error(pointer_to("/faults/script", i) + "/do", "SCN225",
-                    "force_reconfigure always exceeds what a correct broker survives",
+                    fmt::format("{} always exceeds what a correct broker survives",
+                                name_of(element.kind)),
                     R"(write "limits": {"budget": "beyond"})");
         }
         if (!element.declared && !contains(m.scenario.tags, "demonstration")) {

@@ -165,7 +165,7 @@ constexpr Row table[] = {
         "sync_error: which sync of a file fails, counted from the start of the fault")
         .range(1, 1'000'000).or_else("1"),
     key("args", "partition", text, "administration: partition, as topic/number; default: drawn, "
-"for force_reconfigure all that lack a quorum"),
+        "for force_reconfigure all that lack a quorum, for force_leader the first of them"),
     key("args", "percent", integer,
         "delete_records: share of the readable records to delete, in percent")
         .range(1, 100).or_else("50"),
@@ -239,6 +239,7 @@ constexpr Row table[] = {
     key("faults.random", "create_topic", object, "random faults of this kind"),
     key("faults.random", "delete_topic", object, "random faults of this kind"),
     key("faults.random", "force_reconfigure", object, "random faults of this kind"),
+    key("faults.random", "force_leader", object, "random faults of this kind"),
     key("faults.random", "comment", any, "free text, ignored"),
 
     key("faults.random.KIND", "enabled", probability,

@@ -107,6 +107,11 @@ Bytes encode_configuration(const Configuration& configuration);
 /// Errors: corrupt.
 Result<Configuration> decode_configuration(ByteSpan payload);
 
+/// Returns a term beyond any that the lost voters may have reached, in a range reserved for the
+/// remaining ones: if these are lost as well and others are forced to continue, both groups may
+/// have had leaders. Terms are 32 bits wide in record batches (leader epochs).
+Term forced_term(Term known, BrokerId first_voter);
+
 /// Replaces the log up to and including `index`.
 struct Snapshot {
     LogIndex index;  // 0: no snapshot, the log begins with index 1

@@ -12,19 +12,13 @@
 #include <algorithm>
 
 namespace broker::raft {
-namespace {
 
-/// Returns a term beyond any that the lost voters may have reached, in a range reserved for the
-/// remaining ones: if these are lost as well and others are forced to continue, both groups may
-/// have had leaders. Terms are 32 bits wide in record batches (leader epochs).
-Term forced_term(Term known, const Configuration& left) {
+Term forced_term(Term known, BrokerId first_voter) {
     constexpr std::uint64_t unheard = std::uint64_t{1} << 20U;
     constexpr std::uint64_t own = std::uint64_t{1} << 12U;
-    std::uint64_t const whose = left.voters.front().id.value() % (unheard / own);
+    std::uint64_t const whose = first_voter.value() % (unheard / own);
     return Term{(known.value() / unheard + 1) * unheard + whose * own};
 }
-
-}  // namespace
 
 void Raft::note_configuration(LogIndex index, const Entry& entry) {
     if (!entry.control) {
@@ -237,7 +231,7 @@ Result<void> Raft::force_members(Time now, Configuration target) {
     hard_state_.floor = Term{};
     // The lost voters may have led terms that no remaining voter has seen, and a term must never
     // have two leaders. Votes collected under the old configuration are void with their term.
-    Term const term = forced_term(hard_state_.term, target);
+    Term const term = forced_term(hard_state_.term, target.voters.front().id);
     forced_ = std::move(target);
     become_follower(now, term, BrokerId{});
     return {};

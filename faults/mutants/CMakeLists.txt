@@ -63,6 +63,7 @@ set(mutant_names
     final-commit-outlives-cut
     first-bad-frame-ends-log
     follower-time-expires-producers
+    forced-replica-keeps-floor
     forgotten-producer-overtakes
     frame-header-unprotected
     frame-length-unbounded

@@ -73,6 +73,8 @@ std::unique_ptr<ActiveFault> make_fault(FaultKind kind) {
             return make_topic_creation();
         case FaultKind::delete_topic:
             return make_topic_deletion();
+        case FaultKind::force_leader:
+            return make_forced_leader();
         case FaultKind::force_reconfigure:
             return make_forced_reconfiguration();
         case FaultKind::sync_error:

@@ -39,6 +39,12 @@ public:
     /// whether it accepted.
     virtual bool force_members(std::uint32_t host, std::uint32_t partition,
                                const broker::ForceMembers& left, std::uint32_t element) = 0;
+    /// The host that an operator would force to lead; none unless the majority is lost.
+    [[nodiscard]] virtual std::optional<std::uint32_t> replica_to_force(
+        std::uint32_t partition) const {
+        (void)partition;
+        return std::nullopt;
+    }
 };
 
 }  // namespace brokersim

@@ -72,11 +72,25 @@ void LossLedger::note_excess(BudgetExcess excess, bool silently) {
     silently_exceeded_ = silently_exceeded_ || silently;
 }
 
-LossLedger::Excuses LossLedger::declare_gone(std::uint32_t node, PartitionId partition) {
+LossLedger::Excuses LossLedger::declare_gone(std::uint32_t node, PartitionId partition,
+                                             const std::vector<EntryKey>& lacked) {
     Replica& of = replica(node, partition);
     Excuses before = of.excuses;
     for (const EntryKey& entry : of.under_repair) {
         of.excuses.insert_or_assign(entry, Excuse{LossReason::forced_reconfiguration, any_term});
+    }
+    for (const EntryKey& entry : lacked) {
+        auto const has_lost = [&](const Node& other) {
+            const Replica& copy = other.replicas[partition.value()];
+            return copy.under_repair.contains(entry) ||
+                   std::ranges::any_of(copy.within_budget, [&](const auto& disk) {
+                       return disk.second.contains(entry.first, entry.second);
+                   });
+        };
+        if (std::ranges::any_of(nodes_, has_lost)) {
+            of.excuses.insert_or_assign(entry,
+                                        Excuse{LossReason::forced_reconfiguration, any_term});
+        }
     }
     return before;
 }

@@ -60,7 +60,7 @@ enum class LossReason : std::uint8_t {
     /// The disk lost it by damage beyond the fault budget, which the scenario allows.
     beyond_budget,
     /// An operator ordered the remaining replicas to continue without the others, and damage had
-    /// taken the entry from this one.
+    /// taken the entry from this one, or from another before this one had it.
     forced_reconfiguration,
     /// A leader that legally lacks it has replaced it.
     overwritten,
@@ -157,8 +157,10 @@ public:
     using EntryKey = std::pair<LogIndex, std::uint64_t>;  // index and chain
     using Excuses = std::map<EntryKey, Excuse>;
     /// An operator orders this node to continue with the remaining replicas: what it lacks `under
-    /// repair` is lost by `forced_reconfiguration`. Returns the excuses before, for take_back().
-    Excuses declare_gone(std::uint32_t node, PartitionId partition);
+    /// repair` is lost by `forced_reconfiguration`. So is each committed entry in `lacked` that
+    /// damage took from any node. Returns the excuses before, for take_back().
+    Excuses declare_gone(std::uint32_t node, PartitionId partition,
+                         const std::vector<EntryKey>& lacked = {});
     /// The order was refused.
     void take_back(std::uint32_t node, PartitionId partition, Excuses before);
 

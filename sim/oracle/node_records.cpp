@@ -11,10 +11,11 @@ namespace {
 
 /// Whether this fault may change the voters of a partition, or their disks.
 bool changes_voters(FaultKind kind) {
-    constexpr std::array kinds = {
-        FaultKind::add_voter, FaultKind::remove_voter,  FaultKind::add_learner,
-        FaultKind::promote,   FaultKind::replace_voter, FaultKind::joint_change,
-        FaultKind::replace,   FaultKind::wipe,          FaultKind::force_reconfigure};
+    constexpr std::array kinds = {FaultKind::add_voter,         FaultKind::remove_voter,
+                                  FaultKind::add_learner,       FaultKind::promote,
+                                  FaultKind::replace_voter,     FaultKind::joint_change,
+                                  FaultKind::replace,           FaultKind::wipe,
+                                  FaultKind::force_reconfigure, FaultKind::force_leader};
     return std::find(kinds.begin(), kinds.end(), kind) != kinds.end();
 }
 

@@ -1,6 +1,7 @@
 // Follows the elections and commits that the nodes report.
 #include "sim/world/past_roles.h"
 
+#include <algorithm>
 #include <utility>
 #include <variant>
 
@@ -14,6 +15,7 @@ void PastRoles::on_step(const Host& host, const broker::Event& event) {
                 led_[host.index()].push_back(fact.partition);
             }
             past.may_lead |= 1U << host.index();
+            past.highest_term = std::max(past.highest_term, fact.term);
             if (past.last_leader != host.index()) {
                 past.former_leader = std::exchange(past.last_leader, host.index());
             }

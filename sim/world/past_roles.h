@@ -15,6 +15,7 @@ public:
         std::optional<std::uint32_t> tiebreaker;  // its message, or disk, completed the last commit
         std::optional<std::uint32_t> last_leader;
         std::optional<std::uint32_t> former_leader;  // before that one
+        broker::Term highest_term;                   // of any leader
         /// A bit for each host that was elected and has not stepped down.
         std::uint32_t may_lead = 0;
     };

@@ -3,6 +3,7 @@
 
 #include "sim/world/client_set.h"
 #include "sim/world/cluster.h"
+#include "sim/world/lost_majority.h"
 #include "sim/world/progress_rule.h"
 #include "sim/world/steps.h"
 
@@ -19,6 +20,16 @@ namespace {
 
 /// In place of an element of the plan: the administrator repeats a request.
 constexpr std::uint32_t asked_again = UINT32_MAX;
+
+std::vector<LossLedger::EntryKey> entries_lacked(const FoldedLog& stored,
+                                                 const InfoLog& committed) {
+    std::vector<LossLedger::EntryKey> lacked;
+    for (LogIndex i = committed.last_index();
+         committed.at(i) != nullptr && !stored.holds(i, committed.at(i)->chain); i = i.previous()) {
+        lacked.emplace_back(i, committed.at(i)->chain);
+    }
+    return lacked;
+}
 
 }  // namespace
 
@@ -223,16 +234,44 @@ bool TopicLives::force_members(std::uint32_t index, std::uint32_t partition,
         return false;
     }
     PartitionId const id{partition};
+    const broker::Replica* const replica = host.serving(id);
+    bool const is_owed = left.voters.size() == 1 && replica != nullptr && !replica->deleted() &&
+                         host.node()->state() == broker::NodeState::running &&
+                         replica->raft().leader() == broker::BrokerId{};
     checks_.raft().on_forced(id, left.voters);
     // Declared before the request: the host may crash in the same step, with its new state on disk.
-    LossLedger::Excuses before = checks_.losses().declare_gone(host.number, id);
+    LossLedger::Excuses before = checks_.losses().declare_gone(
+        host.number, id,
+        entries_lacked(checks_.truth().stored_log(host.number, id), checks_.logs().committed(id)));
     bool const accepted = ask(host, broker::AdminRequested{element, id, left});
     if (!accepted) {
         checks_.losses().take_back(host.number, id, std::move(before));
     } else if (was_deleted(id)) {
         note_revival(host, id);
     }
+    if (is_owed && host.serving(id) != nullptr) {
+        check_forced(host, id);
+    }
     return accepted;
+}
+
+void TopicLives::check_forced(const Host& host, PartitionId partition) {
+    const broker::raft::Raft& raft = host.serving(partition)->raft();
+    checks_.violations().checked(Rule::r26);
+    if (!raft.can_vote() || raft.configuration() != broker::raft::Configuration{
+                                                        {cluster_.member(host.index())}, {}, {}}) {
+        checks_.violations().add("R26.forced", host.number, [&] {
+            return fmt::format(
+                "n{} knows no leader of {} and was forced to continue alone, but cannot elect "
+                "itself",
+                host.number, setting_.topics.label(partition));
+        });
+    }
+}
+
+std::optional<std::uint32_t> TopicLives::replica_to_force(std::uint32_t partition) const {
+    return choose_forced_leader(cluster_.hosts(), PartitionId{partition},
+                                cluster_.past_roles().of(partition).highest_term);
 }
 
 // The damage budget counts only partitions that exist, so the disks that a forced reconfiguration

@@ -66,6 +66,8 @@ public:
     }
     bool force_members(std::uint32_t host, std::uint32_t partition,
                        const broker::ForceMembers& left, std::uint32_t element) override;
+    [[nodiscard]] std::optional<std::uint32_t> replica_to_force(
+        std::uint32_t partition) const override;
 
 private:
     /// Sends the request to this host. Returns whether its broker accepted it.
@@ -73,6 +75,9 @@ private:
     /// R26: a leader must refuse to transfer its leadership to itself. Returns whether it is still
     /// up.
     bool refuses_itself(Host& host, const broker::AdminRequested& request);
+    /// R26: a replica without a leader obeys the order to continue alone. Its standstill would
+    /// otherwise pass for that of damage.
+    void check_forced(const Host& host, broker::PartitionId partition);
     /// The same as ask(), with the first host from a place on that depends on the request.
     bool ask_any(const broker::AdminRequested& request);
     void on_created(broker::PartitionId partition);

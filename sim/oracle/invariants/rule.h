@@ -115,6 +115,7 @@
 //     hears its leader.
 //     handovers.h: a leader that stops or leaves tells a complete successor to campaign, and that
 //     one does.
+//     A replica without a leader obeys an order to continue alone.
 //
 // The broker, as its clients see it.
 //

@@ -115,6 +115,10 @@ constexpr Control controls[] = {
      R"j({"id":"down2","at":"1s","do":"crash","target":"n2"},)j"
      R"j({"id":"down3","at":"1s","do":"crash","target":"n3"},)j",
      3, R"j({"budget":"beyond"})j"},
+    {K::force_leader, R"j("at":"2s")j",
+     R"j({"id":"wipe2","at":"1s","do":"wipe","target":"n2"},)j"
+     R"j({"id":"wipe3","at":"1s","do":"wipe","target":"n3"},)j",
+     3, R"j({"budget":"beyond"})j"},
     {K::heal, R"j("at":"2s","args":{"fault":"sleep"})j",
      R"j({"id":"sleep","at":"1s","do":"pause","target":"n1","for":"3s"},)j"},
 };

@@ -1,0 +1,92 @@
+// force_leader: an operator recovers a partition that has lost its majority, by the steps of
+// broker_core/README.md. The replica with the most advanced log continues alone, even a learner or
+// a damaged one, and the partition is then reassigned to its first brokers.
+//
+// Unlike force_reconfigure, this replaces no disk: the other replicas return with their old logs.
+#include "sim/faults/active_fault.h"
+
+namespace brokersim {
+namespace {
+
+constexpr Duration between_looks{50'000'000};
+
+class ForcedLeader final : public ActiveFault {
+public:
+    bool begin(FaultScene& scene) override {
+        if (!scene.disks.may_exceed_budget()) {
+            scene.refusal = "no partition loses its majority within the budget";
+            return false;
+        }
+        for (std::uint32_t const partition : scene.topics.existing_partitions()) {
+            if (scene.element.partition.value_or(partition) == partition &&
+                scene.topics.replica_to_force(partition)) {
+                bool const is_forced = force(scene, partition);
+                if (is_forced) {
+                    scene.stage_in(between_looks);
+                }
+                return is_forced;
+            }
+        }
+        choice_.reset();
+        return false;
+    }
+    [[nodiscard]] std::optional<Duration> look_again(const FaultScene& scene) override {
+        return scene.refusal.empty() ? std::optional{between_looks} : std::nullopt;
+    }
+
+    void on_stage(FaultScene& scene) override {
+        std::optional<PartitionView> const view = scene.cluster.partition_view(partition_);
+        if (!view) {
+            force(scene, partition_);  // a broker forgets the order if it restarts before it leads
+        } else if (view->high_watermark && reassign(scene)) {
+            scene.end_in(Duration{});
+            return;
+        }
+        scene.stage_in(between_looks);
+    }
+    void on_leader(FaultScene& scene, std::uint32_t host, std::uint32_t partition) override {
+        scene.effective |= partition == partition_ && scene.hosts == std::vector{host};
+    }
+    [[nodiscard]] bool watches_leaders() const override { return true; }
+    /// The broker may go down before it leads.
+    [[nodiscard]] bool had_chance(const Element&, std::uint64_t) const override { return false; }
+
+private:
+    /// Returns whether a broker has accepted the order. The choice must have held for a while, so
+    /// that the last messages of the former leader have arrived.
+    bool force(FaultScene& scene, std::uint32_t partition) {
+        std::optional<std::uint32_t> const host = scene.topics.replica_to_force(partition);
+        if (!host || host != choice_ || partition != partition_) {
+            choice_ = host;
+            partition_ = partition;
+            chosen_at_ = scene.now();
+            return false;
+        }
+        if (scene.now() - chosen_at_ < scene.cluster.largest_election_timeout() ||
+            !scene.topics.force_members(*host, partition, {{scene.cluster.member(*host)}},
+                                        scene.index)) {
+            return false;
+        }
+        scene.hosts = {*host};
+        choice_.reset();
+        return true;
+    }
+
+    bool reassign(FaultScene& scene) const {
+        return scene.topics.administrate(
+            {scene.index, broker::PartitionId{partition_},
+             broker::ReassignPartition{scene.cluster.replicas_of(partition_)}});
+    }
+
+    std::uint32_t partition_ = 0;
+    std::optional<std::uint32_t> choice_;  // the host to force
+    Time chosen_at_;
+};
+
+}  // namespace
+
+std::unique_ptr<ActiveFault> make_forced_leader() {
+    return std::make_unique<ForcedLeader>();
+}
+
+}  // namespace brokersim

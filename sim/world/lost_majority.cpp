@@ -1,0 +1,62 @@
+// Predicts the election of each replica from the logs and votes of the others.
+#include "sim/world/lost_majority.h"
+
+#include "sim/oracle/invariants/quorum.h"
+
+#include <utility>
+
+namespace brokersim {
+namespace {
+
+/// Raft paper, 5.4.1.
+bool is_more_advanced(const broker::raft::Raft& a, const broker::raft::Raft& b) {
+    return std::pair{a.log().last_term(), a.log().last_index()} >
+           std::pair{b.log().last_term(), b.log().last_index()};
+}
+
+bool can_win(const broker::raft::Raft& candidate, const Hosts& hosts,
+             broker::PartitionId partition) {
+    auto const grants = [&](const broker::Member& voter) {
+        const Host& host = hosts[voter.id.value() - 1];
+        const broker::Replica* const replica = host.serving(partition);
+        // The request creates a missing replica.
+        return host.disk_uuid == voter.disk &&
+               (replica == nullptr ||
+                (replica->raft().can_vote() && !is_more_advanced(replica->raft(), candidate)));
+    };
+    return candidate.can_vote() && has_quorum(candidate.configuration(), grants);
+}
+
+}  // namespace
+
+std::optional<std::uint32_t> choose_forced_leader(const Hosts& hosts, broker::PartitionId partition,
+                                                  broker::Term highest_led) {
+    auto const raft_of = [partition](const Host& host) -> const broker::raft::Raft& {
+        return host.serving(partition)->raft();
+    };
+    const Host* furthest = nullptr;
+    for (const Host& host : hosts) {
+        if (!host.up() || !host.node()->serving()) {
+            return std::nullopt;
+        }
+        if (host.serving(partition) == nullptr) {
+            continue;
+        }
+        if (raft_of(host).is_leader() || can_win(raft_of(host), hosts, partition)) {
+            return std::nullopt;
+        }
+        bool const is_new = raft_of(host).term() == broker::Term{};  // brokerd does not force it
+        if (!is_new &&
+            (furthest == nullptr || is_more_advanced(raft_of(host), raft_of(*furthest)))) {
+            furthest = &host;
+        }
+    }
+    if (furthest == nullptr ||
+        broker::raft::forced_term(raft_of(*furthest).term(), broker::BrokerId{furthest->number}) <
+            highest_led) {
+        return std::nullopt;
+    }
+    return furthest->index();
+}
+
+}  // namespace brokersim
