@@ -14,10 +14,9 @@
 namespace broker::raft {
 
 Term forced_term(Term known, BrokerId first_voter) {
-    constexpr std::uint64_t unheard = std::uint64_t{1} << 20U;
     constexpr std::uint64_t own = std::uint64_t{1} << 12U;
-    std::uint64_t const whose = first_voter.value() % (unheard / own);
-    return Term{(known.value() / unheard + 1) * unheard + whose * own};
+    std::uint64_t const whose = first_voter.value() % (terms_of_era / own);
+    return Term{(era_of(known) + 1) * terms_of_era + whose * own};
 }
 
 void Raft::note_configuration(LogIndex index, const Entry& entry) {

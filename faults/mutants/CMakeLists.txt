@@ -215,6 +215,7 @@ set(mutant_names
     vote-ignores-the-log
     vote-reply-before-sync
     voter-joins-unheard
+    votes-before-forced-configuration
     votes-while-damaged
     waiters-expire-together
     watermark-stored-not-maxed
