@@ -5,6 +5,7 @@
 #include "broker_core/posix/accept_loss.h"
 #include "broker_core/posix/event_loop.h"
 #include "broker_core/posix/log.h"
+#include "broker_core/posix/sole_repair.h"
 #include "broker_core/posix/whole_file.h"
 
 #include <fmt/format.h>
@@ -73,6 +74,21 @@ ReserveSize reserve_size(const DaemonConfig& config, const HeldPartitions& held)
             .writes = std::min(partitions, busy_max),
             .entry_bytes =
                 std::min(partitions, blocked_max) * 2 * config.tuning.raft.max_uncommitted_bytes};
+}
+
+/// As far as the operator's flags ask for it.
+Result<void> repair_logs(PosixDisk& disk, const DaemonConfig& config, const NodeConfig& node,
+                         const SoleReplicas& sole, const Log& log) {
+    for (const ForcedLeader& order : config.forced_leaders) {
+        Result<bool> const restored = use_restored_files(disk, node, order.partition, order.term);
+        if (!restored) {
+            return tl::unexpected{restored.error()};
+        }
+        if (*restored) {
+            log.say("{} goes on with its restored files", node.topics->label(order.partition));
+        }
+    }
+    return config.accept_loss ? accept_loss(disk, node, sole, log) : Result<void>{};
 }
 
 }  // namespace
@@ -161,10 +177,8 @@ int serve(const DaemonConfig& config) {
                           config.advertised.empty() ? config.brokers : config.advertised,
                           &partition::decompress,
                           inherited->first_fresh()};
-    if (config.accept_loss) {
-        if (Result<void> const accepted = accept_loss(**disk, node, *sole, log); !accepted) {
-            return refuse(log, config.directory, accepted.error());
-        }
+    if (Result<void> const repaired = repair_logs(**disk, config, node, *sole, log); !repaired) {
+        return refuse(log, config.directory, repaired.error());
     }
     std::optional<WatchFile> watch;
     if (!config.watch_file.empty()) {

@@ -50,10 +50,12 @@ void Health::look_at(Time now, const Replica& replica, BrokerId leader,
             "reach each other and have a sound log{}",
             name, replica.raft().is_voter() ? "" : "; this broker, on this disk, is no voter");
         const raft::Raft& raft = replica.raft();
-        log_.say("{} is in term {}; its last entry has term {} and index {}{}", name,
-                 raft.term().value(), raft.log().last_term().value(),
-                 raft.log().last_index().value(),
-                 raft.can_vote() ? "" : ", and its log is damaged");
+        log_.say(
+            "{} is in term {}; its last entry has term {} and index {}{}; index {} is known to be "
+            "committed",
+            name, raft.term().value(), raft.log().last_term().value(),
+            raft.log().last_index().value(), raft.can_vote() ? "" : ", and its log is damaged",
+            raft.anchor().value());
     }
     bool const silent = !replica.raft().can_vote();
     if (partition.silenced && !silent) {

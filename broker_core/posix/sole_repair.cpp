@@ -7,8 +7,10 @@
 #include "broker_core/wal/segment_index.h"
 
 #include <algorithm>
+#include <cerrno>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace broker::posix {
@@ -41,11 +43,18 @@ bool extends(const wal::Reading& longer, const wal::Reading& prefix) {
 }
 
 /// A reading skips such a file if the log can do without it.
-bool has_unreadable_file(Disk& disk, PartitionId partition) {
+bool has_unreadable_file(PosixDisk& disk, PartitionId partition) {
     return std::ranges::any_of(disk.list(), [&](const std::string& name) {
         std::optional<wal::ParsedName> const parsed = wal::parse_name(name);
-        return parsed && parsed->partition == partition &&
-               parsed->kind != wal::ParsedName::Kind::temporary && !wal::read_written(disk, name);
+        if (!parsed || parsed->partition != partition ||
+            parsed->kind == wal::ParsedName::Kind::temporary) {
+            return false;
+        }
+        Result<wal::FileImage> const image = wal::read_written(disk, name);
+        if (!image && image.error().code == ErrorCode::not_found) {
+            disk.failures().add("read", name, ENOENT);  // a broken link
+        }
+        return !image;
     });
 }
 
@@ -77,6 +86,66 @@ Result<void> remove_segments_after(PosixDisk& disk, PartitionId partition, Segme
     return {};
 }
 
+/// The log that the segments up to `last_segment` hold.
+struct HiddenLog {
+    SegmentId last_segment;
+    std::pair<Term, LogIndex> end;
+    wal::HardStateSlot slot;
+    bool is_whole = false;
+};
+
+/// A start that finds damage continues the sound part in a new segment, which hides the files
+/// behind the damage. Any segment with a floor may be that one: a forced leader writes on in such a
+/// segment. Returns the most advanced log that extends `found`.
+std::optional<HiddenLog> find_hidden_log(Disk& disk, const NodeConfig& config,
+                                         PartitionId partition, const wal::Reading& found) {
+    std::optional<HiddenLog> best;
+    for (const std::string& name : disk.list()) {
+        std::optional<wal::ParsedName> const parsed = wal::parse_name(name);
+        if (!parsed || parsed->partition != partition ||
+            parsed->kind != wal::ParsedName::Kind::segment ||
+            parsed->segment < found.last_original) {
+            continue;
+        }
+        Result<wal::Reading> const read = read_up_to(disk, config, partition, parsed->segment);
+        if (!read || !extends(*read, found)) {
+            continue;
+        }
+        std::pair const end{last_term_of(read->log, read->base),
+                            last_index_of(read->log, read->base)};
+        if (!best || end > best->end) {
+            best = HiddenLog{parsed->segment, end, read->slot, !read->log.report.damaged};
+        }
+    }
+    return best;
+}
+
+/// Returns whether restored files make the log whole again. The floor stays.
+Result<bool> uncover(PosixDisk& disk, const NodeConfig& config, PartitionId partition,
+                     const wal::Reading& found) {
+    if (found.slot.state.floor == Term{}) {
+        return false;
+    }
+    if (has_unreadable_file(disk, partition)) {
+        return fail(ErrorCode::io_error,
+                    "going on would delete a file that cannot be read and may be intact. Make it "
+                    "readable, or remove it");
+    }
+    std::optional<HiddenLog> const hidden = find_hidden_log(disk, config, partition, found);
+    if (!hidden) {
+        return false;
+    }
+    // First, because the hard state must not name a removed segment.
+    if (Result<void> const written = write_both_slots(disk, hidden->slot); !written) {
+        return tl::unexpected{written.error()};
+    }
+    if (Result<void> const removed = remove_segments_after(disk, partition, hidden->last_segment);
+        !removed) {
+        return tl::unexpected{removed.error()};
+    }
+    return hidden->is_whole;
+}
+
 }  // namespace
 
 Result<SoleRepairs> repair_sole_log(PosixDisk& disk, const NodeConfig& config,
@@ -97,30 +166,27 @@ Result<SoleRepairs> repair_sole_log(PosixDisk& disk, const NodeConfig& config,
         }
         repairs.raised_term = true;
     }
-    if (state.floor == Term{}) {
-        return repairs;
+    Result<bool> const restored = uncover(disk, config, partition, *found);
+    if (!restored) {
+        return tl::unexpected{restored.error()};
     }
-    if (has_unreadable_file(disk, partition)) {
-        return fail(ErrorCode::io_error,
-                    "--accept-loss would delete a file that it cannot read, which may be intact. "
-                    "Make it readable, or remove it");
-    }
-    // A start that finds damage continues the sound part in a new segment, which hides the files
-    // behind the damage.
-    Result<wal::Reading> const original = read_up_to(disk, config, partition, found->last_original);
-    if (original && extends(*original, *found)) {
-        // First, because the hard state must not name a removed segment.
-        if (Result<void> const written = write_both_slots(disk, original->slot); !written) {
-            return tl::unexpected{written.error()};
-        }
-        if (Result<void> const removed =
-                remove_segments_after(disk, partition, found->last_original);
-            !removed) {
-            return tl::unexpected{removed.error()};
-        }
-        repairs.restored_log = !original->log.report.damaged;
-    }
+    repairs.restored_log = *restored;
     return repairs;
+}
+
+Result<bool> use_restored_files(PosixDisk& disk, const NodeConfig& config, PartitionId partition,
+                                Term term) {
+    Result<wal::HardStateSlot> const slot =
+        wal::read_hard_state(disk.read_all(wal::hard_state_name(partition)).value_or(Bytes{}),
+                             config.identity, partition);
+    if (!slot || slot->state.term != term || slot->state.floor == Term{}) {
+        return false;
+    }
+    Result<wal::Reading> const found = read_up_to(disk, config, partition, SegmentId{UINT64_MAX});
+    if (!found || found->proven_term() > term || found->state_is_cut) {
+        return false;  // the recovery reports why
+    }
+    return uncover(disk, config, partition, *found);
 }
 
 Result<void> return_vote(PosixDisk& disk, const wal::DiskIdentity& identity,

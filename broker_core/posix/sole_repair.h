@@ -1,4 +1,4 @@
-// Repairs of a log's files that are safe only if the partition has no other replica.
+// Repairs of a log's files for a partition that goes on without other replicas.
 #pragma once
 
 #include "broker_core/broker/node.h"
@@ -15,6 +15,12 @@ struct SoleRepairs {
 /// io_error.
 Result<SoleRepairs> repair_sole_log(PosixDisk& disk, const NodeConfig& config,
                                     PartitionId partition);
+
+/// For a damaged replica in this term that is about to be forced to lead. It stays without a vote,
+/// so this is safe even if the order is ignored. Returns SoleRepairs::restored_log. Errors: the
+/// same.
+Result<bool> use_restored_files(PosixDisk& disk, const NodeConfig& config, PartitionId partition,
+                                Term term);
 
 /// Removes the floor that takes the vote (raft/repair.cpp). Errors: the same, and damaged.
 Result<void> return_vote(PosixDisk& disk, const wal::DiskIdentity& identity, PartitionId partition);

@@ -79,6 +79,34 @@ class LoneBroker(unittest.TestCase):
         shutil.copy(self.backup / segment.name, segment)
         self.assert_repaired(RESTORED)
 
+    def force(self):
+        """In the term that follows the first damage."""
+        self.cluster.start(1, "--force-leader=orders/0:2")
+        self.cluster.hear(1, "leads orders/0", times=2)
+        self.cluster.hear(1, "accepts clients", times=2)
+
+    def test_forced_leader_keeps_restored_segment(self):
+        self.segments[1].unlink()
+        self.start_damaged()
+        shutil.copy(self.backup / self.segments[1].name, self.segments[1])
+
+        self.force()
+
+        self.assertTrue(self.kcat("-C", "-e", "-q").split() == RECORDS)
+
+    def test_restore_keeps_segment_of_forced_leader(self):
+        self.segments[2].unlink()
+        self.start_damaged()
+        self.force()
+        client("kcat").produce_batch(self.cluster.brokers, "orders", 7000, 10)
+        records = self.kcat("-C", "-e", "-q").split()
+        self.assertEqual(self.cluster.end(1), 0)
+        self.segments[0].unlink()
+        self.start_damaged()
+        shutil.copy(self.backup / self.segments[0].name, self.segments[0])
+
+        self.assert_repaired("goes on with its restored files", records)
+
     def test_backup_copied_over_salvaged_log(self):
         self.segments[1].unlink()
         self.start_damaged()
