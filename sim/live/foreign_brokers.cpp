@@ -42,8 +42,8 @@ std::string why_silent(const std::string& trouble) {
     return trouble.substr(begin, trouble.find(" (after ", begin) - begin);
 }
 
-bool accepts_connections(const BrokerAddress& broker) {
-    return BrokerSocket{broker}.is_connected();
+bool is_answering(const BrokerAddress& broker) {
+    return BrokerSocket{broker}.answers();
 }
 
 /// Whether the process at the other end still answers three seconds from now.
@@ -159,7 +159,7 @@ void ForeignBrokers::end(std::string_view action, std::uint32_t broker) {
     // Opened now, since a later connection might reach a process that a supervisor has restarted.
     auto socket = std::async(std::launch::async,
                              [&] { return std::make_unique<BrokerSocket>(brokers_[broker]); });
-    act(action, broker, [&state] { state = State{.life = State::Life::down}; });
+    act(action, broker, [&] { retire(std::exchange(state, State{.life = State::Life::down})); });
     if (work_during([&] { return survives(*socket.get()); })) {
         state.life = State::Life::doubtful;
         throw LiveError{ExitCode::environment,
@@ -187,7 +187,7 @@ void ForeignBrokers::pause(std::uint32_t broker) {
     State& state = states_[broker];
     if (state.life != State::Life::down) {  // else the round has yet to see that its stop is over
         state.is_paused = true;
-        state.probe = {};
+        retire(State{.probe = std::move(state.probe)});
         act("pause", broker, [] {});
         state.probe = std::async(std::launch::async, ask_paused, brokers_[broker]);
     }
@@ -207,8 +207,7 @@ void ForeignBrokers::await_resumed(std::uint32_t broker) const {
     while (work_during(is_frozen)) {
         if (std::chrono::steady_clock::now() > until) {
             throw LiveError{ExitCode::environment,
-                            fmt::format("broker {} does not answer 15 s after its resume command, "
-                                        "and may still be paused",
+                            fmt::format("broker {} does not answer 15 s after its resume command",
                                         brokers_[broker].id)};
         }
     }
@@ -225,7 +224,9 @@ void ForeignBrokers::resume(std::uint32_t broker) {
                                         brokers_[broker].id)};
         }
         if (state.life == State::Life::serves) {
+            state.may_be_paused = true;
             await_resumed(broker);
+            state.may_be_paused = false;
         }
     }
     if (std::exchange(state.owes_stop, false)) {
@@ -233,9 +234,18 @@ void ForeignBrokers::resume(std::uint32_t broker) {
     }
 }
 
+void ForeignBrokers::retire(State state) {
+    auto const is_over = [](const auto& future) { return !future.valid() || is_ready(future); };
+    std::erase_if(retired_,
+                  [&](const State& old) { return is_over(old.accepts) && is_over(old.probe); });
+    retired_.push_back(std::move(state));
+}
+
 void ForeignBrokers::restore(std::uint32_t broker) {
     State& state = states_[broker];
-    if (state.life == State::Life::doubtful && !accepts_connections(brokers_[broker])) {
+    if (state.life == State::Life::doubtful &&
+        !(state.is_paused ? BrokerSocket{brokers_[broker]}.is_connected()
+                          : is_answering(brokers_[broker]))) {
         state = State{.life = State::Life::down};
     }
     if (state.life == State::Life::doubtful) {
@@ -243,6 +253,8 @@ void ForeignBrokers::restore(std::uint32_t broker) {
             fmt::format("brokersim: broker {} runs, but its last command may still end it; then "
                         "start it yourself\n",
                         brokers_[broker].id));
+    } else if (state.may_be_paused) {
+        say(fmt::format("brokersim: broker {} may still be paused\n", brokers_[broker].id));
     } else if (state.life == State::Life::down || state.is_paused) {
         say(fmt::format("brokersim: restoring broker {}; please wait\n", brokers_[broker].id));
     }
@@ -268,7 +280,7 @@ BrokerState ForeignBrokers::look(std::uint32_t broker) {
     if (life == State::Life::starts) {
         // A distant or silent host must not hold up the clients, which share this thread.
         if (!accepts.valid()) {
-            accepts = std::async(std::launch::async, accepts_connections, brokers_[broker]);
+            accepts = std::async(std::launch::async, is_answering, brokers_[broker]);
         } else if (is_ready(accepts) && accepts.get()) {
             life = State::Life::serves;
         }

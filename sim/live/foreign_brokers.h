@@ -46,12 +46,13 @@ public:
 private:
     /// What commands of ours have done to a broker.
     struct State {
-        /// starts: it does not accept connections yet. doubtful: a kill or stop has failed or was
+        /// starts: it does not answer yet. doubtful: a kill or stop has failed or was
         /// interrupted.
         enum class Life : std::uint8_t { serves, starts, doubtful, down } life = Life::serves;
         bool is_paused = false;  // also if the pause has failed or was interrupted
         bool owes_stop = false;  // a paused process would never end, so its stop waits for resume
-        std::future<bool> accepts;  // an attempt to connect, while it starts
+        bool may_be_paused = false;  // it has not answered since its resume
+        std::future<bool> accepts;   // a request, while it starts
         /// A connection with a request that the paused broker must not answer.
         std::future<std::unique_ptr<BrokerSocket>> probe;
     };
@@ -66,6 +67,8 @@ private:
     /// Throws LiveError if the broker keeps accepting connections without answering.
     void await_resumed(std::uint32_t broker) const;
     void end(std::string_view action, std::uint32_t broker);
+    /// Keeps the questions of a former state, since a future waits for its thread when it ends.
+    void retire(State state);
     void restore(std::uint32_t broker);
 
     std::string cluster_;
@@ -74,6 +77,7 @@ private:
     Trace& trace_;
     std::function<void()> work_;
     std::vector<State> states_;
+    std::vector<State> retired_;
 };
 
 }  // namespace brokersim

@@ -74,6 +74,12 @@ ProducerConfig settling() {
     return config;
 }
 
+bool has_vanished(rd_kafka_resp_err_t error) {
+    return error == RD_KAFKA_RESP_ERR__UNKNOWN_TOPIC ||
+           error == RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION ||
+           error == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART;
+}
+
 DeliveryReport report_of(const rd_kafka_message_t& message) {
     using Result = DeliveryReport::Result;
     std::int64_t const latency_us = rd_kafka_message_latency(&message);
@@ -82,13 +88,13 @@ DeliveryReport report_of(const rd_kafka_message_t& message) {
         return {Result::acknowledged, latency};
     }
     if (rd_kafka_message_status(&message) != RD_KAFKA_MSG_STATUS_NOT_PERSISTED) {
-        return {Result::unknown, latency};
+        return {Result::unknown, latency, has_vanished(message.err)};
     }
     // Negative codes are the client's own, and hide the broker's last answer.
     bool const is_definite = message.err > 0 &&
                              message.err != RD_KAFKA_RESP_ERR_NOT_LEADER_FOR_PARTITION &&
                              message.err != RD_KAFKA_RESP_ERR_KAFKA_STORAGE_ERROR;
-    return {is_definite ? Result::refused : Result::given_up, latency};
+    return {is_definite ? Result::refused : Result::given_up, latency, has_vanished(message.err)};
 }
 
 Time wall_clock() {
@@ -163,9 +169,11 @@ void LiveProducer::hand_over(std::uint32_t partition) {
     rd_kafka_error_t* const refused =
         rd_kafka_produceva(client_.get(), message.data(), message.size());
     if (refused != nullptr) {
-        on_failure(rd_kafka_error_code(refused));
+        rd_kafka_resp_err_t const error = rd_kafka_error_code(refused);
+        on_failure(error);
         rd_kafka_error_destroy(refused);
-        observations_.done(setting_.now_ns(), name, {DeliveryReport::Result::refused, Duration{}});
+        observations_.done(setting_.now_ns(), name,
+                           {DeliveryReport::Result::refused, Duration{}, has_vanished(error)});
         --open_[partition];
     }
     ++next_sequence_;

@@ -120,7 +120,7 @@ void Observations::check_totals(std::uint64_t run_id, const FinalLogs& logs,
         }
     }
     for (std::size_t i = 0; i < stored.size(); ++i) {
-        if (std::uint64_t const sent = producers_[i].bounds.transmissions(); stored[i] > sent) {
+        if (std::uint64_t const sent = producers_[i].bounds.transmissions_max(); stored[i] > sent) {
             violations.add("B4", 0, [&] {
                 return fmt::format(
                     "the logs hold {} records of producer p{}, which transmitted only {} with all "

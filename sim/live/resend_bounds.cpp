@@ -15,6 +15,7 @@ void ResendBounds::on_delivery(std::uint32_t message, const DeliveryReport& deli
     messages_[message].delivery = delivery;
     messages_[message].reports_after = static_cast<std::uint32_t>(reports_needed_);
     acknowledged_ += delivery.result == DeliveryReport::Result::acknowledged ? 1U : 0U;
+    has_lost_count_ |= delivery.partition_vanished;
 }
 
 void ResendBounds::on_statistics(const ProducerStatistics& statistics) {
@@ -25,11 +26,12 @@ void ResendBounds::on_statistics(const ProducerStatistics& statistics) {
     std::int64_t const replaced_ids =
         latest_.ids_assigned == 0 && new_ids > 0 ? new_ids - 1 : new_ids;
     changes_.push_back(changes_by(changes_.size()) + replaced_ids + raised);
+    has_lost_count_ |= statistics.transmissions < latest_.transmissions;
     latest_ = {statistics.transmissions, latest_.ids_assigned + new_ids, epoch};
 }
 
 std::uint64_t ResendBounds::unexplained() const {
-    return latest_.transmissions - std::min(latest_.transmissions, acknowledged_);
+    return transmissions_max() - std::min(transmissions_max(), acknowledged_);
 }
 
 std::int64_t ResendBounds::changes_by(std::size_t reports) const {

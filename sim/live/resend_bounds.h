@@ -32,6 +32,7 @@ struct DeliveryReport {
     };
     Result result = Result::unknown;
     broker::Duration latency;  // since the producer got the message
+    bool partition_vanished = false;
 };
 
 /// Messages are numbered from 0 in the order of on_send().
@@ -46,7 +47,9 @@ public:
     /// Whether the statistics cover every delivery so far. The bounds below require that.
     [[nodiscard]] bool is_current() const { return changes_.size() >= reports_needed_; }
     /// Of all messages together, which is far less than the sum of their bounds.
-    [[nodiscard]] std::uint64_t transmissions() const { return latest_.transmissions; }
+    [[nodiscard]] std::uint64_t transmissions_max() const {
+        return has_lost_count_ ? UINT64_MAX : latest_.transmissions;
+    }
     [[nodiscard]] std::uint32_t attempts_max(std::uint32_t message) const;
     /// Under how many pairs of producer id and epoch the producer can have sent it. Brokers
     /// recognise a retry only under the same pair (T18).
@@ -73,6 +76,8 @@ private:
     ProducerStatistics latest_;
     std::size_t reports_needed_ = 0;
     std::uint64_t acknowledged_ = 0;
+    /// The total of librdkafka is too low once metadata has lacked a partition.
+    bool has_lost_count_ = false;
 };
 
 }  // namespace brokersim

@@ -54,6 +54,19 @@ TEST_CASE("resend bounds: a message has failed only if no attempt can be stored"
     CHECK(bounds.outcome(3) == OpType::info);
 }
 
+TEST_CASE("resend bounds: a total that falls bounds nothing", "[live]") {
+    ResendBounds bounds{backoff};
+    bounds.on_send();
+    bounds.on_delivery(0, {Reported::acknowledged, backoff * 2});
+    bounds.on_statistics({.transmissions = 2});
+    CHECK(bounds.attempts_max(0) == 2);
+
+    bounds.on_statistics({.transmissions = 1});
+
+    CHECK(bounds.transmissions_max() == UINT64_MAX);
+    CHECK(bounds.attempts_max(0) == 3);
+}
+
 TEST_CASE("resend bounds: only messages in flight at a new epoch may be copied", "[live]") {
     ResendBounds bounds{backoff};
     auto const play = [&](std::uint32_t message, const ProducerStatistics& after) {
