@@ -50,6 +50,10 @@ public:
     /// A node received it: only now is it certain that a duplicate came twice, or that it was
     /// overtaken.
     void delivered(const DatagramInFlight& datagram);
+    /// Those that no node has taken yet, and others without bytes.
+    [[nodiscard]] const std::vector<DatagramInFlight>& in_flight() const {
+        return in_flight_.slots();
+    }
     /// The broker that it was sent to does not run.
     void count_lost() { ++lost_; }
     /// Datagrams that never reached a node, other than from a full queue.

@@ -185,6 +185,8 @@ public:
     }
     T& at(std::uint32_t slot) { return items_[slot]; }
     [[nodiscard]] const T& at(std::uint32_t slot) const { return items_[slot]; }
+    /// Free slots hold moved-from values.
+    [[nodiscard]] const std::vector<T>& slots() const { return items_; }
     T take(std::uint32_t slot) {
         free_.push_back(slot);
         return std::move(items_[slot]);

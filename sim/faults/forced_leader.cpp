@@ -9,6 +9,7 @@ namespace brokersim {
 namespace {
 
 constexpr Duration between_looks{50'000'000};
+constexpr Duration between_reassignments{500'000'000};  // a restart forgets a reassignment
 
 class ForcedLeader final : public ActiveFault {
 public:
@@ -38,9 +39,11 @@ public:
         std::optional<PartitionView> const view = scene.cluster.partition_view(partition_);
         if (!view) {
             force(scene, partition_);  // a broker forgets the order if it restarts before it leads
-        } else if (view->high_watermark && reassign(scene)) {
+        } else if (view->high_watermark && is_complete(scene, view->members)) {
             scene.end_in(Duration{});
             return;
+        } else if (view->high_watermark && scene.now() >= next_request_ && reassign(scene)) {
+            next_request_ = scene.now() + between_reassignments;
         }
         scene.stage_in(between_looks);
     }
@@ -53,7 +56,7 @@ public:
 
 private:
     /// Returns whether a broker has accepted the order. The choice must have held for a while, so
-    /// that the last messages of the former leader have arrived.
+    /// that the last votes have arrived.
     bool force(FaultScene& scene, std::uint32_t partition) {
         std::optional<std::uint32_t> const host = scene.topics.replica_to_force(partition);
         if (!host || host != choice_ || partition != partition_) {
@@ -72,6 +75,12 @@ private:
         return true;
     }
 
+    [[nodiscard]] bool is_complete(const FaultScene& scene,
+                                   const broker::raft::Configuration& members) const {
+        return !members.joint() &&
+               broker::raft::ids_of(members.voters) == scene.cluster.replicas_of(partition_);
+    }
+
     bool reassign(FaultScene& scene) const {
         return scene.topics.administrate(
             {scene.index, broker::PartitionId{partition_},
@@ -81,6 +90,7 @@ private:
     std::uint32_t partition_ = 0;
     std::optional<std::uint32_t> choice_;  // the host to force
     Time chosen_at_;
+    Time next_request_;
 };
 
 }  // namespace

@@ -3,6 +3,7 @@
 
 #include "sim/oracle/invariants/quorum.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace brokersim {
@@ -27,6 +28,19 @@ bool can_win(const broker::raft::Raft& candidate, const Hosts& hosts,
     return candidate.can_vote() && has_quorum(candidate.configuration(), grants);
 }
 
+/// A later last term does not prove that, once the majority is lost (Raft paper, figure 8).
+bool holds_all_commits(const broker::raft::Log& log, const Hosts& hosts,
+                       broker::PartitionId partition) {
+    return std::ranges::all_of(hosts, [&](const Host& host) {
+        const broker::Replica* const other = host.serving(partition);
+        if (other == nullptr) {
+            return true;
+        }
+        broker::LogIndex const anchor = other->raft().anchor();
+        return anchor < log.start() || log.matches(anchor, other->raft().log().term_at(anchor));
+    });
+}
+
 }  // namespace
 
 std::optional<std::uint32_t> choose_forced_leader(const Hosts& hosts, broker::PartitionId partition,
@@ -36,7 +50,7 @@ std::optional<std::uint32_t> choose_forced_leader(const Hosts& hosts, broker::Pa
     };
     const Host* furthest = nullptr;
     for (const Host& host : hosts) {
-        if (!host.up() || !host.node()->serving()) {
+        if (!host.up() || !host.node()->serving() || host.inbox.pauses.any()) {
             return std::nullopt;
         }
         if (host.serving(partition) == nullptr) {
@@ -46,7 +60,7 @@ std::optional<std::uint32_t> choose_forced_leader(const Hosts& hosts, broker::Pa
             return std::nullopt;
         }
         bool const is_new = raft_of(host).term() == broker::Term{};  // brokerd does not force it
-        if (!is_new &&
+        if (!is_new && holds_all_commits(raft_of(host).log(), hosts, partition) &&
             (furthest == nullptr || is_more_advanced(raft_of(host), raft_of(*furthest)))) {
             furthest = &host;
         }

@@ -270,6 +270,15 @@ void TopicLives::check_forced(const Host& host, PartitionId partition) {
 }
 
 std::optional<std::uint32_t> TopicLives::replica_to_force(std::uint32_t partition) const {
+    auto const is_of_leader = [partition](const DatagramInFlight& datagram) {
+        return (datagram.word & (bit_of(MessageWord::appends) | bit_of(MessageWord::heartbeats) |
+                                 bit_of(MessageWord::snapshot_chunks))) != 0 &&
+               datagram_partition(datagram.bytes) == PartitionId{partition};
+    };
+    if (cluster_.leader_of(partition) ||
+        std::ranges::any_of(setting_.network.datagrams().in_flight(), is_of_leader)) {
+        return std::nullopt;  // logs may still grow
+    }
     return choose_forced_leader(cluster_.hosts(), PartitionId{partition},
                                 cluster_.past_roles().of(partition).highest_term);
 }

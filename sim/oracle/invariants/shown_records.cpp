@@ -221,7 +221,12 @@ void SendInvariants::on_log_start(std::uint32_t node, const RequestTag& tag, std
     }
     if (epoch >= shown.start_epoch) {
         shown.start_epoch = epoch;
-        shown.start = std::max(shown.start, start);
+        // After a legal loss, the snapshot of one replica may keep a start that no entry sets.
+        const InfoLog& committed = logs_.committed(partition);
+        const EntryInfo* const last = committed.at(committed.last_index());
+        bool const is_own =
+            logs_.lineage(partition) != Term{} && last != nullptr && start > last->log_start;
+        shown.start = std::max(shown.start, is_own ? last->log_start : start);
     }
 }
 
