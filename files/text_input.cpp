@@ -6,8 +6,10 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <cstdio>
 #include <cstring>
 #include <fcntl.h>
+#include <iostream>
 #include <unistd.h>
 
 namespace brokersim {
@@ -224,6 +226,9 @@ TextInput::TextInput(std::istream& in)
               in.read(to, static_cast<std::streamsize>(most));
           } catch (const std::ios::failure&) {
               // With exceptions(failbit), a stream also throws at its end. Its state tells why.
+          }
+          if (&in == &std::cin && std::ferror(stdin) != 0) {
+              return -1;  // std::cin takes an error for the end
           }
           errno = EIO;
           return in.bad() ? -1 : in.gcount();

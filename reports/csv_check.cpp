@@ -290,10 +290,18 @@ private:
     std::string text_;
 };
 
-int judge_lists(const CsvCheck& check, std::istream& sent, std::istream& received,
-                CheckOutput output, std::ostream& out, std::ostream& err) {
+int judge_lists(const CsvCheck& check, TextInput& sent, TextInput& received, CheckOutput output,
+                std::ostream& out, std::ostream& err) {
     auto const lists = read_lists(sent, received, check.columns,
                                   check.is_as_written ? Alike::different : Alike::doubtful);
+    for (const auto& [path, list] :
+         {std::pair{&check.sent, &sent}, std::pair{&check.received, &received}}) {
+        list->peek();                  // a mistake in the other list may have left it unread
+        if (!list->error().empty()) {  // the list has ended early
+            err << *path << ": " << list->error() << '\n';
+            return list_exit_unreadable;
+        }
+    }
     if (!lists) {
         err << check.sent << ", " << check.received << ": " << lists.error() << '\n';
         return list_exit_unreadable;
@@ -332,14 +340,6 @@ int run_csv_check(const CsvCheck& check, CheckOutput output, std::ostream& out,
         };
         auto const sent = open(check.sent);
         auto const received = open(check.received);
-        for (const auto& [path, list] :
-             {std::pair{&check.sent, sent.get()}, std::pair{&check.received, received.get()}}) {
-            list->peek();  // only reading shows whether it can be read
-            if (!list->error().empty()) {
-                err << *path << ": " << list->error() << '\n';
-                return list_exit_unreadable;
-            }
-        }
         return judge_lists(check, *sent, *received, output, out, err);
     } catch (const std::exception& error) {
         std::cerr.clear();

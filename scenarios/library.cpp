@@ -2,6 +2,7 @@
 #include "scenarios/library.h"
 
 #include "files/file_kind.h"
+#include "files/folder_walk.h"
 #include "files/installation.h"
 #include "files/text_input.h"
 #include "scenarios/suggest.h"
@@ -15,10 +16,6 @@ namespace brokersim {
 namespace {
 
 namespace fs = std::filesystem;
-
-bool is_hidden(const fs::path& path) {
-    return path.filename().string().starts_with('.');
-}
 
 std::string lower_case(std::string text) {
     std::transform(text.begin(), text.end(), text.begin(),
@@ -40,28 +37,30 @@ bool is_scenario(const fs::path& path) {
     return !begin || describe(kind_of(begin->text)).empty();
 }
 
-/// Skips hidden files and folders: copies that editors and file managers keep for themselves.
-void add_folder(const fs::path& folder, std::optional<std::string_view> name,
-                std::vector<std::string>& paths) {
-    std::error_code failed;
-    fs::recursive_directory_iterator at{folder, failed};
-    for (; !failed && at != fs::recursive_directory_iterator{}; at.increment(failed)) {
-        std::error_code ignored;
-        if (is_hidden(at->path())) {
-            at.disable_recursion_pending();
-        } else if ((!name || at->path().stem().native() == *name) && at->is_regular_file(ignored) &&
-                   is_scenario(at->path())) {
-            paths.push_back(at->path().lexically_normal().string());
-        }
-    }
+/// A broken link counts, so that the parser reports it.
+bool may_be_file(const fs::directory_entry& entry) {
+    std::error_code error;
+    return entry.is_regular_file(error) || error;
 }
+
+enum class UnreadableFolder : std::uint8_t { skip, refuse };
 
 /// name: opens only the files of that name.
 std::vector<std::string> scenarios_below(const std::vector<std::string>& roots,
-                                         std::optional<std::string_view> name) {
+                                         std::optional<std::string_view> name,
+                                         UnreadableFolder unreadable = UnreadableFolder::skip) {
     std::vector<std::string> paths;
     for (const std::string& root : roots) {
-        add_folder(root, name, paths);
+        FolderWalk const walk = walk_folder(root);
+        if (unreadable == UnreadableFolder::refuse) {
+            walk.require_complete();
+        }
+        for (const fs::directory_entry& entry : walk.entries) {
+            if ((!name || entry.path().stem().native() == *name) && may_be_file(entry) &&
+                is_scenario(entry.path())) {
+                paths.push_back(entry.path().lexically_normal().string());
+            }
+        }
     }
     std::sort(paths.begin(), paths.end());
     paths.erase(std::unique(paths.begin(), paths.end()), paths.end());
@@ -89,7 +88,7 @@ std::string shared_path(const std::string& path) {
 const std::vector<std::string>& library_roots() {
     static const std::vector<std::string> roots = [] {
         std::vector<std::string> found = {library_folder(), shared_path("scenarios/regressions")};
-        if (uses_shared() && !list_scenarios({own_folder()}).empty()) {
+        if (uses_shared() && !scenarios_below({own_folder()}, std::nullopt).empty()) {
             found.insert(found.begin(), own_folder());
         }
         return found;
@@ -110,7 +109,7 @@ std::string schema_path() {
 }
 
 std::vector<std::string> list_scenarios(const std::vector<std::string>& roots) {
-    return scenarios_below(roots, std::nullopt);
+    return scenarios_below(roots, std::nullopt, UnreadableFolder::refuse);
 }
 
 FoundScenarios find_scenario(const std::string& name_or_path,
@@ -151,7 +150,7 @@ FoundScenarios find_scenario(const std::string& name_or_path,
         return found;
     }
     std::vector<std::string> names;
-    for (const std::string& path : list_scenarios(roots)) {
+    for (const std::string& path : scenarios_below(roots, std::nullopt)) {
         names.push_back(fs::path{path}.stem().string());
     }
     std::vector<Candidate> candidates;

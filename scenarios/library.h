@@ -33,7 +33,8 @@ struct FoundScenarios {
 FoundScenarios find_scenario(const std::string& name_or_path,
                              const std::vector<std::string>& roots);
 
-/// Lists every scenario file in the folders and their subfolders, sorted by path.
+/// Lists every scenario file in the folders and their subfolders, sorted by path. Throws
+/// std::system_error if one cannot be listed, and so does find_scenario() for a folder.
 std::vector<std::string> list_scenarios(const std::vector<std::string>& roots);
 
 }  // namespace brokersim

@@ -129,6 +129,9 @@ bool add_results(const std::string& folder, reports::Merge& merge) {
         }
         merge.add_file(path.string(), read->text);
     }
+    if (error && error != std::errc::no_such_file_or_directory) {
+        say(fmt::format("brokersim: cannot list {}: {}\n", folder, error.message()));
+    }
     return !error;
 }
 

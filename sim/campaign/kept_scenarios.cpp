@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <map>
 #include <vector>
@@ -41,7 +42,13 @@ tl::expected<void, std::string> keep_scenarios(const std::string& folder,
                                                const reports::Manifest& manifest) {
     std::map<std::string, tl::expected<std::string, std::string>> contents;  // by path
     for (const reports::CampaignScenario& scenario : manifest.scenarios) {
-        for (const SourceFile& file : load_source(scenario.path).files) {
+        SourceTree const source = load_source(scenario.path);
+        if (!source.root || std::ranges::any_of(source.files, [](const SourceFile& file) {
+                return file.text.empty();
+            })) {
+            return tl::unexpected(scenario.path + ": it can no longer be read");
+        }
+        for (const SourceFile& file : source.files) {
             if (!contents.contains(file.path)) {  // a name would lead to the original of a base
                 contents.emplace(file.path, with_paths_of_bases(file));
             }

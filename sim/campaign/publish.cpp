@@ -128,7 +128,8 @@ bool copy_bundle(const std::vector<std::string>& parts, const reports::SeedResul
         if (!error) {
             return true;
         }
-        files::remove(target / "repro.json", error);  // it marks a complete bundle
+        files::remove(target / "repro.json", error);   // it marks a complete bundle
+        files::remove(target / "shrunk.json", error);  // no replay would replace a partial copy
     }
     return false;
 }
@@ -208,9 +209,10 @@ void shrink_findings(const std::string& folder, reports::Summary& summary,
         bool const is_new = finding.state != reports::SummaryFinding::State::known;
         bool const own = is_own(seed, summary.manifest, options.whole);
         for (const std::string& part : options.merged.folders) {
-            std::error_code ignored;  // most parts do not have it
-            files::copy_file(files::path{part} / bundle / "shrunk.json", shrunk,
-                             files::copy_options::skip_existing, ignored);
+            auto const bytes = read_bytes((files::path{part} / bundle / "shrunk.json").string());
+            if (bytes && !files::exists(shrunk)) {
+                (void)write_file(shrunk.string(), *bytes);  // whole, or not at all
+            }
         }
         bool const has_time = left_s > 0 && !options.is_stopped();
         if (!files::exists(shrunk) && is_new && own && !reports::is_unseen(seed) && has_time) {

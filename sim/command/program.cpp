@@ -14,6 +14,7 @@
 #include <optional>
 #include <sstream>
 #include <string>
+#include <system_error>
 #include <vector>
 
 namespace brokersim {
@@ -27,6 +28,9 @@ int run_program(const std::function<int()>& work) {
         code = static_cast<ExitCode>(work());
     } catch (const std::bad_alloc&) {
         std::fputs("brokersim: out of memory\n", stderr);
+        code = ExitCode::environment;
+    } catch (const std::system_error& error) {
+        std::fprintf(stderr, "brokersim: %s\n", error.what());
         code = ExitCode::environment;
     } catch (const std::exception& error) {
         std::fprintf(stderr, "brokersim: internal error: %s\n", error.what());

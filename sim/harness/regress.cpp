@@ -1,6 +1,7 @@
 // Replays each pinned failure in a process of its own, with the replay command.
 #include "sim/harness/regress.h"
 
+#include "files/folder_walk.h"
 #include "files/installation.h"
 #include "files/json_text.h"
 #include "files/text_input.h"
@@ -73,11 +74,14 @@ void add_to_scenario(const reports::Repro& repro, const files::path& pinned) {
     bool const usable = old && !old->text.empty() && !old->form.compressed;
     std::string const changed = usable ? with_regression(old->text, entry) : "";
     bool const whole = usable && parse_scenario_text(path, changed).scenario;
-    if (whole && write_file(path, encode(changed, old->form))) {
-        say(fmt::format("added to {}\n", path));
-    } else {
+    if (!whole) {
         say(fmt::format("{} has changed; if it still fails, add to its regressions:\n    {}\n",
                         path.empty() ? "the scenario" : path, entry));
+    } else if (auto const written = write_file(path, encode(changed, old->form)); !written) {
+        say(fmt::format("cannot write {}: {}; add to its regressions:\n    {}\n", path,
+                        written.error(), entry));
+    } else {
+        say(fmt::format("added to {}\n", path));
     }
 }
 
@@ -165,6 +169,9 @@ Outcome outcome_of(const Subject& subject, int code) {
                            : Outcome{Kind::failed, "IT IS BACK"};
         case static_cast<int>(ExitCode::unsupported):
             return Outcome{Kind::ok, "skipped: its planted bug is not built"};
+        case static_cast<int>(ExitCode::environment):
+        case asked_again + static_cast<int>(ExitCode::environment):
+            return Outcome{Kind::stale, "not replayed, because the machine failed: keep the pin"};
         default:
             return Outcome{Kind::stale, "stale: it no longer proves anything"};
     }
@@ -174,15 +181,13 @@ Outcome outcome_of(const Subject& subject, int code) {
 
 std::vector<std::string> find_pins(const std::string& folder) {
     std::vector<std::string> pins;
-    std::error_code error;
-    for (files::recursive_directory_iterator at{folder, error};
-         !error && at != files::recursive_directory_iterator{}; at.increment(error)) {
-        std::string const name = at->path().filename().string();
-        if (name.starts_with('.')) {
-            at.disable_recursion_pending();  // what editors and file managers keep for themselves
-        } else if (name.ends_with(".repro.json") ||
-                   (name.find("repro") != std::string::npos && is_bundle(at->path().string()))) {
-            pins.push_back(at->path().string());
+    FolderWalk const walk = walk_folder(folder);
+    walk.require_complete();
+    for (const files::directory_entry& entry : walk.entries) {
+        std::string const name = entry.path().filename().string();
+        if (name.ends_with(".repro.json") ||
+            (name.find("repro") != std::string::npos && is_bundle(entry.path().string()))) {
+            pins.push_back(entry.path().string());
         }
     }
     std::sort(pins.begin(), pins.end());
@@ -208,7 +213,8 @@ std::vector<reports::PinResult> replay_pins(const std::string& folder) {
             results.push_back({path, Kind::stale, "it cannot be read"});
             continue;
         }
-        int status = static_cast<int>(ExitCode::unsupported);
+        int status = static_cast<int>(subject->repro->mutant.empty() ? ExitCode::environment
+                                                                     : ExitCode::unsupported);
         std::string const executable = executable_for(subject->repro->mutant);
         if (!executable.empty()) {
             status = replay_pin(executable, path);

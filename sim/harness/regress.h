@@ -16,6 +16,7 @@ struct RegressCommand {
     std::string folder = "scenarios/regressions";
 };
 /// Every pinned failure below the folder, sorted: *.repro.json, and copies that were renamed.
+/// Throws std::system_error if a folder cannot be listed.
 std::vector<std::string> find_pins(const std::string& folder);
 
 /// Whether this build can replay the pin at `path`; else prints what is wrong with it.

@@ -2,6 +2,7 @@
 #include "sim/harness/temporary_file.h"
 
 #include "sim/harness/environment.h"
+#include "sim/harness/exit_code.h"
 
 #include <fmt/core.h>
 
@@ -78,7 +79,7 @@ void TemporaryFile::read(std::uint64_t offset, std::span<std::byte> into) const 
     if (!transfer_all(::pread, descriptor_, into, offset)) {
         fmt::print(stderr, "brokersim: cannot read the temporary file in {}: {}\n",
                    folder_.string(), std::strerror(errno));
-        std::abort();
+        std::_Exit(static_cast<int>(ExitCode::environment));  // an abort would be a finding
     }
 }
 

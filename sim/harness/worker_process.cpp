@@ -32,7 +32,10 @@ WorkerEnd end_of(int status) {
     constexpr int not_started = 127;
     int const code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
     if (code == static_cast<int>(ExitCode::environment)) {
-        return {"out of memory", "", ""};
+        return {"out of memory, or a temporary file failed", "", ""};
+    }
+    if (code == static_cast<int>(ExitCode::scenario)) {
+        return {"the worker could not read its scenario", "", ""};
     }
     if (code == not_started) {
         return {"the worker could not be started", "", ""};
@@ -42,6 +45,9 @@ WorkerEnd end_of(int status) {
     }
     if (WIFSIGNALED(status)) {
         std::string const name = signal_name(WTERMSIG(status));
+        if (WTERMSIG(status) == SIGHUP || WTERMSIG(status) == SIGXCPU) {
+            return {"the worker was ended from outside by " + name, "", ""};
+        }
         return {"", name, "the process died of " + name};
     }
     return {"", fmt::format("exit.{}", code),

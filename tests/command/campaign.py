@@ -270,11 +270,12 @@ def test_broken_workers():
                               "--seeds", 40, "--timeout", "1s")
     expect("a worker that hangs is a finding of its own",
            code == 1 and "L5/hang.wall_limit/none" in error, error)
-    code, error = with_worker(WORK / "kill", lambda pid: os.kill(pid, signal.SIGKILL),
-                              "--seeds", 40)
-    expect("a worker killed from outside is the machine's trouble, and its chunk runs again",
-           code == 0 and "trouble of the machine" in error
-           and summary(WORK / "kill")["seeds"] >= 40, error)
+    for number in signal.SIGKILL, signal.SIGXCPU:
+        code, error = with_worker(WORK / number.name, lambda pid, by=number: os.kill(pid, by),
+                                  "--seeds", 40)
+        expect(f"{number.name} is the machine's trouble, and the worker's chunk runs again",
+               code == 0 and "trouble of the machine" in error
+               and summary(WORK / number.name)["seeds"] >= 40, error)
     small = campaign(WORK / "memory", "--seeds", 64, "--memory", 1, "-j", 1)
     expect("no memory is no finding: 75", small.returncode == 75, small.stderr)
 

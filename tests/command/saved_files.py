@@ -326,5 +326,31 @@ def test_never_sent():
            f"{line['never_sent']} of 30000 messages never sent" in done.stderr, done.stderr)
 
 
+def test_lists_that_end_early():
+    """A list whose reading fails must not pass for a shorter one."""
+    ids = [f"msg-{number:011}" for number in range(9000)]
+    sent = written("early/sent.csv", "".join(f"{one},ok\n" for one in ids))
+    packed = gzip.compress("".join(f"{one}\n" for one in ids).encode())
+    done = run("check", "--csv", sent, written("early/received.gz", packed[:-4000]), "--complete")
+    expect("a cut gzip list gets no verdict",
+           done.returncode == 125 and "received.gz: " in done.stderr, done.stdout + done.stderr)
+    with open(WORK / "early/write-only", "w", encoding="utf-8") as unreadable:
+        done = run("check", "--csv", sent, "-", "--complete", stdin=unreadable)
+    expect("nor does unreadable standard input", done.returncode == 125, done.stdout + done.stderr)
+
+
+def test_folder_that_cannot_be_listed():
+    """Its path is too long, since permissions would not stop root."""
+    folder = written("unlisted/plain.json", TEXT).parent
+    (folder / "gone.json").symlink_to("nowhere.json")
+    done = run("run", folder)
+    expect("a broken link is not skipped", done.returncode == 3, done.stderr)
+    subprocess.run(["mkdir", "-p", "/".join(["x" * 250] * 17)], cwd=folder, check=True)
+    for words in ("run", folder), ("regress", "--pins", folder):
+        done = run(*words)
+        expect(f"{words[0]} skips no folder",
+               done.returncode == 75 and "cannot list" in done.stderr, done.stderr)
+
+
 os.environ["NO_COLOR"] = "1"
 main([test for name, test in sorted(globals().items()) if name.startswith("test_")], [])
