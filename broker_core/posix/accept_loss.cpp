@@ -28,6 +28,7 @@ struct SoundPart {
     Offset end;
     bool names_others = false;  // as members
     bool is_damaged = false;
+    bool is_fenced = false;
 };
 
 /// By partition.
@@ -55,6 +56,7 @@ Result<std::vector<SoundPart>> recover_all(PosixDisk& disk, const NodeConfig& co
             part.names_others =
                 !is_sole_member(replica->raft().configuration(), config.identity.node);
             part.is_damaged = !replica->raft().can_vote();
+            part.is_fenced = replica->raft().is_fenced();
         }
     }
     return parts;
@@ -99,6 +101,11 @@ Result<void> accept_loss(PosixDisk& disk, const NodeConfig& config, const SoleRe
         }
         std::string const damage =
             fmt::format("{}: {}", topics.label(info.id), in_words(places[info.id.value()]));
+        if (part.is_fenced) {
+            log.say("{}. It needs --force-leader again: the damage took the entry of the last one",
+                    damage);
+            continue;
+        }
         if (part.names_others) {
             log.say(
                 "{}. It stays without a leader: the damage took the entries that removed its other "

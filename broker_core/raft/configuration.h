@@ -107,11 +107,6 @@ Bytes encode_configuration(const Configuration& configuration);
 /// Errors: corrupt.
 Result<Configuration> decode_configuration(ByteSpan payload);
 
-/// Terms are grouped in eras, and a forced configuration begins the next one.
-inline constexpr std::uint64_t terms_of_era = std::uint64_t{1} << 20U;
-constexpr std::uint64_t era_of(Term term) {
-    return term.value() / terms_of_era;
-}
 /// Returns a term beyond any that the lost voters may have reached, in a range reserved for the
 /// remaining ones: if these are lost as well and others are forced to continue, both groups may
 /// have had leaders. Terms are 32 bits wide in record batches (leader epochs).

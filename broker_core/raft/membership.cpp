@@ -12,11 +12,27 @@
 #include <algorithm>
 
 namespace broker::raft {
+namespace {
+
+// A forced configuration begins the next era of terms, in the range of its first voter.
+constexpr std::uint64_t terms_of_era = std::uint64_t{1} << 20U;
+constexpr std::uint64_t terms_of_voter = std::uint64_t{1} << 12U;
+
+std::uint64_t era_of(Term term) {
+    return term.value() / terms_of_era;
+}
+
+}  // namespace
 
 Term forced_term(Term known, BrokerId first_voter) {
-    constexpr std::uint64_t own = std::uint64_t{1} << 12U;
-    std::uint64_t const whose = first_voter.value() % (terms_of_era / own);
-    return Term{(era_of(known) + 1) * terms_of_era + whose * own};
+    std::uint64_t const whose = (first_voter.value() - 1) % (terms_of_era / terms_of_voter - 1) + 1;
+    return Term{(era_of(known) + 1) * terms_of_era + whose * terms_of_voter};
+}
+
+bool Raft::is_fenced() const {
+    // Ordinary elections enter an era by its first range, which belongs to no voter.
+    return hard_state_.term.value() % terms_of_era >= terms_of_voter && !forced_ &&
+           era_of(hard_state_.term) > era_of(log_.last_term());
 }
 
 void Raft::note_configuration(LogIndex index, const Entry& entry) {
@@ -209,7 +225,7 @@ bool Raft::maybe_promote(Time now) {
 
 Result<void> Raft::force_members(Time now, Configuration target) {
     bool const is_alone = target == Configuration{{config_.self}, {}, {}};
-    if (configuration() == target && (can_vote() || !is_alone)) {
+    if (configuration() == target && !is_fenced() && (can_vote() || !is_alone)) {
         return {};
     }
     if (leader_is_heard(now)) {

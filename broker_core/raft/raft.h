@@ -225,6 +225,10 @@ public:
     }
     /// Whether configuration() is a forced one, so that an election needs all of its voters.
     [[nodiscard]] bool is_forced() const { return forced_.has_value(); }
+    /// Whether this node knows the term of a forced configuration that its log lacks. It must not
+    /// campaign: while former voters copy the forced leader's log, they may form a quorum again.
+    [[nodiscard]] bool is_fenced() const;
+    [[nodiscard]] bool is_electable() const;
     /// The configuration as of the entry `index`, which must be in the log or be its start.
     [[nodiscard]] const Configuration& configuration_at(LogIndex index) const;
     [[nodiscard]] bool is_voter() const { return configuration().is_voter(config_.self); }
@@ -297,7 +301,6 @@ private:
     void campaign(Time now);
     /// Restores this node's right to vote once its log has recovered the entries lost by damage.
     void maybe_lift_floor();
-    [[nodiscard]] bool is_electable() const;
     [[nodiscard]] bool may_campaign() const;
     [[nodiscard]] bool leader_is_heard(Time now) const;
     [[nodiscard]] const Leader::Peer* best_successor_peer() const;

@@ -15,8 +15,7 @@
 //
 // If so many voters are damaged that the others are no quorum, no leader is elected: the group
 // stops, and nothing is lost by that. An operator may force a configuration (force_members) and
-// accept a loss. The node must then hold that configuration before it votes: with only older
-// entries, it would complete a quorum of the former voters, which can elect a second leader.
+// accept a loss.
 #include "broker_core/raft/raft.h"
 
 #include <algorithm>
@@ -30,9 +29,6 @@ bool Raft::can_vote() const {
 void Raft::maybe_lift_floor() {
     LogIndex const sound = std::min(anchor(), synced_);
     if (hard_state_.floor == Term{} || log_.term_at(sound) <= hard_state_.floor) {
-        return;
-    }
-    if (era_of(log_.term_at(sound)) != era_of(hard_state_.term)) {
         return;
     }
     hard_state_.floor = Term{};

@@ -65,6 +65,7 @@ set(mutant_names
     follower-time-expires-producers
     forced-replica-keeps-floor
     forgotten-producer-overtakes
+    former-voters-unfenced
     frame-header-unprotected
     frame-length-unbounded
     frames-prove-nothing
@@ -215,7 +216,6 @@ set(mutant_names
     vote-ignores-the-log
     vote-reply-before-sync
     voter-joins-unheard
-    votes-before-forced-configuration
     votes-while-damaged
     waiters-expire-together
     watermark-stored-not-maxed

@@ -119,7 +119,7 @@ bool HealedCore::can_elect(PartitionId partition) const {
             return other.disk_uuid == voter.disk && raft != nullptr &&
                    !cluster_.withholds_vote(other, partition) && place(*raft) <= place(*candidate);
         };
-        if (candidate == nullptr ||
+        if (candidate == nullptr || candidate->is_fenced() ||
             !candidate->configuration().is_voter(cluster_.member(host.index()))) {
             return false;
         }

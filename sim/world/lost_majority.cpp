@@ -25,7 +25,7 @@ bool can_win(const broker::raft::Raft& candidate, const Hosts& hosts,
                (replica == nullptr ||
                 (replica->raft().can_vote() && !is_more_advanced(replica->raft(), candidate)));
     };
-    return candidate.can_vote() && has_quorum(candidate.configuration(), grants);
+    return candidate.is_electable() && has_quorum(candidate.configuration(), grants);
 }
 
 /// A later last term does not prove that, once the majority is lost (Raft paper, figure 8).

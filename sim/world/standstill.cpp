@@ -87,12 +87,12 @@ std::string Standstill::damage_of(const Host& host) const {
 // Two kinds of deadlocks need an administrator. Where records count as stored before they are
 // synced, a power loss can bring back a former voter whose disk was damaged meanwhile; others then
 // need its vote, which it withholds. And a forced configuration needs the votes of all its voters,
-// even of one that has lost its disk since.
+// even of one that has lost its disk since; if it is forgotten, its term still fences the others.
 bool Standstill::may_be_deadlocked(PartitionId partition) const {
     bool const is_synced = setting_.config.tuning.wal.durability == broker::Durability::fsync;
     auto const is_forced = [partition](const Host& host) {
         const broker::Replica* const replica = host.serving(partition);
-        return replica != nullptr && replica->raft().is_forced();
+        return replica != nullptr && (replica->raft().is_forced() || replica->raft().is_fenced());
     };
     return losses_.silently_exceeded() || (!is_synced && losses_.lost_any(partition)) ||
            std::ranges::any_of(cluster_.hosts(), is_forced);
@@ -109,6 +109,11 @@ bool Standstill::excuse_deadlocks() {
         }
         for (const Host& candidate : cluster_.hosts()) {
             const broker::Replica* const replica = candidate.serving(id);
+            if (deadlock.empty() && replica != nullptr && replica->raft().is_fenced()) {
+                deadlock = fmt::format(
+                    "{}: n{} lacks a forced configuration, and the operator must repeat the order",
+                    setting_.topics.label(id), candidate.number);
+            }
             for (const broker::Member& voter : replica == nullptr
                                                    ? std::vector<broker::Member>{}
                                                    : replica->raft().configuration().members()) {

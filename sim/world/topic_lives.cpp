@@ -258,8 +258,9 @@ bool TopicLives::force_members(std::uint32_t index, std::uint32_t partition,
 void TopicLives::check_forced(const Host& host, PartitionId partition) {
     const broker::raft::Raft& raft = host.serving(partition)->raft();
     checks_.violations().checked(Rule::r26);
-    if (!raft.can_vote() || raft.configuration() != broker::raft::Configuration{
-                                                        {cluster_.member(host.index())}, {}, {}}) {
+    if (!raft.is_electable() ||
+        raft.configuration() !=
+            broker::raft::Configuration{{cluster_.member(host.index())}, {}, {}}) {
         checks_.violations().add("R26.forced", host.number, [&] {
             return fmt::format(
                 "n{} knows no leader of {} and was forced to continue alone, but cannot elect "
