@@ -20,7 +20,8 @@ FolderWalk walk_folder(const std::filesystem::path& folder) {
         std::error_code error;
         for (fs::directory_iterator at{next, error}; !error && at != fs::directory_iterator{};
              at.increment(error)) {
-            if (at->path().filename().native().starts_with('.')) {
+            if (fs::path const name = at->path().filename();
+                name.native().starts_with('.') || name == "lost+found") {
                 continue;
             }
             walk.entries.push_back(*at);

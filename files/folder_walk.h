@@ -17,8 +17,8 @@ struct FolderWalk {
     void require_complete() const;
 };
 
-/// Skips hidden files and folders, which editors and file managers keep for themselves, and does
-/// not enter links to folders. A folder that does not exist is empty.
+/// Skips lost+found, and the hidden files and folders that editors and file managers keep for
+/// themselves. Does not enter links to folders. A folder that does not exist is empty.
 FolderWalk walk_folder(const std::filesystem::path& folder);
 
 }  // namespace brokersim

@@ -290,17 +290,27 @@ private:
     std::string text_;
 };
 
+/// Returns whether the list has one.
+bool report_error(const std::string& path, TextInput& list, std::ostream& err) {
+    list.peek();  // only reading shows whether it can be read
+    if (!list.error().empty()) {
+        err << path << ": " << list.error() << '\n';
+    }
+    return !list.error().empty();
+}
+
 int judge_lists(const CsvCheck& check, TextInput& sent, TextInput& received, CheckOutput output,
                 std::ostream& out, std::ostream& err) {
+    auto const has_read_error = [&] {
+        return report_error(check.sent, sent, err) || report_error(check.received, received, err);
+    };
+    if (has_read_error()) {
+        return list_exit_unreadable;
+    }
     auto const lists = read_lists(sent, received, check.columns,
                                   check.is_as_written ? Alike::different : Alike::doubtful);
-    for (const auto& [path, list] :
-         {std::pair{&check.sent, &sent}, std::pair{&check.received, &received}}) {
-        list->peek();                  // a mistake in the other list may have left it unread
-        if (!list->error().empty()) {  // the list has ended early
-            err << *path << ": " << list->error() << '\n';
-            return list_exit_unreadable;
-        }
+    if (has_read_error()) {  // a list has ended early
+        return list_exit_unreadable;
     }
     if (!lists) {
         err << check.sent << ", " << check.received << ": " << lists.error() << '\n';

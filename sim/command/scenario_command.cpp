@@ -292,8 +292,11 @@ ExitCode show_scenario(const ShowScenario& command) {
         print_rows(origins_of(*path, *scenario), command.origin, command.json);
     } else if (command.resolved) {
         print_text(resolved_text(*scenario));
+    } else if (auto const read = read_text(split_child(*path).path)) {
+        print_text(read->text);
     } else {
-        print_text(read_text(split_child(*path).path).value_or(Text{}).text);
+        say(fmt::format("brokersim: cannot read {}: {}\n", *path, read.error()));
+        return ExitCode::environment;
     }
     say(fmt::format("{}  hash {:016x}\n", scenario->name, scenario->hash));
     return ExitCode::ok;

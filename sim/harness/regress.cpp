@@ -177,6 +177,11 @@ Outcome outcome_of(const Subject& subject, int code) {
     }
 }
 
+/// An unreadable file counts, so that its replay reports it.
+bool may_be_bundle(const files::path& path) {
+    return is_bundle(path.string()) || (path.extension() == ".json" && !read_bytes(path.string()));
+}
+
 }  // namespace
 
 std::vector<std::string> find_pins(const std::string& folder) {
@@ -186,7 +191,7 @@ std::vector<std::string> find_pins(const std::string& folder) {
     for (const files::directory_entry& entry : walk.entries) {
         std::string const name = entry.path().filename().string();
         if (name.ends_with(".repro.json") ||
-            (name.find("repro") != std::string::npos && is_bundle(entry.path().string()))) {
+            (name.find("repro") != std::string::npos && may_be_bundle(entry.path()))) {
             pins.push_back(entry.path().string());
         }
     }
