@@ -15,7 +15,7 @@ class ForcedLeader final : public ActiveFault {
 public:
     bool begin(FaultScene& scene) override {
         if (!scene.disks.may_exceed_budget()) {
-            scene.refusal = "no partition loses its majority within the budget";
+            scene.refusal = "a forced leader may lack committed records";
             return false;
         }
         for (std::uint32_t const partition : scene.topics.existing_partitions()) {
