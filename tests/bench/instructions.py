@@ -6,7 +6,7 @@ Prints a JSON line each for the memory of a message, for `check` and for a stand
 one takes more than accepted, or if a heavy seed of a swarm or the findings of `check` take too much
 memory. --accept stores the figures. --growth also counts runs that are larger in one dimension, and
 fails if one of them grows faster than its limit, or if a long run takes too much memory for each
-message.
+message. It also divides the standard run into parts.
 """
 
 import collections
@@ -62,7 +62,7 @@ def part_of(path):
 
 
 def costs(profile):
-    """Instructions by part, of a file that callgrind wrote."""
+    """Instructions by part, of a file that valgrind wrote."""
     names, sums = {}, collections.Counter()
     part, called = "other", False
     for line in profile.splitlines():
@@ -82,13 +82,15 @@ def costs(profile):
     return sums
 
 
-def measure(brokersim, *arguments, text=""):
-    """Instructions by part, and the JSON lines that the command printed."""
+def measure(brokersim, *arguments, text="", by_part=False):
+    """Instructions, and the JSON lines that the command printed. Only the sum has a meaning without
+    `by_part`: cachegrind is faster, but does not name the source file of a function."""
     with tempfile.TemporaryDirectory() as folder:
         profile = pathlib.Path(folder, "profile")
+        tool = "callgrind" if by_part else "cachegrind"
         ended = subprocess.run(
-            ["valgrind", "--tool=callgrind", f"--callgrind-out-file={profile}", brokersim,
-             *map(str, arguments), "--json"],
+            ["valgrind", f"--tool={tool}", "--cache-sim=no", f"--{tool}-out-file={profile}",
+             brokersim, *map(str, arguments), "--json"],
             cwd=TOP, input=text, capture_output=True, text=True, check=True)
         return costs(profile.read_text()), [json.loads(line) for line in ended.stdout.splitlines()]
 
@@ -97,14 +99,17 @@ def events_of(lines):
     return sum(line["events"] for line in lines if line["type"] == "seed")
 
 
-def standard_run(brokersim):
-    few, first = measure(brokersim, "run", "standard", "--seed", 7, "--seeds", FEW)
-    many, lines = measure(brokersim, "run", "standard", "--seed", 7, "--seeds", MANY)
+def standard_run(brokersim, by_part):
+    (few, first), (many, lines) = (
+        measure(brokersim, "run", "standard", "--seed", 7, "--seeds", seeds, by_part=by_part)
+        for seeds in (FEW, MANY))
     runs, total = MANY - FEW, many.total() - few.total()
-    return {"name": "standard run", "million_instructions": round(total / runs / 1e6, 1),
-            "per_event": round(total / (events_of(lines) - events_of(first))),
-            "parts": {part: round((many[part] - few[part]) / runs / 1e6, 1)
-                      for part in sorted(many)}}
+    figures = {"name": "standard run", "million_instructions": round(total / runs / 1e6, 1),
+               "per_event": round(total / (events_of(lines) - events_of(first)))}
+    if by_part:
+        figures["parts"] = {part: round((many[part] - few[part]) / runs / 1e6, 1)
+                            for part in sorted(many)}
+    return figures
 
 
 def history(messages, drained):
@@ -253,7 +258,8 @@ def main():
         passed = False
     for key, limit, figures in (("bytes_per_message", MEMORY_LIMIT, memory(brokersim)),
                                 ("instructions_per_message", LIMIT, checked_history(brokersim)),
-                                ("million_instructions", LIMIT, standard_run(brokersim))):
+                                ("million_instructions", LIMIT,
+                                 standard_run(brokersim, by_part="--growth" in flags))):
         print(json.dumps(figures))
         if "--accept" in flags:
             accepted[key] = figures[key]

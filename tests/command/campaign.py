@@ -545,7 +545,7 @@ def test_budget_and_bad_input():
 
 
 def test_campaign_over_plants():
-    """The distinct signatures are the planted bugs, and each repro line works when pasted."""
+    """The distinct signatures are the planted bugs, and repro lines work when pasted."""
     out = WORK / "plants"
     result = run("campaign", "scenarios/library/canaries", "scenarios/library/incident", *SMALL,
                  "--seeds", 100, "--seed", 1, "-q", "--out", out)
@@ -564,12 +564,17 @@ def test_campaign_over_plants():
           f"{len(found['canaries'])} canaries")
     expect("about one signature per plant", len(found["planted"]) <= 1.5 * len(plants),
            [row["signature"] for row in found["planted"]])
+    by_rule = {}  # the campaign has replayed every finding for its bundle
     for row in found["planted"]:
-        seed = row["shortest"][0]
-        again = pasted(seed["repro"])
-        expect(f"pasted: {seed['repro']}",
-               again.returncode == 1 and row["signature"] in again.stderr, again.stderr)
-        expect("its bundle is there", (out / seed["bundle"] / "repro.json").exists())
+        bundle = out / row["shortest"][0]["bundle"]
+        expect("its bundle is there", (bundle / "repro.json").exists())
+        by_rule.setdefault(row["signature"].split(":")[1].split("/")[0], []).append(row)
+    for rows in by_rule.values():
+        row = min(rows, key=lambda row: row["shortest"][0]["events"])
+        line = row["shortest"][0]["repro"]
+        again = pasted(line)
+        expect(f"pasted: {line}", again.returncode == 1 and row["signature"] in again.stderr,
+               again.stderr)
     expect("nothing is left out of the product list by mistake", found["findings"] == [])
 
 

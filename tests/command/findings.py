@@ -28,10 +28,13 @@ def planted(names):
     for name in names:
         scenario = f"scenarios/library/{name}.json"
         plant = json.loads(Path(ROOT, scenario).read_text()).get("plant", [""])[0]
-        lines = run("run", scenario, "--seeds", 20, "--json").stdout.split("\n")
-        failed = [json.loads(line) for line in lines if '"verdict":"fail"' in line]
+        with subprocess.Popen([EXE, "run", scenario, "--seeds", "20", "--json"], cwd=ROOT,
+                              text=True, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL,
+                              start_new_session=True) as runs:
+            failed = next((line for line in runs.stdout if '"verdict":"fail"' in line), None)
+            os.killpg(runs.pid, signal.SIGKILL)
         if failed:
-            yield scenario, plant, failed[0]
+            yield scenario, plant, json.loads(failed)
 
 
 def test_findings():

@@ -213,10 +213,10 @@ def test_built_on_demand():
 
 def test_outside():
     """Bugs from outside: one that is found, one that changes nothing, one that does not apply."""
-    target = "broker_core/wal/promises.cpp"
+    target = "broker_core/partition/record_batch.cpp"  # in a unit with others, which is small
     source = (ROOT / target).read_text()
 
-    def patch(name, changed, target=target):
+    def patch(name, changed):
         copy = WORK / "changed.cpp"
         copy.write_text(changed)
         diff = subprocess.run(["diff", "-u", f"--label=a/{target}", f"--label=b/{target}",
@@ -227,20 +227,13 @@ def test_outside():
 
     before = subprocess.run(["git", "status", "--porcelain"], cwd=ROOT, capture_output=True,
                             text=True, check=False).stdout
-    bug = patch("acks-are-early", source.replace("if (met(requirement)) {", "if (!failed_) {", 1))
+    stamp = "position.base_offset.value());"
+    bug = patch("offset-too-high", source.replace(stamp, "1 + " + stamp, 1))
     result = run("run", "--patch", bug, "--campaigns", 1, "--seeds", 3, "--json", "--out",
                  WORK / "outside")
     expect("a bug from outside is built and found", result.returncode == 0
            and lines_of(result)[0]["detected"], result.stdout + result.stderr)
-    together = "broker_core/partition/record_batch.cpp"  # compiled in one unit with others
-    wrong = (ROOT / together).read_text().replace("position.base_offset.value());",
-                                                  "position.base_offset.value() + 1);", 1)
-    result = run("run", "--patch", patch("offset-too-high", wrong, together), "--campaigns", 1,
-                 "--seeds", 3, "--json", "--out", WORK / "outside")
-    expect("so is one in a source that is compiled together with others", result.returncode == 0
-           and lines_of(result)[0]["detected"], result.stdout + result.stderr)
-    none = patch("changes-nothing",
-                 source.replace("\nbool Wal::met", "\n// Nothing.\nbool Wal::met"))
+    none = patch("changes-nothing", source.replace(stamp, "0 + " + stamp, 1))
     result = run("run", "--patch", none, "--campaigns", 1, "--seeds", 2, "--out", WORK / "outside")
     expect("what changes nothing survives: 1", result.returncode == 1
            and "survives: changes-nothing" in result.stderr, result.stderr)
@@ -251,7 +244,7 @@ def test_outside():
     stale = WORK / "stale-outside.patch"
     stale.write_text(text.replace("\n ", "\n x", 1))
     expect("one that does not apply: 3", run("run", "--patch", stale).returncode == 3)
-    broken = patch("does-not-compile", source.replace("met(requirement)", "met(nothing)", 1))
+    broken = patch("does-not-compile", source.replace(stamp, "nothing + " + stamp, 1))
     result = run("run", "--patch", broken)
     expect("one that does not compile: 3", result.returncode == 3 and "compile" in result.stderr,
            result.stderr)

@@ -166,7 +166,7 @@ def test_four_machines():
     again. They find what one machine finds, byte for byte."""
     one, four = WORK / "one-machine", WORK / "four-machines"
     scenarios = [stuck_scenario(), *SMALL]
-    common = ("--seeds", 2000, "--seed", 5, "-j", 1)
+    common = ("--seeds", SEEDS, "--seed", 5, "-j", 1)
     alone = campaign(one, *common, scenarios=scenarios)
     expect("one machine finds it", alone.returncode == 1, alone.stderr)
     command = ["campaign", *map(str, scenarios), "-q", "--no-canaries", *map(str, common), "--out",

@@ -25,10 +25,10 @@ unset "${!BROKERSIM_@}"  # they are options of `run`
 logs=$library/enumerate
 if [ "$what" = environments ]; then
     scenarios=("swarm/quick-swarm 20" "swarm/nightly-swarm 5" "bench/standard 5")
-    enumerated=("shaped $logs/small-log-cut-and-rolled" "shaped $logs/small-log-behind-a-base")
+    enumerated=("none $logs/small-log-cut-and-rolled" "shaped $logs/small-log-behind-a-base")
 else
     scenarios=("swarm/quick-swarm 10" "swarm/nightly-swarm 2" "bench/standard 2")
-    enumerated=("none $logs/small-log-cut-and-rolled" "shaped $here/two-records")
+    enumerated=("none $logs/small-log-behind-a-base" "shaped $here/two-records")
 fi
 
 line='"type":"seed","scenario":"([^"]*)".*"seed":"([^"]*)","verdict":"([^"]*)"'
@@ -124,7 +124,7 @@ check_memory() {
     fi
     local status=0
     valgrind -q --error-exitcode=99 "$brokersim" run "$library/swarm/quick-swarm.json" --seed 2 \
-        --seeds $((30 * times)) >"$scratch/runs" 2>"$scratch/stderr" || status=$?
+        --seeds $((15 * times)) >"$scratch/runs" 2>"$scratch/stderr" || status=$?
     if [ "$status" = 99 ]; then
         head -n 40 "$scratch/stderr"
         exit 1

@@ -75,7 +75,7 @@ TEST_CASE("enumerate: unsynced acknowledged data survives a process death, not a
         CHECK(report.clean());
         // The stricter promise does not hold for the looser mode.
         recording.after_power = recording.after_process;
-        EnumerationReport const stricter = Enumeration{recording, {}}.run();
+        EnumerationReport const stricter = Enumeration{recording, {Nested::none}}.run();
         CHECK(states_of(stricter, Finding::lost_acked) > 0);
     }
 }
