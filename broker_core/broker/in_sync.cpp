@@ -144,7 +144,7 @@ void Node::on_sync_notice(Time now, const DatagramReceived& event) {
     Time const until = now + config_.tuning.raft.election_timeout * notice_counts_for;
     for (const OutOfSync& notice : *notices) {
         if (notice.partition.value() < replicas_.size()) {
-            sync_notices_.hear(until, notice);
+            sync_notices_.hear(now, until, notice);
         }
     }
 }

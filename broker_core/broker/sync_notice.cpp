@@ -3,8 +3,6 @@
 
 #include "broker_core/base/check.h"
 
-#include <tuple>
-
 namespace broker {
 
 Bytes encode_sync_notice(ClusterId cluster, std::span<const OutOfSync> partitions) {
@@ -44,10 +42,12 @@ Result<std::vector<OutOfSync>> decode_sync_notice(ByteSpan datagram) {
     return partitions;
 }
 
-void SyncNotices::hear(Time until, const OutOfSync& notice) {
-    auto const at = heard_.find(notice.partition);
-    if (at == heard_.end() || std::tie(notice.term, notice.number) >=
-                                  std::tie(at->second.notice.term, at->second.notice.number)) {
+void SyncNotices::hear(Time now, Time until, const OutOfSync& notice) {
+    auto const replaces = [&](const Heard& old) {
+        return notice.term == old.notice.term ? notice.number >= old.notice.number
+                                              : notice.term > old.notice.term || now >= old.until;
+    };
+    if (auto const at = heard_.find(notice.partition); at == heard_.end() || replaces(at->second)) {
         heard_.insert_or_assign(notice.partition, Heard{notice, until});
     }
 }

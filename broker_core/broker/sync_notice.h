@@ -44,8 +44,9 @@ Bytes encode_sync_notice(ClusterId cluster, std::span<const OutOfSync> partition
 /// What a broker knows about the voters in sync from others, and what it has told them.
 class SyncNotices {
 public:
-    /// Keeps the newest notice of each partition.
-    void hear(Time until, const OutOfSync& notice);
+    /// Keeps the newest notice of each partition. An expired one also yields to a lower term,
+    /// which a forced leader may have.
+    void hear(Time now, Time until, const OutOfSync& notice);
     /// The voters that the newest notice names, whatever its term; nullptr: none counts now.
     [[nodiscard]] const OutOfSync* find(PartitionId partition, Time now) const;
 

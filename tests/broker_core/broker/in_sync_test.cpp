@@ -180,17 +180,22 @@ TEST_CASE("in sync: of two notices the later one counts, in whatever order they 
     SyncNotices heard;
     Time const now{1};
     Time const until{10};
-    heard.hear(until, OutOfSync{first_partition, Term{2}, 7, {BrokerId{3}}});
-    heard.hear(until, OutOfSync{first_partition, Term{2}, 6, {}});
-    heard.hear(until, OutOfSync{first_partition, Term{1}, 9, {}});
+    heard.hear(now, until, OutOfSync{first_partition, Term{2}, 7, {BrokerId{3}}});
+    heard.hear(now, until, OutOfSync{first_partition, Term{2}, 6, {}});
+    heard.hear(now, until, OutOfSync{first_partition, Term{1}, 9, {}});
 
     REQUIRE(heard.find(first_partition, now) != nullptr);
     CHECK(heard.find(first_partition, now)->voters == std::vector{BrokerId{3}});
     CHECK(heard.find(first_partition, until) == nullptr);
     CHECK(heard.find(PartitionId{1}, now) == nullptr);
 
-    heard.hear(until, OutOfSync{first_partition, Term{3}, 1, {}});
+    heard.hear(now, until, OutOfSync{first_partition, Term{3}, 1, {}});
     CHECK(heard.find(first_partition, now)->voters.empty());
+
+    heard.hear(until, Time{20}, OutOfSync{first_partition, Term{3}, 0, {}});
+    CHECK(heard.find(first_partition, until) == nullptr);
+    heard.hear(until, Time{20}, OutOfSync{first_partition, Term{2}, 1, {}});  // a forced leader
+    CHECK(heard.find(first_partition, until) != nullptr);
 }
 
 TEST_CASE("in sync: a notice comes back as it was sent, and a cut one changes nothing",
