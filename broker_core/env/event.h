@@ -52,6 +52,8 @@ struct DeleteRecords {
 /// remaining voter, as there is no leader to send it to (unclean election of KIP-966). Ascending.
 struct ForceMembers {
     std::vector<Member> voters;
+    /// The highest term of any replica that may rejoin: it would depose a leader of a lower term.
+    Term highest_term{};
 };
 /// Create the partition. Sent to each broker that will hold a replica, and again to brokers that
 /// missed the request or crashed while handling it. Succeeds if the replica already exists.

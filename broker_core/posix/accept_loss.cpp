@@ -96,16 +96,19 @@ Result<void> accept_loss(PosixDisk& disk, const NodeConfig& config, const SoleRe
     }
     for (const PartitionInfo& info : topics.partitions()) {
         const SoundPart& part = (*parts)[info.id.value()];
-        if (!sole.contains(info.id) || !part.is_damaged) {
+        if (!sole.contains(info.id)) {
+            continue;
+        }
+        if (part.is_fenced) {
+            log.say("{} needs --force-leader again: its log lacks the entry of the last one",
+                    topics.label(info.id));
+            continue;
+        }
+        if (!part.is_damaged) {
             continue;
         }
         std::string const damage =
             fmt::format("{}: {}", topics.label(info.id), in_words(places[info.id.value()]));
-        if (part.is_fenced) {
-            log.say("{}. It needs --force-leader again: the damage took the entry of the last one",
-                    damage);
-            continue;
-        }
         if (part.names_others) {
             log.say(
                 "{}. It stays without a leader: the damage took the entries that removed its other "

@@ -165,9 +165,11 @@ void add_data(CLI::App& app, Words& words, DaemonConfig& config) {
     app.add_flag("--accept-loss", config.accept_loss,
                  "where a partition has no other replica: go on with the records before a damage")
         ->group(group);
-    app.add_option("--force-leader", words.forced_leaders,
-                   "TOPIC/PARTITION:TERM, if its majority is lost permanently: go on with "
-                   "this broker as the only replica. Records that only others hold are lost")
+    app.add_option(
+           "--force-leader", words.forced_leaders,
+           "TOPIC/PARTITION:TERM[:HIGHEST], if its majority is lost permanently: go on with "
+           "this broker as the only replica. Records that only others hold are lost. HIGHEST: the "
+           "term of another replica, if that is higher")
         ->type_name("ORDER")
         ->group(group);
     app.add_flag_callback(
@@ -260,7 +262,9 @@ std::vector<ForcedLeader> forced_leaders_of(const Words& words, const DaemonConf
         std::optional<ForcedLeader> const order = parse_forced_leader(text, topics);
         if (!order) {
             refuse("--force-leader",
-                   text + " is not an existing partition with its term, such as orders/0:6");
+                   text +
+                       " is not an existing partition with its term, such as orders/0:6, or also "
+                       "with a higher term of another replica, such as orders/0:6:9");
         }
         orders.push_back(*order);
     }

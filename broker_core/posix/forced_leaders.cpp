@@ -7,15 +7,32 @@
 #include <charconv>
 
 namespace broker::posix {
+namespace {
+
+std::optional<Term> parse_term(std::string_view text) {
+    // The forced term must fit into a leader epoch of 31 bits, with room for later ones.
+    constexpr std::uint64_t term_max = 2'000'000'000;
+    std::uint64_t term = 0;
+    const char* const last = text.data() + text.size();
+    auto const [end, error] = std::from_chars(text.data(), last, term);
+    if (error != std::errc{} || end != last || term > term_max) {
+        return std::nullopt;
+    }
+    return Term{term};
+}
+
+}  // namespace
 
 std::optional<ForcedLeader> parse_forced_leader(const std::string& text, const Topics& topics) {
     for (const PartitionInfo& info : topics.partitions()) {
         if (std::string const prefix = topics.label(info.id) + ":"; text.starts_with(prefix)) {
-            std::uint64_t term = 0;
-            const char* const last = text.data() + text.size();
-            auto const [end, error] = std::from_chars(text.data() + prefix.size(), last, term);
-            if (error == std::errc{} && end == last) {
-                return ForcedLeader{info.id, Term{term}};
+            std::string_view const terms = std::string_view{text}.substr(prefix.size());
+            std::size_t const colon = terms.find(':');
+            std::optional<Term> const own = parse_term(terms.substr(0, colon));
+            std::optional<Term> const highest =
+                colon == std::string_view::npos ? own : parse_term(terms.substr(colon + 1));
+            if (own && highest && *own <= *highest) {
+                return ForcedLeader{info.id, *own, *highest};
             }
         }
     }
@@ -44,7 +61,7 @@ std::vector<AdminRequested> ForcedLeaders::take_due(Time now, const Node& node) 
             "{} goes on with this broker as its only replica: records that only others hold are "
             "lost",
             topics_.label(order.partition));
-        requests.push_back({0, order.partition, ForceMembers{{self_}}});
+        requests.push_back({0, order.partition, ForceMembers{{self_}, order.highest_term}});
     }
     return requests;
 }

@@ -17,9 +17,10 @@ namespace broker::posix {
 struct ForcedLeader {
     PartitionId partition;
     Term term;
+    Term highest_term;  // of all replicas
 };
 
-/// Parses "orders/0:6". nullopt: another form, or no such partition.
+/// Parses "orders/0:6" and "orders/0:6:1056769". nullopt: another form, or no such partition.
 std::optional<ForcedLeader> parse_forced_leader(const std::string& text, const Topics& topics);
 
 class ForcedLeaders {

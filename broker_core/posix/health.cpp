@@ -43,19 +43,14 @@ void Health::look_at(Time now, const Replica& replica, BrokerId leader,
         }
     } else if (partition.leaderless_since == Time::never()) {
         partition.leaderless_since = now;
-    } else if (!partition.leaderless && now - partition.leaderless_since > leaderless_max) {
-        partition.leaderless = true;
-        log_.say(
-            "{} has no leader that this broker hears: too few of its brokers run, "
-            "reach each other and have a sound log{}",
-            name, replica.raft().is_voter() ? "" : "; this broker, on this disk, is no voter");
-        const raft::Raft& raft = replica.raft();
-        log_.say(
-            "{} is in term {}; its last entry has term {} and index {}{}; index {} is known to be "
-            "committed",
-            name, raft.term().value(), raft.log().last_term().value(),
-            raft.log().last_index().value(), raft.can_vote() ? "" : ", and its log is damaged",
-            raft.anchor().value());
+    } else if (now - partition.leaderless_since > leaderless_max) {
+        Term const term = replica.raft().term();
+        if (!partition.leaderless || term != partition.reported_term) {  // an order must name it
+            partition.leaderless = true;
+            partition.leaderless_since = now;
+            partition.reported_term = term;
+            say_leaderless(name, replica.raft());
+        }
     }
     bool const silent = !replica.raft().can_vote();
     if (partition.silenced && !silent) {
@@ -74,6 +69,19 @@ void Health::look_at(Time now, const Replica& replica, BrokerId leader,
         log_.say("{} has enough followers with space again", name);
     }
     partition.blocked = blocked;
+}
+
+void Health::say_leaderless(const std::string& name, const raft::Raft& raft) const {
+    log_.say("{} has no leader that this broker hears: {}{}", name,
+             raft.is_fenced()
+                 ? "a leader was forced, and this replica does not campaign without its log"
+                 : "too few of its brokers run, reach each other and have a sound log",
+             raft.is_voter() ? "" : "; this broker, on this disk, is no voter");
+    log_.say(
+        "{} is in term {}; its last entry has term {} and index {}{}; index {} is known to be "
+        "committed",
+        name, raft.term().value(), raft.log().last_term().value(), raft.log().last_index().value(),
+        raft.can_vote() ? "" : ", and its log is damaged", raft.anchor().value());
 }
 
 void Health::look_at_space(const Node& node) {

@@ -9,6 +9,7 @@
 #include "broker_core/posix/log.h"
 #include "broker_core/posix/socket_network.h"
 
+#include <string>
 #include <vector>
 
 namespace broker::posix {
@@ -29,12 +30,14 @@ private:
     struct Partition {
         Time leaderless_since = Time::never();
         bool leaderless = false;  // reported
+        Term reported_term;       // while leaderless
         bool silenced = false;    // its log is damaged: it has no vote
         bool outside = false;     // this broker, on this disk, is no voter
         bool blocked = false;     // this leader needs a follower whose disk is full
     };
 
     void look_at(Time now, const Replica& replica, BrokerId leader, Partition& partition) const;
+    void say_leaderless(const std::string& name, const raft::Raft& raft) const;
     void look_at_space(const Node& node);
     void look_at_network(const SocketNetwork& network);
 

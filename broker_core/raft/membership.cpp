@@ -223,7 +223,7 @@ bool Raft::maybe_promote(Time now) {
     return true;
 }
 
-Result<void> Raft::force_members(Time now, Configuration target) {
+Result<void> Raft::force_members(Time now, Configuration target, Term highest_term) {
     bool const is_alone = target == Configuration{{config_.self}, {}, {}};
     if (configuration() == target && !is_fenced() && (can_vote() || !is_alone)) {
         return {};
@@ -246,7 +246,8 @@ Result<void> Raft::force_members(Time now, Configuration target) {
     hard_state_.floor = Term{};
     // The lost voters may have led terms that no remaining voter has seen, and a term must never
     // have two leaders. Votes collected under the old configuration are void with their term.
-    Term const term = forced_term(hard_state_.term, target.voters.front().id);
+    Term const term =
+        forced_term(std::max(hard_state_.term, highest_term), target.voters.front().id);
     forced_ = std::move(target);
     become_follower(now, term, BrokerId{});
     return {};

@@ -165,11 +165,12 @@ public:
     /// declares that the other voters are lost permanently: their disks must never vote again.
     /// Elections use `target` at once, in memory only, and need the votes of all its members. The
     /// elected leader writes `target` as the first entry of its term; from then on it is an
-    /// ordinary configuration. The term jumps beyond any that the lost voters may have reached.
+    /// ordinary configuration. The term jumps beyond any that the lost voters may have reached
+    /// by elections, and beyond `highest_term`, which may stem from an earlier forced one.
     /// Entries that only they held are lost, even committed ones. Repeating the call with the same
     /// target is no error. Errors: busy, while a leader is heard (then no force is needed);
     /// invalid. Source: unclean election of KIP-966; CockroachDB loss of quorum recovery.
-    Result<void> force_members(Time now, Configuration target);
+    Result<void> force_members(Time now, Configuration target, Term highest_term = {});
     /// Transfers the leadership to a voter once its log is complete. Proposals are rejected
     /// meanwhile. The transfer is abandoned after transfer_timeout. Errors: not_leader, busy,
     /// invalid.

@@ -193,6 +193,30 @@ class TwoReplicas(unittest.TestCase):
         cluster.hear(1, "accepts clients", times=3)
         self.assertEqual(self.kcat.consume(cluster.brokers, "orders"), numbers(40))
 
+    def test_forced_leader_is_lost_too(self):
+        """n1 has not heard of the term in which n2 was forced."""
+        cluster = self.cluster
+        cluster.end(1, signal.SIGKILL)
+        term = re.findall(r"leads orders/0 in term (\d+)", cluster.said(1) + cluster.said(2))
+        order = f"--force-leader=orders/0:{max(map(int, term))}"
+        cluster.start(2, f"{order}:5000000")
+        cluster.hear(2, "leads orders/0 in term 5251073")
+        cluster.hear(2, "accepts clients", times=2)
+        cluster.end(2)
+        os.truncate(max(self.data.glob("p0-*.log")), 512)
+        cluster.start(2)
+        cluster.hear(2, "a leader was forced, and this replica does not campaign")
+        cluster.end(2)
+
+        cluster.start(1, f"{order}:5251074")
+        cluster.hear(1, "leads orders/0 in term 6295553")
+        cluster.hear(1, "accepts clients", times=2)
+        cluster.start(2)
+        move(cluster, 1, 2)
+
+        cluster.hear(2, "orders/0 is repaired")
+        self.assertEqual(self.kcat.consume(cluster.brokers, "orders"), numbers(20))
+
 
 if __name__ == "__main__":
     run_cases()

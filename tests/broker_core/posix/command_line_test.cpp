@@ -54,6 +54,9 @@ TEST_CASE("brokerd: a wrong value is refused with its flag and what is allowed",
     std::string const long_name(250, 'x');
     for (const Row& row : std::vector<Row>{
              {{"--force-leader", "orders/0"}, "--force-leader", "orders/0:6"},
+             {{"--force-leader", "orders/0:7:"}, "--force-leader", "higher term"},
+             {{"--force-leader", "orders/0:7:6"}, "--force-leader", "higher term"},
+             {{"--force-leader", "orders/0:7:2147483647"}, "--force-leader", "higher term"},
              {{"--force-leader", "orders/1:7"}, "--force-leader", "existing partition"},
              {{"--retention-time", "7"}, "--retention-time", "ms, s, min, h or d"},
              {{"--retention-time=-1d"}, "--retention-time", "from 0 to 36500d"},
