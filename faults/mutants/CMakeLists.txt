@@ -56,6 +56,7 @@ set(mutant_names
     equal-reassignments-answered-for-ever
     error-mapped-to-success
     expiry-not-undone
+    fence-never-lifts
     fetch-limit-ignored
     fetch-offset-of-32-bits
     fetch-outlives-its-topic

@@ -58,19 +58,20 @@ private:
     /// Returns whether a broker has accepted the order. The choice must have held for a while, so
     /// that the last votes have arrived.
     bool force(FaultScene& scene, std::uint32_t partition) {
-        std::optional<std::uint32_t> const host = scene.topics.replica_to_force(partition);
-        if (!host || host != choice_ || partition != partition_) {
-            choice_ = host;
+        std::optional<ForcedOrder> const order = scene.topics.replica_to_force(partition);
+        if (!order || order != choice_ || partition != partition_) {
+            choice_ = order;
             partition_ = partition;
             chosen_at_ = scene.now();
             return false;
         }
         if (scene.now() - chosen_at_ < scene.cluster.largest_election_timeout() ||
-            !scene.topics.force_members(*host, partition, {{scene.cluster.member(*host)}},
+            !scene.topics.force_members(order->host, partition,
+                                        {{scene.cluster.member(order->host)}, order->highest_term},
                                         scene.index)) {
             return false;
         }
-        scene.hosts = {*host};
+        scene.hosts = {order->host};
         choice_.reset();
         return true;
     }
@@ -88,7 +89,7 @@ private:
     }
 
     std::uint32_t partition_ = 0;
-    std::optional<std::uint32_t> choice_;  // the host to force
+    std::optional<ForcedOrder> choice_;
     Time chosen_at_;
     Time next_request_;
 };

@@ -10,6 +10,14 @@
 
 namespace brokersim {
 
+/// What an operator passes to `brokerd --force-leader`, and where.
+struct ForcedOrder {
+    std::uint32_t host = 0;
+    broker::Term highest_term;  // of all replicas
+
+    friend bool operator==(const ForcedOrder&, const ForcedOrder&) = default;
+};
+
 class TopicControl {
 public:
     TopicControl() = default;
@@ -40,7 +48,7 @@ public:
     virtual bool force_members(std::uint32_t host, std::uint32_t partition,
                                const broker::ForceMembers& left, std::uint32_t element) = 0;
     /// The host that an operator would force to lead; none unless the majority is lost.
-    [[nodiscard]] virtual std::optional<std::uint32_t> replica_to_force(
+    [[nodiscard]] virtual std::optional<ForcedOrder> replica_to_force(
         std::uint32_t partition) const {
         (void)partition;
         return std::nullopt;

@@ -102,7 +102,7 @@ bool HealedCore::can_elect() const {
     });
 }
 
-bool HealedCore::can_elect(PartitionId partition) const {
+bool HealedCore::can_elect(PartitionId partition, Fences fences) const {
     auto const place = [](const broker::raft::Raft& of) {
         return std::pair{of.log().last_term(), of.log().last_index()};
     };
@@ -119,7 +119,7 @@ bool HealedCore::can_elect(PartitionId partition) const {
             return other.disk_uuid == voter.disk && raft != nullptr &&
                    !cluster_.withholds_vote(other, partition) && place(*raft) <= place(*candidate);
         };
-        if (candidate == nullptr || candidate->is_fenced() ||
+        if (candidate == nullptr || (fences == Fences::obeyed && candidate->is_fenced()) ||
             !candidate->configuration().is_voter(cluster_.member(host.index()))) {
             return false;
         }

@@ -42,7 +42,9 @@ public:
     /// Whether each partition has a voter in the core to which a quorum would grant its vote: their
     /// logs are not more up-to-date (Raft paper, 5.4.1). A forced configuration needs all votes.
     [[nodiscard]] bool can_elect() const;
-    [[nodiscard]] bool can_elect(broker::PartitionId partition) const;
+    enum class Fences : std::uint8_t { obeyed, ignored };
+    [[nodiscard]] bool can_elect(broker::PartitionId partition,
+                                 Fences fences = Fences::obeyed) const;
 
 private:
     /// What the faults left of a host.

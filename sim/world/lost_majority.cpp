@@ -43,12 +43,13 @@ bool holds_all_commits(const broker::raft::Log& log, const Hosts& hosts,
 
 }  // namespace
 
-std::optional<std::uint32_t> choose_forced_leader(const Hosts& hosts, broker::PartitionId partition,
-                                                  broker::Term highest_led) {
+std::optional<ForcedOrder> choose_forced_leader(const Hosts& hosts, broker::PartitionId partition,
+                                                broker::Term highest_led) {
     auto const raft_of = [partition](const Host& host) -> const broker::raft::Raft& {
         return host.serving(partition)->raft();
     };
     const Host* furthest = nullptr;
+    broker::Term highest_term;
     for (const Host& host : hosts) {
         if (!host.up() || !host.node()->serving() || host.inbox.pauses.any()) {
             return std::nullopt;
@@ -59,6 +60,7 @@ std::optional<std::uint32_t> choose_forced_leader(const Hosts& hosts, broker::Pa
         if (raft_of(host).is_leader() || can_win(raft_of(host), hosts, partition)) {
             return std::nullopt;
         }
+        highest_term = std::max(highest_term, raft_of(host).term());
         bool const is_new = raft_of(host).term() == broker::Term{};  // brokerd does not force it
         if (!is_new && holds_all_commits(raft_of(host).log(), hosts, partition) &&
             (furthest == nullptr || is_more_advanced(raft_of(host), raft_of(*furthest)))) {
@@ -66,11 +68,10 @@ std::optional<std::uint32_t> choose_forced_leader(const Hosts& hosts, broker::Pa
         }
     }
     if (furthest == nullptr ||
-        broker::raft::forced_term(raft_of(*furthest).term(), broker::BrokerId{furthest->number}) <
-            highest_led) {
+        broker::raft::forced_term(highest_term, broker::BrokerId{furthest->number}) < highest_led) {
         return std::nullopt;
     }
-    return furthest->index();
+    return ForcedOrder{furthest->index(), highest_term};
 }
 
 }  // namespace brokersim

@@ -107,13 +107,14 @@ bool Standstill::excuse_deadlocks() {
             cluster_.leader_of(partition) || core_.can_elect(id)) {
             continue;
         }
+        if (core_.can_elect(id, HealedCore::Fences::ignored)) {
+            deadlock = fmt::format(
+                "{}: its voters lack a forced configuration, and the operator must repeat the "
+                "order",
+                setting_.topics.label(id));
+        }
         for (const Host& candidate : cluster_.hosts()) {
             const broker::Replica* const replica = candidate.serving(id);
-            if (deadlock.empty() && replica != nullptr && replica->raft().is_fenced()) {
-                deadlock = fmt::format(
-                    "{}: n{} lacks a forced configuration, and the operator must repeat the order",
-                    setting_.topics.label(id), candidate.number);
-            }
             for (const broker::Member& voter : replica == nullptr
                                                    ? std::vector<broker::Member>{}
                                                    : replica->raft().configuration().members()) {
@@ -184,7 +185,8 @@ void Standstill::update() {
     bool const demanding = std::any_of(topics.begin(), topics.end(), [](const auto& topic) {
         return topic.min_insync_replicas > 1;
     });
-    if (!damaged && !demanding) {
+    if (!damaged && !demanding &&
+        std::ranges::all_of(deadlocks_, [](const std::string& why) { return why.empty(); })) {
         return;
     }
     for (const Host& host : hosts) {

@@ -21,11 +21,20 @@ namespace {
 /// In place of an element of the plan: the administrator repeats a request.
 constexpr std::uint32_t asked_again = UINT32_MAX;
 
-std::vector<LossLedger::EntryKey> entries_lacked(const FoldedLog& stored,
-                                                 const InfoLog& committed) {
+/// The committed entries that none of the voters stores.
+std::vector<LossLedger::EntryKey> entries_lacked(const RunChecks& checks, PartitionId partition,
+                                                 const std::vector<broker::Member>& voters) {
+    const InfoLog& committed = checks.logs().committed(partition);
+    auto const is_stored = [&](LogIndex index) {
+        return std::ranges::any_of(voters, [&](const broker::Member& voter) {
+            return checks.truth()
+                .stored_log(voter.id.value(), partition)
+                .holds(index, committed.at(index)->chain);
+        });
+    };
     std::vector<LossLedger::EntryKey> lacked;
-    for (LogIndex i = committed.last_index();
-         committed.at(i) != nullptr && !stored.holds(i, committed.at(i)->chain); i = i.previous()) {
+    for (LogIndex i = committed.last_index(); committed.at(i) != nullptr && !is_stored(i);
+         i = i.previous()) {
         lacked.emplace_back(i, committed.at(i)->chain);
     }
     return lacked;
@@ -238,11 +247,13 @@ bool TopicLives::force_members(std::uint32_t index, std::uint32_t partition,
     bool const is_owed = left.voters.size() == 1 && replica != nullptr && !replica->deleted() &&
                          host.node()->state() == broker::NodeState::running &&
                          replica->raft().leader() == broker::BrokerId{};
+    broker::Term const own_term = replica != nullptr ? replica->raft().term() : broker::Term{};
     checks_.raft().on_forced(id, left.voters);
+    checks_.logs().note_forced(id, broker::raft::forced_term(std::max(own_term, left.highest_term),
+                                                             left.voters.front().id));
     // Declared before the request: the host may crash in the same step, with its new state on disk.
-    LossLedger::Excuses before = checks_.losses().declare_gone(
-        host.number, id,
-        entries_lacked(checks_.truth().stored_log(host.number, id), checks_.logs().committed(id)));
+    LossLedger::Excuses before =
+        checks_.losses().declare_gone(host.number, id, entries_lacked(checks_, id, left.voters));
     bool const accepted = ask(host, broker::AdminRequested{element, id, left});
     if (!accepted) {
         checks_.losses().take_back(host.number, id, std::move(before));
@@ -270,7 +281,7 @@ void TopicLives::check_forced(const Host& host, PartitionId partition) {
     }
 }
 
-std::optional<std::uint32_t> TopicLives::replica_to_force(std::uint32_t partition) const {
+std::optional<ForcedOrder> TopicLives::replica_to_force(std::uint32_t partition) const {
     auto const is_of_leader = [partition](const DatagramInFlight& datagram) {
         return (datagram.word & (bit_of(MessageWord::appends) | bit_of(MessageWord::heartbeats) |
                                  bit_of(MessageWord::snapshot_chunks))) != 0 &&

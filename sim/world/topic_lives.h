@@ -66,7 +66,7 @@ public:
     }
     bool force_members(std::uint32_t host, std::uint32_t partition,
                        const broker::ForceMembers& left, std::uint32_t element) override;
-    [[nodiscard]] std::optional<std::uint32_t> replica_to_force(
+    [[nodiscard]] std::optional<ForcedOrder> replica_to_force(
         std::uint32_t partition) const override;
 
 private:

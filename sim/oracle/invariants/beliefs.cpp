@@ -162,7 +162,10 @@ void Beliefs::check_passive(std::uint32_t node, const broker::Replica& replica) 
     bool const is_needed =
         raft.configuration().is_voter(self) || (former != nullptr && former->is_voter(self));
     violations_.checked(Rule::r26);
-    if (is_needed && raft.can_vote() && !raft.is_fenced()) {
+    // The rules for progress believe Raft::is_fenced(), so this one must not.
+    bool const is_fenced =
+        logs_.was_forced(replica.partition(), raft.log().last_term(), raft.term());
+    if (is_needed && raft.can_vote() && !is_fenced) {
         violations_.add("R26.passive", node, [&] {
             return fmt::format(
                 "n{} knows no leader of {} and will never campaign, though it may still be a voter",

@@ -200,6 +200,13 @@ public:
     /// none did. Nodes of an earlier term still report a history that is over.
     [[nodiscard]] Term& lineage(PartitionId partition) { return lineages_[partition.value()]; }
     [[nodiscard]] Term lineage(PartitionId partition) const { return lineages_[partition.value()]; }
+    /// An operator has ordered a forced configuration, which begins `term`.
+    void note_forced(PartitionId partition, Term term) { forced_terms_.emplace(partition, term); }
+    /// Whether such a term lies above `after`, up to and including `until`.
+    [[nodiscard]] bool was_forced(PartitionId partition, Term after, Term until) const {
+        auto const next = forced_terms_.upper_bound({partition, after});
+        return next != forced_terms_.end() && *next <= std::pair{partition, until};
+    }
     void spill(SpillFile& file) const;
 
 private:
@@ -215,6 +222,7 @@ private:
     std::vector<FoldedLog> links_;                 // of committed_, as far as they were asked for
     std::vector<std::vector<InfoLog>> abandoned_;  // by partition
     std::vector<Term> lineages_;
+    std::set<std::pair<PartitionId, Term>> forced_terms_;
     std::vector<LogIndex> acknowledged_;  // by partition
     std::vector<Ending> endings_;         // by partition
 };
