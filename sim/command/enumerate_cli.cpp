@@ -12,8 +12,7 @@ namespace brokersim {
 struct EnumerateWords {
     explicit EnumerateWords(CLI::App& parent)
         : app{*parent.add_subcommand(
-              "enumerate",
-              "recover a small log or cluster from every disk image that a crash may leave")} {
+              "enumerate", "crash a small log or cluster at every disk event, and recover it")} {
         app.add_option("scenario", command.scenario, "scenario file, or a name from the library")
             ->required();
         app.add_option("--seed", seed,
@@ -22,8 +21,9 @@ struct EnumerateWords {
                        "play only this state and describe it step by step");
         app.add_option(
                "--nested", nested,
-               "which recoveries are crashed too: none, all, or shaped (images in which the "
-               "surviving sectors follow a simple pattern)")
+               "which recoveries of a log are crashed too: none, all, or shaped (default: images "
+               "in which the "
+               "surviving sectors follow a simple pattern); no effect with --cluster or --state")
             ->check(CLI::IsMember({"none", "shaped", "all"}));
         app.add_flag("--cluster", command.cluster,
                      "all brokers lose power at once, each disk in one of four ways: keep, drop, "

@@ -9,7 +9,7 @@
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/wall_clock.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 namespace brokersim {
@@ -76,6 +76,12 @@ void say_report(const Scenario& scenario, const EnumerateCommand& command,
     say_findings(findings, "of the states played");
 }
 
+std::string why_undecided(const RunResult& run) {
+    return fmt::format(
+        "inconclusive: {}",
+        fmt::join(run.void_reasons.empty() ? run.inconclusive_reasons : run.void_reasons, "; "));
+}
+
 ExitCode play_one(const EnumerateCommand& command, const ClusterEnumeration& enumeration) {
     std::optional<ClusterState> const state = enumeration::parse_cluster_state(command.state);
     if (!state) {
@@ -100,10 +106,13 @@ ExitCode play_one(const EnumerateCommand& command, const ClusterEnumeration& enu
             fmt::format("{} at event {}: {}", violation.id, violation.event, violation.text));
     }
     bool const failed = run.verdict == RunVerdict::fail;
-    std::string const sentence = failed ? failure_sentence(run) : "";
-    story.push_back(failed ? sentence : "nothing is wrong with it");
-    return tell_state(command, "enumerate_cluster_state",
-                      PlayedState{failed ? run.violated.front() : "", sentence, std::move(story)});
+    bool const passed = run.verdict == RunVerdict::pass;
+    std::string const sentence = failed ? failure_sentence(run) : passed ? "" : why_undecided(run);
+    story.push_back(passed ? "nothing is wrong with it" : sentence);
+    ExitCode const code =
+        tell_state(command, "enumerate_cluster_state",
+                   PlayedState{failed ? run.violated.front() : "", sentence, std::move(story)});
+    return failed || passed ? code : ExitCode::inconclusive;
 }
 
 }  // namespace
@@ -126,6 +135,10 @@ ExitCode enumerate_cluster(const EnumerateCommand& command, const Scenario& scen
         print_json(scenario, command, *report, findings, took);
     }
     say_report(scenario, command, *report, findings, took);
+    if (const std::optional<ClusterState>& state = report->first_undecided) {
+        say(fmt::format("  state {} is {}\n", enumeration::text_of(*state),
+                        why_undecided(enumeration.play(*state))));
+    }
     ExitCode const code = judge_enumeration(scenario, report->clean());
     if (code != ExitCode::ok) {
         return code;

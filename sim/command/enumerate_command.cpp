@@ -62,6 +62,7 @@ void print_json(const Scenario& scenario, const LogRecording& recording,
     line["groups"] = recording.groups;
     line["segments"] = recording.segments;
     line["crash_points"] = report.crash_points;
+    line["sampled_crash_points"] = report.sampled.size();
     line["nested_crash_points"] = report.nested_crash_points;
     line["visited"] = report.visited;
     line["nested"] = report.nested;
@@ -90,7 +91,28 @@ void say_report(const Scenario& scenario, const LogRecording& recording,
         report.visited, report.nested, report.distinct, report.recoveries, report.hash));
     say(fmt::format("  {} ms: {} states/s, {} distinct disks/s on one core\n", took_ns / 1'000'000,
                     rate(report.visited, took_ns), rate(report.distinct, took_ns)));
+    if (!report.sampled.empty()) {
+        say(
+            fmt::format("  {} crash points have more than {} unsynced sectors or {} unsynced "
+                        "names: their subsets were sampled\n",
+                        report.sampled.size(), enumeration::CrashImages::exhaustive_units_max,
+                        enumeration::CrashImages::all_names_max));
+    }
     say_findings(findings, "states");
+}
+
+void say_ignored(const EnumerateCommand& command, const Scenario& scenario) {
+    RunConfig const config = draw_run(scenario, command.seed);
+    for (auto const& [is_given, key] :
+         {std::pair{!config.plan.empty(), "faults"},
+          std::pair{!command.cluster && config.disks.front().capacity != 0,
+                    "cluster.disk.capacity"},
+          std::pair{scenario.plant.empty() && scenario.expect.kind != ExpectSpec::Kind::holds,
+                    "expect"}}) {
+        if (is_given) {
+            say(fmt::format("{}: enumerate ignores \"{}\"\n", scenario.name, key));
+        }
+    }
 }
 
 ExitCode play_one(const EnumerateCommand& command, LogRecording& recording) {
@@ -149,6 +171,7 @@ ExitCode enumerate_command(const EnumerateCommand& command,
     if (std::optional<ExitCode> const handed = hand_over(*scenario, arguments)) {
         return *handed;
     }
+    say_ignored(command, *scenario);
     EnumerationWatch watch{command, *scenario};
     if (command.cluster) {
         return enumerate_cluster(command, *scenario, path, watch);
@@ -159,8 +182,7 @@ ExitCode enumerate_command(const EnumerateCommand& command,
             enumeration::record_log(draw_run(*scenario, command.seed));
         watch.on_end();
         if (!recording) {
-            say(fmt::format("brokersim: {}: too large to enumerate: {}\n", path,
-                            recording.error()));
+            say(fmt::format("brokersim: {}: cannot enumerate: {}\n", path, recording.error()));
             return ExitCode::scenario;
         }
         recording->watch = &watch;

@@ -180,7 +180,9 @@ void ClusterEnumeration::note(const ClusterState& state, const RunResult& run,
     ++report.played;
     report.hash = broker::fold64(report.hash, run.trace_hash);
     if (run.verdict != RunVerdict::fail) {
-        report.undecided += run.verdict == RunVerdict::pass ? 0 : 1;
+        if (run.verdict != RunVerdict::pass && report.undecided++ == 0) {
+            report.first_undecided = state;
+        }
         return;
     }
     auto row = std::find_if(report.findings.begin(), report.findings.end(),

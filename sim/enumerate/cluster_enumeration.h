@@ -44,6 +44,7 @@ struct ClusterReport {
     std::uint64_t played = 0;     // states that differ, which were played
     std::uint64_t undecided = 0;  // played states that were void or inconclusive
     std::uint64_t hash = 0;       // of all runs played, in their order
+    std::optional<ClusterState> first_undecided;
     struct Row {
         std::string code;          // the rule that was violated first
         std::uint64_t states = 0;  // played states that violated it

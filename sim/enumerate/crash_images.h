@@ -84,6 +84,12 @@ public:
 
     // Of the current image.
     [[nodiscard]] const Choice& choice() const { return choice_; }
+    [[nodiscard]] std::size_t unsynced_sectors() const { return sectors_.size() - 1; }
+    /// Whether there are too many unsynced sectors or names for visit_all() to try every subset.
+    [[nodiscard]] bool is_sampled() const {
+        return unsynced_sectors() > exhaustive_units_max ||
+               (name_ops_.size() > all_names_max && !spec_.traits.sync_commits_names);
+    }
     /// Valid until the next image.
     const Image& image();
     /// Describes the units for the story: file, offset and bytes of each.

@@ -47,7 +47,10 @@ EnumerationReport Enumeration::run() {
 bool Enumeration::visit(CrashImages& images, std::uint64_t hash, bool shaped) {
     ++report_.visited;
     report_.hash = broker::fold64(report_.hash, hash);
-    report_.most_units = std::max<std::uint64_t>(report_.most_units, images.choice().units.size());
+    report_.most_units = std::max<std::uint64_t>(report_.most_units, images.unsynced_sectors());
+    if (images.is_sampled()) {
+        report_.sampled.insert(now_.event);
+    }
     bool const nested =
         options_.nested == Nested::all || (options_.nested == Nested::shaped && shaped);
     // An image has different outcomes with and without nested crashes, so it needs two keys.

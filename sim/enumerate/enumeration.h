@@ -1,4 +1,4 @@
-// Enumeration: runs the real recovery on every disk image that any crash of one log may leave.
+// Enumeration: runs the real recovery on the disk images of every crash point of one log.
 //
 // A state is a crash point and an image. An image that was met before is not recovered again; its
 // earlier outcome is compared with what was acknowledged at this crash point. If the surviving
@@ -13,6 +13,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -28,6 +29,7 @@ struct EnumerationOptions {
 
 struct EnumerationReport {
     std::uint64_t crash_points = 0;         // crash points of the recorded trace
+    std::set<std::size_t> sampled;          // of them, those with only some subsets visited
     std::uint64_t nested_crash_points = 0;  // crash points inside recoveries
     std::uint64_t visited = 0;              // states visited, including nested ones
     std::uint64_t nested = 0;               // nested states visited

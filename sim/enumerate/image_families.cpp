@@ -67,7 +67,7 @@ void CrashImages::set_fate(std::size_t sector, Fate fate) {
 }
 
 bool CrashImages::visit_units(ImageVisitor& visitor, Families families) {
-    std::size_t const count = sectors_.size() - 1;
+    std::size_t const count = unsynced_sectors();
     if (count <= exhaustive_units_max) {
         for (std::uint32_t mask = 0; mask < (1U << count); ++mask) {
             bool const shaped = is_shaped(mask, count);
@@ -143,7 +143,7 @@ bool CrashImages::visit_sizes(ImageVisitor& visitor, bool shaped) {
 /// The sector that was being written when power failed is one of the incomplete ones in flight; if
 /// it has several units, the first of them is torn.
 bool CrashImages::visit_torn(ImageVisitor& visitor, bool shaped) {
-    bool const every = sectors_.size() - 1 <= exhaustive_units_max;
+    bool const every = unsynced_sectors() <= exhaustive_units_max;
     for (std::size_t i = 0; i < units_.size(); ++i) {
         const Unit& unit = units_[i];
         if (!unit.in_flight || unit.length < 2 || choice_.units[i] != Fate::lost) {

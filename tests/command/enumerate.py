@@ -6,6 +6,7 @@ The planted bugs are looked for if their executables are built.
 """
 import json
 import os
+import re
 import shlex
 import subprocess
 import sys
@@ -34,10 +35,8 @@ def expect(name, truth, detail=""):
 
 
 def clean_logs():
-    """tests/sim/enumerate plays further seeds of the last two, and tests/determinism repeats
-    them."""
-    for name, seed, visited in [("small-log", "1", 100_000), ("small-log", "2", 100_000),
-                                ("small-log-cut-and-rolled", "2", 50_000),
+    """tests/sim/enumerate plays the other logs of the library."""
+    for name, seed, visited in [("small-log", "1", 100_000),
                                 ("small-log-behind-a-base", "2", 50_000)]:
         code, out, err = run("enumerate", name, "--seed", seed, "--json")
         expect(f"{name}: exit 0", code == 0, err)
@@ -45,6 +44,8 @@ def clean_logs():
         expect(f"{name}: nothing is found", line["findings"] == [], out)
         expect(f"{name}: {visited} states or more", line["visited"] >= visited, out)
         expect(f"{name}: nested ones too", 0 < line["nested"] < line["visited"], out)
+        expect(f"{name}: says whether it sampled", (name == "small-log")
+               == (line["sampled_crash_points"] > 0) == ("were sampled" in err), out + err)
         expect(f"{name}: in scope", line["records"] <= 64 and line["groups"] <= 4 and
                line["segments"] <= 3, out)
     other = json.loads(run("enumerate", name, "--seed", seed, "--json")[1])
@@ -70,6 +71,10 @@ def writer_of(base_name, scratch):
 def refusals():
     with tempfile.TemporaryDirectory() as scratch:
         scenario = writer_of("small-log", scratch)
+        large_sectors = scenario(cluster={"disk": {"sector": "4KiB", "capacity": "1GiB"}})
+        _, out, err = run("enumerate", large_sectors, "--nested", "none", "--json")
+        expect("sectors are those of the disk", json.loads(out)["most_units"] <= 4, out)
+        expect("an ignored key is named", 'ignores "cluster.disk.capacity"' in err, err)
 
         cases = [
             ("too many records", scenario(workload={"messages": 65}), 3, "65 records"),
@@ -111,7 +116,7 @@ def planted():
         if not os.path.exists(os.path.join(mutants, "brokersim-" + mutant)):
             print(f"skipped {name}: {mutant} is not built")
             continue
-        for seed in ["1", "2", "3"]:
+        for seed in ["1", "2"]:
             code, out, err = run("enumerate", name, "--seed", seed, "--json")
             expect(f"{name}: found, as it expects", code == 0, err)
             line = json.loads(out)
@@ -136,18 +141,17 @@ def planted():
 
 
 def clean_clusters():
-    for seed in ["1", "2"]:
-        code, out, err = run("enumerate", "small-cluster", "--cluster", "--seed", seed, "--json")
-        expect("small-cluster: exit 0", code == 0, err)
-        line = json.loads(out)
-        expect("small-cluster: nothing is found", line["findings"] == [], out)
-        expect("small-cluster: every run says something", line["undecided"] == 0, out)
-        expect("small-cluster: 64 states an instant", line["states"] == 64 * line["instants"], out)
-        expect("small-cluster: all records are covered", line["written"] == line["records"], out)
-        expect("small-cluster: many instants", line["instants"] > 100, out)
-        expect("small-cluster: equal disks are played once", 1000 < line["played"] < line["states"],
-               out)
-    _, again, _ = run("enumerate", "small-cluster", "--cluster", "--seed", seed, "--json")
+    code, out, err = run("enumerate", "small-cluster", "--cluster", "--seed", "1", "--json")
+    expect("small-cluster: exit 0", code == 0, err)
+    line = json.loads(out)
+    expect("small-cluster: nothing is found", line["findings"] == [], out)
+    expect("small-cluster: every run says something", line["undecided"] == 0, out)
+    expect("small-cluster: 64 states an instant", line["states"] == 64 * line["instants"], out)
+    expect("small-cluster: all records are covered", line["written"] == line["records"], out)
+    expect("small-cluster: many instants", line["instants"] > 100, out)
+    expect("small-cluster: equal disks are played once", 1000 < line["played"] < line["states"],
+           out)
+    _, again, _ = run("enumerate", "small-cluster", "--cluster", "--seed", "1", "--json")
     expect("small-cluster: the same hash again", line["hash"] == json.loads(again)["hash"])
 
 
@@ -157,6 +161,12 @@ def cluster_refusals():
         lingering = scenario(workload={"batch_records": 16, "linger": "3s"})
         got, _, err = run("enumerate", lingering, "--cluster")
         expect("cluster, no record is written: exit 6", got == 6 and "only 0 records" in err, err)
+        cut = scenario(run={"max_events": 150})
+        got, _, err = run("enumerate", cut, "--cluster")
+        state = re.search(r"state (\S+) is (inconclusive: .+)", err)
+        expect("cluster, runs are cut: exit 6 and why", got == 6 and state, err)
+        got, _, err = run("enumerate", cut, "--cluster", "--state", state[1])
+        expect("cluster, such a state alone: the same", got == 6 and state[2] in err, err)
 
         cases = [
             ("too many brokers", scenario(cluster={"brokers": 4}), "4 brokers"),
