@@ -99,13 +99,18 @@ class Recorder(unittest.TestCase):
                 for i in range(count):
                     send(client, "orders", 0, f"{{run}}/1/{{i}}")
                 client.close()
-            write(format="brokersim-history/1", config=dict(acks="all", idempotent=False))
+            def fork_sender(run, count):
+                child = multiprocessing.get_context("fork").Process(target=send_many,
+                                                                    args=(run, count))
+                child.start()
+                return child
+            begin()
             """
         with open(self.history, "wb") as history:
             return self.enterContext(subprocess.Popen(
                 [KAFKA_PYTHON.words[0], "-Bc", textwrap.dedent(prelude) + textwrap.dedent(script)],
                 cwd=pathlib.Path(SOURCE, "reports"), text=True, stdin=subprocess.PIPE,
-                stdout=history, stderr=subprocess.PIPE))
+                stdout=history, stderr=subprocess.PIPE, env={**os.environ, "PYTHONUNBUFFERED": ""}))
 
     def test_log_begins_again(self):
         """The messages of a lost log lie below the end that the topic had before."""
@@ -113,8 +118,9 @@ class Recorder(unittest.TestCase):
             KafkaProducer(bootstrap_servers=brokers).send("orders", b"old").get()
             before = ends(brokers, "orders")
             pause()
-            send_many("new", 1)
+            fork_sender("new", 1).join()
             pause()
+            KafkaProducer(bootstrap_servers=brokers).send("orders", b"other").get()
             drain(brokers, "orders", before)
             """)
         for _ in range(2):
@@ -127,6 +133,36 @@ class Recorder(unittest.TestCase):
         self.assertEqual(program.wait(60), 0)
         code, said = self.check(self.history.read_text().splitlines())
         self.assertEqual((code, "LOST_ACKED 1\n" in said), (1, True), said)
+
+    def test_concurrent_senders(self):
+        """Three processes, a producer with acks=0, refused calls, and an answer in the drain."""
+        program = self.start_script((), """
+            import unittest
+            before = ends(brokers, "orders")
+            blind = connect(KafkaProducer, brokers, acks=0)
+            send(blind, "orders", 0, "blind")
+            blind.close()
+            for child in [fork_sender(f"run{i}", 300) for i in range(3)]:
+                child.join()
+            client = connect(KafkaProducer, brokers, acks="all", linger_ms=60_000)
+            framing = connect(KafkaProducer, brokers, value_serializer=lambda value: b"0" + value)
+            for producer, partition, value in (client, None, "a"), (client, 0, None), (
+                    framing, 0, "b"):
+                unittest.TestCase().assertRaises((TypeError, ValueError), send, producer,
+                                                 "orders", partition, value)
+            send(client, "orders", 0, "late")
+            poll, closing = KafkaConsumer.poll, threading.Thread(target=client.flush)
+            def late(reader, **options):
+                KafkaConsumer.poll = poll
+                closing.start()
+                closing.join(1)
+                return poll(reader, **options)
+            KafkaConsumer.poll = late
+            drain(brokers, "orders", before)
+            """)
+        self.assertEqual(program.wait(60), 0, program.stderr.read())
+        code, said = self.check(self.history.read_text().splitlines())
+        self.assertEqual((code, "acked 90" in said), (0, True), said)
 
     def test_retention_overtakes_drain(self):
         program = self.start_script(("--retention-time", "1s"), """
@@ -149,10 +185,10 @@ class Recorder(unittest.TestCase):
 
     def test_killed_broker(self):
         """A broker dies and returns meanwhile: retries may double messages, but none is lost."""
-        self.cluster.form()
         done = []
         thread = threading.Thread(target=lambda: done.append(self.record(20_000)))
-        thread.start()
+        thread.start()  # before the brokers serve
+        self.cluster.form()
         wait_for("the first acknowledgements",
                  lambda: self.history.exists() and self.history.stat().st_size > 100_000)
         self.cluster.end(1, signal.SIGKILL)
