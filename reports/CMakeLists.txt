@@ -6,7 +6,7 @@ brokersim_library(brokersim_judge brokersim::judge
             judge_producers.cpp judge_nodes.cpp judge_replicas.cpp judge_notes.cpp
             judge_accounting.cpp judge_unknown.cpp judge_clean.cpp judge_clean_sends.cpp
             judge_compaction.cpp judge_counted.cpp matching.cpp trust.cpp doubt.cpp
-            equal_payloads.cpp check_counts.cpp flat_json.cpp history_read.cpp
+            equal_payloads.cpp check_counts.cpp flat_json.cpp history_read.cpp loose_sends.cpp
             history_read_header.cpp history_read_plain.cpp history_read_world.cpp plain_op.cpp
     LINK broker::base brokersim::files fmt::fmt)
 # What a run needs to describe its failure. The builds that only compare trace hashes need no more.

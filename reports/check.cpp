@@ -7,14 +7,17 @@
 
 #include <fmt/format.h>
 
+#include <cstdio>
 #include <exception>
 #include <iostream>
+#include <new>
 
 namespace brokersim::reports {
 
 namespace {
 
 constexpr int exit_internal = 70;
+constexpr int exit_environment = 75;
 constexpr int exit_unsupported = 77;
 constexpr int exit_cannot_judge = 125;
 
@@ -37,6 +40,19 @@ std::string equal_text(const EqualPayloads& equal) {
                      "equal       {} payloads of {} messages; {} of these have no offset and "
                      "are only counted: which of them it was is not known\n",
                      equal.payloads, equal.messages, equal.counted);
+}
+
+/// Why the recording does not support the verdict; empty if it does.
+std::string objection(const History& history, const Judgement& judgement, bool is_cut) {
+    bool const passes = judgement.verdict == Verdict::pass;
+    if (passes && is_cut && judgement.sums.drained < judgement.sums.keys) {
+        return "that line may be a final read, which would show a loss; remove it if it is none";
+    }
+    if (history.header.recorder.starts_with("brokersim") ||
+        judgement.verdict == Verdict::inconclusive) {
+        return "";
+    }
+    return passes ? why_unproven(history, judgement) : unbounded_drain(history);
 }
 
 int check(const std::string& path, TextInput& in, CheckOutput output, std::ostream& out,
@@ -63,11 +79,11 @@ int check(const std::string& path, TextInput& in, CheckOutput output, std::ostre
         return judgement.error().kind == JudgeError::Kind::malformed ? exit_cannot_judge
                                                                      : exit_internal;
     }
-    if (!cut.empty() && judgement->verdict == Verdict::pass &&
-        judgement->sums.drained < judgement->sums.keys) {
-        err << name
-            << ": that line may be a final read, which would show a loss; remove it if it is "
-               "none\n";
+    if (std::string const why = objection(*history, *judgement, !cut.empty()); !why.empty()) {
+        err << name << ": " << why << '\n';
+        if (judgement->verdict == Verdict::fail) {
+            return exit_cannot_judge;
+        }
         judgement->verdict = Verdict::inconclusive;
     }
     if (output == CheckOutput::json) {
@@ -93,6 +109,9 @@ int run_check(const std::string& path, std::istream& in, CheckOutput output, std
         }
         TextInput text{path};
         return check(path, text, output, out, err);
+    } catch (const std::bad_alloc&) {
+        std::fputs("brokersim: out of memory\n", stderr);
+        return exit_environment;
     } catch (const std::exception& error) {
         std::cerr.clear();
         std::cerr << path << ": " << error.what() << '\n';

@@ -1,5 +1,6 @@
 // The text of `brokersim check`: a sentence per code, the records read, and the sums.
 #include "broker_core/base/append_text.h"
+#include "files/alike.h"
 #include "files/installation.h"
 #include "reports/check.h"
 
@@ -63,7 +64,7 @@ std::string datum_text(const Datum& datum) {
         case Datum::Kind::text:
             break;
     }
-    return datum.text;
+    return visible(datum.text);
 }
 
 /// Longer lists are shortened in text; JSON has them in full.

@@ -137,6 +137,9 @@ void CsvAnswerColumn::read_numbers(const std::vector<std::string>& cells,
         if (all_differ) {
             numbers_.push_back(Numbers::offsets);
         }
+        if (!numbers.empty() && *numbers.rbegin() == 2 && names(heading, {"status", "persist"})) {
+            numbers_.push_back(Numbers::persistence);
+        }
     }
 }
 
@@ -146,6 +149,8 @@ bool CsvAnswerColumn::is_success(std::int64_t number, Numbers meaning) {
             return number == 0;
         case Numbers::truths:
             return number == 1;
+        case Numbers::persistence:
+            return number == 2;
         case Numbers::http:
             return number / 100 == 2;
         case Numbers::offsets:

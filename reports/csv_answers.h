@@ -35,10 +35,11 @@ private:
     /// What a heading says about "yes" below it.
     enum class Yes : std::uint8_t { stored, failed, unknown };
     enum class Numbers : std::uint8_t {
-        errors,   // 0 is success
-        truths,   // 1 is success
-        http,     // 200 to 299 are success
-        offsets,  // each is the place of a stored record
+        errors,       // 0 is success
+        truths,       // 1 is success
+        persistence,  // librdkafka: 2 is success
+        http,         // 200 to 299 are success
+        offsets,      // each is the place of a stored record
     };
     [[nodiscard]] static Yes yes_under(const std::string& heading);
     void read_numbers(const std::vector<std::string>& cells, const std::string& heading);

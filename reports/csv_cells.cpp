@@ -15,10 +15,11 @@ namespace {
 
 constexpr std::string_view digits = "0123456789";
 
-constexpr std::array<std::string_view, 3> words_for_no_error{"none", "null", "nil"};
+constexpr std::array<std::string_view, 5> words_for_no_error{"none", "null", "nil", "<nil>",
+                                                             "undefined"};
 
-constexpr std::array<std::string_view, 10> words_for_nothing{"",     "-",    "n/a", "na",   "nan",
-                                                             "null", "none", "nil", "#n/a", "<na>"};
+constexpr std::array<std::string_view, 12> words_for_nothing{
+    "", "-", "n/a", "na", "nan", "null", "none", "nil", "#n/a", "<na>", "<nil>", "undefined"};
 
 template <std::size_t size>
 bool is_among(const std::array<std::string_view, size>& words, std::string_view cell) {

@@ -9,10 +9,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdio>
 #include <exception>
 #include <iostream>
 #include <iterator>
 #include <memory>
+#include <new>
 #include <set>
 #include <tuple>
 
@@ -21,6 +23,7 @@ namespace brokersim::reports {
 namespace {
 
 constexpr int list_exit_internal = 70;
+constexpr int list_exit_environment = 75;
 constexpr int list_exit_unreadable = 125;
 
 /// Removes findings about polls, which lists do not have; notes repeated reads, and sets
@@ -351,6 +354,9 @@ int run_csv_check(const CsvCheck& check, CheckOutput output, std::ostream& out,
         auto const sent = open(check.sent);
         auto const received = open(check.received);
         return judge_lists(check, *sent, *received, output, out, err);
+    } catch (const std::bad_alloc&) {
+        std::fputs("brokersim: out of memory\n", stderr);
+        return list_exit_environment;
     } catch (const std::exception& error) {
         std::cerr.clear();
         std::cerr << check.sent << ": " << error.what() << '\n';

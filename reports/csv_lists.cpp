@@ -219,7 +219,10 @@ std::optional<std::string> decide_answers(CsvList& sent) {
         return sent.question;
     }
     for (CsvMessage& message : sent.messages) {
-        if (has_places && (only_places || message.outcome == CsvOutcome::unknown)) {
+        if (!only_places && message.outcome == CsvOutcome::unknown && message.offset == 0) {
+            message.acked = false;  // clients in Go leave the offset of a failed send at 0
+            message.outcome = CsvOutcome::open;
+        } else if (has_places && (only_places || message.outcome == CsvOutcome::unknown)) {
             message.acked = message.offset != absent;
             message.outcome = message.acked ? CsvOutcome::stored : CsvOutcome::failed;
         }

@@ -9,6 +9,7 @@
 #include <functional>
 #include <map>
 #include <string_view>
+#include <vector>
 
 namespace brokersim::reports {
 
@@ -88,7 +89,7 @@ constexpr std::array explained{
            "control     not recorded: offsets without record may hold control entries (of "
            "transactions, of new leaders); \"control\" of a drain would list them"}};
 
-/// What a word in the header would explain.
+/// What a word in the header, or a usual mistake of recorders, would explain.
 constexpr std::array missing_words{
     Advice{Code::lost_acked,
            "if the topic is compacted, say \"compacted\":true in \"config\" of the header; if old "
@@ -102,7 +103,16 @@ constexpr std::array missing_words{
     Advice{
         Code::offset_gap,
         "if control entries or compaction take offsets, say \"contiguous\":false in \"config\" of "
-        "the header"}};
+        "the header"},
+    Advice{Code::realtime_reorder,
+           "if the lines of several processes are not in the order of time, say \"realtime\":false "
+           "in \"config\" of the header"},
+    Advice{
+        Code::ack_offset_mismatch,
+        "if the client reports one base offset for a batch, add the place of each message to it"},
+    Advice{Code::read_above_hw, "\"hw\" is exclusive: the offset after the last record"},
+    Advice{Code::hw_regression,
+           "if the client prefetches records or caches watermarks, leave \"hw\" out of its polls"}};
 
 /// Whether the header already has the word, or something else in the history answers the question.
 bool is_settled(const History& history, Code code) {
@@ -159,7 +169,61 @@ std::string similar(std::string_view what, std::uint32_t count,
     return "";
 }
 
+/// A key whose acknowledgements count as unknown because they follow its drain: all of them, or any
+/// if the order of lines is not that of time. no_key: there is none.
+KeyId key_drained_early(const History& history) {
+    struct Seen {
+        bool drain = false;
+        bool timely_ack = false;
+    };
+    std::vector<Seen> keys(history.names.key_count());
+    for (const History::Op& op : history.ops()) {
+        if (op.kind == OpKind::drain) {
+            keys[op.key].drain = true;
+        } else if (op.kind == OpKind::send && op.type == OpType::ok) {
+            for (const SendMop& mop : history.sends(op)) {
+                Seen& seen = keys[mop.key];
+                if (seen.drain && !(seen.timely_ack && history.config.realtime)) {
+                    return mop.key;
+                }
+                seen.timely_ack = true;
+            }
+        }
+    }
+    return no_key;
+}
+
 }  // namespace
+
+std::string why_unproven(const History& history, const Judgement& judgement) {
+    const Config& config = history.config;
+    const Sums& sums = judgement.sums;
+    if (KeyId const key = sums.indeterminate > 0 ? key_drained_early(history) : no_key;
+        key != no_key) {
+        return fmt::format(
+            "acknowledgements of {} follow its drain, so they count as unknown; if they came "
+            "first, move the drain to the end",
+            visible(history.names.key_text(key)));
+    }
+    if (sums.below_start > 0 && sums.below_start == sums.acked && !config.retention &&
+        !config.compacted) {
+        return "the drains start above every acknowledged message; read from an earlier offset, or "
+               "say \"retention\":true in \"config\" of the header";
+    }
+    return "";
+}
+
+std::string unbounded_drain(const History& history) {
+    for (const History::Op& op : history.ops()) {
+        if (op.kind == OpKind::drain &&
+            std::min(history.drain_of(op).start, history.drain_of(op).hw) < 0) {
+            return fmt::format(
+                "the drain of {} has a negative \"start\" or \"hw\"; ask the broker for both",
+                visible(history.names.key_text(op.key)));
+        }
+    }
+    return "";
+}
 
 std::string similar_names(const Names& names) {
     std::string const processes =

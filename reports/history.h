@@ -20,6 +20,11 @@ namespace brokersim::reports {
 /// "Not given", for offsets, watermarks, epochs and times. Every recorded number is within [-2^62,
 /// 2^62], except that offsets reach up to offset_max.
 inline constexpr std::int64_t absent = std::numeric_limits<std::int64_t>::min();
+
+/// Clients report -1 or -1001 for an offset, a producer id or a sequence that they do not know.
+constexpr std::int64_t unless_negative(std::int64_t number) {
+    return number < 0 ? absent : number;
+}
 inline constexpr std::int64_t number_max = std::int64_t{1} << 62;
 /// 2^63 - 2^28: Kafka's offsets have 63 bits, and the judge adds the length of a batch to them.
 inline constexpr std::int64_t offset_max = number_max - (std::int64_t{1} << 28) + number_max;
@@ -339,6 +344,9 @@ public:
     [[nodiscard]] std::span<SendMop> rename_sends(const Op& op);
     [[nodiscard]] std::span<Record> rename_records(Range range) {
         return std::span{records_}.subspan(range.first, range.count);
+    }
+    void rename_process(std::uint32_t position, ProcessId process) {
+        ops_[position].process = process;
     }
     void count_only(ValueId value);
     [[nodiscard]] bool is_counted(ValueId value) const {

@@ -3,6 +3,7 @@
 #include "files/text_lines.h"
 #include "reports/doubt.h"
 #include "reports/history_reader.h"
+#include "reports/loose_sends.h"
 #include "reports/pairing.h"
 
 namespace brokersim::reports {
@@ -74,6 +75,9 @@ tl::expected<History, ReadError> HistoryReader::read(TextInput& in, FastPath fas
         static_cast<std::size_t>(ops_promised_) != lines_of_ops_.size()) {
         return malformed(line_, fmt::format("the header names {} ops, but the file has {}",
                                             ops_promised_, lines_of_ops_.size()));
+    }
+    if (equal_payloads_ != nullptr) {
+        tie_loose_sends(history_);
     }
     // What the simulator writes, no program has changed.
     bool const may_be_changed = equal_payloads_ != nullptr && !equal_payloads_->as_written &&
@@ -237,7 +241,7 @@ void HistoryReader::read_send(const Json& json) {
             refuse("a mop of a send must have the f \"send\"");
         }
         SendMop const read{key(required(mop, "key")), value(required(mop, "value")),
-                           optional_offset(mop, "offset")};
+                           unless_negative(optional_offset(mop, "offset"))};
         if (const Json* found = given(mop, "record_key")) {
             record_keys.emplace_back(static_cast<std::uint32_t>(mops.size()),
                                      text(*found, "record_key"));
@@ -248,9 +252,9 @@ void HistoryReader::read_send(const Json& json) {
         refuse("a send has at least one mop");
     }
     SendFields fields;
-    fields.pid = optional_integer(json, "pid");
+    fields.pid = unless_negative(optional_integer(json, "pid"));
     fields.epoch = optional_integer(json, "epoch");
-    fields.sequence = optional_integer(json, "seq");
+    fields.sequence = unless_negative(optional_integer(json, "seq"));
     fields.attempts = optional_count(json, "attempts");
     fields.max_copies = optional_count(json, "max_copies");
     if (const Json* acks = given(json, "acks")) {
@@ -355,8 +359,8 @@ void HistoryReader::read_poll_mop(const Json& mop, std::uint32_t number) {
     }
     for (const auto& [id, part] : parts) {
         history_.add_part({.key = id,
-                           .hw = part.hw,
-                           .from = part.from,
+                           .hw = unless_negative(part.hw),
+                           .from = unless_negative(part.from),
                            .epoch = part.epoch,
                            .records = part.records,
                            .corrupt = part.corrupt,

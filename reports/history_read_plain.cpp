@@ -163,8 +163,8 @@ bool HistoryReader::add_plain_poll(const PlainOp& op) {
             return false;
         }
         history_.add_part({.key = key,
-                           .hw = part.hw,
-                           .from = part.from,
+                           .hw = unless_negative(part.hw),
+                           .from = unless_negative(part.from),
                            .epoch = part.epoch,
                            .records = records(op, part.records),
                            .corrupt = {},

@@ -142,7 +142,7 @@ private:
             in_.require(in_.take_phrase(R"(,"value":)"));
             PlainOp::Name const value = name();
             std::int64_t const acked =
-                in_.take_phrase(R"(,"offset":)") ? optional_offset() : absent;
+                in_.take_phrase(R"(,"offset":)") ? acknowledged_offset() : absent;
             if (in_.take('}')) {
                 push_large(op_.sends, {key, value, acked});
                 return true;
@@ -234,11 +234,11 @@ private:
         if (members.take(in_, "attempts")) {
             fields.attempts = count();
         } else if (members.take(in_, "pid")) {
-            fields.pid = optional_integer();
+            fields.pid = unless_negative(optional_integer());
         } else if (members.take(in_, "epoch")) {
             fields.epoch = optional_integer();
         } else if (members.take(in_, "seq")) {
-            fields.sequence = optional_integer();
+            fields.sequence = unless_negative(optional_integer());
         } else if (members.take(in_, "acks")) {
             fields.acks = acks();
         } else if (members.take(in_, "idempotent")) {
@@ -306,7 +306,7 @@ private:
             } else if (members.take(in_, "value")) {
                 sent.value = name();
             } else if (members.take(in_, "offset")) {
-                sent.offset = optional_offset();
+                sent.offset = acknowledged_offset();
             } else if (members.take(in_, "records")) {
                 scan_records_by_key(mop);
             } else if (members.take(in_, "hw")) {
@@ -382,7 +382,9 @@ private:
     std::int64_t integer() { return in_.integer(number_max); }
     std::int64_t optional_integer() { return in_.take("null") ? absent : integer(); }
     std::int64_t offset() { return in_.integer(offset_max); }
-    std::int64_t optional_offset() { return in_.take("null") ? absent : offset(); }
+    std::int64_t acknowledged_offset() {
+        return in_.take("null") ? absent : unless_negative(offset());
+    }
     PlainOp::Name name() {
         return in_.is_at_string() ? PlainOp::Name{in_.string()} : PlainOp::Name{integer()};
     }

@@ -27,10 +27,9 @@ void Observations::done(std::int64_t time_ns, const Message& message, const Deli
                         std::int64_t offset, std::optional<std::uint32_t> node) {
     Producer& producer = producers_[message.producer];
     producer.bounds.on_delivery(message.sequence, report);
-    seen_.push_back(Seen{Kind::done, message.producer, message.partition, time_ns,
-                         offset < 0 ? reports::absent : offset,
-                         recorder_.message(message.producer + 1, message.sequence),
-                         message.sequence});
+    seen_.push_back(Seen{
+        Kind::done, message.producer, message.partition, time_ns, reports::unless_negative(offset),
+        recorder_.message(message.producer + 1, message.sequence), message.sequence});
     if (node && producer.acks == reports::Acks::one) {
         on_lone_ack(time_ns, message.partition, *node);
     }

@@ -180,7 +180,7 @@ class Recorder(unittest.TestCase):
             """)
         self.assertEqual(program.wait(60), 0, program.stderr.read())
         code, said = self.check(self.history.read_text().splitlines())
-        self.assertEqual(code, 0, said)
+        self.assertEqual(code, 6, said)  # nothing is left to verify
         self.assertIn("below start 10 acknowledged", said)
 
     def test_killed_broker(self):

@@ -180,6 +180,69 @@ def test_lists_with_several_places():
               "--compacted")
 
 
-main([test_compaction, test_consumers, test_final_read_is_cut_off, test_equal_payloads,
-      test_equal_payloads_in_a_compacted_log, test_equal_payloads_read_early,
-      test_lists_with_reused_offsets, test_lists_with_several_places], [])
+def test_unknown_offsets():
+    for offset in (-1, -1001):
+        for value in ("b", "\u00e4"):  # lines with escapes have another reader
+            sends = send("a", offset) + send(value, offset)
+            history(f"stored at {offset}", "PASS", sends + drain("a" + value))
+            history(f"missing at {offset}", "LOST_ACKED", sends + drain("a"))
+
+
+def test_other_unknown_numbers():
+    for last in ("b", "\u00e4"):
+        read = poll("-" + last, start=-1)
+        read[0]["mops"][0]["hw"] = {"t/0": -1001}
+        history("hw and from", "PASS", send("a", 0) + send(last, 1) + read + drain("a" + last))
+        history("pid", "PASS", send("a", 0, pid=-1, seq=5)
+                + send(last, 1, pid=-1, seq=0, process=3) + drain("a" + last))
+    history("the start of a drain", "asks", ABC + drain("-bc", start=-1001), retention=True)
+
+
+def test_drains_that_prove_nothing():
+    history("before all sends", "INCONCLUSIVE", drain("a") + ABC)
+    late = ABC[:2] + drain("a") + ABC[2:]
+    history("before some sends", "PASS", late)
+    history("in a file without order", "INCONCLUSIVE", late, realtime=False)
+    history("above all sends", "INCONCLUSIVE", ABC + drain("---", start=3))
+    history("after retention", "PASS", ABC + drain("---", start=3), retention=True)
+
+
+def test_asynchronous_producers():
+    def unplaced(line):
+        return line | {"mops": [line["mops"][0] | {"key": "t/-1"}]}
+
+    (a, a_done), (b, b_done) = send("a", 0), send("b", 1)
+    for log, wanted in ("a", "PASS"), ("aa", "DUPLICATE"):
+        history("a callback thread", wanted, [a, a_done | {"process": "io"}, *drain(log)],
+                idempotent=True)
+    history("a partitioner", "PASS",
+            [unplaced(a), *poll("a"), unplaced(b), a_done, b_done, *drain("ab")])
+    for outcome, log, wanted in (("info", "ab", "PASS"), ("info", "a", "PASS"),
+                                 ("info", "abb", "DUPLICATE"), ("ok", "a", "LOST_ACKED"),
+                                 ("fail", "ab", "ABORTED_READ")):
+        history(f"{outcome} without a partition, log {log}", wanted,
+                [a, a_done, *map(unplaced, send("b", outcome=outcome)), *drain(log)],
+                idempotent=True)
+
+
+def test_lists_of_real_clients():
+    received = "value,partition,offset ma,0,100 mc,0,101"
+    for row, wanted in (("-1,<nil>", "LOST_ACKED"), ("0,timeout", "PASS"),
+                        ("0,circuit-breaker-is-open", "INCONCLUSIVE")):
+        lists(row, wanted, f"value,partition,offset,err ma,0,100,<nil> mb,0,{row} mc,0,101,<nil>",
+              received, "--complete")
+    lists("librdkafka's status", "asks", "value,status ma,2 mb,2 mc,0", "value ma mc", "--complete")
+
+
+def test_control_bytes():
+    header = {"format": "brokersim-history/1", "config": {"acks": "all", "idempotent": False}}
+    ops = [header, *send("a\0\n\x1b", 0), *drain("")]
+    done = run("check", "-", input="\n".join(map(json.dumps, ops)))
+    expect("the report escapes them", "a<U+0000><U+000A><U+001B> was" in done.stdout, done.stdout)
+
+
+main([test_compaction, test_equal_payloads_in_a_compacted_log, test_equal_payloads_read_early,
+      test_consumers, test_final_read_is_cut_off, test_equal_payloads,
+      test_lists_with_reused_offsets, test_lists_with_several_places, test_unknown_offsets,
+      test_other_unknown_numbers, test_drains_that_prove_nothing, test_asynchronous_producers,
+      test_lists_of_real_clients, test_control_bytes], [])
