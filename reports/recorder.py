@@ -7,6 +7,7 @@ sends, and drain() at the end.
 import ctypes
 import json
 import multiprocessing
+import os
 import sys
 import threading
 import time
@@ -18,6 +19,8 @@ from kafka.errors import (  # type: ignore
     NoBrokersAvailable, NodeNotReadyError, OffsetOutOfRangeError, UnrecognizedBrokerVersion)
 
 OUTPUT = threading.RLock()  # acknowledgements come from another thread
+os.register_at_fork(before=OUTPUT.acquire, after_in_parent=OUTPUT.release,
+                    after_in_child=OUTPUT.release)
 LOWEST_ACKED: dict[TopicPartition, ctypes.c_int64] = {}  # in memory that forked processes share
 CONNECT_SECONDS = 30
 

@@ -142,6 +142,10 @@ class Recorder(unittest.TestCase):
             blind = connect(KafkaProducer, brokers, acks=0)
             send(blind, "orders", 0, "blind")
             blind.close()
+            def write_slowly():
+                with OUTPUT:
+                    time.sleep(0.2)
+            threading.Thread(target=write_slowly).start()
             for child in [fork_sender(f"run{i}", 300) for i in range(3)]:
                 child.join()
             client = connect(KafkaProducer, brokers, acks="all", linger_ms=60_000)
