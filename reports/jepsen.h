@@ -25,8 +25,9 @@
 //   A completion without invocation gets one right before it.
 // What Jepsen's format cannot express, so that its checker knows less or rejects a legal run:
 // copies from retries without idempotence, losses that acks "1" or an exceeded budget excuse,
-// watermarks, log ends and replicas, corrupt records, a log start above zero, and that a consumer
-// continues from its old position after a poll of unknown outcome.
+// watermarks, log ends and replicas, corrupt records, deleted topics, a log start above zero, and
+// that a consumer continues from its old position after a poll of unknown outcome.
+//
 // Source: jepsen-io/jepsen, jepsen.tests.kafka (operations) and jepsen.history (pairs, processes).
 #pragma once
 

@@ -111,7 +111,9 @@ private:
                          [](const Fault* a, const Fault* b) { return a->time_ns < b->time_ns; });
         FreeTracks lanes;
         for (const Fault* const fault : faults) {
-            std::int64_t const end = std::max(fault->end_ns, fault->time_ns + moment_ns);
+            std::int64_t const end =
+                std::max(fault->end_ns < 0 && !fault->instant ? end_ns_ : fault->end_ns,
+                         fault->time_ns + moment_ns);
             add({faults_pid, lanes.take(fault->time_ns, end)},
                 Slice{fault->time_ns, end, "fault", fmt::format("{} {}", fault->id, fault->kind),
                       fault->event});
@@ -188,17 +190,19 @@ private:
         std::uint32_t const producer = timeline_.messages[message].producer;
         std::uint32_t const pid = first_producer_pid + producer;
         std::int64_t const begin = rungs.front()->time_ns;
-        std::int64_t end = end_ns_;
-        for (const Rung* const rung : rungs) {
-            end = rung->step == Step::acked ? std::min(end, rung->time_ns) : end;
-        }
-        end = std::max(end, begin) + moment_ns;
+        // The timeline does not say when a producer gave up, so such a message ends at its last
+        // station.
+        auto const acked = std::ranges::find(rungs, Step::acked, &Rung::step);
+        bool const is_acked = acked != rungs.end();
+        std::int64_t const end =
+            std::max((is_acked ? *acked : rungs.back())->time_ns, begin) + moment_ns;
         if (!lanes.contains(producer)) {
             name_process(pid, fmt::format("producer-{}", producer));
         }
         Track const own{pid, lanes[producer].take(begin, end)};
         std::string const text = timeline_.message_text(message);
-        add(own, Slice{begin, end, "message", text, rungs.front()->event});
+        add(own, Slice{begin, end, "message", is_acked ? text : text + " (not acknowledged)",
+                       rungs.front()->event});
         std::vector<std::pair<Track, const Rung*>> way;
         for (const Rung* const rung : rungs) {
             if (rung->node == 0 && rung->time_ns >= end) {

@@ -113,6 +113,9 @@ ExitCode export_history(const std::string& path, const std::string& format) {
 }  // namespace
 
 ExitCode export_command(const ExportCommand& command, const std::vector<std::string>& arguments) {
+    if (!command.message.empty() && command.format != "shiviz") {
+        say("brokersim: --message is ignored: it is only for --format shiviz\n");
+    }
     if (is_history(command.subject)) {
         return export_history(command.subject, command.format);
     }

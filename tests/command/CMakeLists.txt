@@ -52,7 +52,8 @@ brokersim_command_test("replay: the printed command of a planted bug" 1 reproduc
 brokersim_command_test("replay: the recorded plan of a planted bug" 1 expectations.py --planted)
 brokersim_command_test("findings: the story of a run agrees with its history" 2 stories.py)
 brokersim_command_test("findings: the stories of planted bugs" 3 stories.py --planted)
-brokersim_command_test("findings: replay and exports" 5 findings.py)
+brokersim_command_test("findings: replay" 3 findings.py)
+brokersim_command_test("findings: exports" 2 exports.py)
 brokersim_command_test("findings: shrunk, explained and pinned" 15 findings.py --planted)
 brokersim_command_test("findings: each mechanism explains a planted bug" 10 mechanisms.py --planted)
 add_test(NAME "enumerate: figures, errors, and planted bugs whose states can be repeated"
