@@ -15,6 +15,7 @@
 #include <iterator>
 #include <map>
 #include <optional>
+#include <set>
 #include <string_view>
 #include <tuple>
 #include <utility>
@@ -116,6 +117,7 @@ CsvList list_of(const CsvSheet& sheet, bool keeps_empty) {
     list.separator = sheet.table.separator;
     list.roles = sheet.roles;
     CsvAnswers const answers{sheet};
+    std::map<std::string, std::size_t> questions;
     std::vector<bool> grouped;
     for (std::size_t c = 0; c < sheet.roles.size(); ++c) {
         grouped.push_back(sheet.roles[c] == CsvField::offset && is_grouped(sheet, c));
@@ -136,10 +138,14 @@ CsvList list_of(const CsvSheet& sheet, bool keeps_empty) {
         }
         message.outcome = answers.outcome(sheet.table.rows[i]);
         message.acked = message.outcome == CsvOutcome::stored;
-        if (message.outcome == CsvOutcome::unknown && !list.has_questions) {
-            std::string question = answers.question(sheet, i);
-            list.has_questions = !list.question.empty() && list.question != question;
-            list.question = list.question.empty() ? std::move(question) : list.question;
+        if (message.outcome == CsvOutcome::unknown) {
+            auto const asked =
+                questions.try_emplace(answers.question(sheet, i), questions.size()).first;
+            message.answer = asked->second;
+            list.has_questions = questions.size() > 1;
+            if (list.question.empty()) {
+                list.question = asked->first;
+            }
         }
         list.messages.push_back(std::move(message));
     }
@@ -218,9 +224,20 @@ std::optional<std::string> decide_answers(CsvList& sent) {
     if (!has_places && has(CsvOutcome::unknown) && has_others) {
         return sent.question;
     }
+    std::set<std::size_t> successes;  // unknown answers that occur beside an offset above 0
+    for (const CsvMessage& message : sent.messages) {
+        if (message.outcome == CsvOutcome::unknown && message.offset > 0) {
+            successes.insert(message.answer);
+        }
+    }
     for (CsvMessage& message : sent.messages) {
-        if (!only_places && message.outcome == CsvOutcome::unknown && message.offset == 0) {
-            message.acked = false;  // clients in Go leave the offset of a failed send at 0
+        // A duplicate may succeed without an offset, and clients in Go leave that of a failure at
+        // 0.
+        bool const offset_misleads =
+            message.offset == (successes.contains(message.answer) ? absent : 0);
+        if (message.outcome == CsvOutcome::unknown && offset_misleads &&
+            (!only_places || sent.has_questions)) {
+            message.acked = false;
             message.outcome = CsvOutcome::open;
         } else if (has_places && (only_places || message.outcome == CsvOutcome::unknown)) {
             message.acked = message.offset != absent;

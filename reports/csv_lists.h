@@ -22,6 +22,7 @@ struct CsvMessage {
     CsvOutcome outcome = CsvOutcome::stored;  // of sent ones
     bool acked = true;                        // of sent ones: not if the outcome is another one
     std::string topic = {};                   // empty: not known
+    std::size_t answer = 0;                   // tells unknown answers apart
 };
 
 struct CsvList {

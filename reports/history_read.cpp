@@ -76,8 +76,8 @@ tl::expected<History, ReadError> HistoryReader::read(TextInput& in, FastPath fas
         return malformed(line_, fmt::format("the header names {} ops, but the file has {}",
                                             ops_promised_, lines_of_ops_.size()));
     }
-    if (equal_payloads_ != nullptr) {
-        tie_loose_sends(history_);
+    if (std::optional<Malformed> const loose = tie_loose_sends(history_)) {
+        return malformed(lines_of_ops_[loose->op], loose->text);
     }
     // What the simulator writes, no program has changed.
     bool const may_be_changed = equal_payloads_ != nullptr && !equal_payloads_->as_written &&

@@ -2,14 +2,18 @@
 #pragma once
 
 #include "reports/history.h"
+#include "reports/pairing.h"
+
+#include <optional>
 
 namespace brokersim::reports {
 
 /// Changes nothing unless the history has one of these:
-///   - A process that only completes sends, such as a callback thread, and one that only invokes
-///     them. Each completion gets the process of its invocation.
-///   - A key "TOPIC/-1", for which a partitioner chooses later. The message gets the partition of
-///     its answer, else the one where it was read, else the one where a loss is hardest to prove.
-void tie_loose_sends(History& history);
+///   - A process, such as a callback thread, that only completes the sends of others. Each
+///     completion gets the process of its invocation.
+///   - A key "TOPIC/-1" that no consumer reads. The message gets the partition of its other line,
+///     else the one where it was read. Returns an error if an acknowledged message has no partition
+///     in either line: the partition decides whether it is lost.
+[[nodiscard]] std::optional<Malformed> tie_loose_sends(History& history);
 
 }  // namespace brokersim::reports

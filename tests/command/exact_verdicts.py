@@ -4,6 +4,7 @@ usage: exact_verdicts.py BROKERSIM SOURCE_DIR [TEST...]
 """
 
 import json
+import resource
 
 from support import WORK, expect, main, run
 
@@ -207,10 +208,11 @@ def test_drains_that_prove_nothing():
     history("after retention", "PASS", ABC + drain("---", start=3), retention=True)
 
 
-def test_asynchronous_producers():
-    def unplaced(line):
-        return line | {"mops": [line["mops"][0] | {"key": "t/-1"}]}
+def unplaced(line, key="t/-1"):
+    return line | {"mops": [line["mops"][0] | {"key": key}]}
 
+
+def test_asynchronous_producers():
     (a, a_done), (b, b_done) = send("a", 0), send("b", 1)
     for log, wanted in ("a", "PASS"), ("aa", "DUPLICATE"):
         history("a callback thread", wanted, [a, a_done | {"process": "io"}, *drain(log)],
@@ -218,11 +220,32 @@ def test_asynchronous_producers():
     history("a partitioner", "PASS",
             [unplaced(a), *poll("a"), unplaced(b), a_done, b_done, *drain("ab")])
     for outcome, log, wanted in (("info", "ab", "PASS"), ("info", "a", "PASS"),
-                                 ("info", "abb", "DUPLICATE"), ("ok", "a", "LOST_ACKED"),
+                                 ("info", "abb", "DUPLICATE"), ("ok", "a", "asks"),
                                  ("fail", "ab", "ABORTED_READ")):
         history(f"{outcome} without a partition, log {log}", wanted,
                 [a, a_done, *map(unplaced, send("b", outcome=outcome)), *drain(log)],
                 idempotent=True)
+
+
+def test_asynchronous_producers_of_two_partitions():
+    def drains(first, second):
+        return [*drain(first), drain(second)[0] | {"key": "t/1"}]
+
+    a, a_done = send("a", 0)
+    callback = a_done | {"process": "io"}
+    history("only the invocation has the partition", "LOST_ACKED WRONG_PARTITION",
+            [a, unplaced(a_done), *drains("", "a")])
+    history("a callback for the later of two equal messages", "PASS",
+            [unplaced(a, "t/1") | {"process": 3}, a, callback, *drains("a", "a")])
+    history("the sender completes a failure itself", "DUPLICATE",
+            [a, *send("b", outcome="fail"), callback, *drain("aa")], idempotent=True)
+    history("a producer without invocations is no callback", "PASS",
+            [a, callback, send("b", 1, process="io")[1], *drain("aba")], idempotent=True)
+    history("the unknown attempt explains a record, not the failed one", "PASS",
+            [*map(unplaced, send("b", outcome="fail") + send("b", outcome="info")), a, a_done,
+             *drains("a", "b")], idempotent=True)
+    history("retries explain the other partition", "PASS",
+            [a, a_done, unplaced(a), *drains("aa", "a")])
 
 
 def test_lists_of_real_clients():
@@ -232,6 +255,16 @@ def test_lists_of_real_clients():
         lists(row, wanted, f"value,partition,offset,err ma,0,100,<nil> mb,0,{row} mc,0,101,<nil>",
               received, "--complete")
     lists("librdkafka's status", "asks", "value,status ma,2 mb,2 mc,0", "value ma mc", "--complete")
+    for sent, wanted in (("ma,0,2 mb,1,2 mc,-1,0", "LOST_ACKED"), ("ma,0,0 mb,1,2", "INCONCLUSIVE"),
+                         ("ma,-1,2 mb,1,2 mc,-1,0", "INCONCLUSIVE"), ("ma,-1,0 mb,1,2", "PASS")):
+        lists(sent, wanted, f"value,offset,status {sent}", "value mb", "--complete")
+
+
+def test_out_of_memory():
+    header = {"format": "brokersim-history/1", "config": {"acks": "all", "idempotent": False}}
+    done = run("check", "-", input=json.dumps(header) + '\n{"x":"' + "x" * 2**26,
+               preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_DATA, (2**25, 2**25)))
+    expect("the machine is to blame, not the file", done.returncode == 75, done.stderr[:200])
 
 
 def test_control_bytes():
@@ -245,4 +278,5 @@ main([test_compaction, test_equal_payloads_in_a_compacted_log, test_equal_payloa
       test_consumers, test_final_read_is_cut_off, test_equal_payloads,
       test_lists_with_reused_offsets, test_lists_with_several_places, test_unknown_offsets,
       test_other_unknown_numbers, test_drains_that_prove_nothing, test_asynchronous_producers,
-      test_lists_of_real_clients, test_control_bytes], [])
+      test_lists_of_real_clients, test_control_bytes, test_out_of_memory,
+      test_asynchronous_producers_of_two_partitions], [])
