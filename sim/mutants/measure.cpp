@@ -73,7 +73,7 @@ void Measurer::on_result(Slot& slot, reports::SeedResult result) {
 
 void Measurer::on_planted(Slot& slot, reports::SeedResult result) {
     CampaignOutcome& outcome = *slot.outcome;
-    outcome.voided += result.verdict == "void" ? 1U : 0U;
+    outcome.voided += result.verdict != "pass" && result.verdict != "fail" ? 1U : 0U;
     if (result.verdict == "fail") {
         outcome.first = std::move(result);
         ask(slot, true);
@@ -90,7 +90,11 @@ void Measurer::on_clean(Slot& slot, const reports::SeedResult& result) {
         finish(slot);
         return;
     }
-    outcome.false_alarms.push_back({outcome.first.seed, result.verdict, result.violated});
+    if (result.verdict == "fail") {
+        outcome.false_alarms.push_back({outcome.first.seed, result.verdict, result.violated});
+    } else {
+        ++outcome.voided;
+    }
     outcome.first = reports::SeedResult{};
     next_seed(slot);
 }

@@ -1,8 +1,8 @@
 // Measurer: counts the seeds until the bug of an executable is found, campaign by campaign.
 //
 // A campaign runs its own sequence of seeds on the executable with the bug, and stops at the first
-// detection: a seed that fails there and passes on the clean executable. If the clean run does not
-// pass either, the seed is a false alarm and counts neither as found nor as missed. Both
+// detection: a seed that fails there and passes on the clean executable. If the clean run fails
+// too, the seed is a false alarm and counts neither as found nor as missed. Both
 // executables are workers of the campaign command, one pair per job. If the clean worker finishes
 // the seed, a worker that dies counts as a detection (CRASH), and so does one that hangs (HANG).
 #pragma once
@@ -38,7 +38,7 @@ struct CampaignOutcome {
     bool found = false;
     std::uint64_t seeds = 0;    // seeds run; if found, the last one detected the bug
     reports::SeedResult first;  // the detection; its verdict is empty if there is none
-    std::uint64_t voided = 0;   // void runs with the bug
+    std::uint64_t voided = 0;   // seeds with a void or inconclusive run
     std::int64_t wall_ns = 0;
     std::vector<FalseAlarm> false_alarms;
     std::string trouble;  // a problem of the machine; the campaign does not count

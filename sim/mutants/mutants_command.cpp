@@ -196,7 +196,7 @@ std::string_view word_of(Readiness readiness) {
     return "";
 }
 
-/// Prints the mutants that are not measured and why; returns their exit code.
+/// Prints the mutants that have no figures and why; returns their exit code.
 ExitCode tell_unready(const std::vector<Prepared>& unready, const MutantsCommand& command,
                       MutantsSummary& summary) {
     ExitCode code = ExitCode::ok;
@@ -227,6 +227,33 @@ ExitCode tell_unready(const std::vector<Prepared>& unready, const MutantsCommand
     return code;
 }
 
+bool survives(const MutantScore& score) {
+    return !score.is_found() && !score.is_unproven();
+}
+
+bool is_undisturbed(const MutantScore& score) {
+    return score.false_alarms.empty() && score.troubles.empty();
+}
+
+/// Moves the mutants out of `scores` that a scenario without their needs has missed.
+std::vector<Prepared> take_inapplicable(const std::vector<Prepared>& measured,
+                                        std::vector<MutantScore>& scores) {
+    std::vector<Prepared> inapplicable;
+    std::vector<MutantScore> others;
+    for (std::size_t i = 0; i < measured.size(); ++i) {
+        if (!measured[i].why.empty() && survives(scores[i]) && is_undisturbed(scores[i])) {
+            Prepared& missed = inapplicable.emplace_back(measured[i]);
+            missed.readiness = Readiness::not_applicable;
+            missed.why += fmt::format("; found in {} of {} campaigns", scores[i].figures.found,
+                                      scores[i].figures.campaigns);
+        } else {
+            others.push_back(std::move(scores[i]));
+        }
+    }
+    scores = std::move(others);
+    return inapplicable;
+}
+
 ExitCode judge(const MutantScore& score, const Scoreboard& board, MutantsSummary& summary) {
     TierCount& count = summary.tiers[score.figures.tier];
     ++count.of;
@@ -242,7 +269,7 @@ ExitCode judge(const MutantScore& score, const Scoreboard& board, MutantsSummary
                                          : 0U;
     }
     ExitCode code = ExitCode::ok;
-    if (!score.is_found() || !score.false_alarms.empty()) {
+    if (survives(score) || !score.false_alarms.empty()) {
         code = worse(code, ExitCode::finding);
     }
     if (score.is_unproven()) {
@@ -293,6 +320,11 @@ std::string closing(const MutantsSummary& summary, const MutantsCommand& command
 bool update_board(Scoreboard board, const std::vector<MutantScore>& scores, bool of_swarm) {
     for (const MutantScore& score : scores) {
         if (!score.patch.is_catalogued()) {
+            continue;
+        }
+        if (!is_undisturbed(score) || score.is_unproven() || (!of_swarm && !score.is_found())) {
+            say(fmt::format("--update leaves out {}, whose measurement is red\n",
+                            score.figures.name));
             continue;
         }
         AcceptedScore figures = score.figures;
@@ -390,11 +422,12 @@ ExitCode run_mutants(const MutantsCommand& command) {
     ExitCode code = tell_unready(unready, command, summary);
     code = unusable > 0 ? worse(code, ExitCode::scenario) : code;
     StopSignal const stop;
-    std::vector<MutantScore> const scores = Session{command, clean, stop}.measure(ready);
+    std::vector<MutantScore> scores = Session{command, clean, stop}.measure(ready);
     if (stop.asked()) {
         say("stopped: nothing was measured\n");
         return stop.exit_code();
     }
+    tell_unready(take_inapplicable(ready, scores), command, summary);
     if (!command.json && !scores.empty()) {
         std::string const head = score_head();
         print_text(head);
@@ -416,7 +449,10 @@ ExitCode run_mutants(const MutantsCommand& command) {
     }
     say(closing(summary, command));
     for (const MutantScore& score : scores) {
-        if (!score.is_found()) {
+        if (score.is_unproven()) {
+            say(fmt::format("unproven: {}: {} of {} seeds were void or inconclusive\n",
+                            score.figures.name, score.voided, score.runs));
+        } else if (survives(score)) {
             say(fmt::format("survives: {} in {} of {} campaigns of {} seeds of {}\n",
                             score.figures.name, score.figures.campaigns - score.figures.found,
                             score.figures.campaigns, score.figures.budget, score.figures.scenario));

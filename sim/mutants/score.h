@@ -65,7 +65,7 @@ struct MutantScore {
     /// Whether the bug was found as often as its tier demands: in every campaign, or for the
     /// nightly tier in four of five.
     [[nodiscard]] bool is_found() const;
-    /// Whether more than one run in ten was void; then the figures prove nothing.
+    /// Whether more than one run in ten was void or inconclusive; then the figures prove nothing.
     [[nodiscard]] bool is_unproven() const { return voided * 10 > runs; }
 };
 

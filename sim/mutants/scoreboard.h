@@ -28,7 +28,7 @@ std::string impossible_line(const std::string& id, const std::string& name, cons
 
 /// A line of `mutants run --json`.
 std::string score_json(const MutantScore& score, const AcceptedScore* accepted);
-/// A line for a mutant that was not measured: "stale", "not_built" or "not_applicable".
+/// A line for a mutant without figures: "stale", "not_built" or "not_applicable".
 std::string unmeasured_json(const PatchFile& patch, std::string_view state, std::string_view why);
 
 struct TierCount {

@@ -160,7 +160,7 @@ bool write_overlay(Prepared& prepared, const MutantsCommand& command) {
     return true;
 }
 
-/// Why the scenario cannot show the mutant; empty: it can.
+/// A need of the mutant that the scenario lacks, in words; empty: none.
 std::string missing_need(const Prepared& prepared, const MutantsCommand& command) {
     if (command.scenario.empty()) {
         for (const std::string& tag : prepared.patch.needs) {
@@ -179,7 +179,7 @@ std::string missing_need(const Prepared& prepared, const MutantsCommand& command
     return "";
 }
 
-/// Finds the scenario, and refuses a mutant that is stale or that the scenario cannot show.
+/// Finds the scenario, and refuses a mutant that is stale or whose needs cannot be pinned.
 Prepared check(const PatchFile& patch, const MutantsCommand& command) {
     Prepared prepared;
     prepared.patch = patch;
@@ -198,8 +198,10 @@ Prepared check(const PatchFile& patch, const MutantsCommand& command) {
             return refuse(prepared, Readiness::stale, stale);
         }
     }
-    if (std::string const missing = missing_need(prepared, command); !missing.empty()) {
-        return refuse(prepared, Readiness::not_applicable, missing);
+    prepared.why = missing_need(prepared, command);
+    // A scenario of the user may find the bug in another way than its needs describe.
+    if (!prepared.why.empty() && command.scenario.empty()) {
+        prepared.readiness = Readiness::not_applicable;
     }
     return prepared;
 }

@@ -42,7 +42,7 @@ enum class Readiness : std::uint8_t { ready, stale, not_built, not_applicable, w
 struct Prepared {
     PatchFile patch;
     Readiness readiness = Readiness::ready;
-    std::string why;  // why it is not ready
+    std::string why;  // why it is not ready, or else why its scenario may miss it
     std::string executable;
     std::string library_file;  // its scenario in the library, for the scoreboard
     std::string path;          // of the scenario file to run

@@ -106,13 +106,30 @@ def test_one_scenario():
                  "--json", "--out", WORK / "one")
     rows = lines_of(result)
     missing = [row for row in rows if row.get("state") == "not_applicable"]
-    expect("mutants whose needs a file does not meet are listed and not run",
+    expect("mutants whose needs a file does not meet are listed apart",
            missing and all("it needs" in row["why"] for row in missing), result.stderr)
     expect("others run, and what survives is red", result.returncode == 1
            and any(row.get("detected") for row in rows)
            and any(row.get("detected") is False for row in rows), result.stderr)
     expect("in words", re.search(r"base-three-brokers kills \d+ of \d+", result.stderr),
            result.stderr)
+
+
+def test_needs_are_no_condition():
+    bug = "dedup-window-of-one"
+    result = run("run", bug, "--scenario", bug, "--campaigns", 1, "--out", WORK / "own")
+    expect("a file finds a bug without its needs", "kills 1 of 1" in result.stderr, result.stderr)
+
+
+def test_cut_runs():
+    cut = WORK / "cut.json"
+    cut.write_text(json.dumps({"format": 1, "name": "cut", "why": "A test.",
+                               "extends": "base-three-brokers", "run": {"max_events": 1000}}))
+    for bug in NAME, "fence-never-lifts":  # fails before the cut; does not
+        result = run("run", bug, "--scenario", cut, "--campaigns", 1, "--seeds", 2, "--out",
+                     WORK / "cut")
+        expect(f"{bug}: cut runs are no false alarms and no misses", result.returncode == 6
+               and f"unproven: {bug}: 2 of 2" in result.stderr, result.stderr)
 
 
 def test_line_per_scenario():
@@ -177,6 +194,9 @@ def test_scoreboard():
     expect("a detector that changed is reported", row["detector"]["changed"]
            and row["detector"]["previous"] == "B2" and total["detectors_changed"] == 1
            and f"{NAME}: the first detector is" in result.stderr, result.stderr)
+    missed = run("run", "M29", "--campaigns", 8, "--seeds", 1, "--update", cwd=folder)
+    expect("a miss is not accepted", missed.returncode == 1
+           and list(json.loads(board.read_text())["mutants"]) == [NAME], missed.stderr)
     board.write_text("{")
     expect("a board that cannot be read: 125",
            run("run", NAME, cwd=folder).returncode == 125)
@@ -287,7 +307,8 @@ if not MUTANTS.is_dir() or not any(MUTANTS.iterdir()):
 try:
     for test in (test_list, test_found, test_swarm_with_needs, test_one_scenario,
                  test_line_per_scenario, test_stale, test_wrong_headers, test_scoreboard,
-                 test_built_on_demand, test_outside, test_selection, test_hang_is_not_shrunk):
+                 test_built_on_demand, test_outside, test_selection, test_hang_is_not_shrunk,
+                 test_needs_are_no_condition, test_cut_runs):
         test()
 finally:
     shutil.rmtree(WORK, ignore_errors=True)
