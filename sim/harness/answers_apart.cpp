@@ -121,6 +121,10 @@ private:
             share.next += shares_.size();
         }
         if (share.next < count_) {
+            if (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL) {
+                throw std::system_error{std::make_error_code(std::errc::operation_canceled),
+                                        "a variation was killed from outside (out of memory?)"};
+            }
             bool const hung = WIFEXITED(status) && WEXITSTATUS(status) == exit_code_of_hang;
             answers_[share.next].give(hung ? hung_answer : crashed_answer);
             share.next += shares_.size();

@@ -23,7 +23,7 @@ using Variation = std::function<std::string(std::uint64_t number, RunWatch& watc
 
 /// The answers of the variations below `count`, in their order; after `stop`, only the first ones.
 /// A variation hangs if it has used `limit_ns` of processor time and then stays within one event.
-/// Throws std::system_error if no process can be started.
+/// Throws std::system_error if no process can be started, or if one is killed.
 std::vector<std::string> answers_apart(std::uint64_t count, const Variation& variation,
                                        std::int64_t limit_ns, const StopSignal& stop);
 
