@@ -6,6 +6,7 @@
 #include "files/output.h"
 #include "files/write_file.h"
 #include "reports/escape.h"
+#include "reports/groups.h"
 #include "sim/command/hang_report.h"
 #include "sim/harness/bundle.h"
 #include "sim/harness/scenario_files.h"
@@ -47,8 +48,10 @@ std::string json_of(const Located& located, std::uint64_t shown) {
                             reports::json_quoted(each.place.file), each.place.line, each.bits);
     }
     return fmt::format(
-        R"({{"v":1,"type":"located","group":{},"failures":{},"runs":{},"functions":[{}]}})",
-        reports::json_quoted(located.group), located.failures, located.runs, functions);
+        R"({{"v":1,"type":"located","group":{},"seed":"{:#018x}","failures":{},"runs":{},)"
+        R"("functions":[{}]}})",
+        reports::json_quoted(located.group), located.seed, located.failures, located.runs,
+        functions);
 }
 
 /// The run that the command names comes first, then others of its scenario.
@@ -106,7 +109,15 @@ ExitCode locate_command(const LocateCommand& command, const std::vector<std::str
         say(fmt::format("brokersim: none of {} runs fails\n", located->runs));
         return ExitCode::nothing_ran;
     }
-    if (!subject->folder.empty()) {
+    bool const is_other =
+        ((command.seed || subject->repro) && located->seed != subject->seed) ||
+        (subject->repro && located->group != reports::group_of(subject->repro->signature));
+    if (is_other) {
+        say(
+            fmt::format("brokersim: the named failure does not occur in this build; the suspects "
+                        "are those of seed {:#018x}\n",
+                        located->seed));
+    } else if (!subject->folder.empty()) {
         std::filesystem::path const path = std::filesystem::path{subject->folder} / suspects_file;
         if (auto const written = write_file(path.string(), text_of(*located, command.shown));
             !written) {

@@ -71,6 +71,7 @@ private:
         std::string const group = reports::group_of(result.signature);
         if (failures_.empty()) {
             located_.group = group;
+            located_.seed = seed;
         }
         if (group == located_.group) {
             ++located_.failures;

@@ -24,7 +24,8 @@ struct LocateOptions {
 };
 
 struct Located {
-    std::string group;  // of the failures: reports/groups.h
+    std::string group;       // of the failures: reports/groups.h
+    std::uint64_t seed = 0;  // of the first failure
     std::uint64_t runs = 0;
     std::uint64_t failures = 0;
     std::vector<SuspectFunction> functions;  // the most suspicious one first
