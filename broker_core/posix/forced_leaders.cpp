@@ -10,8 +10,8 @@ namespace broker::posix {
 namespace {
 
 std::optional<Term> parse_term(std::string_view text) {
-    // The forced term must fit into a leader epoch of 31 bits, with room for later ones.
-    constexpr std::uint64_t term_max = 2'000'000'000;
+    // The forced term must fit into a leader epoch of 31 bits, with room for elections.
+    constexpr std::uint64_t term_max = (1U << 31U) - (1U << 21U);
     std::uint64_t term = 0;
     const char* const last = text.data() + text.size();
     auto const [end, error] = std::from_chars(text.data(), last, term);
