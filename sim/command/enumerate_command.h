@@ -1,4 +1,4 @@
-// `brokersim enumerate`: runs the real recovery on every disk image that a crash of one small log
+// `brokersim enumerate`: runs the real recovery on the disk images that a crash of one small log
 // may leave, or plays every simultaneous power loss of a small cluster.
 #pragma once
 

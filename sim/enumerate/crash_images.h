@@ -1,4 +1,4 @@
-// CrashImages: visits every disk image that a power loss at one crash point may leave.
+// CrashImages: visits the disk images that a power loss at one crash point may leave.
 //
 // Unit: 512 bytes of one piece (a write or truncate that no completed sync covers) of a file that a
 // recovery would read under some name. The units of one piece in one sector of the disk survive

@@ -1,4 +1,4 @@
-// Visits every crash point of the recording, and every image at each crash point.
+// Visits every crash point of the recording, and the images of each crash point.
 #include "sim/enumerate/enumeration.h"
 
 #include "broker_core/base/check.h"
