@@ -265,7 +265,7 @@ void Node::on_offset_commit(Instant now, ConnectionId connection,
 
 bool Node::takes_offsets(const Replica& replica) const {
     std::uint32_t const copies = topics_.topic_of(replica.partition()).min_insync_replicas;
-    return replica.raft().accepts_proposals() && !replica.wal().short_of_space() &&
+    return replica.raft().accepts_proposals() && !replica.rejects_records() &&
            replica.raft().voters_in_sync() >= copies;
 }
 

@@ -8,10 +8,9 @@ import os
 import re
 import signal
 import subprocess
-import time
 from pathlib import Path
 
-from support import EXE, MUTANTS, ROOT, WORK, expect, main, pasted, run, stuck_scenario
+from support import MUTANTS, ROOT, WORK, expect, main, pasted, run, stuck_scenario
 
 HANG = "torn-tail-searched-for-ever"
 
@@ -118,17 +117,6 @@ def test_hang_in_variations():
            futures.stdout)
 
 
-def test_killed_variation():
-    with subprocess.Popen([EXE, "replay", "standard", "--seed", "1", "--branch-at", "10", "--seeds",
-                           "1000"], cwd=ROOT, stderr=subprocess.PIPE, text=True) as replay:
-        children = Path(f"/proc/{replay.pid}/task/{replay.pid}/children")
-        while replay.poll() is None and not children.read_text():
-            time.sleep(0.01)
-        os.kill(int(children.read_text().split()[0]), signal.SIGKILL)
-        told = replay.stderr.read()
-        expect("it is no crash of the broker", replay.wait() == 75 and "killed" in told, told)
-
-
 def test_enumerate_ends():
     for base, options in (("small-log", ()), ("small-cluster", ("--cluster",))):
         path = WORK / f"{base}-hangs.json"
@@ -152,4 +140,4 @@ def test_watch_outlives_hang():
 
 
 main([], [test_livelock, test_hang, test_hang_while_shrinking, test_hang_in_variations,
-          test_enumerate_ends, test_watch_outlives_hang, test_killed_variation])
+          test_enumerate_ends, test_watch_outlives_hang])

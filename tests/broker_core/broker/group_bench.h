@@ -12,14 +12,15 @@ namespace broker::test {
 inline constexpr PartitionId offsets_partition{2};  // after those of "orders" and "audit"
 
 struct GroupBench : ClusterBench {
-    explicit GroupBench(Tuning const& tuning = immediate_groups())
-        : ClusterBench{
-              3,
-              tuning,
-              {},
-              0,
-              false,
-              {TopicConfig{.name = std::string{groups::offsets_topic}, .replication_factor = 3}}} {}
+    explicit GroupBench(Tuning const& tuning = immediate_groups(), std::uint32_t min_insync = 0)
+        : ClusterBench{3,
+                       tuning,
+                       {},
+                       0,
+                       false,
+                       {TopicConfig{.name = std::string{groups::offsets_topic},
+                                    .replication_factor = 3,
+                                    .min_insync_replicas = min_insync}}} {}
 
     template <class Decode>
     auto take_response(std::uint32_t number, std::int16_t version, Decode decode) {

@@ -84,6 +84,41 @@ TEST_CASE("groups: a commit without a quorum is not acknowledged", "[broker]") {
     CHECK(bench.take_committed(1) == KafkaError::coordinator_not_available);
 }
 
+TEST_CASE("groups: a commit with too few copies fails within a session timeout", "[broker]") {
+    GroupBench bench{test::immediate_groups(), 3};
+    bench.serve_groups(1);
+    REQUIRE(bench.commit(1, 5) == KafkaError::none);
+    bench.kill(3);
+    bench.send_commit(1, 6);
+    bench.pass(4_s);
+    CHECK(bench.answers(1) == 0);
+
+    bench.pass(2_s);
+
+    CHECK(bench.take_committed(1) == KafkaError::coordinator_not_available);
+}
+
+TEST_CASE("groups: commits leave the reserve of a full follower alone", "[broker]") {
+    Tuning tuning = test::immediate_groups();
+    tuning.wal.segment_bytes = 4096;
+    GroupBench bench{tuning};
+    bench.serve_groups(1);
+    bench.kill(3);
+    bench.disk(2).full = true;
+    bench.disk(2).reserve = 1 << 20;
+    const Replica& replica = *bench.node(1).replica(offsets_partition);
+    for (int offset = 0; !replica.rejects_records(); ++offset) {
+        REQUIRE(offset < 500);
+        bench.send_commit(1, offset);
+        bench.pass(500_ms);
+        REQUIRE(bench.take_committed(1) == KafkaError::none);
+    }
+    LogIndex const last = replica.wal().last_index();
+
+    CHECK(bench.commit(1, 500) == KafkaError::coordinator_not_available);
+    CHECK(replica.wal().last_index() == last);
+}
+
 TEST_CASE("groups: the log of offsets stays short, and keeps each last one", "[broker]") {
     GroupBench bench;
     bench.serve_groups(1);
