@@ -13,9 +13,8 @@ std::optional<Term> parse_term(std::string_view text) {
     // The forced term must fit into a leader epoch of 31 bits, with room for elections.
     constexpr std::uint64_t term_max = (1U << 31U) - (1U << 21U);
     std::uint64_t term = 0;
-    const char* const last = text.data() + text.size();
-    auto const [end, error] = std::from_chars(text.data(), last, term);
-    if (error != std::errc{} || end != last || term > term_max) {
+    auto const [end, error] = std::from_chars(text.data(), text.data() + text.size(), term);
+    if (error != std::errc{} || end != text.data() + text.size() || term > term_max) {
         return std::nullopt;
     }
     return Term{term};

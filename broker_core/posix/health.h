@@ -22,7 +22,9 @@ public:
 
     /// A replica has recovered its log, and begins to serve.
     void begins(const Replica& replica) {
-        partitions_[replica.partition().value()].outside = !replica.raft().is_voter();
+        Partition& partition = partitions_[replica.partition().value()];
+        partition.silenced = !replica.raft().can_vote();
+        partition.outside = !replica.raft().is_voter();
     }
     void look(Time now, const Node& node, const SocketNetwork& network);
 
