@@ -43,7 +43,7 @@ struct ReadError {
 [[nodiscard]] tl::expected<History, ReadError> read_history(std::istream& in,
                                                             std::string_view file);
 /// The same for a file whose end may be missing, as after a recorder was killed: what is there can
-/// be judged. cut: receives what is missing; empty: nothing.
+/// be judged. cut: receives what is missing; empty: nothing. Also applies tie_loose_sends().
 [[nodiscard]] tl::expected<History, ReadError> read_history(TextInput& in, std::string_view file,
                                                             std::string& cut);
 

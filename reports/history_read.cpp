@@ -76,7 +76,7 @@ tl::expected<History, ReadError> HistoryReader::read(TextInput& in, FastPath fas
         return malformed(line_, fmt::format("the header names {} ops, but the file has {}",
                                             ops_promised_, lines_of_ops_.size()));
     }
-    if (std::optional<Malformed> const loose = tie_loose_sends(history_)) {
+    if (auto const loose = sends_ == Sends::tied ? tie_loose_sends(history_) : std::nullopt) {
         return malformed(lines_of_ops_[loose->op], loose->text);
     }
     // What the simulator writes, no program has changed.
@@ -415,7 +415,7 @@ tl::expected<History, ReadError> read_history(std::istream& in, std::string_view
 
 tl::expected<History, ReadError> read_history(TextInput& in, std::string_view file,
                                               std::string& cut) {
-    HistoryReader reader{file};
+    HistoryReader reader{file, HistoryReader::Sends::tied};
     auto history = reader.read(in);
     cut = reader.cut();
     return history;
@@ -423,7 +423,7 @@ tl::expected<History, ReadError> read_history(TextInput& in, std::string_view fi
 
 tl::expected<History, ReadError> read_any_history(TextInput& in, std::string_view file,
                                                   EqualPayloads& equal, std::string& cut) {
-    HistoryReader reader{file, &equal};
+    HistoryReader reader{file, HistoryReader::Sends::tied, &equal};
     auto history = reader.read(in);
     cut = reader.cut();
     return history;

@@ -34,9 +34,12 @@ std::optional<OpKind> find_kind(const std::array<KindName, N>& kinds, std::strin
 
 class HistoryReader {
 public:
+    enum class Sends : std::uint8_t { as_written, tied };  // loose_sends.h
+
     /// equal: receives how many payloads were told apart; nullptr: they are refused.
-    explicit HistoryReader(std::string_view file, EqualPayloads* equal = nullptr)
-        : file_{file}, equal_payloads_{equal} {}
+    explicit HistoryReader(std::string_view file, Sends sends = Sends::as_written,
+                           EqualPayloads* equal = nullptr)
+        : file_{file}, sends_{sends}, equal_payloads_{equal} {}
 
     /// Both give the same result; the test of the fast path compares them.
     enum class FastPath : std::uint8_t { on, off };
@@ -117,6 +120,7 @@ private:
     void read_replica(const json_fields::Json& json);
 
     std::string file_;
+    Sends sends_;
     EqualPayloads* equal_payloads_;
     std::string cut_;
     History history_;
