@@ -110,10 +110,7 @@ void limit_memory(std::uint64_t mib) {
 }  // namespace
 
 ExitCode worker_command(const WorkerCommand& command) {
-    // The driver decides when to stop, but a Ctrl-C at the terminal reaches this process too. If
-    // the driver is killed, this process must end by itself.
-    std::signal(SIGINT, SIG_IGN);
-    std::signal(SIGTERM, SIG_IGN);
+    // If the driver is killed, this process must end by itself.
     std::signal(SIGPIPE, SIG_IGN);
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     limit_memory(command.memory_mib);

@@ -78,7 +78,8 @@ int run_executable(const std::string& path, const std::vector<std::string>& argu
     }
     int status = 0;
     if (waitpid(child, &status, 0) < 0 || !WIFEXITED(status)) {
-        return static_cast<int>(ExitCode::internal);
+        bool const is_killed = WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
+        return static_cast<int>(is_killed ? ExitCode::environment : ExitCode::internal);
     }
     return WEXITSTATUS(status);
 }

@@ -1,17 +1,27 @@
-// The handler sets a flag and restores the default action for the next signal.
+// The handler sets a flag, and takes the default action at a later signal.
 #include "sim/harness/stop_signal.h"
 
+#include "sim/harness/wall_clock.h"
+
+#include <atomic>
 #include <csignal>
 
 namespace brokersim {
 namespace {
 
 volatile std::sig_atomic_t stop_signal = 0;
+std::atomic<std::int64_t> first_signal_ns = 0;
 
 void on_signal(int number) {
-    stop_signal = number;
-    std::signal(SIGINT, SIG_DFL);
-    std::signal(SIGTERM, SIG_DFL);
+    // timeout(1) signals its child and then its process group, which is one request.
+    constexpr std::int64_t echo_ns = second_ns / 4;
+    std::int64_t const now = wall_clock_ns();
+    if (std::int64_t first = 0; first_signal_ns.compare_exchange_strong(first, now)) {
+        stop_signal = number;
+    } else if (now - first > echo_ns) {
+        std::signal(number, SIG_DFL);
+        std::raise(number);
+    }
 }
 
 void on_lost_output(int) {
@@ -24,6 +34,7 @@ void on_lost_output(int) {
 
 StopSignal::StopSignal() {
     stop_signal = 0;
+    first_signal_ns = 0;
     std::signal(SIGINT, &on_signal);
     std::signal(SIGTERM, &on_signal);
 }

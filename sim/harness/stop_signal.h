@@ -1,4 +1,4 @@
-// StopSignal: the first Ctrl-C or SIGTERM ends the work in good order, the second one kills.
+// StopSignal: the first Ctrl-C or SIGTERM ends the work in good order, a later one kills.
 #pragma once
 
 #include "sim/harness/exit_code.h"

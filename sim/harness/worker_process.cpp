@@ -78,6 +78,10 @@ bool WorkerProcess::start(const std::string& executable, std::uint64_t memory_mi
     char* const arguments[] = {path.data(), verb.data(), option.data(), nullptr};
     pid_ = fork();
     if (pid_ == 0) {
+        // The driver decides when to stop. Set before exec, or a worker that Ctrl-C hits during its
+        // start would count as crashed.
+        std::signal(SIGINT, SIG_IGN);
+        std::signal(SIGTERM, SIG_IGN);
         dup2(to[0], STDIN_FILENO);
         dup2(from[1], STDOUT_FILENO);
         if (environment == Environment::other_world) {

@@ -1,0 +1,65 @@
+"""Signals from terminals, job schedulers and the kernel are no failures of the broker.
+
+usage: signals.py BROKERSIM SOURCE_DIR [TEST...]
+"""
+
+import os
+import re
+import signal
+import subprocess
+import time
+from pathlib import Path
+
+from support import EXE, ROOT, SMALL, WORK, expect, main, summary, wait_for_a_chunk
+
+
+def start(*words):
+    return subprocess.Popen([EXE, *map(str, words)], cwd=ROOT, stderr=subprocess.PIPE, text=True,
+                            start_new_session=True)
+
+
+def start_campaign(out):
+    return start("campaign", *SMALL, "--no-canaries", "-q", "-j1", "--budget", "60s", "--out", out)
+
+
+def child_of(process, command):
+    """Returns as soon as the child exists, so it has hardly begun."""
+    while process.poll() is None:
+        for child in Path(f"/proc/{process.pid}/task/{process.pid}/children").read_text().split():
+            try:
+                if f"\0{command}\0" in Path(f"/proc/{child}/cmdline").read_text():
+                    return int(child)
+            except OSError:
+                continue  # it has ended
+    raise AssertionError(process.stderr.read())
+
+
+def test_worker_is_starting():
+    with start_campaign(WORK / "early") as process:
+        child_of(process, "worker")
+        os.killpg(process.pid, signal.SIGINT)
+        told = process.stderr.read()
+    expect("Ctrl-C is no crash", process.returncode == 130 and "CRASH" not in told, told)
+
+
+def test_repeated_signal():
+    """As timeout(1) sends it."""
+    out = WORK / "twice"
+    with start_campaign(out) as process:
+        wait_for_a_chunk(process, out)
+        process.terminate()
+        while not re.search(r"ShdPnd:\s0+\n", Path(f"/proc/{process.pid}/status").read_text()):
+            time.sleep(0.001)  # two pending signals would count as one
+        os.killpg(process.pid, signal.SIGTERM)
+        told = process.stderr.read()
+    expect("the reports are written", process.returncode == 143 and summary(out), told)
+
+
+def test_killed_variation():
+    with start("replay", "standard", "--seed", 1, "--branch-at", 10, "--seeds", 1000) as process:
+        os.kill(child_of(process, "replay"), signal.SIGKILL)
+        told = process.stderr.read()
+    expect("the machine is to blame", process.returncode == 75 and "killed" in told, told)
+
+
+main([test_worker_is_starting, test_repeated_signal, test_killed_variation], [])
