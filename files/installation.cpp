@@ -69,6 +69,18 @@ const std::string& installed_files() {
     return folder;
 }
 
+bool is_installed_file(const std::string& path) {
+    std::error_code ignored;
+    return !installed_files().empty() &&
+           fs::canonical(path, ignored)
+               .string()
+               .starts_with(fs::canonical(installed_files(), ignored).string() + "/");
+}
+
+std::string shipped_path(std::string_view path) {
+    return (fs::path{installed_files()} / path).string();
+}
+
 const std::string& shared_files() {
     return shared_folder();
 }

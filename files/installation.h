@@ -21,6 +21,12 @@ void name_program(std::string name);
 /// build folder.
 const std::string& installed_files();
 
+/// Whether the file lies below installed_files().
+bool is_installed_file(const std::string& path);
+
+/// Where users find a file that a checkout has at `path`.
+std::string shipped_path(std::string_view path);
+
 /// Folder of the scenarios that belong to the program: installed_files(), or in a build folder the
 /// root of its checkout; empty if there is neither.
 const std::string& shared_files();

@@ -7,9 +7,17 @@ endif()
 install(TARGETS ${installed} DESTINATION bin)
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/scenarios/library ${PROJECT_SOURCE_DIR}/scenarios/regressions
     DESTINATION share/brokersim/scenarios FILES_MATCHING PATTERN "*.json" PATTERN "*.jsonc"
-    PATTERN own EXCLUDE)
+    PATTERN "*.jsonl" PATTERN own EXCLUDE)
 install(FILES ${PROJECT_SOURCE_DIR}/scenarios/scenario.v1.schema.json
     DESTINATION share/brokersim/scenarios)
+
+# The manual keeps its folders, so that the links between its pages work.
+foreach(folder . broker_core faults packaging reports scenarios sim sim/campaign sim/command
+        sim/live tests)
+    file(GLOB pages ${PROJECT_SOURCE_DIR}/${folder}/*.md)
+    install(FILES ${pages} DESTINATION share/brokersim/${folder})
+endforeach()
+install(FILES ${PROJECT_SOURCE_DIR}/reports/recorder.py DESTINATION share/brokersim/reports)
 
 # The programs themselves describe their options.
 set(script ${CMAKE_CURRENT_SOURCE_DIR}/describe.sh)

@@ -28,6 +28,11 @@ page() {
             printf "%s\n.B %s\n", command == "" ? ".SH SYNOPSIS" : ".PP", roff(usage)
             next
         }
+        # Text behind the options keeps its layout. Unlike a heading, it is a sentence.
+        !footer && options && /^[A-Z]/ && NF > 8 { footer = 1; print ".PP\n.nf" }
+        footer { print roff($0); next }
+        END { if (footer) print ".fi" }
+        /^Options:/ { options = 1 }
         /^[A-Z].*:$/ { sub(/:$/, ""); printf ".SS %s\n", roff($0); next }
         /^  [^ ]/ {
             sub(/^  /, "")
@@ -45,7 +50,11 @@ page() {
 }
 
 case $form in
-    man) page ;;
+    man)
+        page
+        printf '.SH FILES\nThe manual, with all exit codes, begins at share/brokersim/README.md'
+        printf ' below the prefix of the installation.\n'
+        ;;
     zsh)
         # The file is the body of a function that zsh loads at the first completion.
         printf '#compdef %s\nautoload -U +X bashcompinit && bashcompinit\n' "$name"

@@ -1,6 +1,7 @@
 // Options of `check`, and the format of a history in short.
 #include "sim/command/check_cli.h"
 
+#include "files/installation.h"
 #include "files/output.h"
 #include "reports/check.h"
 #include "reports/csv_check.h"
@@ -27,14 +28,11 @@ constexpr const char* format_help =
   key    topic and partition          type   invoke, then ok, fail (certainly not stored) or info
   value  the message, best unique     drain  the final read of one partition, [start, hw)
 
-reports/recorder.py records one with kafka-python; reports/RECORDING.md has every field, and the
-words for what a recorder does not know.
-
 Two lists do as well, one message per line, with any separator and heading:
 
   brokersim check --csv sent.csv received.csv
 
-Exit codes: 0 pass, 1 fail, 6 inconclusive, 77 transactions, 125 not readable.)";
+Exit codes: 0 pass, 1 fail, 6 inconclusive, 75 out of memory, 77 transactions, 125 not readable.)";
 
 std::vector<reports::CsvRole> roles_or_throw(const std::string& option, const std::string& words) {
     std::vector<reports::CsvRole> roles;
@@ -93,7 +91,9 @@ struct CheckWords {
         check_app
             .add_option("--received-columns", received_columns, "the same for the second list")
             ->needs(csv);
-        check_app.footer(format_help);
+        check_app.footer(std::string{format_help} +
+                         "\n\nEvery field of a history: " + shipped_path("reports/RECORDING.md") +
+                         "\nA recorder for kafka-python: " + shipped_path("reports/recorder.py"));
     }
 
     CLI::App& check_app;

@@ -1,5 +1,6 @@
 // `scenario doc`: the guide, single words, the schema, and which scenario covers what.
 #include "faults/mutant_table.h"
+#include "files/installation.h"
 #include "files/output.h"
 #include "reports/finding.h"
 #include "scenarios/catalogue.h"
@@ -79,8 +80,8 @@ std::string about_judge_code(std::string_view word) {
         reports::all_codes.end()) {
         return "";
     }
-    return fmt::format("{}: a code of the judge; see reports/README.md, \"Codes of the judge\"\n",
-                       name);
+    return fmt::format("{}: a code of the judge; see {}, \"Codes of the judge\"\n", name,
+                       shipped_path("reports/README.md"));
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include "files/output.h"
 #include "files/text_input.h"
 #include "files/write_file.h"
+#include "reports/escape.h"
 #include "scenarios/layout.h"
 #include "scenarios/library.h"
 #include "scenarios/origin.h"
@@ -338,7 +339,9 @@ ExitCode new_scenario_command(const std::string& asked, const std::string& base,
     bool const by_name = fs::path{source}.is_absolute() && !fs::exists(base);
     std::string const schema = schema_path();
     NewScenario const what{name,
-                           fs::path{schema}.is_absolute() ? "file://" + schema : beside(schema),
+                           fs::path{schema}.is_absolute()
+                               ? "file://" + reports::escape_url_path(schema)
+                               : beside(schema),
                            by_name ? fs::path{source}.stem().string() : beside(source)};
     std::string const text = new_scenario(what, *extended);
     ParseOutcome const outcome = parse_scenario_text(path, text);

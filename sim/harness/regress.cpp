@@ -59,6 +59,9 @@ std::string with_regression(std::string text, const std::string& entry) {
 /// changed since the bundle was written, prints the entry to add instead.
 void add_to_scenario(const reports::Repro& repro, const files::path& pinned) {
     std::string const path = split_child(repro.scenario_path).path;
+    if (is_installed_file(path)) {
+        return;  // it serves other projects, too, which lack this pin
+    }
     std::string const beside =
         files::absolute(pinned)
             .lexically_normal()

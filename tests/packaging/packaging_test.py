@@ -6,6 +6,7 @@
 import json
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import sys
@@ -133,6 +134,28 @@ class Installed(unittest.TestCase):
         done = self.call("run", INCIDENT, code=UNSUPPORTED)
         self.assertIn("install brokersim-planted, or", done.stderr)
 
+    def test_named_files_are_installed(self):
+        told = (self.call("check", "--help").stdout
+                + self.call("scenario", "doc", "LOST_ACKED").stdout)
+        named = re.findall(r"\S+\.(?:md|py)\b", told)
+        self.assertEqual([(self.there / path).is_file() for path in named], [True] * 3, named)
+        for page in (self.root / "usr/share/brokersim").rglob("*.md"):
+            for link in re.findall(r"\]\(([\w./]+\.md)", page.read_text()):
+                self.assertTrue((page.parent / link).is_file(), f"{page}: {link}")
+
+    def test_a_pin_leaves_the_library_alone(self):
+        path = self.root / "usr/share/brokersim/scenarios/library/failing.json"
+        self.addCleanup(path.unlink)
+        text = json.dumps({
+            "format": 1, "name": path.stem, "why": "A test.", "extends": "base-three-brokers",
+            "faults": {"script": [{"id": "all", "at": "500ms", "do": "crash", "target": "all"}]},
+            "run": {"virtual_time": "2s", "settle": "20ms"}})
+        path.write_text(text)
+        self.call("run", path.stem, "--seed", 1, code=1)
+        self.call("regress", "--pin", next(self.there.rglob("repro.json")))
+        self.assertEqual(path.read_text(), text)
+        self.call("regress", code=1)
+
     def test_brokerd_is_beside_it(self):
         self.assertIn("--new-cluster", must(self.root / "usr/bin/brokerd", "--help"))
 
@@ -141,6 +164,7 @@ class Installed(unittest.TestCase):
         manual = (share / "man/man1/brokersim.1").read_text()
         self.assertIn(".SH BROKERSIM SCENARIO NEW", manual)
         self.assertIn("\\-\\-until\\-fail", manual)
+        self.assertIn('{"process":"drain"', manual)
         self.assertNotIn(str(BUILD), manual)
         self.assertIn("\\-\\-new\\-cluster", (share / "man/man1/brokerd.1").read_text())
         script = share / "bash-completion/completions/brokersim"
