@@ -10,35 +10,21 @@ if(RDKAFKA_INCLUDE_DIR AND RDKAFKA_LIBRARY)
 else()
     set(producer missing)
 endif()
-add_test(NAME "clients: brokerd loses no message of theirs, and doubles none"
-    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/clients_test.py
-            $<TARGET_FILE:brokerd> ${producer} ${PROJECT_SOURCE_DIR}/build/clients)
-set_tests_properties("clients: brokerd loses no message of theirs, and doubles none"
-    PROPERTIES TIMEOUT 1800 COST 110)
-add_test(NAME "clients: brokerd answers them as Kafka does, within its budgets"
-    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/answers_test.py
-            $<TARGET_FILE:brokerd> ${producer} ${PROJECT_SOURCE_DIR}/build/clients)
-set_tests_properties("clients: brokerd answers them as Kafka does, within its budgets"
-    PROPERTIES TIMEOUT 1800 COST 40)
-add_test(NAME "clients: brokerd serves them when disks, space or descriptors run short"
-    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/shortage_test.py
-            $<TARGET_FILE:brokerd> ${producer} ${PROJECT_SOURCE_DIR}/build/clients)
-set_tests_properties("clients: brokerd serves them when disks, space or descriptors run short"
-    PROPERTIES TIMEOUT 1800 COST 60)
-add_test(NAME "clients: they continue in order after brokerd has forgotten them"
-    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/forgetting_test.py
-            $<TARGET_FILE:brokerd> ${producer} ${PROJECT_SOURCE_DIR}/build/clients)
-set_tests_properties("clients: they continue in order after brokerd has forgotten them"
-    PROPERTIES TIMEOUT 1800)
-add_test(NAME "clients: they read every record of a restored log"
-    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/restore_test.py
-            $<TARGET_FILE:brokerd> ${producer} ${PROJECT_SOURCE_DIR}/build/clients)
-set_tests_properties("clients: they read every record of a restored log" PROPERTIES TIMEOUT 1800)
-add_test(NAME "clients: brokerd reports wrong directories and flags"
-    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/mistakes_test.py
-            $<TARGET_FILE:brokerd> ${producer} ${PROJECT_SOURCE_DIR}/build/clients)
-set_tests_properties("clients: brokerd reports wrong directories and flags"
-    PROPERTIES TIMEOUT 1800)
+# Tests of higher cost start first. These mostly wait, so the processors idle if one comes last.
+function(brokersim_clients_test name cost script)
+    add_test(NAME "clients: ${name}"
+        COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${script}
+                $<TARGET_FILE:brokerd> ${producer} ${PROJECT_SOURCE_DIR}/build/clients)
+    set_tests_properties("clients: ${name}" PROPERTIES TIMEOUT 1800 COST ${cost})
+endfunction()
+brokersim_clients_test("brokerd loses no message of theirs, and doubles none" 110 clients_test.py)
+brokersim_clients_test("brokerd answers them as Kafka does, within its budgets" 40 answers_test.py)
+brokersim_clients_test("brokerd serves them when disks, space or descriptors run short" 60
+    shortage_test.py)
+brokersim_clients_test("they continue in order after brokerd has forgotten them" 5
+    forgetting_test.py)
+brokersim_clients_test("they read every record of a restored log" 28 restore_test.py)
+brokersim_clients_test("brokerd reports wrong directories and flags" 10 mistakes_test.py)
 add_test(NAME "clients: what the recorder writes of brokerd is judged"
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/recorder_test.py
             $<TARGET_FILE:brokerd> $<TARGET_FILE:brokersim> ${PROJECT_SOURCE_DIR})
