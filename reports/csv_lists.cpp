@@ -239,6 +239,9 @@ std::optional<std::string> decide_answers(CsvList& sent) {
             (!only_places || sent.has_questions)) {
             message.acked = false;
             message.outcome = CsvOutcome::open;
+        } else if (message.outcome == CsvOutcome::failed && message.offset == 0 &&
+                   !successes.empty()) {
+            message.offset = absent;
         } else if (has_places && (only_places || message.outcome == CsvOutcome::unknown)) {
             message.acked = message.offset != absent;
             message.outcome = message.acked ? CsvOutcome::stored : CsvOutcome::failed;

@@ -28,6 +28,7 @@ struct Sent {
     std::uint32_t mop = 0;
     std::int64_t offset = absent;
     bool failed = false;
+    bool has_siblings = false;  // its send has several messages
     bool is_in_batch = false;
     ValueId name = no_value;
     std::uint32_t spare = 0;  // further copies that its attempts explain
@@ -163,6 +164,9 @@ private:
             group.sent[i].name = history_.names.value(
                 std::string_view{fmt::format("{} [{} of {}]", text, i + 1, group.sent.size())});
             history_.set_payload(group.sent[i].name, payload);
+            if (history_.is_counted(payload)) {
+                history_.count_only(group.sent[i].name);
+            }
         }
     }
 
@@ -177,7 +181,8 @@ private:
                 if (message != none && !sent.failed) {
                     const Send& send = pairing.sends[pairing.messages[message].send];
                     sent.spare = send.copies_max == unlimited ? unlimited : send.copies_max - 1;
-                    sent.is_in_batch = send.batch && send.message_count > 1;
+                    sent.has_siblings = send.message_count > 1;
+                    sent.is_in_batch = send.batch && sent.has_siblings;
                 }
             }
         }
@@ -216,6 +221,12 @@ private:
                 left.push_back(offset);
             }
         }
+        auto const needed =
+            std::ranges::count_if(takers, [&](std::size_t i) { return is_acked(group.sent[i]); });
+        if (std::ssize(left) > needed &&
+            (!takers.empty() || std::ranges::any_of(group.sent, &Sent::has_siblings))) {
+            count_possible_retries(group);
+        }
         for (auto taker = takers.begin(); taker != takers.end() && !left.empty(); ++taker) {
             group.reader_of[left.back()] = *taker;
             left.pop_back();
@@ -227,6 +238,24 @@ private:
                                    takers.empty() ? group.sent.size() - 1 : takers.back());
         }
         return unplaced.size();
+    }
+
+    /// A spare record may be the first attempt of any message that was in flight then, so the order
+    /// of these messages is unknown.
+    void count_possible_retries(const Group& group) {
+        std::uint32_t appended_before = 0;  // a position; none: the next acknowledgement tells
+        for (const auto& [offset, reader] : group.reader_of) {
+            if (reader == unshared) {
+                appended_before = none;
+            } else if (appended_before > 0) {
+                const Sent& sent = group.sent[reader];
+                appended_before = std::min(appended_before, sent.completed);
+                if (sent.spare > 0 && (sent.invoked == none || sent.invoked < appended_before ||
+                                       !history_.config.realtime)) {
+                    history_.count_only(sent.name);
+                }
+            }
+        }
     }
 
     /// A wrong guess about the copy at `offset` could tear a batch that is acknowledged behind it.

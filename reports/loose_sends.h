@@ -10,7 +10,7 @@ namespace brokersim::reports {
 
 /// Changes nothing unless the history has one of these:
 ///   - A process, such as a callback thread, that only completes the sends of others. Each
-///     completion gets the process of its invocation.
+///     completion gets the process of its invocation. Returns an error if one has none.
 ///   - A key "TOPIC/-1" that no consumer reads. The message gets the partition of its other line,
 ///     else the one where it was read. Returns an error if an acknowledged message has no partition
 ///     in either line: the partition decides whether it is lost.

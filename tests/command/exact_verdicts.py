@@ -212,6 +212,12 @@ def unplaced(line, key="t/-1"):
     return line | {"mops": [line["mops"][0] | {"key": key}]}
 
 
+def several(kind, values, partition=0, base=None):
+    return {"process": 1, "type": kind, "f": "send", "mops": [
+        {"f": "send", "key": f"t/{partition}", "value": value,
+         "offset": None if base is None else base + i} for i, value in enumerate(values)]}
+
+
 def test_asynchronous_producers():
     (a, a_done), (b, b_done) = send("a", 0), send("b", 1)
     for log, wanted in ("a", "PASS"), ("aa", "DUPLICATE"):
@@ -239,13 +245,38 @@ def test_asynchronous_producers_of_two_partitions():
             [unplaced(a, "t/1") | {"process": 3}, a, callback, *drains("a", "a")])
     history("the sender completes a failure itself", "DUPLICATE",
             [a, *send("b", outcome="fail"), callback, *drain("aa")], idempotent=True)
-    history("a producer without invocations is no callback", "PASS",
+    history("a callback with a send of its own", "asks",
             [a, callback, send("b", 1, process="io")[1], *drain("aba")], idempotent=True)
     history("the unknown attempt explains a record, not the failed one", "PASS",
             [*map(unplaced, send("b", outcome="fail") + send("b", outcome="info")), a, a_done,
              *drains("a", "b")], idempotent=True)
     history("retries explain the other partition", "PASS",
             [a, a_done, unplaced(a), *drains("aa", "a")])
+    history("equal payloads match in the order of time", "PASS",
+            [unplaced(a), callback, unplaced(a), several("info", "a", -1) | {"process": "io"},
+             *drains("a", "a")])
+    overtaken = [unplaced(a), *send("b", 1), unplaced(a), several("ok", "a", 1, 0), a_done]
+    for log, wanted in ("a", "PASS"), ("", "LOST_ACKED"), ("aa", "DUPLICATE"):
+        history("one partition answers first", wanted, overtaken + drains("ab", log),
+                idempotent=True)
+    history("a callback for a part of a send", "asks",
+            [several("invoke", "ab"), callback, *drain("aab")])
+    history("a batch without a partition", "TORN_BATCH",
+            [a, a_done, several("invoke", "bc", -1) | {"batch": True}, *drains("a", "b")])
+    history("overlapping sends with equal payloads", "PASS",
+            [*(several("invoke", values, -1) for values in ("ba", "aa", "ab")),
+             several("ok", "ab", 1, 2), several("ok", "ba", 0, 0), *drains("ba", "aaab")])
+
+
+def test_retry_beside_an_equal_unknown_message():
+    for log in "abab", "aabab":
+        history(log, "PASS", [*send("a", outcome="info"), several("invoke", "ab"),
+                              several("ok", "ab", 0, len(log) - 2), *drain(log)])
+    history("the retry of another producer", "PASS",
+            [several("invoke", "ba"), *send("a", 1, process=3), several("ok", "ba", 0, 2),
+             *drain("aaba")])
+    history("the order of later messages still counts", "REALTIME_REORDER",
+            send("a", outcome="info") + send("a", 1) + send("a", 3) + send("b", 2) + drain("aaba"))
 
 
 def test_lists_of_real_clients():
@@ -256,7 +287,8 @@ def test_lists_of_real_clients():
               received, "--complete")
     lists("librdkafka's status", "asks", "value,status ma,2 mb,2 mc,0", "value ma mc", "--complete")
     for sent, wanted in (("ma,0,2 mb,1,2 mc,-1,0", "LOST_ACKED"), ("ma,0,0 mb,1,2", "INCONCLUSIVE"),
-                         ("ma,-1,2 mb,1,2 mc,-1,0", "INCONCLUSIVE"), ("ma,-1,0 mb,1,2", "PASS")):
+                         ("ma,-1,2 mb,1,2 mc,-1,0", "INCONCLUSIVE"), ("ma,-1,0 mb,1,2", "PASS"),
+                         ("ma,0,timeout mb,1,gotowe", "PASS")):
         lists(sent, wanted, f"value,offset,status {sent}", "value mb", "--complete")
 
 
@@ -279,4 +311,5 @@ main([test_compaction, test_equal_payloads_in_a_compacted_log, test_equal_payloa
       test_lists_with_reused_offsets, test_lists_with_several_places, test_unknown_offsets,
       test_other_unknown_numbers, test_drains_that_prove_nothing, test_asynchronous_producers,
       test_lists_of_real_clients, test_control_bytes, test_out_of_memory,
-      test_asynchronous_producers_of_two_partitions], [])
+      test_asynchronous_producers_of_two_partitions, test_retry_beside_an_equal_unknown_message],
+     [])
