@@ -116,7 +116,7 @@ std::optional<std::string> begin_results(const PreparedCampaign& campaign, Resul
 /// Replays the pinned failures, and returns whether their results are written. A signal spoils the
 /// replays, so the next attempt repeats them.
 bool play_pins(ResultFile& results, const StopSignal& stop, DriverState& state) {
-    std::vector<reports::PinResult> const pins = replay_pins(RegressCommand{}.folder);
+    std::vector<reports::PinResult> const pins = replay_pins(RegressCommand{}.folder, &stop);
     return stop.asked() || std::ranges::all_of(pins, [&](const reports::PinResult& pin) {
                reports::PinResult& worst = state.pins[pin.path];
                worst = pin.outcome >= worst.outcome ? pin : worst;
@@ -134,6 +134,7 @@ std::string part_text(const reports::Manifest& manifest) {
 }  // namespace
 
 ExitCode campaign_command(const CampaignCommand& command) {
+    hold_progress_signal();
     if (command.seeds == std::uint64_t{0}) {
         say("brokersim: zero seeds: nothing to run\n");
         return ExitCode::nothing_ran;

@@ -19,10 +19,17 @@ double seconds(std::int64_t nanoseconds) {
     return static_cast<double>(nanoseconds) / 1e9;
 }
 
-volatile std::sig_atomic_t state_asked = 0;
+sigset_t progress_signal() {
+    sigset_t set;
+    sigemptyset(&set);
+    sigaddset(&set, SIGUSR1);
+    return set;
+}
 
-void on_state_asked(int /*number*/) {
-    state_asked = 1;
+bool take_progress_signal() {
+    sigset_t const set = progress_signal();
+    timespec const at_once{};
+    return sigtimedwait(&set, nullptr, &at_once) > 0;
 }
 
 }  // namespace
@@ -34,15 +41,14 @@ ProgressStyle progress_style(std::string_view word) {
                                                            : ProgressStyle::lines;
 }
 
-Progress::Progress(std::string folder, const reports::Manifest& manifest, std::int64_t budget_ns,
-                   ProgressStyle style)
-    : folder_{std::move(folder)}, manifest_{manifest}, budget_ns_{budget_ns}, style_{style} {
-    std::signal(SIGUSR1, &on_state_asked);
+void hold_progress_signal() {
+    sigset_t const set = progress_signal();
+    sigprocmask(SIG_BLOCK, &set, nullptr);
 }
 
-Progress::~Progress() {
-    std::signal(SIGUSR1, SIG_DFL);
-}
+Progress::Progress(std::string folder, const reports::Manifest& manifest, std::int64_t budget_ns,
+                   ProgressStyle style)
+    : folder_{std::move(folder)}, manifest_{manifest}, budget_ns_{budget_ns}, style_{style} {}
 
 std::string Progress::line(const DriverState& state) const {
     double const elapsed = std::max(seconds(state.elapsed_ns), 1e-3);
@@ -66,8 +72,7 @@ std::string Progress::line(const DriverState& state) const {
 }
 
 void Progress::tell(const DriverState& state, std::string_view phase) {
-    bool const asked = state_asked != 0;
-    state_asked = 0;
+    bool const asked = take_progress_signal();
     // A campaign that is killed must not leave a status that lacks a finding.
     bool const has_news = state.last_new_ns > status_at_ns_;
     if (asked || has_news || state.elapsed_ns - status_at_ns_ >= 5 * second_ns ||

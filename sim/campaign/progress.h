@@ -16,16 +16,15 @@ enum class ProgressStyle : std::uint8_t { none, lines, bar };
 /// Parses "auto" (a bar on a terminal, else lines), "bar", "lines" or "none".
 ProgressStyle progress_style(std::string_view word);
 
-/// While an instance exists, SIGUSR1 prints a line and writes status.json at once. Only one may
-/// exist at a time.
+/// Blocks SIGUSR1 in this process and its later children, which it would kill. Progress::tell takes
+/// the pending signal, and then prints a line and writes status.json at once.
+void hold_progress_signal();
+
 class Progress {
 public:
     /// budget_ns: for all attempts together; 0: no time limit.
     Progress(std::string folder, const reports::Manifest& manifest, std::int64_t budget_ns,
              ProgressStyle style);
-    Progress(const Progress&) = delete;
-    Progress& operator=(const Progress&) = delete;
-    ~Progress();
 
     /// Writes status.json every five seconds, and a line as often as the style sets.
     void tell(const DriverState& state, std::string_view phase);

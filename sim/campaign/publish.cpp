@@ -220,6 +220,9 @@ void shrink_findings(const std::string& folder, reports::Summary& summary,
             run_captured({own_executable(), "shrink", (files::path{folder} / bundle).string(),
                           "--json", "--budget", std::to_string(std::min(left_s, one_max_s))},
                          Streams::both, options.stop);
+            if (options.is_stopped()) {
+                files::remove(shrunk);  // or the next attempt would take it for finished
+            }
         }
         finding.shrunk = files::exists(shrunk) ? bundle + "/shrunk.json" : "";
     }

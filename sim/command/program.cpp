@@ -8,6 +8,7 @@
 #include "sim/harness/temporary_file.h"
 #include "sim/run/run.h"
 
+#include <csignal>
 #include <cstdio>
 #include <iostream>
 #include <new>
@@ -20,6 +21,7 @@
 namespace brokersim {
 
 int run_program(const std::function<int()>& work) {
+    std::signal(SIGCHLD, SIG_DFL);  // if the caller ignores it, children leave no exit code
     ExitCode code = ExitCode::ok;
     try {
         begin_output();

@@ -21,6 +21,7 @@
 #include <charconv>
 #include <cstdio>
 #include <filesystem>
+#include <utility>
 
 namespace brokersim {
 namespace {
@@ -187,9 +188,16 @@ ExitCode run_one(const RunCommand& command, const LoadedScenario& loaded,
         if (command.hung) {
             return hung_run(scenario, seed, *command.hung);
         }
+        std::string finished = std::exchange(history, {});
         RunResult result =
             run_timed(scenario, seed, options, {.on_hang = &report_hang, .stop = &stop});
-        return stop.asked() ? std::nullopt : std::optional{std::move(result)};
+        if (!stop.asked()) {
+            return result;
+        }
+        if (!finished.empty()) {
+            history = std::move(finished);
+        }
+        return std::nullopt;
     };
     ScenarioOutcome outcome =
         run_seeds(scenario, seeds.all, play, options,
@@ -374,11 +382,11 @@ ExitCode run_command(const RunCommand& command, const std::vector<std::string>& 
             continue;
         }
         ++played;
+        bool const stopped = ended == ExitCode::interrupted || ended == ExitCode::terminated;
         if (ended != ExitCode::ok) {
-            unexpected.push_back(one.path);
+            unexpected.push_back(stopped ? one.path + " (stopped)" : one.path);
         }
         code = worse(code, ended);
-        bool const stopped = ended == ExitCode::interrupted || ended == ExitCode::terminated;
         if (stopped || (command.until_fail && ended != ExitCode::ok)) {
             break;
         }

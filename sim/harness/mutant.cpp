@@ -5,12 +5,14 @@
 #include "files/installation.h"
 #include "sim/harness/exit_code.h"
 #include "sim/harness/planted_name.h"
+#include "sim/harness/signal_relay.h"
 
 #include <cerrno>
 #include <csignal>
 #include <fcntl.h>
 #include <filesystem>
 #include <poll.h>
+#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -68,16 +70,18 @@ void become_executable(const std::string& path, const std::vector<std::string>& 
 }
 
 int run_executable(const std::string& path, const std::vector<std::string>& arguments) {
+    SignalRelay relay;
     pid_t const child = fork();
     if (child < 0) {
         return static_cast<int>(ExitCode::environment);
     }
     if (child == 0) {
+        relay.enter_child();
         replace_process(path, called_as_this(arguments));
         _exit(static_cast<int>(ExitCode::environment));
     }
-    int status = 0;
-    if (waitpid(child, &status, 0) < 0 || !WIFEXITED(status)) {
+    int const status = relay.wait_for(child);
+    if (!WIFEXITED(status)) {
         bool const is_killed = WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
         return static_cast<int>(is_killed ? ExitCode::environment : ExitCode::internal);
     }
@@ -94,6 +98,7 @@ Captured run_captured(const std::vector<std::string>& command, Streams streams,
     }
     pid_t const child = fork();
     if (child == 0) {
+        prctl(PR_SET_PDEATHSIG, SIGTERM);
         dup2(pipe_ends[1], STDOUT_FILENO);
         if (streams == Streams::both) {
             dup2(pipe_ends[1], STDERR_FILENO);

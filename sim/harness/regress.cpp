@@ -213,7 +213,7 @@ bool are_pins_readable(const std::string& folder) {
            static_cast<std::ptrdiff_t>(pins.size());
 }
 
-std::vector<reports::PinResult> replay_pins(const std::string& folder) {
+std::vector<reports::PinResult> replay_pins(const std::string& folder, const StopSignal* stop) {
     std::vector<reports::PinResult> results;
     for (const std::string& path : find_pins(folder)) {
         tl::expected<Subject, ExitCode> const subject = find_subject(path, std::nullopt, false);
@@ -226,6 +226,9 @@ std::vector<reports::PinResult> replay_pins(const std::string& folder) {
         std::string const executable = executable_for(subject->repro->mutant);
         if (!executable.empty()) {
             status = replay_pin(executable, path);
+        }
+        if (stop != nullptr && stop->asked()) {
+            break;
         }
         Outcome const outcome = outcome_of(*subject, status);
         say(fmt::format("{:<60} {}\n", path, outcome.words));

@@ -3,6 +3,7 @@
 
 #include "reports/results.h"
 #include "sim/harness/exit_code.h"
+#include "sim/harness/stop_signal.h"
 
 #include <string>
 #include <vector>
@@ -26,8 +27,9 @@ bool are_pins_readable(const std::string& folder);
 
 /// Replays every pinned failure below the folder, and prints each outcome. A failure of the clean
 /// broker must be gone, with its faults in effect (else the pin is stale); a planted bug must still
-/// fail in the same way.
-std::vector<reports::PinResult> replay_pins(const std::string& folder);
+/// fail in the same way. After `stop`, the remaining pins have no result.
+std::vector<reports::PinResult> replay_pins(const std::string& folder,
+                                            const StopSignal* stop = nullptr);
 /// 0, 1 (a failure is back), 4, or 6 (a pin is stale).
 ExitCode code_of(const std::vector<reports::PinResult>& pins);
 

@@ -191,7 +191,7 @@ std::int64_t SeedClock::elapsed_ns(const WorkerProcess& worker) {
 }
 
 std::string source_of(const std::string& executable) {
-    constexpr int patience_ms = 10'000;
+    constexpr int waits_max = 100;  // a suspension of this process uses up only one
     std::signal(SIGPIPE, SIG_IGN);  // the worker may exit before a command is written
     WorkerProcess worker;
     if (!worker.start(executable, 0, WorkerProcess::Environment::same) || !worker.tell("source")) {
@@ -199,11 +199,8 @@ std::string source_of(const std::string& executable) {
     }
     bool closed = false;
     std::vector<std::string> lines;
-    while (lines.empty() && !closed) {
-        pollfd wait{worker.output(), POLLIN, 0};
-        if (poll(&wait, 1, patience_ms) <= 0) {
-            return "";
-        }
+    for (int waits = 0; waits < waits_max && lines.empty() && !closed; ++waits) {
+        wait_for_output({&worker});
         lines = worker.lines(closed);
     }
     return lines.empty() ? "" : lines.front();

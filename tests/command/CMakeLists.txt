@@ -47,6 +47,7 @@ brokersim_command_test("hangs: every command that meets one ends, and says so" 4
     hangs.py --planted)
 brokersim_command_test("run: expectations, and the files made of a failure" 3 expectations.py)
 brokersim_command_test("signals: none counts as a failure of the broker" 1 signals.py)
+brokersim_command_test("signals: they reach the process of a planted bug" 1 signals.py --planted)
 brokersim_command_test("run: producers follow their workload" 1 workloads.py)
 brokersim_command_test("replay: printed commands repeat their run" 2 reproduction.py)
 brokersim_command_test("replay: the printed command of a planted bug" 1 reproduction.py --planted)

@@ -1,8 +1,9 @@
 """Signals from terminals, job schedulers and the kernel are no failures of the broker.
 
-usage: signals.py BROKERSIM SOURCE_DIR [TEST...]
+usage: signals.py BROKERSIM SOURCE_DIR [--planted | TEST...]
 """
 
+import json
 import os
 import re
 import signal
@@ -10,12 +11,13 @@ import subprocess
 import time
 from pathlib import Path
 
-from support import EXE, ROOT, SMALL, WORK, expect, main, summary, wait_for_a_chunk
+from support import (EXE, ROOT, SMALL, WORK, expect, main, run, stuck_scenario, summary,
+                     wait_for_a_chunk)
 
 
 def start(*words):
     return subprocess.Popen([EXE, *map(str, words)], cwd=ROOT, stderr=subprocess.PIPE, text=True,
-                            start_new_session=True)
+                            stdout=subprocess.PIPE, start_new_session=True)
 
 
 def start_campaign(out):
@@ -62,4 +64,46 @@ def test_killed_variation():
     expect("the machine is to blame", process.returncode == 75 and "killed" in told, told)
 
 
-main([test_worker_is_starting, test_repeated_signal, test_killed_variation], [])
+def test_progress_signal():
+    out = WORK / "asked"
+    with start_campaign(out) as process:
+        wait_for_a_chunk(process, out)
+        os.killpg(process.pid, signal.SIGUSR1)
+        next(line for line in process.stderr if " virtual h/s" in line)
+        wait_for_a_chunk(process, out)
+        process.terminate()
+        told = process.stderr.read()
+    expect("it kills no worker", process.returncode == 143 and "CRASH" not in told, told)
+
+
+def test_shrinking_is_interrupted():
+    out, path = WORK / "shrinking", stuck_scenario()
+    slow = {"workload": {"messages": 4000, "rate": "8000/s"}}
+    path.write_text(json.dumps(json.loads(path.read_text()) | slow))
+    with start("campaign", path, "--no-canaries", "--seeds=1", "--out", out) as process:
+        child_of(process, "shrink")
+        os.kill(process.pid, signal.SIGSTOP)
+        while not list(out.rglob("shrunk.json")):
+            time.sleep(0.01)
+        process.terminate()
+        os.kill(process.pid, signal.SIGCONT)
+        process.stderr.read()
+    expect("the next attempt shrinks again", not list(out.rglob("shrunk.json")))
+
+
+def test_planted_bug_stops_too():
+    with start("run", "ack-on-write", "--seeds=2000", "--json", "--out", WORK / "bug") as process:
+        process.stdout.readline()
+        process.terminate()
+        told = process.communicate()[1]
+    expect("its process stops in good order", "stopped after" in told, told[-500:])
+
+
+def test_caller_ignores_children():
+    done = run("run", "ack-on-write", "--out", WORK / "planted",
+               preexec_fn=lambda: signal.signal(signal.SIGCHLD, signal.SIG_IGN))
+    expect("the exit code of the child counts", done.returncode == 0, done.stderr)
+
+
+main([test_worker_is_starting, test_repeated_signal, test_killed_variation, test_progress_signal,
+      test_shrinking_is_interrupted], [test_planted_bug_stops_too, test_caller_ignores_children])
