@@ -231,8 +231,7 @@ std::optional<std::string> decide_answers(CsvList& sent) {
         }
     }
     for (CsvMessage& message : sent.messages) {
-        // A duplicate may succeed without an offset, and clients in Go leave that of a failure at
-        // 0.
+        // A duplicate may succeed without an offset, and Go clients report 0 for a failure.
         bool const offset_misleads =
             message.offset == (successes.contains(message.answer) ? absent : 0);
         if (message.outcome == CsvOutcome::unknown && offset_misleads &&

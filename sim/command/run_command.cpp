@@ -188,6 +188,7 @@ ExitCode run_one(const RunCommand& command, const LoadedScenario& loaded,
         if (command.hung) {
             return hung_run(scenario, seed, *command.hung);
         }
+        // `check` cannot judge the history of an interrupted seed, so the one before is kept.
         std::string finished = std::exchange(history, {});
         RunResult result =
             run_timed(scenario, seed, options, {.on_hang = &report_hang, .stop = &stop});

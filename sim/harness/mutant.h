@@ -20,7 +20,8 @@ std::string mutant_name(const std::string& plant);
 /// Path of the executable with that mutant, beside this one; empty if it was not built.
 std::string mutant_executable(const std::string& name);
 
-/// Runs another executable with these arguments as a child process; returns its exit code.
+/// Runs another executable with these arguments as a child process; returns its exit code, 75 if it
+/// was killed, or 70 if it crashed. SIGINT and SIGTERM reach the child first.
 int run_executable(const std::string& path, const std::vector<std::string>& arguments);
 /// Replaces this process by another executable, so that a debugger follows. Returns if it cannot.
 void become_executable(const std::string& path, const std::vector<std::string>& arguments);
