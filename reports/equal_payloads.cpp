@@ -2,18 +2,17 @@
 #include "reports/equal_payloads.h"
 
 #include "files/alike.h"
+#include "reports/equal_sends.h"
 #include "reports/pairing.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <deque>
 #include <iterator>
 #include <map>
 #include <set>
 #include <span>
 #include <string_view>
-#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -28,6 +27,7 @@ struct Sent {
     std::uint32_t mop = 0;
     std::int64_t offset = absent;
     bool failed = false;
+    bool has_order = true;
     bool has_siblings = false;  // its send has several messages
     bool is_in_batch = false;
     ValueId name = no_value;
@@ -40,7 +40,6 @@ struct Group {
     std::map<std::int64_t, std::size_t> reader_of;  // by offset: the message, index in `sent`
 };
 
-using Payload = std::pair<KeyId, ValueId>;
 /// The messages of a group by acknowledged offset.
 using Placed = std::map<std::int64_t, std::size_t>;
 
@@ -99,62 +98,19 @@ private:
     }
 
     void collect_sends() {
-        const auto& ops = history_.ops();
-        for (std::uint32_t position = 0; position < ops.size(); ++position) {
-            const History::Op& op = ops[position];
-            if (op.kind != OpKind::send) {
-                continue;
+        for (const SendOps& send : pair_equal_sends(history_)) {
+            const History::Op& op =
+                history_.ops()[send.completed != none ? send.completed : send.invoked];
+            std::uint32_t number = 0;
+            for (const SendMop& mop : history_.sends(op)) {
+                groups_[{mop.key, mop.value}].sent.push_back(
+                    {.invoked = send.invoked,
+                     .completed = send.completed,
+                     .mop = number++,
+                     .offset = op.type == OpType::ok ? mop.offset : absent,
+                     .failed = op.type == OpType::fail,
+                     .has_order = send.has_order});
             }
-            if (op.type == OpType::invoke) {
-                add(position, &Sent::invoked);
-                open_[first_of(op)].push_back(position);
-            } else {
-                complete(position);
-            }
-        }
-    }
-
-    using OpenName = std::tuple<ProcessId, KeyId, ValueId>;
-    [[nodiscard]] OpenName first_of(const History::Op& op) const {
-        const SendMop& first = history_.sends(op).front();
-        return {op.process, first.key, first.value};
-    }
-
-    void add(std::uint32_t position, std::uint32_t Sent::* role) {
-        std::uint32_t number = 0;
-        for (const SendMop& mop : history_.sends(history_.ops()[position])) {
-            Group& group = groups_[{mop.key, mop.value}];
-            place_of_[{position, number}] = group.sent.size();
-            Sent& sent = group.sent.emplace_back();
-            sent.*role = position;
-            sent.mop = number++;
-        }
-    }
-
-    /// The completion belongs to the oldest open send of its process with the same messages.
-    void complete(std::uint32_t position) {
-        const History::Op& op = history_.ops()[position];
-        auto const mops = history_.sends(op);
-        auto& open = open_[first_of(op)];
-        auto const found = std::find_if(open.begin(), open.end(), [&](std::uint32_t invocation) {
-            auto const asked = history_.sends(history_.ops()[invocation]);
-            return std::equal(asked.begin(), asked.end(), mops.begin(), mops.end(),
-                              [](const SendMop& left, const SendMop& right) {
-                                  return left.key == right.key && left.value == right.value;
-                              });
-        });
-        std::uint32_t const invocation = found == open.end() ? none : *found;
-        if (invocation == none) {
-            add(position, &Sent::completed);
-        } else {
-            open.erase(found);
-        }
-        for (std::uint32_t number = 0; number < mops.size(); ++number) {
-            auto const place = place_of_.at({invocation == none ? position : invocation, number});
-            Sent& sent = groups_.at({mops[number].key, mops[number].value}).sent[place];
-            sent.completed = position;
-            sent.offset = op.type == OpType::ok ? mops[number].offset : absent;
-            sent.failed = op.type == OpType::fail;
         }
     }
 
@@ -164,7 +120,7 @@ private:
             group.sent[i].name = history_.names.value(
                 std::string_view{fmt::format("{} [{} of {}]", text, i + 1, group.sent.size())});
             history_.set_payload(group.sent[i].name, payload);
-            if (history_.is_counted(payload)) {
+            if (history_.is_counted(payload) || !group.sent[i].has_order) {
                 history_.count_only(group.sent[i].name);
             }
         }
@@ -342,8 +298,6 @@ private:
     History& history_;
     std::map<Payload, Group> groups_;
     std::set<ValueId> unchanged_;  // sent only once to some partition
-    std::map<OpenName, std::deque<std::uint32_t>> open_;
-    std::map<std::pair<std::uint32_t, std::uint32_t>, std::size_t> place_of_;  // by op and mop
 };
 
 /// Which payloads were sent and read, by value.

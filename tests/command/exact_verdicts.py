@@ -152,6 +152,33 @@ def test_equal_payloads():
             send("p", 0) + send("p", 1) + send("x", 2) + drain("ppxp"))
 
 
+def test_equal_payloads_answered_out_of_order():
+    invoke, failure = send("p", outcome="fail")
+    sends = [invoke, *send("x", 1, process=3), invoke]
+
+    def answers(*offsets):
+        return [send("p", offset)[1] for offset in offsets]
+
+    history("the second is answered first", "PASS", sends + answers(2, 0) + drain("pxp"))
+    history("it fails first", "PASS", [*sends, failure, *answers(0), *drain("px")])
+    history("a loss still shows", "LOST_ACKED", sends + answers(2, 0) + drain("px"))
+    for offsets in ((0, 1), (1, 0)):
+        history(f"no pairing explains {offsets}", "REALTIME_REORDER",
+                [invoke, *send("x", 2, process=3), invoke, *answers(*offsets), *drain("ppx")])
+    timeout = send("p", outcome="info")[1]
+    for later, log in ((answers(1, 0), "pp"), ([failure, *answers(0)], "p"),
+                       ([timeout, *answers(0)], "p"), ([*answers(1), timeout], "pp")):
+        history("the first is read at once", "PASS",
+                [invoke, *poll("p"), invoke, *later, *drain(log)], idempotent=True)
+    history("the unacknowledged record is another producer's", "PASS",
+            [*send("p", outcome="info", process=3), invoke, *poll("pp"), invoke, timeout,
+             *answers(1), *drain("pp")], idempotent=True)
+    history("another payload of the producer lies between", "PASS",
+            [invoke, *send("x", 0), invoke, failure, *answers(1), *drain("xp")], idempotent=True)
+    history("the order of later sends counts", "REALTIME_REORDER",
+            sends + answers(2, 0) + send("y", 4) + send("p", 3) + drain("pxppy"))
+
+
 def test_lists_with_reused_offsets():
     reused = "partition,offset,value 0,0,ma 0,1,mb 0,1,mc"
     named = [f"--{name}-columns=partition,offset,value" for name in ("sent", "received")]
@@ -311,5 +338,6 @@ main([test_compaction, test_equal_payloads_in_a_compacted_log, test_equal_payloa
       test_lists_with_reused_offsets, test_lists_with_several_places, test_unknown_offsets,
       test_other_unknown_numbers, test_drains_that_prove_nothing, test_asynchronous_producers,
       test_lists_of_real_clients, test_control_bytes, test_out_of_memory,
-      test_asynchronous_producers_of_two_partitions, test_retry_beside_an_equal_unknown_message],
+      test_asynchronous_producers_of_two_partitions, test_retry_beside_an_equal_unknown_message,
+      test_equal_payloads_answered_out_of_order],
      [])
