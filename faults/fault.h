@@ -263,6 +263,7 @@ enum class ArmOn : std::uint8_t {
     snapshot,        // a leader is sending a snapshot
     shutdown,        // the node is stopping
 };
+inline constexpr std::size_t arm_on_count = static_cast<std::size_t>(ArmOn::shutdown) + 1;
 
 /// Message types, for faults that affect only some of them. Combined as bits.
 enum class MessageWord : std::uint8_t {

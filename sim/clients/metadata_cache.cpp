@@ -8,27 +8,28 @@ namespace brokersim {
 namespace protocol = broker::protocol;
 
 MetadataCache::MetadataCache(const broker::Topics& topics, std::uint32_t first_contact)
-    : topics_{topics}, leaders_(topics.partitions().size()), contact_{first_contact} {
+    : topics_{topics},
+      leaders_(topics.partitions().size()),
+      in_use_(leaders_.size()),
+      contact_{first_contact} {
     for (const broker::PartitionInfo& info : topics.partitions()) {
-        in_use_.push_back(!topics.topic_of(info.id).created_later);
+        set(info.id.value(), !topics.topic_of(info.id).created_later, std::nullopt);
     }
+}
+
+void MetadataCache::set(std::uint32_t partition, bool in_use, std::optional<std::uint32_t> leader) {
+    lacking_ -= in_use_[partition] && !leaders_[partition] ? 1U : 0U;
+    in_use_[partition] = in_use;
+    leaders_[partition] = leader;
+    lacking_ += in_use && !leader ? 1U : 0U;
 }
 
 void MetadataCache::forget_leader_at(std::uint32_t broker) {
-    for (std::optional<std::uint32_t>& leader : leaders_) {
-        if (leader == broker) {
-            leader.reset();
-        }
-    }
-}
-
-bool MetadataCache::lacks_leaders() const {
     for (std::uint32_t partition = 0; partition < leaders_.size(); ++partition) {
-        if (in_use_[partition] && !leaders_[partition]) {
-            return true;
+        if (leads(broker, partition)) {
+            forget_leader(partition);
         }
     }
-    return false;
 }
 
 bool MetadataCache::read(ByteSpan body, std::int16_t version) {
@@ -42,16 +43,12 @@ bool MetadataCache::read(ByteSpan body, std::int16_t version) {
             std::optional<broker::PartitionId> const id =
                 partition.leader_id >= 1 ? topics_.find(topic.name, partition.index) : std::nullopt;
             if (id && !leaders_[id->value()]) {
-                leaders_[id->value()] = static_cast<std::uint32_t>(partition.leader_id - 1);
+                set(id->value(), in_use_[id->value()],
+                    static_cast<std::uint32_t>(partition.leader_id - 1));
             }
         }
     }
     return true;
-}
-
-void MetadataCache::stop_using(std::uint32_t partition) {
-    in_use_[partition] = false;
-    leaders_[partition].reset();
 }
 
 void MetadataCache::next_contact() {

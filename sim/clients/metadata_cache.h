@@ -27,16 +27,18 @@ public:
         return leader.has_value() && *leader == broker;
     }
     /// A response, or its absence, shows that another broker may lead.
-    void forget_leader(std::uint32_t partition) { leaders_[partition].reset(); }
+    void forget_leader(std::uint32_t partition) {
+        set(partition, in_use_[partition], std::nullopt);
+    }
     /// The connection to this broker broke, so other brokers may lead its partitions now.
     void forget_leader_at(std::uint32_t broker);
     /// Whether the leader of some partition in use is unknown.
-    [[nodiscard]] bool lacks_leaders() const;
+    [[nodiscard]] bool lacks_leaders() const { return lacking_ > 0; }
     /// Reads a metadata response. Leaders that are known stay. Returns false if it is no response.
     bool read(ByteSpan body, std::int16_t version);
 
-    void use(std::uint32_t partition) { in_use_[partition] = true; }
-    void stop_using(std::uint32_t partition);
+    void use(std::uint32_t partition) { set(partition, true, leaders_[partition]); }
+    void stop_using(std::uint32_t partition) { set(partition, false, std::nullopt); }
 
     /// The broker to ask about the cluster.
     [[nodiscard]] std::uint32_t contact() const { return contact_; }
@@ -45,9 +47,12 @@ public:
     void next_contact();
 
 private:
+    void set(std::uint32_t partition, bool in_use, std::optional<std::uint32_t> leader);
+
     const broker::Topics& topics_;
     std::vector<std::optional<std::uint32_t>> leaders_;  // by partition
     std::vector<bool> in_use_;                           // by partition
+    std::uint32_t lacking_ = 0;                          // partitions in use without a leader
     std::uint32_t contact_;
 };
 

@@ -5,7 +5,6 @@
 #include "sim/clients/error_meaning.h"
 #include "sim/clients/offset_request.h"
 
-#include <algorithm>
 #include <limits>
 
 namespace brokersim {
@@ -14,19 +13,32 @@ namespace protocol = broker::protocol;
 
 Prober::Prober(const ClientConfig& config, Duration interval, const broker::Topics& topics,
                ClientPort& port, const RecordTimes& times)
-    : Client{config, topics, port}, interval_{interval}, times_{times} {
+    : Client{config, topics, port},
+      interval_{interval},
+      times_{times},
+      waiting_{topics.partitions().size()} {
     for (const broker::PartitionInfo& info : topics.partitions()) {
         partitions_.push_back(Partition{.exists = !topics.topic_of(info.id).created_later});
+        schedule(info.id.value());
     }
+}
+
+void Prober::schedule(std::uint32_t index) {
+    const Partition& partition = partitions_[index];
+    waiting_.set(broker::PartitionId{index},
+                 partition.exists && !partition.asked ? partition.next_at : Time::never());
+    due_.remove(index);
 }
 
 void Prober::on_created(std::uint32_t partition) {
     partitions_[partition].exists = true;
+    schedule(partition);
     Client::on_created(partition);
 }
 
 void Prober::on_deleted(std::uint32_t partition) {
     partitions_[partition].exists = false;
+    schedule(partition);
     Client::on_deleted(partition);
 }
 
@@ -52,38 +64,38 @@ void Prober::work() {
     if (stopped_) {
         return;
     }
-    for (std::uint32_t i = 0; i < partitions_.size(); ++i) {
-        Partition& partition = partitions_[i];
+    waiting_.for_each_due(now(), [this](broker::PartitionId id) { due_.add(id.value()); });
+    due_.for_each([this](std::uint32_t i) {
+        waiting_.set(broker::PartitionId{i}, Time::never());
         std::optional<std::uint32_t> const broker = cluster_.leader(i);
-        if (!partition.exists || partition.asked || partition.next_at > now() || !broker ||
-            !reach(*broker)) {
-            continue;
+        if (!broker || !reach(*broker)) {
+            return;
         }
         RequestTag tag = offset_tag(next_correlation(), i, draw_question(i));
         tag.version = 4;  // its answers name the leader epoch of the offset
-        partition.asked = true;
-        partition.next_at = now() + interval_;
+        partitions_[i].asked = true;
+        partitions_[i].next_at = now() + interval_;
+        schedule(i);
         send(*broker, tag, config_.request_timeout, offset_request(tag, topics_));
-    }
+    });
 }
 
 Time Prober::own_deadline() const {
-    Time deadline = Time::never();
-    for (const Partition& partition : partitions_) {
-        if (!stopped_ && partition.exists && !partition.asked && partition.next_at > now()) {
-            deadline = std::min(deadline, partition.next_at);
-        }
-    }
-    return deadline;
+    return stopped_ ? Time::never() : waiting_.earliest();
+}
+
+void Prober::end_request(std::uint32_t partition) {
+    partitions_[partition].asked = false;
+    schedule(partition);
 }
 
 void Prober::unanswered(const Request& request) {
-    partitions_[request.tag.partition].asked = false;
+    end_request(request.tag.partition);
 }
 
 void Prober::answered(const Request& request, ByteSpan body) {
     std::uint32_t const partition = request.tag.partition;
-    partitions_[partition].asked = false;
+    end_request(partition);
     if (!stopped_ && port_.was_deleted(partition)) {
         on_deleted(partition);
         return;

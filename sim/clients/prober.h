@@ -6,8 +6,10 @@
 // or after all records. The prober believes what it is told: the rule B17 judges the answers.
 #pragma once
 
+#include "broker_core/broker/deadlines.h"
 #include "sim/clients/client.h"
 #include "sim/clients/record_times.h"
+#include "sim/engine/index_set.h"
 
 #include <cstdint>
 #include <vector>
@@ -37,12 +39,17 @@ private:
     void unanswered(const Request& request) override;
     bool wants_metadata() const override { return !stopped_; }
     [[nodiscard]] Time own_deadline() const override;
+    /// Call after every change of the partition.
+    void schedule(std::uint32_t index);
+    void end_request(std::uint32_t partition);
     /// What it asks next: a time in ms, or one of the special timestamps.
     [[nodiscard]] std::int64_t draw_question(std::uint32_t partition);
 
     Duration interval_;
     const RecordTimes& times_;
     std::vector<Partition> partitions_;
+    broker::Deadlines waiting_;  // for the end of their interval
+    IndexSet due_;               // these wait for a leader or a connection
     bool stopped_ = false;
 };
 

@@ -72,6 +72,7 @@ void Producer::produce(std::uint32_t partition) {
                                   static_cast<std::uint32_t>(payload_.draw(payload_random_)),
                                   Duration{producer_.record_age.draw(age_random_)}};
     partitions_[partition].queued.push_back(Queued{message, pauses_.earliest(now())});
+    busy_.add(partition);
     ++next_sequence_;
     ++open_messages_;
     if (pauses_.is_due(now())) {
@@ -84,19 +85,20 @@ void Producer::work() {
     if (open_messages_ == 0) {
         return;
     }
-    for (std::uint32_t partition = 0; partition < partitions_.size(); ++partition) {
-        if (!partitions_[partition].is_idle()) {
-            expire(partition);
+    busy_.for_each([this](std::uint32_t partition) {
+        expire(partition);
+        if (partitions_[partition].is_idle()) {
+            busy_.remove(partition);
         }
-    }
+    });
     if (producer_.idempotent && pid_ < 0) {
         ask_producer_id();
     }
-    for (std::uint32_t partition = 0; partition < partitions_.size(); ++partition) {
-        if (!partitions_[partition].is_idle()) {
+    busy_.for_each([this](std::uint32_t partition) {
+        if (!partitions_[partition].is_idle()) {  // its batches may have left with another's
             work_on(partition);
         }
-    }
+    });
 }
 
 void Producer::ask_producer_id() {
@@ -222,14 +224,15 @@ void Producer::work_on(std::uint32_t partition) {
 std::vector<Producer::Part> Producer::with_others(const Part& first, std::uint32_t broker) {
     // One for each partition: a second batch of it could move the first in memory.
     std::vector<Part> parts{first};
-    auto const count = static_cast<std::uint32_t>(partitions_.size());
-    for (std::uint32_t i = 1; i < count && parts.size() < producer_.partitions_per_request; ++i) {
-        std::uint32_t const other = (first.partition + i) % count;
-        Batch* const batch =
-            cluster_.leads(broker, other) ? next_batch(other, Linger::is_over) : nullptr;
-        if (batch != nullptr) {
-            parts.push_back(Part{other, batch});
-        }
+    for (bool const later : {true, false}) {  // round robin, from the first part on
+        busy_.for_each([&](std::uint32_t other) {
+            bool const may_join = (later ? other > first.partition : other < first.partition) &&
+                                  parts.size() < producer_.partitions_per_request &&
+                                  cluster_.leads(broker, other);
+            if (Batch* const batch = may_join ? next_batch(other, Linger::is_over) : nullptr) {
+                parts.push_back(Part{other, batch});
+            }
+        });
     }
     std::sort(parts.begin(), parts.end(), [](const Part& left, const Part& right) {
         return left.partition < right.partition;  // those of one topic together

@@ -44,6 +44,7 @@
 #include "sim/clients/retry_budget.h"
 #include "sim/clients/retry_queue.h"
 #include "sim/clients/send_history.h"
+#include "sim/engine/index_set.h"
 
 #include <deque>
 #include <optional>
@@ -176,6 +177,7 @@ private:
     ProducerPauses pauses_;
     RetryBudget retry_budget_;
     std::vector<Partition> partitions_;
+    IndexSet busy_;                    // Invariant: holds every partition that is not idle.
     std::uint32_t next_sequence_ = 0;  // of messages
     std::uint64_t next_cookie_ = 0;
     std::uint64_t open_messages_ = 0;

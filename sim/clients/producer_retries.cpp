@@ -75,7 +75,8 @@ Time Producer::own_deadline() const {
     if (open_messages_ == 0) {
         return deadline;
     }
-    for (const Partition& state : partitions_) {
+    busy_.for_each([&](std::uint32_t partition) {
+        const Partition& state = partitions_[partition];
         if (!state.queued.empty()) {
             Time const accepted = state.queued.front().accepted;
             deadline = std::min(deadline, accepted + producer_.delivery_timeout);
@@ -88,7 +89,7 @@ Time Producer::own_deadline() const {
         }
         if (!producer_.idempotent) {
             deadline = std::min(deadline, state.retries.next_deadline(now()));
-            continue;
+            return;
         }
         for (const Batch& batch : state.batches) {
             if (batch.state == BatchState::backing_off && batch.retry_at > now()) {
@@ -98,7 +99,7 @@ Time Producer::own_deadline() const {
                 deadline = std::min(deadline, batch.expires);
             }
         }
-    }
+    });
     if (producer_.idempotent && pid_ < 0 && !pid_request_.is_asked &&
         pid_request_.retry_at > now()) {
         deadline = std::min(deadline, pid_request_.retry_at);

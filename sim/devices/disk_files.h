@@ -4,6 +4,7 @@
 
 #include "sim/devices/directory.h"
 #include "sim/devices/disk_operations.h"
+#include "sim/devices/disk_spec.h"
 #include "sim/devices/file_contents.h"
 #include "sim/devices/memory_pages.h"
 
@@ -18,13 +19,15 @@ namespace brokersim {
 
 class DiskFiles {
 public:
-    DiskFiles(std::uint32_t node, DiskWatcher& watcher, DiskFaults& faults)
+    DiskFiles(std::uint32_t node, const DiskSpec& spec, DiskWatcher& watcher, DiskFaults& faults)
         : node_{node},
+          spec_{spec},
           watcher_{watcher},
           faults_{faults},
           contents_{node, watcher, faults},
           directory_{node, watcher} {}
 
+    [[nodiscard]] const DiskSpec& spec() const { return spec_; }
     [[nodiscard]] FileContents& contents() { return contents_; }
     [[nodiscard]] const FileContents& contents() const { return contents_; }
     /// The page file of the broker. It has no name, and no fault reaches it.
@@ -82,9 +85,6 @@ public:
     [[nodiscard]] std::vector<SharedBytes> all_durable_bytes() const;
     /// Bytes of all files as a booting node would read them.
     [[nodiscard]] std::uint64_t image_bytes() const;
-    [[nodiscard]] std::uint32_t files_count() const {
-        return static_cast<std::uint32_t>(names().size());
-    }
     /// Spills the files that are closed, and the page file.
     void spill(SpillFile& file) const;
 
@@ -96,6 +96,7 @@ private:
     void keep_named();
 
     std::uint32_t node_;
+    const DiskSpec& spec_;
     DiskWatcher& watcher_;
     DiskFaults& faults_;
     FileContents contents_;

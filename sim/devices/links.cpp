@@ -82,9 +82,10 @@ std::int64_t Links::slowed(std::uint32_t ends, std::uint32_t word) {
     std::int64_t factor = 1;
     for (MessageFault& fault : faults_) {
         if (fault.kind == FaultKind::slow_link && fault.strikes(ends, word) && fault.factor > 1) {
-            ++fault.chances;
             factor = std::min<std::int64_t>(factor * fault.factor, factor_max);
-            mark_effective(fault.element);
+            if (++fault.chances == 1) {
+                mark_effective(fault.element);
+            }
         }
     }
     return factor;
@@ -94,9 +95,8 @@ Duration Links::added_delay(std::uint32_t ends, std::uint32_t word) {
     Duration added;
     for (MessageFault& fault : faults_) {
         if (fault.kind == FaultKind::delay && fault.strikes(ends, word)) {
-            ++fault.chances;
             added += fault.by;
-            if (fault.by > Duration{}) {
+            if (++fault.chances == 1 && fault.by > Duration{}) {
                 mark_effective(fault.element);
             }
         }

@@ -141,7 +141,8 @@ public:
 
     void mark_effective(std::uint32_t element);
     [[nodiscard]] bool has_effective() const { return !effective_.empty(); }
-    /// Elements that changed the fate of a message since the last call.
+    /// Elements that changed the fate of a message since the last call. A delay changes every
+    /// message, and is named only for the first.
     std::vector<std::uint32_t> take_effective();
 
 private:

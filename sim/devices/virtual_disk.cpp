@@ -57,7 +57,7 @@ VirtualDisk::VirtualDisk(std::uint64_t seed, std::uint32_t node, DiskTimer& time
       spec_{spec},
       random_{seed, "disk.crash", node},
       operations_{timer},
-      files_{node, watcher, faults_},
+      files_{node, spec_, watcher, faults_},
       runner_{seed, node, spec_, files_, faults_, random_},
       power_loss_{seed, node, spec_, random_} {
     offer(files_.page_file());
@@ -66,12 +66,12 @@ VirtualDisk::VirtualDisk(std::uint64_t seed, std::uint32_t node, DiskTimer& time
     }
 }
 
-std::vector<std::string> VirtualDisk::list() {
+std::vector<std::string> VirtualDisk::list_with_prefix(std::string_view prefix) {
     std::vector<std::string> names;
-    names.reserve(files_.names().size());
-    for (const auto& [name, inode] : files_.names()) {
-        if (faults_.damage.list(inode)) {
-            names.push_back(name);
+    for (auto at = files_.names().lower_bound(prefix);
+         at != files_.names().end() && at->first.starts_with(prefix); ++at) {
+        if (faults_.damage.list(at->second)) {
+            names.push_back(at->first);
         }
     }
     return names;

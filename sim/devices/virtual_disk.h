@@ -39,7 +39,8 @@ public:
                 const DiskSpec& spec = {});
 
     // broker::Disk
-    std::vector<std::string> list() override;
+    std::vector<std::string> list() override { return list_with_prefix({}); }
+    std::vector<std::string> list_with_prefix(std::string_view prefix) override;
     broker::Result<Bytes> read(std::string_view name, std::uint64_t offset) override;
     void read(OpId op, std::string_view name, std::uint64_t offset, std::uint64_t length) override;
     [[nodiscard]] broker::UnwrittenEnd unwritten_end(std::string_view name) override;
@@ -72,7 +73,6 @@ public:
     /// From now on there is space, and syncs do not lie because of the disk's profile.
     void heal();
 
-    [[nodiscard]] const DiskSpec& spec() const { return spec_; }
     [[nodiscard]] const DiskOperations& operations() const { return operations_; }
     [[nodiscard]] DiskFiles& files() { return files_; }
     [[nodiscard]] const DiskFiles& files() const { return files_; }
@@ -93,7 +93,7 @@ private:
 
 /// Whether the disk has space for so many bytes more.
 [[nodiscard]] inline bool has_room(const VirtualDisk& disk, std::uint64_t bytes) {
-    std::uint64_t const capacity = disk.spec().capacity;
+    std::uint64_t const capacity = disk.files().spec().capacity;
     return capacity == 0 || disk.files().contents().allocated_bytes() + bytes <= capacity;
 }
 

@@ -126,7 +126,7 @@ class SectorError final : public WithRestart {
             return false;
         }
         constexpr std::uint64_t unit = 512;
-        std::uint64_t const sector = scene.disks.disk(host).spec().sector;
+        std::uint64_t const sector = scene.disks.disk(host).files().spec().sector;
         Spot const spot = in_either_slot(scene, host, spots[scene.random.below(spots.size())]);
         std::uint64_t const run = (1 + scene.random.below(8)) * unit;
         std::uint64_t const begin = spot.offset / sector * sector;

@@ -11,9 +11,9 @@
 #include "broker_core/base/random.h"
 #include "faults/fault.h"
 #include "scenarios/scenario.h"
+#include "sim/engine/index_set.h"
 #include "sim/engine/trace.h"
 #include "sim/faults/active_fault.h"
-#include "sim/faults/element_set.h"
 #include "sim/faults/step_watchers.h"
 
 #include <cstdint>
@@ -141,8 +141,8 @@ private:
     Time began_;
     bool running_ = false;
     StepWatchers watchers_;
-    ElementSet active_;
-    ElementSet leader_watchers_;            // their faults watch leaders, and may still take effect
+    IndexSet active_;
+    IndexSet leader_watchers_;              // their faults watch leaders, and may still take effect
     std::vector<std::uint32_t> listeners_;  // ascending: elements that a named event triggers
 };
 

@@ -99,7 +99,8 @@ Cluster::Cluster(const Setting& setting, RunChecks& checks, FaultEngine& faults)
     : setting_{setting},
       checks_{checks},
       hosts_{hosts_of(setting.config)},
-      past_roles_(setting.topics.partitions().size(), setting.config.brokers) {
+      past_roles_(setting.topics.partitions().size()),
+      idle_after_(setting.config.brokers) {
     const RunConfig& config = setting.config;
     for (const broker::PartitionInfo& info : setting.topics.partitions()) {
         first_configurations_.push_back(first_configuration(setting.topics, info.id));

@@ -7,6 +7,7 @@
 #include "sim/world/run_checks.h"
 #include "sim/world/setting.h"
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -90,6 +91,8 @@ private:
     RunChecks& checks_;
     Hosts hosts_;
     PastRoles past_roles_;
+    /// By host and kind of work: the last step after which in_flight() found none.
+    mutable std::vector<std::array<std::uint64_t, arm_on_count>> idle_after_;
     std::vector<broker::raft::Configuration> first_configurations_;  // by partition
 };
 

@@ -271,7 +271,7 @@ void Disks::declare_taken(const Host& host) const {
 }
 
 CrashReport Disks::lose_power(Host& host, const Survival& loss) {
-    const DiskTraits& traits = host.disk->spec().traits;
+    const DiskTraits& traits = host.disk->files().spec().traits;
     // Asking only where a sync did lie would draw the probabilities from the fault itself.
     bool const counts = setting_.config.limits.budget == Budget::strict ||
                         host.disk->faults().lies.any() || !traits.atomic_sectors;

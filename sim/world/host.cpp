@@ -24,7 +24,7 @@ bool Host::has_stored_logs(const broker::Topics& topics) const {
 bool Host::met_trouble(const broker::WalTuning& tuning) const {
     DiskTrouble const now = trouble_of(*disk);
     const DiskTrouble& before = process.trouble_before;
-    bool const rejects_syncs = !tuning.preallocate || disk->spec().traits.copy_on_write;
+    bool const rejects_syncs = !tuning.preallocate || disk->files().spec().traits.copy_on_write;
     bool const no_space = rejects_syncs && tuning.durability != broker::Durability::fsync &&
                           now.refusals > before.refusals;
     return now.errors > before.errors || no_space || now.damage > before.damage;

@@ -11,16 +11,12 @@ void PastRoles::on_step(const Host& host, const broker::Event& event) {
     for (const broker::Fact& fact : host.node()->facts()) {
         OfPartition& past = partitions_[fact.partition.value()];
         if (fact.kind == broker::FactKind::became_leader) {
-            if ((past.may_lead & 1U << host.index()) == 0) {
-                led_[host.index()].push_back(fact.partition);
-            }
             past.may_lead |= 1U << host.index();
             past.highest_term = std::max(past.highest_term, fact.term);
             if (past.last_leader != host.index()) {
                 past.former_leader = std::exchange(past.last_leader, host.index());
             }
         } else if (fact.kind == broker::FactKind::stepped_down) {
-            std::erase(led_[host.index()], fact.partition);
             past.may_lead &= ~(1U << host.index());
         } else if (fact.kind == broker::FactKind::committed) {
             const broker::Replica* const replica = host.node()->replica(fact.partition);
@@ -33,8 +29,8 @@ void PastRoles::on_step(const Host& host, const broker::Event& event) {
 }
 
 void PastRoles::on_down(const Host& host) {
-    for (broker::PartitionId const partition : std::exchange(led_[host.index()], {})) {
-        partitions_[partition.value()].may_lead &= ~(1U << host.index());
+    for (OfPartition& past : partitions_) {
+        past.may_lead &= ~(1U << host.index());
     }
 }
 

@@ -20,14 +20,10 @@ public:
         std::uint32_t may_lead = 0;
     };
 
-    PastRoles(std::size_t partitions, std::size_t hosts) : partitions_(partitions), led_(hosts) {}
+    explicit PastRoles(std::size_t partitions) : partitions_(partitions) {}
 
     [[nodiscard]] const OfPartition& of(std::uint32_t partition) const {
         return partitions_[partition];
-    }
-    /// The partitions whose `may_lead` has the host.
-    [[nodiscard]] const std::vector<broker::PartitionId>& led_by(const Host& host) const {
-        return led_[host.index()];
     }
     /// Reads the facts of the host's last step, which handled `event`.
     void on_step(const Host& host, const broker::Event& event);
@@ -36,7 +32,6 @@ public:
 
 private:
     std::vector<OfPartition> partitions_;
-    std::vector<std::vector<broker::PartitionId>> led_;  // by host
 };
 
 }  // namespace brokersim

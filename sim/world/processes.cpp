@@ -30,7 +30,7 @@ broker::NodeConfig config_of(const Setting& setting, const Host& host, const Dis
                                               broker::BrokerId{host.number}, host.disk_uuid};
     node.topics = &setting.topics;
     node.tuning = setting.config.tuning;
-    node.tuning.wal.trust_clean_stop = !disks.syncs_may_lie(host.disk->spec().traits);
+    node.tuning.wal.trust_clean_stop = !disks.syncs_may_lie(host.disk->files().spec().traits);
     node.seed = broker::fold64(broker::fold64(setting.config.seed, host.number), host.incarnation);
     node.decompressor = &unframed;
     return node;

@@ -9,13 +9,23 @@ namespace {
 
 using broker::raft::Raft;
 
-/// Whether `holds` is true of a replica that this host may lead.
+/// Whether `holds` is true of a serving replica of the host; only a step of that replica may make
+/// it true. idle_after: the last step of the host after which there was none. An armed fault asks
+/// after every step, so the replicas outside this step are usually known to be idle.
 template <class Holds>
-bool any_led_replica(const PastRoles& roles, const Host& host, Holds holds) {
-    return std::ranges::any_of(roles.led_by(host), [&](broker::PartitionId partition) {
+bool any_replica(const broker::Topics& topics, const Host& host, std::uint64_t& idle_after,
+                 Holds holds) {
+    auto const has_work = [&](broker::PartitionId partition) {
         const broker::Replica* const replica = host.serving(partition);
         return replica != nullptr && holds(*replica);
-    });
+    };
+    if (std::ranges::any_of(host.node()->stepped(), has_work) ||
+        (idle_after + 1 < host.activity.steps &&
+         std::ranges::any_of(topics.partitions(), has_work, &broker::PartitionInfo::id))) {
+        return true;
+    }
+    idle_after = host.activity.steps;
+    return false;
 }
 
 template <class Holds>
@@ -73,7 +83,10 @@ std::vector<std::uint32_t> Cluster::hosts_in_role(TargetKind role, std::uint32_t
     if (!host.up()) {
         return false;
     }
-    auto const any = [&](auto holds) { return any_led_replica(past_roles_, host, holds); };
+    auto const any = [&](auto holds) {
+        return any_replica(setting_.topics, host,
+                           idle_after_[index][static_cast<std::size_t>(work)], holds);
+    };
     switch (work) {
         case ArmOn::io_submit:
         case ArmOn::io_done:
@@ -82,12 +95,8 @@ std::vector<std::uint32_t> Cluster::hosts_in_role(TargetKind role, std::uint32_t
         case ArmOn::sync:
             return host.disk->operations().sync_in_flight();
         case ArmOn::group_window:
-            return std::any_of(setting_.topics.partitions().begin(),
-                               setting_.topics.partitions().end(),
-                               [&](const broker::PartitionInfo& info) {
-                                   const broker::Replica* const replica = host.replica(info.id);
-                                   return replica != nullptr && replica->wal().has_open_group();
-                               });
+            return any(
+                [](const broker::Replica& replica) { return replica.wal().has_open_group(); });
         case ArmOn::queued_request:
             return host.node()->admitted_bytes() > 0;
         case ArmOn::recovery:

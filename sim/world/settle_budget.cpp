@@ -28,7 +28,8 @@ Volume volume_of(const Setting& setting, const DiskTruth& truth, const Hosts& ho
     std::uint64_t future_bytes = 0;
     for (const Host& host : hosts) {
         volume.image_bytes = std::max(volume.image_bytes, host.disk->files().image_bytes());
-        volume.files = std::max(volume.files, host.disk->files().files_count());
+        volume.files =
+            std::max(volume.files, static_cast<std::uint32_t>(host.disk->files().names().size()));
         for (const broker::PartitionInfo& info : setting.topics.partitions()) {
             LogIndex const stored = truth.stored_log(host.number, info.id).last_index();
             volume.longest_log = std::max(volume.longest_log, stored.value());

@@ -79,7 +79,7 @@ std::string Standstill::damage_of(const Host& host) const {
     if (names.empty() && host.state == HostState::refuses && losses_.silently_exceeded()) {
         return "its broker stopped after other disks had silently lost entries";
     }
-    const DiskTraits& traits = host.disk->spec().traits;
+    const DiskTraits& traits = host.disk->files().spec().traits;
     bool const by_nature = traits.syncs_lie || !traits.atomic_sectors;
     return !names.empty() || !by_nature ? names : "the kind of its disk";
 }

@@ -6,7 +6,7 @@ brokersim_test(test_sim SIM_HEADERS
             devices/open_files_test.cpp devices/owed_errors_test.cpp engine/spillable_test.cpp
             devices/power_loss_test.cpp devices/shared_bytes_test.cpp devices/virtual_disk_test.cpp
             devices/virtual_network_test.cpp engine/holds_test.cpp engine/host_clock_test.cpp
-            engine/content_hash_test.cpp engine/process_timers_test.cpp
+            engine/content_hash_test.cpp engine/index_set_test.cpp engine/process_timers_test.cpp
             engine/spilling_list_test.cpp engine/check_tripped_test.cpp
             engine/metrics_test.cpp engine/scheduler_test.cpp engine/strengths_test.cpp
             enumerate/crash_images_test.cpp enumerate/enumeration_test.cpp harness/bundle_test.cpp
@@ -47,7 +47,7 @@ endif()
 # Whole runs that test the words of the scenario language and the fault engine.
 brokersim_test(test_words SIM_HEADERS
     SOURCES world/budget_verdict_test.cpp faults/fault_engine_test.cpp
-            faults/element_set_test.cpp faults/words_take_effect_test.cpp
+            faults/words_take_effect_test.cpp
             faults/interplay_test.cpp world/workload_verdict_test.cpp
             ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp
     LINK brokersim::command)

@@ -127,6 +127,9 @@ private:
         return std::ranges::upper_bound(configurations_, index, {}, &Change::first);
     }
     [[nodiscard]] const Change* last_change(LogIndex index) const {
+        if (configurations_.empty() || configurations_.back().first <= index) {
+            return configurations_.empty() ? nullptr : &configurations_.back();
+        }
         auto const later = first_change_after(index);
         return later == configurations_.begin() ? nullptr : &*std::prev(later);
     }
