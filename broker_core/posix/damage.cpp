@@ -65,7 +65,7 @@ std::optional<DamagedPlace> find_damage(Disk& disk, const wal::DiskIdentity& ide
                                         PartitionId partition) {
     std::vector<std::string> segments;
     std::optional<DamagedPlace> first;
-    for (const std::string& name : disk.list()) {
+    for (const std::string& name : disk.list_with_prefix(wal::name_prefix(partition))) {
         std::optional<wal::ParsedName> const parsed = wal::parse_name(name);
         if (!parsed || parsed->partition != partition ||
             parsed->kind == wal::ParsedName::Kind::temporary) {

@@ -44,18 +44,19 @@ bool extends(const wal::Reading& longer, const wal::Reading& prefix) {
 
 /// A reading skips such a file if the log can do without it.
 bool has_unreadable_file(PosixDisk& disk, PartitionId partition) {
-    return std::ranges::any_of(disk.list(), [&](const std::string& name) {
-        std::optional<wal::ParsedName> const parsed = wal::parse_name(name);
-        if (!parsed || parsed->partition != partition ||
-            parsed->kind == wal::ParsedName::Kind::temporary) {
-            return false;
-        }
-        Result<wal::FileImage> const image = wal::read_written(disk, name);
-        if (!image && image.error().code == ErrorCode::not_found) {
-            disk.failures().add("read", name, ENOENT);  // a broken link
-        }
-        return !image;
-    });
+    return std::ranges::any_of(
+        disk.list_with_prefix(wal::name_prefix(partition)), [&](const std::string& name) {
+            std::optional<wal::ParsedName> const parsed = wal::parse_name(name);
+            if (!parsed || parsed->partition != partition ||
+                parsed->kind == wal::ParsedName::Kind::temporary) {
+                return false;
+            }
+            Result<wal::FileImage> const image = wal::read_written(disk, name);
+            if (!image && image.error().code == ErrorCode::not_found) {
+                disk.failures().add("read", name, ENOENT);  // a broken link
+            }
+            return !image;
+        });
 }
 
 Result<void> write_both_slots(PosixDisk& disk, wal::HardStateSlot slot) {
@@ -70,7 +71,7 @@ Result<void> write_both_slots(PosixDisk& disk, wal::HardStateSlot slot) {
 /// Newest first, so that a crash leaves a log that an earlier start has read. An index goes before
 /// its segment, whose id the next start may use again.
 Result<void> remove_segments_after(PosixDisk& disk, PartitionId partition, SegmentId last) {
-    std::vector<std::string> const names = disk.list();
+    std::vector<std::string> const names = disk.list_with_prefix(wal::name_prefix(partition));
     for (auto name = names.rbegin(); name != names.rend(); ++name) {
         std::optional<wal::ParsedName> const parsed = wal::parse_name(*name);
         if (!parsed || parsed->partition != partition ||
@@ -100,7 +101,7 @@ struct HiddenLog {
 std::optional<HiddenLog> find_hidden_log(Disk& disk, const NodeConfig& config,
                                          PartitionId partition, const wal::Reading& found) {
     std::optional<HiddenLog> best;
-    for (const std::string& name : disk.list()) {
+    for (const std::string& name : disk.list_with_prefix(wal::name_prefix(partition))) {
         std::optional<wal::ParsedName> const parsed = wal::parse_name(name);
         if (!parsed || parsed->partition != partition ||
             parsed->kind != wal::ParsedName::Kind::segment ||

@@ -160,6 +160,10 @@ std::string segment_name(PartitionId partition, SegmentId segment) {
     return fmt::format(FMT_COMPILE("p{}-{:016x}.log"), partition.value(), segment.value());
 }
 
+std::string name_prefix(PartitionId partition) {
+    return "p" + std::to_string(partition.value());
+}
+
 std::string hard_state_name(PartitionId partition) {
     return fmt::format(FMT_COMPILE("p{}.state"), partition.value());
 }

@@ -139,6 +139,8 @@ std::uint32_t segment_header_crc(ByteSpan sector);
 /// Returns nullopt if the bytes are too short, or magic, version or checksum is invalid.
 std::optional<SegmentHeader> decode_segment_header(ByteSpan bytes);
 
+/// "p3": begins the names of all files of the partition, and those of p30 and others.
+std::string name_prefix(PartitionId partition);
 /// "p3-000000000000002a.log"; the file has the suffix ".tmp" until it is complete.
 std::string segment_name(PartitionId partition, SegmentId segment);
 std::string hard_state_name(PartitionId partition);
