@@ -18,28 +18,36 @@
 
 namespace broker {
 
-std::optional<Node::Shortage> Node::shortage(const protocol::ProduceRequest& produce,
-                                             Queue queue) const {
-    std::uint64_t bytes = 0;
+BatchSizes Node::sizes_of(const protocol::ProduceRequest& produce) const {
+    BatchSizes batches;
     for (const protocol::ProduceTopic& topic : produce.topics) {
         for (const protocol::ProducePartition& target : topic.partitions) {
-            std::optional<PartitionId> const partition = find(topic.name, target.index);
-            const Replica* const replica =
-                partition ? replicas_[partition->value()].get() : nullptr;
-            if (replica == nullptr || !replica->leads() || !replica->raft().accepts_proposals() ||
-                replica->ending() || replica->rejects_records() ||
-                target.records.size() > config_.tuning.broker.message_max_bytes) {
-                continue;  // rejected at once, so it uses no capacity
+            if (std::optional<PartitionId> const partition =
+                    topics_.find(topic.name, target.index)) {
+                batches.push_back({*partition, target.records.size()});
             }
-            bytes += target.records.size();
-            std::uint64_t const uncommitted = replica->raft().uncommitted_bytes();
-            if (uncommitted > 0 &&
-                uncommitted + target.records.size() > config_.tuning.raft.max_uncommitted_bytes) {
-                return Shortage::uncommitted;
-            }
-            if (replica->wal().queued() >= config_.tuning.wal.queue_max) {
-                return Shortage::log_queue;
-            }
+        }
+    }
+    return batches;
+}
+
+std::optional<Node::Shortage> Node::shortage(const BatchSizes& batches, Queue queue) const {
+    std::uint64_t bytes = 0;
+    for (const BatchSize& batch : batches) {
+        const Replica* const replica = replicas_[batch.partition.value()].get();
+        if (replica == nullptr || is_deleted(batch.partition) || !replica->leads() ||
+            !replica->raft().accepts_proposals() || replica->ending() ||
+            replica->rejects_records() || batch.bytes > config_.tuning.broker.message_max_bytes) {
+            continue;  // rejected at once, so it uses no capacity
+        }
+        bytes += batch.bytes;
+        std::uint64_t const uncommitted = replica->raft().uncommitted_bytes();
+        if (uncommitted > 0 &&
+            uncommitted + batch.bytes > config_.tuning.raft.max_uncommitted_bytes) {
+            return Shortage::uncommitted;
+        }
+        if (replica->wal().queued() >= config_.tuning.wal.queue_max) {
+            return Shortage::log_queue;
         }
     }
     if (bytes == 0) {
@@ -74,8 +82,8 @@ void Node::wait_for_room(Time now, ConnectionId connection, const protocol::Prod
     // No client waits for the response to acks=0.
     Duration const longest = config_.tuning.broker.request_timeout;
     Duration const patience = produce.acks == 0 ? longest : timeout_of(produce);
-    waiting_.push_back(
-        WaitingProduce{connection, Bytes{frame.begin(), frame.end()}, now + patience});
+    waiting_.push_back(WaitingProduce{connection, Bytes{frame.begin(), frame.end()}, now + patience,
+                                      sizes_of(produce)});
 }
 
 void Node::serve_waiting(Instant now) {
@@ -83,22 +91,22 @@ void Node::serve_waiting(Instant now) {
     // limits of one partition does not hold up requests to others.
     bool bytes_spoken_for = false;
     for (std::size_t i = 0; i < waiting_.size();) {
-        // It was decoded successfully on arrival, so it can be decoded again.
-        protocol::RequestFrame const frame = *protocol::decode_request_frame(waiting_[i].frame);
-        protocol::ProduceRequest const produce =
-            *protocol::decode_produce_request(frame.body, frame.header.api_version);
         bool const expired = now.monotonic >= waiting_[i].deadline;
         bool const stopping = state_ != NodeState::running;
         std::optional<Shortage> const lacks =
-            shortage(produce, bytes_spoken_for ? Queue::others_first : Queue::free);
+            shortage(waiting_[i].batches, bytes_spoken_for ? Queue::others_first : Queue::free);
         bytes_spoken_for =
             bytes_spoken_for || lacks == Shortage::admission || lacks == Shortage::memory;
         if (!expired && !stopping && lacks) {
             ++i;
             continue;
         }
-        WaitingProduce const waiting = std::move(waiting_[i]);  // keeps the bytes of `produce`
+        WaitingProduce const waiting = std::move(waiting_[i]);
         waiting_.erase(waiting_.begin() + static_cast<std::ptrdiff_t>(i));
+        // It was decoded successfully on arrival, so it can be decoded again.
+        protocol::RequestFrame const frame = *protocol::decode_request_frame(waiting.frame);
+        protocol::ProduceRequest const produce =
+            *protocol::decode_produce_request(frame.body, frame.header.api_version);
         std::optional<Outcome> refusal;
         // A client that has given up wants no append, though there may be room now.
         if (!stopping && expired && (lacks || produce.acks != 0)) {

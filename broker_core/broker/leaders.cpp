@@ -4,6 +4,7 @@
 #include "broker_core/broker/node.h"
 
 #include <algorithm>
+#include <numeric>
 
 namespace broker {
 namespace {
@@ -18,13 +19,13 @@ bool is_member(const raft::Configuration& members, BrokerId broker) {
 
 }  // namespace
 
-void Node::send_leader_notices(Time now) {
-    next_notice_ = now + config_.tuning.raft.election_timeout * notice_every;
+void Node::send_leader_notices(std::span<const PartitionId> partitions) {
     for (std::uint32_t number = 1; number <= topics_.brokers(); ++number) {
         BrokerId const broker{number};
         std::vector<LedPartition> led;
-        for (const std::unique_ptr<Replica>& replica : replicas_) {
-            if (broker == config_.identity.node || !replica || !replica->leads() ||
+        for (PartitionId const partition : partitions) {
+            const Replica* const replica = leading(partition);
+            if (broker == config_.identity.node || replica == nullptr ||
                 is_member(replica->raft().configuration(), broker)) {
                 continue;
             }
@@ -37,12 +38,26 @@ void Node::send_leader_notices(Time now) {
     }
 }
 
+void Node::announce_leaders(Time now) {
+    // A few leaderships fit into one packet, which also makes up for lost notices. To repeat
+    // thousands after each election would make a failover quadratic in the partitions.
+    constexpr std::size_t repeated_max = 32;
+    if (now < next_notice_ && replicas_.size() > repeated_max) {
+        send_leader_notices(stepped());
+        return;
+    }
+    next_notice_ = now + config_.tuning.raft.election_timeout * notice_every;
+    std::vector<PartitionId> all(replicas_.size());
+    std::iota(all.begin(), all.end(), PartitionId{});
+    send_leader_notices(all);
+}
+
 void Node::maybe_send_leader_notices(Time now) {
     // A leader's heartbeats call this often enough, so notices need no deadline of their own.
     bool const has_begun_to_lead =
         std::ranges::find(facts_, FactKind::became_leader, &Fact::kind) != facts_.end();
     if (state_ != NodeState::syncing && !over() && (now >= next_notice_ || has_begun_to_lead)) {
-        send_leader_notices(now);
+        announce_leaders(now);
     }
 }
 

@@ -39,6 +39,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -164,9 +165,9 @@ private:
     // admission.cpp
     enum class Shortage : std::uint8_t { admission, memory, uncommitted, log_queue };
     enum class Queue : std::uint8_t { free, others_first };  // first come, first served
+    [[nodiscard]] BatchSizes sizes_of(const protocol::ProduceRequest& produce) const;
     /// The limit that makes the request wait; nullopt if no part of it can be appended anyway.
-    [[nodiscard]] std::optional<Shortage> shortage(const protocol::ProduceRequest& produce,
-                                                   Queue queue) const;
+    [[nodiscard]] std::optional<Shortage> shortage(const BatchSizes& batches, Queue queue) const;
     void wait_for_room(Time now, ConnectionId connection, const protocol::ProduceRequest& produce,
                        ByteSpan frame, Shortage shortage);
     /// How long the client waits for the response, at most broker.request_timeout.
@@ -238,7 +239,8 @@ private:
         Term term;                     // of the leader
     };
     void maybe_send_leader_notices(Time now);
-    void send_leader_notices(Time now);
+    void send_leader_notices(std::span<const PartitionId> partitions);
+    void announce_leaders(Time now);
     void on_leader_notice(Time now, const DatagramReceived& event);
     [[nodiscard]] Leadership leadership_of(PartitionId partition, Time now) const;
     // in_sync.cpp
@@ -378,13 +380,12 @@ private:
     void on_stop(Time now);
     void advance_shutdown(Time now);
     void begin_final_commit();
-    [[nodiscard]] bool finally_committed() const;
+    [[nodiscard]] bool finally_committed();
     void begin_handover(Time now);
-    [[nodiscard]] bool handed_over() const;
+    [[nodiscard]] bool handed_over();
     void begin_syncing();
     bool marked();
     void close(bool clean);
-    [[nodiscard]] Time next_deadline_while_stopping() const;
 
     static void count_log(const wal::Wal& log, NodeMetrics& metrics);
 
@@ -440,6 +441,8 @@ private:
     Time shutdown_deadline_ = Time::never();
     Time handover_deadline_ = Time::never();
     std::vector<PartitionId> offered_;  // partitions offered to another broker
+    std::size_t awaited_ = 0;         // the place in replicas_ or offered_ that the stop waits for
+    std::set<PartitionId> unmarked_;  // while syncing: their clean-shutdown mark is not durable
     bool clean_ = false;
 };
 

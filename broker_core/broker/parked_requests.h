@@ -5,6 +5,7 @@
 #include "broker_core/base/ids.h"
 #include "broker_core/base/time.h"
 #include "broker_core/protocol/api_table.h"
+#include "broker_core/protocol/list.h"
 #include "broker_core/wal/recovery.h"
 
 #include <algorithm>
@@ -60,11 +61,19 @@ struct ParkedFetch {
     }
 };
 
+struct BatchSize {
+    PartitionId partition;
+    std::size_t bytes = 0;
+};
+/// The capacity that a produce request asks for.
+using BatchSizes = protocol::List<BatchSize>;
+
 /// A produce request that exceeded a limit. Its connection is not read meanwhile.
 struct WaitingProduce {
     ConnectionId connection;
     Bytes frame;
     Time deadline;
+    BatchSizes batches;  // every step checks them, so they are decoded only once
 };
 
 /// A ListOffsets or OffsetFetch request that waits for leadership proofs or for the disk.

@@ -25,6 +25,21 @@
 #include <algorithm>
 
 namespace broker {
+namespace {
+
+/// As all_of(), but begins with the item that failed last time. Every step of a stop asks, and the
+/// partitions finish one by one.
+template <class Item, class IsDone>
+bool all_done(const std::vector<Item>& items, std::size_t& awaited, IsDone is_done) {
+    for (std::size_t left = items.size(); left > 0; --left, ++awaited) {
+        if (!is_done(items[awaited % items.size()])) {
+            return false;
+        }
+    }
+    return true;
+}
+
+}  // namespace
 
 void Node::on_stop(Time now) {
     if (state_ != NodeState::running) {
@@ -83,8 +98,8 @@ void Node::begin_final_commit() {
     }
 }
 
-bool Node::finally_committed() const {
-    return std::all_of(replicas_.begin(), replicas_.end(), [](const auto& replica) {
+bool Node::finally_committed() {
+    return all_done(replicas_, awaited_, [](const auto& replica) {
         return !replica || !replica->serving() || replica->finally_committed();
     });
 }
@@ -102,9 +117,9 @@ void Node::begin_handover(Time now) {
     }
 }
 
-bool Node::handed_over() const {
-    return std::none_of(offered_.begin(), offered_.end(), [this](PartitionId partition) {
-        return replicas_[partition.value()]->leads();
+bool Node::handed_over() {
+    return all_done(offered_, awaited_, [this](PartitionId partition) {
+        return !replicas_[partition.value()]->leads();
     });
 }
 
@@ -124,14 +139,19 @@ void Node::begin_syncing() {
 /// the mark it had, if any. A partition being deleted needs no mark, and its files may be removed
 /// meanwhile: only its deletion mark has to be durable.
 bool Node::marked() {
-    bool all = std::all_of(tombstones_.begin(), tombstones_.end(),
-                           [](const Tombstone& each) { return each.durable(); });
-    for (const std::unique_ptr<Replica>& replica : replicas_) {
-        if (replica && replica->serving() && !is_deleted(replica->partition())) {
-            all = touch(replica->partition()).mark_clean() && all;
+    // begin_syncing() touches every serving replica; then a log advances only in its own steps.
+    std::vector<PartitionId> stepped{stepped_.begin(), stepped_.end()};
+    std::ranges::sort(stepped);
+    for (PartitionId const partition : stepped) {
+        const Replica* const own = replica(partition);
+        if (own == nullptr || !own->serving() || is_deleted(partition) ||
+            touch(partition).mark_clean()) {
+            unmarked_.erase(partition);
+        } else {
+            unmarked_.insert(partition);
         }
     }
-    return all;
+    return unmarked_.empty() && std::ranges::all_of(tombstones_, &Tombstone::durable);
 }
 
 void Node::close(bool clean) {
@@ -148,17 +168,6 @@ void Node::close(bool clean) {
     state_ = NodeState::closed;
     shutdown_deadline_ = Time::never();
     close_connections();
-}
-
-Time Node::next_deadline_while_stopping() const {
-    Time deadline = std::min(shutdown_deadline_, handover_deadline_);
-    if (state_ != NodeState::syncing) {
-        return std::min(deadline, deadlines_.earliest());
-    }
-    for (const std::unique_ptr<Replica>& replica : replicas_) {
-        deadline = replica ? std::min(deadline, replica->wal().next_deadline()) : deadline;
-    }
-    return deadline;
 }
 
 }  // namespace broker

@@ -68,6 +68,33 @@ TEST_CASE("leaders: a broker names the leader of a partition that it does not ho
     }
 }
 
+TEST_CASE("leaders: among many partitions an election announces only its own", "[broker]") {
+    TopicConfig const many{.name = "many", .partitions = 100, .replication_factor = 1};
+    ClusterBench bench{2, test::immediate_groups(), {}, 1, false, {many}};
+    bench.pass(2_s);
+    auto const announced = [&] {
+        std::size_t count = 0;
+        for (const auto& [to, datagram] : bench.in_flight(2)) {
+            count += is_leader_notice(datagram) ? decode_leader_notice(datagram)->size() : 0;
+        }
+        return count;
+    };
+
+    bench.step(2, AdminRequested{1, audit, CreatePartition{}});
+    bench.complete_disk(2);
+    std::size_t before = 0;
+    for (int ticks = 0; ticks < 10'000 && !bench.node(2).replica(audit)->leads(); ++ticks) {
+        bench.tick(2);
+        before = announced();
+        bench.complete_disk(2);
+    }
+    CHECK(announced() == before + 1);
+
+    bench.pass(10_s);  // longer than a notice counts
+    CHECK(bench.node(2).leader_of(orders, bench.now()) == BrokerId{1});
+    CHECK(bench.node(1).leader_of(audit, bench.now()) == BrokerId{2});
+}
+
 TEST_CASE("leaders: metadata behind a parked fetch is composed when it leaves", "[broker]") {
     ThreeBrokers bench;
     bench.elect(1);

@@ -41,6 +41,25 @@ TEST_CASE("shutdown: an idle node writes its mark and closes, cleanly", "[broker
     CHECK_FALSE(bench.node().accepting());
 }
 
+TEST_CASE("shutdown: a completed disk operation advances only the mark of its log", "[broker]") {
+    constexpr std::uint32_t many = 20;
+    ClusterBench bench{
+        1,     test::immediate_groups(),
+        {},    0,
+        false, {TopicConfig{.name = "many", .partitions = many, .replication_factor = 1}}};
+    bench.pass(2_s);
+    bench.step(1, StopRequested{});
+    REQUIRE(bench.node().state() == NodeState::syncing);
+
+    bench.complete(1, Kind::write);
+    CHECK(bench.node().stepped().size() == 1);
+
+    bench.complete_disk(1);
+    CHECK(bench.node().clean());
+    auto const is_mark = [](const std::string& name) { return name.ends_with(".clean"); };
+    CHECK(std::ranges::count_if(bench.disk().list(), is_mark) == many + 1);
+}
+
 TEST_CASE("shutdown: admitted requests are answered, new ones refused, then all is synced",
           "[broker]") {
     StoppingLeader bench;
