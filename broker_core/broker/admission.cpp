@@ -17,39 +17,75 @@
 #include <algorithm>
 
 namespace broker {
+namespace {
 
-BatchSizes Node::sizes_of(const protocol::ProduceRequest& produce) const {
-    BatchSizes batches;
+/// Calls visit(partition, size in bytes) for each batch of a configured partition.
+template <class Visit>
+void for_each_batch(const protocol::ProduceRequest& produce, const Topics& topics, Visit visit) {
     for (const protocol::ProduceTopic& topic : produce.topics) {
         for (const protocol::ProducePartition& target : topic.partitions) {
             if (std::optional<PartitionId> const partition =
-                    topics_.find(topic.name, target.index)) {
-                batches.push_back({*partition, target.records.size()});
+                    topics.find(topic.name, target.index)) {
+                visit(*partition, target.records.size());
             }
         }
     }
-    return batches;
 }
 
-std::optional<Node::Shortage> Node::shortage(const BatchSizes& batches, Queue queue) const {
-    std::uint64_t bytes = 0;
-    for (const BatchSize& batch : batches) {
-        const Replica* const replica = replicas_[batch.partition.value()].get();
-        if (replica == nullptr || is_deleted(batch.partition) || !replica->leads() ||
-            !replica->raft().accepts_proposals() || replica->ending() ||
-            replica->rejects_records() || batch.bytes > config_.tuning.broker.message_max_bytes) {
-            continue;  // rejected at once, so it uses no capacity
-        }
-        bytes += batch.bytes;
-        std::uint64_t const uncommitted = replica->raft().uncommitted_bytes();
-        if (uncommitted > 0 &&
-            uncommitted + batch.bytes > config_.tuning.raft.max_uncommitted_bytes) {
-            return Shortage::uncommitted;
-        }
-        if (replica->wal().queued() >= config_.tuning.wal.queue_max) {
-            return Shortage::log_queue;
-        }
+}  // namespace
+
+Demand Node::demand_of(PartitionId partition, std::size_t batch_bytes) const {
+    const Replica* const replica = replicas_[partition.value()].get();
+    if (replica == nullptr || is_deleted(partition) || !replica->leads() ||
+        !replica->raft().accepts_proposals() || replica->ending() || replica->rejects_records() ||
+        batch_bytes > config_.tuning.broker.message_max_bytes) {
+        return {};
     }
+    Demand demand{.bytes = batch_bytes};
+    std::uint64_t const uncommitted = replica->raft().uncommitted_bytes();
+    if (uncommitted > 0 && uncommitted + batch_bytes > config_.tuning.raft.max_uncommitted_bytes) {
+        demand.over_uncommitted = 1;
+    } else if (replica->wal().queued() >= config_.tuning.wal.queue_max) {
+        demand.over_log_queue = 1;
+    }
+    return demand;
+}
+
+Demand Node::demand_of(const protocol::ProduceRequest& produce) const {
+    Demand demand;
+    for_each_batch(produce, topics_, [&](PartitionId partition, std::size_t bytes) {
+        demand.add(demand_of(partition, bytes));
+    });
+    return demand;
+}
+
+/// Runs in every step, and a request may have thousands of batches. Only those of stepped
+/// partitions can have changed.
+void Node::update_demand(WaitingProduce& waiting) const {
+    auto const update = [&](WaitingBatch& batch) {
+        waiting.demand.subtract(batch.demand);
+        batch.demand = demand_of(batch.partition, batch.size_bytes);
+        waiting.demand.add(batch.demand);
+    };
+    if (waiting.batches.size() < stepped().size()) {
+        std::ranges::for_each(waiting.batches, update);
+        return;
+    }
+    for (PartitionId const partition : stepped()) {
+        std::ranges::for_each(
+            std::ranges::equal_range(waiting.batches, partition, {}, &WaitingBatch::partition),
+            update);
+    }
+}
+
+std::optional<Node::Shortage> Node::shortage(const Demand& demand, Queue queue) const {
+    if (demand.over_uncommitted > 0) {
+        return Shortage::uncommitted;
+    }
+    if (demand.over_log_queue > 0) {
+        return Shortage::log_queue;
+    }
+    std::uint64_t const bytes = demand.bytes;
     if (bytes == 0) {
         return std::nullopt;
     }
@@ -82,8 +118,13 @@ void Node::wait_for_room(Time now, ConnectionId connection, const protocol::Prod
     // No client waits for the response to acks=0.
     Duration const longest = config_.tuning.broker.request_timeout;
     Duration const patience = produce.acks == 0 ? longest : timeout_of(produce);
-    waiting_.push_back(WaitingProduce{connection, Bytes{frame.begin(), frame.end()}, now + patience,
-                                      sizes_of(produce)});
+    WaitingProduce waiting{connection, Bytes{frame.begin(), frame.end()}, now + patience};
+    for_each_batch(produce, topics_, [&](PartitionId partition, std::size_t bytes) {
+        waiting.batches.push_back({partition, bytes, demand_of(partition, bytes)});
+        waiting.demand.add(waiting.batches.back().demand);
+    });
+    std::ranges::sort(waiting.batches, {}, &WaitingBatch::partition);
+    waiting_.push_back(std::move(waiting));
 }
 
 void Node::serve_waiting(Instant now) {
@@ -93,8 +134,9 @@ void Node::serve_waiting(Instant now) {
     for (std::size_t i = 0; i < waiting_.size();) {
         bool const expired = now.monotonic >= waiting_[i].deadline;
         bool const stopping = state_ != NodeState::running;
+        update_demand(waiting_[i]);
         std::optional<Shortage> const lacks =
-            shortage(waiting_[i].batches, bytes_spoken_for ? Queue::others_first : Queue::free);
+            shortage(waiting_[i].demand, bytes_spoken_for ? Queue::others_first : Queue::free);
         bytes_spoken_for =
             bytes_spoken_for || lacks == Shortage::admission || lacks == Shortage::memory;
         if (!expired && !stopping && lacks) {

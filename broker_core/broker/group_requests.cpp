@@ -302,7 +302,7 @@ void Node::on_offset_fetch(Time now, ConnectionId connection,
     if (group_error() == KafkaError::none &&
         touch(groups_->partition).confirm_leadership(now, reads_ + 1)) {
         ++reads_;
-        read.waits_for.push_back(reads_);
+        read.waits_for.insert(reads_);
     }
     if (!read.waits_for.empty() || !serve_offset_fetch(read)) {
         parked_reads_.push_back(std::move(read));

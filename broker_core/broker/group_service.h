@@ -44,9 +44,9 @@ struct Node::GroupService {
 
         groups::Coordinator coordinator;
         Term term;
-        LogIndex next;                // the first entry that is not loaded yet
-        std::vector<DiskRead> reads;  // of entries that memory no longer holds
-        bool loaded = false;          // whether every entry before this term is applied
+        LogIndex next;        // the first entry that is not loaded yet
+        DiskReads reads;      // of entries that memory no longer holds
+        bool loaded = false;  // whether every entry before this term is applied
         /// What this leader has appended. Its log may drop a payload in the step that commits it.
         std::deque<groups::PendingBatch> pending;
         std::uint64_t log_bytes = 0;  // of the batches applied since the last rewrite began

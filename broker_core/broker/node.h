@@ -165,9 +165,11 @@ private:
     // admission.cpp
     enum class Shortage : std::uint8_t { admission, memory, uncommitted, log_queue };
     enum class Queue : std::uint8_t { free, others_first };  // first come, first served
-    [[nodiscard]] BatchSizes sizes_of(const protocol::ProduceRequest& produce) const;
+    [[nodiscard]] Demand demand_of(PartitionId partition, std::size_t batch_bytes) const;
+    [[nodiscard]] Demand demand_of(const protocol::ProduceRequest& produce) const;
+    void update_demand(WaitingProduce& waiting) const;
     /// The limit that makes the request wait; nullopt if no part of it can be appended anyway.
-    [[nodiscard]] std::optional<Shortage> shortage(const BatchSizes& batches, Queue queue) const;
+    [[nodiscard]] std::optional<Shortage> shortage(const Demand& demand, Queue queue) const;
     void wait_for_room(Time now, ConnectionId connection, const protocol::ProduceRequest& produce,
                        ByteSpan frame, Shortage shortage);
     /// How long the client waits for the response, at most broker.request_timeout.
@@ -186,13 +188,12 @@ private:
     void serve_parked(Time now);
     /// Returns about max_bytes of entries from `first` on, of which memory holds only the batch
     /// headers; nullptr: the read is in flight.
-    const std::vector<wal::RecoveredEntry>* read_from_disk(std::vector<DiskRead>& reads,
-                                                           Replica& replica, LogIndex first,
-                                                           std::uint64_t max_bytes);
+    const std::vector<wal::RecoveredEntry>* read_from_disk(DiskReads& reads, Replica& replica,
+                                                           LogIndex first, std::uint64_t max_bytes);
     void on_entries_read(PartitionId partition, std::vector<wal::EntriesRead>& finished);
     /// Requests stop waiting for the files of a partition that this node has lost or deleted.
     void abandon_disk_reads(PartitionId partition);
-    void on_fetch_proof(const raft::ReadReady& ready);
+    void on_fetch_proof(PartitionId partition, const raft::ReadReady& ready);
     /// The result for the fetch position of a partition; nullopt: a proof of leadership is pending.
     std::optional<protocol::KafkaError> judge_fetch(Time now, ParkedFetch& fetch,
                                                     const protocol::FetchPartition& asked,
@@ -302,7 +303,7 @@ private:
     /// nullopt: a disk read is pending.
     std::optional<partition::TimedOffset> find_by_time(ParkedRead& read, Replica& replica,
                                                        std::int64_t timestamp_ms);
-    void on_reads(const std::vector<raft::ReadReady>& reads);
+    void on_reads(PartitionId partition, const std::vector<raft::ReadReady>& reads);
     void serve_parked_reads();
     // group_requests.cpp
     void on_find_coordinator(Time now, ConnectionId connection,

@@ -4,32 +4,20 @@
 #include "broker_core/base/bytes.h"
 #include "broker_core/base/ids.h"
 #include "broker_core/base/time.h"
+#include "broker_core/broker/awaited.h"
 #include "broker_core/protocol/api_table.h"
-#include "broker_core/protocol/list.h"
 #include "broker_core/wal/recovery.h"
 
-#include <algorithm>
 #include <cstdint>
+#include <set>
 #include <vector>
 
 namespace broker {
 
-/// Entries that a request reads from the files: one read for each position it names.
-struct DiskRead {
-    PartitionId partition;
-    LogIndex first;
-    std::uint64_t number = 0;  // of Replica::read()
-    bool done = false;
-    std::vector<wal::RecoveredEntry> entries;
-};
-
-/// A proof that this node still leads, requested by a fetch.
-struct FetchProof {
-    PartitionId partition;
-    Term term;
-    std::uint64_t number = 0;  // of Replica::confirm_leadership()
-    bool done = false;
-};
+/// The entries that a request reads from the files, by the first index of each read.
+using DiskReads = Awaited<LogIndex, std::vector<wal::RecoveredEntry>>;
+/// Whether this node has proven that it still leads, by term.
+using LeadershipProofs = Awaited<Term, bool>;
 
 /// A partition in which a fetch waits for records.
 struct WatchedPartition {
@@ -48,32 +36,48 @@ struct ParkedFetch {
     Bytes request;  // the body, decoded again for each attempt
     std::int16_t version = 0;
     Time deadline;
-    std::vector<DiskRead> reads;
-    std::vector<FetchProof> proofs;
+    DiskReads reads;
+    LeadershipProofs proofs;
     /// Empty unless the last attempt failed only for too few bytes. An attempt copies all records,
     /// so the next one waits until `missing_bytes` more are committed, or a partition is full.
     std::vector<WatchedPartition> watched;
     std::int64_t missing_bytes = 0;
 
-    [[nodiscard]] bool waits() const {
-        auto const open = [](const auto& each) { return !each.done; };
-        return std::ranges::any_of(reads, open) || std::ranges::any_of(proofs, open);
+    [[nodiscard]] bool waits() const { return reads.in_flight() > 0 || proofs.in_flight() > 0; }
+};
+
+/// The capacity that batches ask for. A batch that the node would reject asks for none.
+struct Demand {
+    std::uint64_t bytes = 0;
+    // The number of batches that exceed a limit of their partition:
+    std::uint32_t over_uncommitted = 0;
+    std::uint32_t over_log_queue = 0;
+
+    void add(const Demand& other) {
+        bytes += other.bytes;
+        over_uncommitted += other.over_uncommitted;
+        over_log_queue += other.over_log_queue;
+    }
+    void subtract(const Demand& other) {
+        bytes -= other.bytes;
+        over_uncommitted -= other.over_uncommitted;
+        over_log_queue -= other.over_log_queue;
     }
 };
 
-struct BatchSize {
+struct WaitingBatch {
     PartitionId partition;
-    std::size_t bytes = 0;
+    std::size_t size_bytes = 0;
+    Demand demand;  // after the last step of that partition
 };
-/// The capacity that a produce request asks for.
-using BatchSizes = protocol::List<BatchSize>;
 
 /// A produce request that exceeded a limit. Its connection is not read meanwhile.
 struct WaitingProduce {
     ConnectionId connection;
     Bytes frame;
     Time deadline;
-    BatchSizes batches;  // every step checks them, so they are decoded only once
+    std::vector<WaitingBatch> batches = {};  // ascending by partition
+    Demand demand = {};                      // their sum
 };
 
 /// A ListOffsets or OffsetFetch request that waits for leadership proofs or for the disk.
@@ -83,14 +87,11 @@ struct ParkedRead {
     std::uint64_t slot = 0;
     Bytes request;  // the body, decoded again for each attempt
     std::int16_t version = 0;
-    std::vector<std::uint64_t> waits_for;  // numbers of confirmations
-    bool lost = false;                     // a confirmation failed
-    std::vector<DiskRead> reads;
+    std::set<std::uint64_t> waits_for;  // numbers of confirmations
+    bool lost = false;                  // a confirmation failed
+    DiskReads reads;
 
-    [[nodiscard]] bool waits() const {
-        return !waits_for.empty() || std::any_of(reads.begin(), reads.end(),
-                                                 [](const DiskRead& read) { return !read.done; });
-    }
+    [[nodiscard]] bool waits() const { return !waits_for.empty() || reads.in_flight() > 0; }
 };
 
 }  // namespace broker

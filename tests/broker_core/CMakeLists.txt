@@ -43,7 +43,7 @@ brokersim_test(test_broker SIM_HEADERS
     SOURCES broker/admission_test.cpp broker/catch_up_test.cpp broker/cluster_bench.cpp
             broker/compaction_test.cpp broker/compressed_produce_test.cpp broker/existence_test.cpp
             broker/fetch_from_disk_test.cpp broker/fetch_test.cpp broker/generations_test.cpp
-            broker/min_bytes_test.cpp
+            broker/min_bytes_test.cpp broker/awaited_test.cpp
             broker/groups_test.cpp
             broker/outcome_test.cpp broker/produce_test.cpp broker/producer_expiry_test.cpp
             broker/full_disk_test.cpp broker/replica_test.cpp broker/shutdown_test.cpp

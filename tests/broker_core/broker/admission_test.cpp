@@ -41,6 +41,35 @@ TEST_CASE("admission: it bounds the unanswered bytes, and is released with each 
     CHECK(bench.probe(Probe::admission_expired) == 0);
 }
 
+TEST_CASE("admission: a request for many partitions waits until each has room", "[broker]") {
+    Tuning tuning = test::immediate_groups();
+    tuning.raft.max_uncommitted_bytes = 1;
+    TopicConfig const many{.name = "many", .partitions = 8, .replication_factor = 1};
+    ClusterBench bench{1, tuning, {}, 0, false, {many}};
+    bench.pass(2_s);
+    Bytes const batch = batch_of(1);
+    protocol::ProduceRequest wide;
+    wide.acks = -1;
+    wide.timeout_ms = 30'000;
+    wide.topics.add().name = "many";
+    for (std::int32_t const index : {7, 2, 5, 0, 2, 3}) {
+        wide.topics[0].partitions.push_back({index, batch});
+    }
+
+    bench.produce(batch, -1, 1, "many", 2);
+    bench.request(1, 2, wide, 7);
+    bench.produce(batch, -1, 2, "many", 7);  // takes room that the waiting request had found
+    for (std::size_t const answered : {1U, 2U}) {
+        CHECK_FALSE(bench.reads(2));
+        bench.complete(1, Kind::write);
+        bench.complete(1, Kind::sync);
+        CHECK(bench.answers() == answered);
+    }
+
+    CHECK(bench.reads(2));
+    CHECK(bench.node().admitted_bytes() == 6 * batch.size());
+}
+
 TEST_CASE("admission: the machine may allow less than the tuning, and more again later",
           "[broker]") {
     AdmittingLeader bench{test::immediate_groups()};
