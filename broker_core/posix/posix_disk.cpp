@@ -260,6 +260,7 @@ FileHandle PosixDisk::reopen(std::string_view name) {
 
 void PosixDisk::submit(Op op) {
     files_.begin_operation(op.file);
+    pending_bytes_ += op.data.size();
     pending_.push_back(std::move(op));
 }
 
@@ -294,23 +295,46 @@ void PosixDisk::sync_dir(OpId op) {
     pending_.push_back(Op{op, Kind::sync_dir, {}, 0, {}, {}, {}});
 }
 
-std::size_t PosixDisk::oldest_urgent() const {
-    auto const urgent =
-        std::ranges::find_if(pending_, [](const Op& op) { return op.kind != Kind::remove; });
-    if (urgent == pending_.end()) {
-        return pending_.size();
+void PosixDisk::set_removals_aside() {
+    while (!pending_.empty() && pending_.front().kind == Kind::remove) {
+        overtaken_names_.insert(pending_.front().from);
+        overtaken_.push_back(std::move(pending_.front()));
+        pending_.pop_front();
     }
-    auto const first = std::find_if(pending_.begin(), urgent, [&](const Op& removal) {
-        return removal.from == urgent->from || removal.from == urgent->to;
+}
+
+std::size_t PosixDisk::oldest_urgent() {
+    set_removals_aside();
+    if (pending_.empty()) {
+        return overtaken_.size();
+    }
+    const Op& urgent = pending_.front();
+    if (!overtaken_names_.contains(urgent.from) && !overtaken_names_.contains(urgent.to)) {
+        return overtaken_.size();
+    }
+    auto const first = std::ranges::find_if(overtaken_, [&](const Op& removal) {
+        return removal.from == urgent.from || removal.from == urgent.to;
     });
-    return static_cast<std::size_t>(first - pending_.begin());
+    return static_cast<std::size_t>(first - overtaken_.begin());
+}
+
+PosixDisk::Op PosixDisk::take(std::size_t place) {
+    CHECK(place < pending());
+    bool const is_overtaken = place < overtaken_.size();
+    std::deque<Op>& queue = is_overtaken ? overtaken_ : pending_;
+    auto const at = queue.begin() +
+                    static_cast<std::ptrdiff_t>(is_overtaken ? place : place - overtaken_.size());
+    Op op = std::move(*at);
+    queue.erase(at);
+    if (is_overtaken) {
+        overtaken_names_.erase(overtaken_names_.find(op.from));
+    }
+    pending_bytes_ -= op.data.size();
+    return op;
 }
 
 DiskDone PosixDisk::complete(std::size_t place) {
-    CHECK(place < pending_.size());
-    auto const at = pending_.begin() + static_cast<std::ptrdiff_t>(place);
-    Op const op = std::move(*at);
-    pending_.erase(at);
+    Op const op = take(place);
     if (op.kind == Kind::read) {
         Result<Bytes> content = read_bytes(op.from, op.offset, op.length);
         if (content) {
@@ -358,11 +382,11 @@ int PosixDisk::perform_with_removals(const Op& op, std::size_t overtaken) {
                                (op.file == FileHandle{} || files_.at(op.file).error == 0);
     constexpr unsigned removals_max = 16;  // each may block the event loop for milliseconds
     unsigned left = is_repeatable ? removals_max : 0;
+    // Only the leading removals: a later one may depend on an operation before it.
+    set_removals_aside();
+    overtaken = std::min(overtaken, overtaken_.size());
     for (std::size_t place = 0; place < overtaken && left > 0 && lacks_space(error); ++place) {
-        Op& earlier = pending_[place];
-        if (earlier.kind != Kind::remove) {
-            break;  // a later removal may depend on this operation
-        }
+        Op& earlier = overtaken_[place];
         if (!earlier.error) {
             --left;
             earlier.error = perform(earlier);

@@ -24,6 +24,7 @@
 #include <deque>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -67,13 +68,16 @@ public:
     [[nodiscard]] DiskFailures& failures() { return failures_; }
     [[nodiscard]] std::size_t open_files() const { return files_.count(); }
     /// The number of operations submitted but not completed.
-    [[nodiscard]] std::size_t pending() const { return pending_.size(); }
+    [[nodiscard]] std::size_t pending() const { return overtaken_.size() + pending_.size(); }
+    /// The data of all pending writes.
+    [[nodiscard]] std::size_t pending_bytes() const { return pending_bytes_; }
     [[nodiscard]] bool is_removal(std::size_t place) const {
-        return pending_[place].kind == Kind::remove;
+        return place < overtaken_.size() ||
+               pending_[place - overtaken_.size()].kind == Kind::remove;
     }
     /// The place of the oldest operation other than a removal, or of an earlier removal of a file
     /// that this operation names; pending() if there are only removals.
-    [[nodiscard]] std::size_t oldest_urgent() const;
+    [[nodiscard]] std::size_t oldest_urgent();
     /// Performs the pending operation at `place`, counted from the oldest, and blocks until it is
     /// done.
     DiskDone complete(std::size_t place = 0);
@@ -120,6 +124,9 @@ private:
     [[nodiscard]] std::vector<std::string> all_names() const;
     /// For an operation on an open file.
     void submit(Op op);
+    Op take(std::size_t place);
+    /// Moves the removals at the front of pending_ to overtaken_.
+    void set_removals_aside();
     /// Returns 0 or errno. If space is short, performs some removals among the first `overtaken`
     /// pending operations.
     int perform_with_removals(const Op& op, std::size_t overtaken);
@@ -136,7 +143,11 @@ private:
     PosixPageFile page_file_{directory_descriptor_, private_page_file};
     SpaceReserve reserve_;
     DiskFailures failures_;
-    std::deque<Op> pending_;
+    // The oldest pending operations, all removals. Thousands may wait while others overtake them.
+    std::deque<Op> overtaken_;
+    std::multiset<std::string> overtaken_names_;
+    std::deque<Op> pending_;  // the later ones
+    std::size_t pending_bytes_ = 0;
     std::optional<std::vector<std::string>> listed_;
 };
 
