@@ -36,6 +36,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -90,6 +91,10 @@ public:
     /// Returns the recovery report of each partition. Errors: damaged, foreign, io_error: this
     /// incarnation ended before it served anything.
     Result<std::vector<wal::RecoveryReport>> boot();
+    /// The same, but calls `on_read` after each log. A log holds a copy of its tail in memory until
+    /// the disk has synced it, so `on_read` may step the node with DiskDone events, and no others.
+    /// It must return an error if that ends the node; an error ends the boot.
+    Result<void> boot_each(const std::function<Result<void>(const wal::RecoveryReport&)>& on_read);
 
     void step(Instant now, const Event& event);
     /// When to send DeadlineReached; Time::never() if no deadline is pending.

@@ -32,6 +32,9 @@ constexpr Duration full_disk_retry = 1_s;
 // bounds, the removals of a turn get as much time as the rest of the last one took.
 constexpr Duration removal_time_min = 10_ms;
 constexpr Duration removal_time_max = 200_ms;
+// A start copies the tail of each log. Once so many bytes wait for the disk, it writes them before
+// it reads further logs.
+constexpr std::size_t copied_bytes_max = std::size_t{8} << 20U;
 constexpr const char* refusal_advice =
     "the system refused a file, so the disk may be sound: check the owner and mode of the files, "
     "and the limit on open files";
@@ -81,27 +84,8 @@ public:
         if (!may_go_on(tokens_.store(disk_), "directory-tokens")) {  // before any peer hears it
             return exit_failed;
         }
-        // After the machine has started, this takes as long as the disk needs for the whole log. No
-        // connection is accepted meanwhile: a client would wait for an answer that other brokers
-        // have.
-        log_.say("starts: reads the log of {} partitions", topics_.partitions().size());
-        Result<std::vector<wal::RecoveryReport>> const booted = [this] {
-            StopAtOnce const meanwhile{signals_, log_};
-            return node_.boot();
-        }();
-        if (!booted) {
-            log_.say("did not start: {}", booted.error().where);
-            if (disk_.failures().last_was_refusal()) {
-                log_.say("{}", refusal_advice);
-            } else if (booted.error().code == ErrorCode::damaged) {
-                for (const PartitionInfo& info : topics_.partitions()) {
-                    say_damage(info.id);
-                }
-            }
+        if (!boot()) {
             return exit_failed;
-        }
-        for (const wal::RecoveryReport& report : *booted) {
-            say_recovery(report);
         }
         if (!admits(Admits::brokers)) {
             return exit_machine;
@@ -152,6 +136,56 @@ public:
     }
 
 private:
+    /// After the machine has started, this takes as long as the disk needs for the whole log. No
+    /// connection is accepted meanwhile: a client would wait for an answer that other brokers have.
+    bool boot() {
+        log_.say("starts: reads the log of {} partitions", topics_.partitions().size());
+        std::vector<wal::RecoveryReport> unreported;
+        auto const report = [&] {
+            for (const wal::RecoveryReport& each : std::exchange(unreported, {})) {
+                say_recovery(each);
+            }
+        };
+        StopAtOnce const meanwhile{signals_, log_};
+        Result<void> const booted = node_.boot_each([&](const wal::RecoveryReport& read) {
+            unreported.push_back(read);
+            if (disk_.pending_bytes() < copied_bytes_max) {
+                return Result<void>{};
+            }
+            report();  // before the files change
+            return finish_recoveries();
+        });
+        if (!booted) {
+            say_boot_failure(booted.error());
+            return false;
+        }
+        report();
+        return true;
+    }
+
+    /// Completes the recovery of the logs that were read so far, except those that lack space.
+    Result<void> finish_recoveries() {
+        constexpr int rounds_max = 16;  // twice what a recovery takes
+        for (int round = 0; round < rounds_max && disk_.pending() > 0; ++round) {
+            perform_disk_operations();
+            if (node_.over() || !store_lists()) {
+                return fail(ErrorCode::io_error, reason_of_failure());
+            }
+        }
+        return {};
+    }
+
+    void say_boot_failure(const Error& error) {
+        log_.say("did not start: {}", error.where);
+        if (disk_.failures().last_was_refusal()) {
+            log_.say("{}", refusal_advice);
+        } else if (error.code == ErrorCode::damaged) {
+            for (const PartitionInfo& info : topics_.partitions()) {
+                say_damage(info.id);
+            }
+        }
+    }
+
     [[nodiscard]] const char* reason_of_failure() const {
         return node_.probes().count(Probe::log_damage_met) > 0
                    ? "stopped at once: a record in its log is damaged; the next start reads the "

@@ -25,7 +25,7 @@ private:
 };
 
 /// While it exists, a signal ends the process at once, with exit code 0. For the time in which a
-/// broker reads its log: that blocks the event loop, and there is nothing to finish yet.
+/// broker reads its log: that blocks the event loop, and no client or peer waits for it yet.
 class StopAtOnce {
 public:
     StopAtOnce(const StopSignals& signals, const Log& log);

@@ -214,6 +214,22 @@ class Costs(Cases):
         (_, end), = client("kcat").offsets(cluster.brokers, "orders").values()
         self.assertEqual(end, count)
 
+    def test_start_of_many_large_tails(self):
+        """A start does not hold the last batches of all partitions in memory at once."""
+        kcat, partitions = client("kcat"), 60
+        cluster = self.cluster("--topic", f"orders:{partitions}", "--memory", "64MiB", files=())
+        value = cluster.folder / "value"
+        value.write_text("x" * 900_000)
+        for partition in range(partitions):
+            programs.run([*kcat.words, "-P", "-b", cluster.brokers, "-t", "orders",
+                          "-p", str(partition), str(value)])
+        cluster.end(1, signal.SIGKILL)
+        cluster.start(1)
+        cluster.hear(1, "accepts clients", times=2)
+        self.assertLess(self.memory(cluster), 64 * MIB)
+        read = kcat.consume(cluster.brokers, "orders")
+        self.assertEqual(read.count(value.read_text()), partitions)
+
     def test_start_of_sparse_files(self):
         """A record that ends with zeros survives if the file system turns them into a hole."""
         kcat = client("kcat")
