@@ -61,10 +61,7 @@ bool Merge::add_line(const ResultLine& line) {
     } else if (line.type == "trouble") {
         add_trouble(line.trouble);
     } else if (line.type == "pin") {
-        PinResult& pin = pins_.try_emplace(line.pin.path, line.pin).first->second;
-        if (std::tie(pin.outcome, pin.text) < std::tie(line.pin.outcome, line.pin.text)) {
-            pin = line.pin;
-        }
+        add_pin(pins_, line.pin);
     }
     return !line.type.empty();
 }

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <tuple>
 
 namespace brokersim::reports {
 namespace {
@@ -383,6 +384,16 @@ std::string to_json(const Trouble& trouble) {
         json["chunk"] = *trouble.chunk;
     }
     return line_of(json);
+}
+
+void add_pin(std::map<std::string, PinResult>& pins, const PinResult& pin) {
+    auto const rank = [](const PinResult& each) {
+        return std::tuple{each.was_replayed(), each.outcome, each.text};
+    };
+    PinResult& kept = pins.try_emplace(pin.path, pin).first->second;
+    if (rank(kept) < rank(pin)) {
+        kept = pin;
+    }
 }
 
 std::string to_json(const PinResult& pin) {

@@ -182,7 +182,14 @@ struct PinResult {
     std::string path;
     Outcome outcome = Outcome::ok;
     std::string text;  // the outcome in words
+
+    /// Results files identify such a stale pin by this text.
+    static constexpr const char* machine_failed =
+        "not replayed, because the machine failed: keep the pin";
+    [[nodiscard]] bool was_replayed() const { return text != machine_failed; }
 };
+/// Keeps the worst result of each pin, by path. Any replay supersedes a failure of the machine.
+void add_pin(std::map<std::string, PinResult>& pins, const PinResult& pin);
 std::string to_json(const PinResult& pin);
 
 /// One line of any type. type: empty if the line is torn or not a result.

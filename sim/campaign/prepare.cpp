@@ -148,7 +148,8 @@ ExitCode prepare_resumed(const CampaignCommand& command, PreparedCampaign& campa
     }
     // An attempt may have ended between the lines of two pins.
     auto const has_result = [&](const std::string& pin) {
-        return campaign.before.pins().contains(pin);
+        auto const found = campaign.before.pins().find(pin);
+        return found != campaign.before.pins().end() && found->second.was_replayed();
     };
     campaign.plays_pins = campaign.manifest.shard == 0 &&
                           !std::ranges::all_of(find_pins(RegressCommand{}.folder), has_result);

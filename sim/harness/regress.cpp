@@ -174,7 +174,7 @@ Outcome outcome_of(const Subject& subject, int code) {
             return Outcome{Kind::ok, "skipped: its planted bug is not built"};
         case static_cast<int>(ExitCode::environment):
         case asked_again + static_cast<int>(ExitCode::environment):
-            return Outcome{Kind::stale, "not replayed, because the machine failed: keep the pin"};
+            return Outcome{Kind::stale, reports::PinResult::machine_failed};
         default:
             return Outcome{Kind::stale, "stale: it no longer proves anything"};
     }

@@ -69,6 +69,18 @@ def test_pin_is_back():
     expect("a later attempt replays a pin that has no result yet",
            len(summary(folder / "night")["bad_pins"]) == 2)
 
+    def rewrite(old, new):
+        for path in (folder / "night").rglob("*.jsonl"):
+            path.write_text(path.read_text().replace(old, new))
+
+    back = '"failed","text":"IT IS BACK"'
+    rewrite(back, '"stale","text":"not replayed, because the machine failed: keep the pin"')
+    expect("a failure of the machine proves nothing", there("merge", "night").returncode == 6)
+    again = there("campaign", "--resume", "--shard", "1/2", "--out", "night")
+    expect("the next attempt replays the pin", again.returncode == 1, again.stderr)
+    rewrite(back, '"ok","text":"gone"')
+    expect("a good replay supersedes that failure", there("merge", "night").returncode == 0)
+
 
 def test_last_chunk_given_up():
     """Also where only time limits the campaign, and no later chunk shows the gap."""
