@@ -118,8 +118,7 @@ std::optional<std::string> begin_results(const PreparedCampaign& campaign, Resul
 bool play_pins(ResultFile& results, const StopSignal& stop, DriverState& state) {
     std::vector<reports::PinResult> const pins = replay_pins(RegressCommand{}.folder, &stop);
     return stop.asked() || std::ranges::all_of(pins, [&](const reports::PinResult& pin) {
-               reports::PinResult& worst = state.pins[pin.path];
-               worst = pin.outcome >= worst.outcome ? pin : worst;
+               reports::add_pin(state.pins, pin);
                return results.append(reports::to_json(pin));
            });
 }
@@ -173,7 +172,8 @@ ExitCode campaign_command(const CampaignCommand& command) {
         say(fmt::format("its time is used up; to go on for another hour:\n    {} --budget 1h\n",
                         resume_command(folder, manifest.shard, manifest.shards)));
     }
-    StopSignal const stop;
+    StopSignal stop;
+    stop.defer_hangup();
     ResultFile results;
     std::optional<std::string> const path = begin_results(prepared, results);
     if (!path) {

@@ -10,6 +10,7 @@ namespace brokersim {
 namespace {
 
 volatile std::sig_atomic_t stop_signal = 0;
+volatile std::sig_atomic_t hangup_deferred = 0;
 std::atomic<std::int64_t> first_signal_ns = 0;
 
 void on_signal(int number) {
@@ -30,6 +31,11 @@ void on_lost_output(int) {
     }
 }
 
+void on_hangup(int number) {
+    hangup_deferred = 1;
+    on_lost_output(number);
+}
+
 }  // namespace
 
 StopSignal::StopSignal() {
@@ -45,15 +51,25 @@ StopSignal::~StopSignal() {
     for (int const number : further_) {
         std::signal(number, SIG_DFL);
     }
+    if (hangup_deferred != 0) {
+        std::raise(SIGHUP);
+    }
+}
+
+void StopSignal::catch_unless_ignored(int number, void (*handler)(int)) {
+    if (std::signal(number, SIG_IGN) != SIG_IGN) {
+        std::signal(number, handler);
+        further_.push_back(number);
+    }
 }
 
 void StopSignal::catch_lost_output() {
-    for (int const number : {SIGHUP, SIGPIPE}) {
-        if (std::signal(number, SIG_IGN) != SIG_IGN) {
-            std::signal(number, &on_lost_output);
-            further_.push_back(number);
-        }
-    }
+    catch_unless_ignored(SIGHUP, &on_lost_output);
+    catch_unless_ignored(SIGPIPE, &on_lost_output);
+}
+
+void StopSignal::defer_hangup() {
+    catch_unless_ignored(SIGHUP, &on_hangup);
 }
 
 bool StopSignal::asked() const {

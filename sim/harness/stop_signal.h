@@ -18,12 +18,16 @@ public:
     /// From now on, SIGHUP and SIGPIPE act as a first SIGTERM, however often they come. Ignored
     /// ones stay so, as under nohup.
     void catch_lost_output();
+    /// The same for SIGHUP alone, which then ends the process when this object is destroyed.
+    void defer_hangup();
 
     [[nodiscard]] bool asked() const;
     /// 130 or 143.
     [[nodiscard]] ExitCode exit_code() const;
 
 private:
+    void catch_unless_ignored(int number, void (*handler)(int));
+
     std::vector<int> further_;  // signals that it catches
 };
 

@@ -57,6 +57,17 @@ def test_repeated_signal():
     expect("the reports are written", process.returncode == 143 and summary(out), told)
 
 
+def test_terminal_closes():
+    out = WORK / "hangup"
+    signal.signal(signal.SIGHUP, signal.SIG_DFL)  # the tests may run under nohup
+    with start_campaign(out) as process:
+        wait_for_a_chunk(process, out)
+        os.killpg(process.pid, signal.SIGHUP)
+        told = process.stderr.read()
+    expect("the reports are written", process.returncode == -signal.SIGHUP and summary(out), told)
+    expect("no worker counts as crashed", "CRASH" not in told, told)
+
+
 def test_killed_variation():
     with start("replay", "standard", "--seed", 1, "--branch-at", 10, "--seeds", 1000) as process:
         os.kill(child_of(process, "replay"), signal.SIGKILL)
@@ -106,4 +117,5 @@ def test_caller_ignores_children():
 
 
 main([test_worker_is_starting, test_repeated_signal, test_killed_variation, test_progress_signal,
-      test_shrinking_is_interrupted], [test_planted_bug_stops_too, test_caller_ignores_children])
+      test_terminal_closes, test_shrinking_is_interrupted],
+     [test_planted_bug_stops_too, test_caller_ignores_children])
