@@ -61,16 +61,16 @@ static void layout(Codec& codec, typename Codec::template Ref<FetchResponse> res
     });
 }
 
-Result<FetchRequest> decode_fetch_request(ByteSpan body, std::int16_t version) {
+[[gnu::flatten]] Result<FetchRequest> decode_fetch_request(ByteSpan body, std::int16_t version) {
     return decode_body<FetchRequest>(body, version, "protocol: fetch request");
 }
-Result<FetchResponse> decode_fetch_response(ByteSpan body, std::int16_t version) {
+[[gnu::flatten]] Result<FetchResponse> decode_fetch_response(ByteSpan body, std::int16_t version) {
     return decode_body<FetchResponse>(body, version, "protocol: fetch response");
 }
-void encode(Bytes& target, const FetchRequest& request, std::int16_t version) {
+[[gnu::flatten]] void encode(Bytes& target, const FetchRequest& request, std::int16_t version) {
     encode_body(target, request, version);
 }
-void encode(Bytes& target, const FetchResponse& response, std::int16_t version) {
+[[gnu::flatten]] void encode(Bytes& target, const FetchResponse& response, std::int16_t version) {
     encode_body(target, response, version);
 }
 

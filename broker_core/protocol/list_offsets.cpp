@@ -36,16 +36,20 @@ static void layout(Codec& codec, typename Codec::template Ref<ListOffsetsRespons
     });
 }
 
-Result<ListOffsetsRequest> decode_list_offsets_request(ByteSpan body, std::int16_t version) {
+[[gnu::flatten]] Result<ListOffsetsRequest> decode_list_offsets_request(ByteSpan body,
+                                                                        std::int16_t version) {
     return decode_body<ListOffsetsRequest>(body, version, "protocol: list offsets request");
 }
-Result<ListOffsetsResponse> decode_list_offsets_response(ByteSpan body, std::int16_t version) {
+[[gnu::flatten]] Result<ListOffsetsResponse> decode_list_offsets_response(ByteSpan body,
+                                                                          std::int16_t version) {
     return decode_body<ListOffsetsResponse>(body, version, "protocol: list offsets response");
 }
-void encode(Bytes& target, const ListOffsetsRequest& request, std::int16_t version) {
+[[gnu::flatten]] void encode(Bytes& target, const ListOffsetsRequest& request,
+                             std::int16_t version) {
     encode_body(target, request, version);
 }
-void encode(Bytes& target, const ListOffsetsResponse& response, std::int16_t version) {
+[[gnu::flatten]] void encode(Bytes& target, const ListOffsetsResponse& response,
+                             std::int16_t version) {
     encode_body(target, response, version);
 }
 

@@ -49,16 +49,19 @@ static void layout(Codec& codec, typename Codec::template Ref<MetadataResponse> 
     });
 }
 
-Result<MetadataRequest> decode_metadata_request(ByteSpan body, std::int16_t version) {
+[[gnu::flatten]] Result<MetadataRequest> decode_metadata_request(ByteSpan body,
+                                                                 std::int16_t version) {
     return decode_body<MetadataRequest>(body, version, "protocol: metadata request");
 }
-Result<MetadataResponse> decode_metadata_response(ByteSpan body, std::int16_t version) {
+[[gnu::flatten]] Result<MetadataResponse> decode_metadata_response(ByteSpan body,
+                                                                   std::int16_t version) {
     return decode_body<MetadataResponse>(body, version, "protocol: metadata response");
 }
-void encode(Bytes& target, const MetadataRequest& request, std::int16_t version) {
+[[gnu::flatten]] void encode(Bytes& target, const MetadataRequest& request, std::int16_t version) {
     encode_body(target, request, version);
 }
-void encode(Bytes& target, const MetadataResponse& response, std::int16_t version) {
+[[gnu::flatten]] void encode(Bytes& target, const MetadataResponse& response,
+                             std::int16_t version) {
     encode_body(target, response, version);
 }
 

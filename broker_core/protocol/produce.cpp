@@ -36,16 +36,18 @@ static void layout(Codec& codec, typename Codec::template Ref<ProduceResponse> r
     }
 }
 
-Result<ProduceRequest> decode_produce_request(ByteSpan body, std::int16_t version) {
+[[gnu::flatten]] Result<ProduceRequest> decode_produce_request(ByteSpan body,
+                                                               std::int16_t version) {
     return decode_body<ProduceRequest>(body, version, "protocol: produce request");
 }
-Result<ProduceResponse> decode_produce_response(ByteSpan body, std::int16_t version) {
+[[gnu::flatten]] Result<ProduceResponse> decode_produce_response(ByteSpan body,
+                                                                 std::int16_t version) {
     return decode_body<ProduceResponse>(body, version, "protocol: produce response");
 }
-void encode(Bytes& target, const ProduceRequest& request, std::int16_t version) {
+[[gnu::flatten]] void encode(Bytes& target, const ProduceRequest& request, std::int16_t version) {
     encode_body(target, request, version);
 }
-void encode(Bytes& target, const ProduceResponse& response, std::int16_t version) {
+[[gnu::flatten]] void encode(Bytes& target, const ProduceResponse& response, std::int16_t version) {
     encode_body(target, response, version);
 }
 

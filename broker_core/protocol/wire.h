@@ -247,11 +247,11 @@ void array_of_topics(Codec& codec, Topics& topics, Partition&& partition) {
 }
 
 /// Decodes one message body with its layout(). where: static text for the error. Errors:
-/// unsupported (version not offered), corrupt (malformed, or bytes left over). Flattened, so
-/// that the decoder stays in registers.
+/// unsupported (version not offered), corrupt (malformed, or bytes left over). Callers for frequent
+/// messages are flattened, so that the decoder stays in registers; for all messages that would
+/// double the time to compile them.
 template <class Message>
-[[gnu::flatten]] Result<Message> decode_body(ByteSpan body, std::int16_t version,
-                                             const char* where) {
+Result<Message> decode_body(ByteSpan body, std::int16_t version, const char* where) {
     Result<Message> message;  // the only object that is returned, so it is never moved
     if (!offers(Message::api, version)) {
         message = fail(ErrorCode::unsupported, where);
@@ -267,7 +267,7 @@ template <class Message>
 
 /// Appends one message body with its layout(). Requires: the version is offered.
 template <class Message>
-[[gnu::flatten]] void encode_body(Bytes& target, const Message& message, std::int16_t version) {
+void encode_body(Bytes& target, const Message& message, std::int16_t version) {
     require_offered(Message::api, version);
     Encoder encoder{target};
     layout(encoder, message, version);
