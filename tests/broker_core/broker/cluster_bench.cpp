@@ -43,13 +43,17 @@ ClusterBench::ClusterBench(std::uint32_t brokers, Tuning const& tuning,
     }
 }
 
-void ClusterBench::begin_boot(std::uint32_t number) {
+Node& ClusterBench::launch(std::uint32_t number) {
     Machine& host = machine(number);
     wal::DiskIdentity const identity{ClusterId{9}, BrokerId{number}, host.present.uuid};
     host.node = std::make_unique<Node>(NodeConfig{identity, &topics_, tuning_, 1, addresses_,
                                                   &partition::decompress, host.present.first_fresh},
                                        host.disk, host.network);
-    REQUIRE(host.node->boot().has_value());
+    return *host.node;
+}
+
+void ClusterBench::begin_boot(std::uint32_t number) {
+    REQUIRE(launch(number).boot().has_value());
 }
 
 void ClusterBench::boot(std::uint32_t number) {

@@ -119,6 +119,8 @@ public:
     Tuning& tuning() { return tuning_; }
     /// The same, but its disk has not completed anything yet.
     void begin_boot(std::uint32_t number);
+    /// A new incarnation, which the test boots.
+    Node& launch(std::uint32_t number);
     /// The process dies; what completed on its disk stays.
     void kill(std::uint32_t number);
     /// The process dies with its disk, and starts on an empty one with this identity.

@@ -37,6 +37,24 @@ std::size_t sync_notices(ClusterBench& bench) {
 
 }  // namespace
 
+TEST_CASE("in sync: a broker vouches for no follower after a slow boot", "[broker]") {
+    ClusterBench bench{3};
+    bench.elect(1);
+    bench.kill(2);
+    auto const recover_slowly = [&](const wal::RecoveryReport&) {
+        bench.complete_disk(2);
+        bench.pause(10_s);
+        return Result<void>{};
+    };
+    REQUIRE(bench.launch(2).boot_each(recover_slowly).has_value());
+    REQUIRE(bench.node(2).serving());
+
+    bench.produce(test::batch_of(1));
+    bench.deliver_from(1);
+
+    CHECK(in_sync(bench, 2) == Ids{1});
+}
+
 TEST_CASE("in sync: every broker names a stopped voter until it has caught up", "[broker]") {
     std::uint32_t const replicas = GENERATE(0U, 2U);  // n3 is a member, or only hears notices
     ClusterBench bench{3, test::immediate_groups(), {}, replicas};
