@@ -48,6 +48,18 @@ LONG_RUNS = {
                    "raft.snapshot_threshold": 10, "raft.trailing": 5},
         "faults": {"random": {"crash": {"every": "2s", "for": "300ms"}, "wipe": {"every": "3s"}}}}}
 
+# Runs in which each event could visit all partitions. That shows only with hundreds of them.
+WIDE_RUNS = {
+    "with graceful stops and look-ups": {
+        "workload": {"lookup_every": "200ms"},
+        "faults": {"random": {"shutdown": {"every": "1s", "for": "500ms"}}}},
+    "with crashes among 9 brokers": {
+        "cluster": {"brokers": 9},
+        "faults": {"random": {"crash": {"every": "1s", "for": "500ms"}}}},
+    "with an armed fault": {
+        "faults": {"script": [{"id": "never", "at": "0s", "arm": {"on": "snapshot"}, "do": "pause",
+                               "target": "one", "for": "1s", "may_miss": True}]}}}
+
 # The first that a function's source file contains. Code of the C++ library that was not inlined
 # belongs to no part.
 PARTS = (("broker_core/", "broker"), ("sim/devices/", "devices"), ("sim/engine/", "devices"),
@@ -236,6 +248,9 @@ def growth_is_bounded(brokersim):
         short, long = (sized_run(brokersim, seconds=seconds, messages=20 * seconds, partitions=1,
                                  more=more) for seconds in (20, 200))
         rows.append((f"10 times as long, {name}", long / short, 11))
+    for name, more in WIDE_RUNS.items():
+        narrow, wide = (sized_run(brokersim, topics=topics, more=more) for topics in (3, 30))
+        rows.append((f"480 partitions instead of 48, {name}", wide / narrow, 11))
     for name, times, limit in rows:
         print(json.dumps({"name": name, "times_the_instructions": round(times, 1), "limit": limit}))
     return all(times <= limit for _, times, limit in rows)
