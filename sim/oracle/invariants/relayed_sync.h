@@ -4,6 +4,7 @@
 // Such a broker knows only the leader's notices (broker_core/broker/sync_notice.h). It omits a
 // voter only if the newest notice that reached it names that voter and has not expired, or if it
 // has just started and may have missed one. It must omit the voter if that notice is of its leader.
+// Once a notice has expired, the next one of any other term is the newest.
 #pragma once
 
 #include "broker_core/broker/sync_notice.h"
