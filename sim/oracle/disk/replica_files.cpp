@@ -126,11 +126,15 @@ bool ReplicaFiles::truncates(std::size_t start, LogIndex index, bool durably) co
 }
 
 std::size_t ReplicaFiles::chain_behind(LogIndex base) const {
+    bool has_named_successor = false;
     for (std::size_t i = segments.size(); i > 0; --i) {
         const Segment& segment = segments[i - 1];
+        bool const is_named = segment.linked || segment.linked_durably;
         if (segment.header.previous == SegmentId{} && segment.header.first_index == base.next()) {
-            return i - 1;
+            // A crash may have ended an earlier installation, after which the old log continued.
+            return is_named || !has_named_successor ? i - 1 : segments.size();
         }
+        has_named_successor = has_named_successor || is_named;
     }
     return segments.size();
 }
