@@ -150,12 +150,13 @@ bool CommitRules::on_installed(std::uint32_t node, const broker::Replica& curren
     if (legal) {
         commit = LogIndex{};
     }
-    if (losses_.lost_any(partition)) {
-        const InfoLog& memory = logs_.memory(node, partition);
-        LogIndex const first =
-            first_lacked(logs_.history_of(partition, start, current.raft().log().term_at(start)),
-                         memory, memory.last_index());
-        if (first != LogIndex{} &&
+    const InfoLog& memory = logs_.memory(node, partition);
+    LogIndex const first =
+        first_lacked(logs_.history_of(partition, start, current.raft().log().term_at(start)),
+                     memory, memory.last_index());
+    if (first != LogIndex{}) {
+        logs_.remember_cut(node, partition, first);
+        if (losses_.lost_any(partition) &&
             may_lack(partition, first, *memory.at(first), current.raft().term())) {
             ledger_.overwrite(node, partition, first);
         }
