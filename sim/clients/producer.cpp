@@ -382,6 +382,7 @@ void Producer::unanswered(const Request& request) {
         if (Batch* const batch = find_batch(partitions_[tag.partition].batches, tag.batch)) {
             if (memory_.expires_during_attempt && batch->base_sequence == 0) {
                 // This attempt may still arrive after any number of later batches.
+                batch->may_straggle = true;
                 allow_copies_with_first(partitions_[tag.partition].batches);
             }
             on_unknown_fate(tag.partition, *batch);

@@ -55,13 +55,28 @@ void SendHistory::on_send(Time now, std::uint32_t partition, const ProducerBatch
                                     messages_of(partition, batch, -1), fields);
 }
 
+bool SendHistory::follows_straggler(std::uint32_t partition, const ProducerBatch& batch) {
+    std::tuple const name{partition, batch.pid, batch.epoch};
+    if (batch.may_straggle && batch.base_sequence == 0) {
+        sent_once_.emplace(name, UINT32_MAX);
+    }
+    auto const end = sent_once_.find(name);
+    if (end == sent_once_.end()) {
+        return false;
+    }
+    if (batch.attempts <= 1) {
+        end->second = std::min(end->second, batch.ordinal);
+    }
+    return batch.ordinal < end->second;
+}
+
 void SendHistory::on_outcome(Time now, std::uint32_t partition, const ProducerBatch& batch,
                              reports::OpType outcome, std::int64_t base_offset) {
     reports::SendFields fields;
     fields.attempts = std::max<std::uint32_t>(batch.attempts, 1);
     std::int64_t const with_first =
         std::int64_t{config_.max_in_flight} * std::int64_t{config_.batch_records};
-    if (copies_ == Copies::of_any || batch.may_be_copied ||
+    if (follows_straggler(partition, batch) || copies_ == Copies::of_any || batch.may_be_copied ||
         (copies_ == Copies::of_first && batch.base_sequence < with_first)) {
         fields.max_copies = fields.attempts;
     } else if (batch.names_maybe_stored > 1) {

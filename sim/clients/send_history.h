@@ -12,7 +12,9 @@
 #include "sim/clients/recorder.h"
 
 #include <cstdint>
+#include <map>
 #include <span>
+#include <tuple>
 #include <vector>
 
 namespace brokersim {
@@ -59,6 +61,7 @@ struct ProducerBatch {
     std::uint32_t names_maybe_stored = 1;  // the present name, and earlier ones of that kind
     std::uint32_t ordinal = 0;             // of its name, among those of its partition
     bool may_be_copied = false;            // see allow_copies_with_first()
+    bool may_straggle = false;  // of sequence 0: an attempt may arrive after the producer expired
 };
 
 /// The batches of one partition that have no outcome yet, oldest first. Their cookies ascend.
@@ -87,6 +90,9 @@ public:
                     reports::OpType outcome, std::int64_t base_offset);
 
 private:
+    /// Whether delayed attempts can store the batch again behind a straggler of sequence 0. They
+    /// cannot skip a batch that had a single attempt. Call once for each outcome.
+    bool follows_straggler(std::uint32_t partition, const ProducerBatch& batch);
     /// base_offset: -1, or where the first message is stored. Valid until the next call.
     [[nodiscard]] std::span<const reports::SendMop> messages_of(std::uint32_t partition,
                                                                 const ProducerBatch& batch,
@@ -97,6 +103,8 @@ private:
     std::uint32_t client_;
     std::uint32_t producer_;
     Copies copies_ = Copies::of_none;
+    /// By partition, producer id and epoch of a straggler: the lowest ordinal with one attempt.
+    std::map<std::tuple<std::uint32_t, std::int64_t, std::int16_t>, std::uint32_t> sent_once_;
     std::vector<reports::SendMop> messages_;  // of one batch, kept for its memory
 };
 

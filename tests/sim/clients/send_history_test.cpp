@@ -66,6 +66,26 @@ TEST_CASE("send history: a first batch may be copied only behind five later ones
     }
 }
 
+TEST_CASE("send history: retries continue a straggler up to a batch with one attempt", "[sim]") {
+    SendingProducer producer;
+    producer.form(0);
+    producer.open.back().may_straggle = true;
+    CHECK(producer.finish(0));
+    producer.form(1);
+    CHECK(producer.finish(0));
+
+    SECTION("one attempt") {
+        producer.form(2);
+        producer.open.back().attempts = 1;
+        CHECK_FALSE(producer.finish(0));
+        producer.form(3);
+    }
+    SECTION("another epoch") {
+        producer.form(0, 1);
+    }
+    CHECK_FALSE(producer.finish(0));
+}
+
 TEST_CASE("send history: no batch behind the first is copied by being overtaken", "[sim]") {
     SendingProducer producer;
     for (std::int32_t sequence = 1; sequence <= 7; ++sequence) {
