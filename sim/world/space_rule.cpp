@@ -57,6 +57,12 @@ void check_replaced(const Host& host, const broker::Topics& topics, Violations& 
     std::vector<std::uint64_t> const by_partition =
         replaced_segments(host, topics.partitions().size());
     for (const broker::PartitionInfo& info : topics.partitions()) {
+        // A disk outside the healed core may stay too full for the file of the snapshot.
+        const broker::Replica* const replica = host.serving(info.id);
+        if (host.disk->files().spec().capacity != 0 && replica != nullptr &&
+            replica->wal().compacting()) {
+            continue;
+        }
         std::uint64_t const replaced = by_partition[info.id.value()];
         violations.checked(Rule::l8);
         if (replaced > segments_in_reserve) {
