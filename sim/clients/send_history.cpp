@@ -55,7 +55,7 @@ void SendHistory::on_send(Time now, std::uint32_t partition, const ProducerBatch
                                     messages_of(partition, batch, -1), fields);
 }
 
-bool SendHistory::follows_straggler(std::uint32_t partition, const ProducerBatch& batch) {
+bool SendHistory::track_straggler(std::uint32_t partition, const ProducerBatch& batch) {
     std::tuple const name{partition, batch.pid, batch.epoch};
     if (batch.may_straggle && batch.base_sequence == 0) {
         sent_once_.emplace(name, UINT32_MAX);
@@ -76,7 +76,8 @@ void SendHistory::on_outcome(Time now, std::uint32_t partition, const ProducerBa
     fields.attempts = std::max<std::uint32_t>(batch.attempts, 1);
     std::int64_t const with_first =
         std::int64_t{config_.max_in_flight} * std::int64_t{config_.batch_records};
-    if (follows_straggler(partition, batch) || copies_ == Copies::of_any || batch.may_be_copied ||
+    bool const follows_straggler = track_straggler(partition, batch);
+    if (follows_straggler || copies_ == Copies::of_any || batch.may_be_copied ||
         (copies_ == Copies::of_first && batch.base_sequence < with_first)) {
         fields.max_copies = fields.attempts;
     } else if (batch.names_maybe_stored > 1) {

@@ -92,7 +92,7 @@ public:
 private:
     /// Whether delayed attempts can store the batch again behind a straggler of sequence 0. They
     /// cannot skip a batch that had a single attempt. Call once for each outcome.
-    bool follows_straggler(std::uint32_t partition, const ProducerBatch& batch);
+    bool track_straggler(std::uint32_t partition, const ProducerBatch& batch);
     /// base_offset: -1, or where the first message is stored. Valid until the next call.
     [[nodiscard]] std::span<const reports::SendMop> messages_of(std::uint32_t partition,
                                                                 const ProducerBatch& batch,

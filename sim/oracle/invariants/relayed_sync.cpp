@@ -25,9 +25,9 @@ void RelayedSync::on_notice(std::uint32_t node, ByteSpan datagram, Time now) {
         }
         Heard& heard = heard_.at(node, notice.partition);
         // A forced leader may have a lower term than a lost one, whose notice expires.
-        bool const is_of_successor = notice.term != heard.newest.term && now >= heard.expires;
-        if (is_of_successor || std::tie(notice.term, notice.number) >=
-                                   std::tie(heard.newest.term, heard.newest.number)) {
+        bool const replaces_expired = notice.term != heard.newest.term && now >= heard.expires;
+        if (replaces_expired || std::tie(notice.term, notice.number) >=
+                                    std::tie(heard.newest.term, heard.newest.number)) {
             heard = Heard{notice, now + period_ * broker::notice_counts_for, violations_.now()};
         }
     }
