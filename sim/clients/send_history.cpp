@@ -70,6 +70,11 @@ bool SendHistory::track_straggler(std::uint32_t partition, const ProducerBatch& 
     return batch.ordinal < end->second;
 }
 
+bool SendHistory::may_follow_later_epoch(std::uint32_t partition,
+                                         const ProducerBatch& batch) const {
+    return copies_ == Copies::of_first && sent_once_.contains({partition, batch.pid, batch.epoch});
+}
+
 void SendHistory::on_outcome(Time now, std::uint32_t partition, const ProducerBatch& batch,
                              reports::OpType outcome, std::int64_t base_offset) {
     reports::SendFields fields;
@@ -82,6 +87,10 @@ void SendHistory::on_outcome(Time now, std::uint32_t partition, const ProducerBa
         fields.max_copies = fields.attempts;
     } else if (batch.names_maybe_stored > 1) {
         fields.max_copies = batch.names_maybe_stored;
+    }
+    if (outcome == reports::OpType::info && may_follow_later_epoch(partition, batch)) {
+        fields.idempotent = reports::Choice::no;
+        fields.max_copies = std::max<std::uint32_t>(fields.max_copies, 1);
     }
     if (batch.epoch > 0) {
         fields.pid = batch.pid;

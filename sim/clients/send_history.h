@@ -93,6 +93,11 @@ private:
     /// Whether delayed attempts can store the batch again behind a straggler of sequence 0. They
     /// cannot skip a batch that had a single attempt. Call once for each outcome.
     bool track_straggler(std::uint32_t partition, const ProducerBatch& batch);
+    /// A broker that forgets a producer forgets its epoch, too. It then accepts a straggler of an
+    /// earlier epoch, and the delayed attempts that continue it. So the sequence of an abandoned
+    /// batch of that epoch proves no order. Call after track_straggler().
+    [[nodiscard]] bool may_follow_later_epoch(std::uint32_t partition,
+                                              const ProducerBatch& batch) const;
     /// base_offset: -1, or where the first message is stored. Valid until the next call.
     [[nodiscard]] std::span<const reports::SendMop> messages_of(std::uint32_t partition,
                                                                 const ProducerBatch& batch,

@@ -30,6 +30,15 @@ public:
         return history.send_fields(history.ops().back()).max_copies == 3;
     }
 
+    /// Abandons the first open batch; returns whether its sequence still orders it in the history.
+    bool abandon() {
+        history_.on_outcome(Time{}, 0, open.front(), reports::OpType::info, -1);
+        open.pop_front();
+        const reports::History& history = recorder_.history();
+        return history.send_fields(history.ops().back()).idempotent != reports::Choice::no;
+    }
+    void let_brokers_forget() { history_.allow_copies(Copies::of_first); }
+
     OpenBatches open;
 
 private:
@@ -84,6 +93,24 @@ TEST_CASE("send history: retries continue a straggler up to a batch with one att
         producer.form(0, 1);
     }
     CHECK_FALSE(producer.finish(0));
+}
+
+TEST_CASE("send history: only a forgotten epoch with a straggler loses its order", "[sim]") {
+    bool const is_forgotten = GENERATE(false, true);
+    bool const straggles = GENERATE(false, true);
+    SendingProducer producer;
+    if (is_forgotten) {
+        producer.let_brokers_forget();
+    }
+    producer.form(0);
+    producer.open.back().may_straggle = straggles;
+    producer.form(1);
+    producer.form(0, 1);
+
+    bool const is_ordered = !is_forgotten || !straggles;
+    CHECK(producer.abandon() == is_ordered);
+    CHECK(producer.abandon() == is_ordered);
+    CHECK(producer.abandon());
 }
 
 TEST_CASE("send history: no batch behind the first is copied by being overtaken", "[sim]") {
