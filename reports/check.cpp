@@ -42,10 +42,17 @@ std::string equal_text(const EqualPayloads& equal) {
                      equal.payloads, equal.messages, equal.counted);
 }
 
+/// What the end of a recording lacks.
+enum class Missing : std::uint8_t { nothing, last_line, any_lines };
+
 /// Why the recording does not support the verdict; empty if it does.
-std::string objection(const History& history, const Judgement& judgement, bool is_cut) {
+std::string objection(const History& history, const Judgement& judgement, Missing missing) {
     bool const passes = judgement.verdict == Verdict::pass;
-    if (passes && is_cut && judgement.sums.drained < judgement.sums.keys) {
+    if (passes && missing == Missing::any_lines) {
+        return "its compressed data ends early, so whole partitions may be missing; if the rest is "
+               "all that was recorded, unpack it first";
+    }
+    if (passes && missing == Missing::last_line && judgement.sums.drained < judgement.sums.keys) {
         return "that line may be a final read, which would show a loss; remove it if it is none";
     }
     if (history.header.recorder.starts_with("brokersim") ||
@@ -79,7 +86,10 @@ int check(const std::string& path, TextInput& in, CheckOutput output, std::ostre
         return judgement.error().kind == JudgeError::Kind::malformed ? exit_cannot_judge
                                                                      : exit_internal;
     }
-    if (std::string const why = objection(*history, *judgement, !cut.empty()); !why.empty()) {
+    Missing const missing = in.is_cut()   ? Missing::any_lines
+                            : cut.empty() ? Missing::nothing
+                                          : Missing::last_line;
+    if (std::string const why = objection(*history, *judgement, missing); !why.empty()) {
         err << name << ": " << why << '\n';
         if (judgement->verdict == Verdict::fail) {
             return exit_cannot_judge;

@@ -5,6 +5,7 @@ usage: exact_verdicts.py BROKERSIM SOURCE_DIR [TEST...]
 
 import json
 import resource
+import zlib
 
 from support import WORK, expect, main, run
 
@@ -134,6 +135,20 @@ def test_consumers():
 def test_final_read_is_cut_off():
     history("it may show a loss", "INCONCLUSIVE", ABC + poll("abc") + drain("a"), cut=-3)
     history("a later line does not", "PASS", ABC + drain("abc") + send("d")[:1], cut=-3)
+
+
+def test_compressed_data_ends_early():
+    """Unlike a cut line, it may hide all operations of a partition."""
+    def check(what, wanted, ops, flush):
+        header = {"format": "brokersim-history/1", "config": {"acks": "all", "idempotent": False}}
+        text = "".join(json.dumps(line) + "\n" for line in [header, *ops])
+        packer = zlib.compressobj(wbits=31)
+        (WORK / "history.gz").write_bytes(packer.compress(text.encode()) + packer.flush(flush))
+        gives(what, wanted, run("check", WORK / "history.gz", "--json"))
+
+    check("a whole file", "PASS", ABC + drain("abc"), zlib.Z_FINISH)
+    check("a cut file", "INCONCLUSIVE", ABC + drain("abc"), zlib.Z_SYNC_FLUSH)
+    check("a loss before the cut", "LOST_ACKED", ABC + drain("ab"), zlib.Z_SYNC_FLUSH)
 
 
 def test_equal_payloads():
@@ -334,7 +349,8 @@ def test_control_bytes():
 
 
 main([test_compaction, test_equal_payloads_in_a_compacted_log, test_equal_payloads_read_early,
-      test_consumers, test_final_read_is_cut_off, test_equal_payloads,
+      test_consumers, test_final_read_is_cut_off, test_compressed_data_ends_early,
+      test_equal_payloads,
       test_lists_with_reused_offsets, test_lists_with_several_places, test_unknown_offsets,
       test_other_unknown_numbers, test_drains_that_prove_nothing, test_asynchronous_producers,
       test_lists_of_real_clients, test_control_bytes, test_out_of_memory,
