@@ -103,29 +103,36 @@ ByteSpan PackedRows::block_at(std::size_t number) const {
     if (number == begins_.size()) {
         return open_;
     }
-    if (cursor_.loaded != number) {
+    if (loaded_ != number) {
         std::uint64_t const begin = begins_[number] - gone_;
         std::uint64_t const end =
             number + 1 == begins_.size() ? full_.size() : begins_[number + 1] - gone_;
-        cursor_.block.clear();
-        full_.copy(begin, end - begin, cursor_.block);
-        cursor_.loaded = number;
+        block_.clear();
+        full_.copy(begin, end - begin, block_);
+        loaded_ = number;
     }
-    return cursor_.block;
+    return block_;
 }
 
 void PackedRows::forget_cursor() const {
     cursor_.unpacked = 0;
-    cursor_.loaded = none;
+    walk_start_.unpacked = 0;
+    loaded_ = none;
+}
+
+bool PackedRows::Cursor::leads_to(std::size_t wanted) const {
+    return unpacked > 0 && unpacked <= wanted + 1 &&
+           (unpacked - 1) / block_rows == wanted / block_rows;
 }
 
 ByteSpan PackedRows::at(std::size_t position) const {
     CHECK(position < size());
     std::size_t const wanted = dropped_ + position;
     std::size_t const number = wanted / block_rows;
-    bool const follows = cursor_.unpacked > 0 && cursor_.unpacked <= wanted + 1 &&
-                         (cursor_.unpacked - 1) / block_rows == number;
-    if (!follows) {
+    bool const follows = cursor_.leads_to(wanted);
+    if (!follows && walk_start_.leads_to(wanted)) {
+        cursor_ = walk_start_;
+    } else if (!follows) {
         cursor_.unpacked = number * block_rows;
         cursor_.offset = 0;
         cursor_.row.clear();
@@ -134,6 +141,9 @@ ByteSpan PackedRows::at(std::size_t position) const {
     while (cursor_.unpacked <= wanted) {
         cursor_.offset = unpack(block, cursor_.offset, cursor_.row);
         ++cursor_.unpacked;
+    }
+    if (!follows && walk_start_.unpacked != cursor_.unpacked) {
+        walk_start_ = cursor_;
     }
     return cursor_.row;
 }
@@ -152,12 +162,12 @@ void PackedRows::truncate(std::size_t size) {
     packed_ = dropped_ + size;
     std::size_t const number = (packed_ - 1) / block_rows;
     if (number < begins_.size()) {
-        open_ = cursor_.block;
+        open_ = block_;
         full_.truncate(begins_[number] - gone_);
         begins_.truncate(number);
     }
     open_.resize(cursor_.offset);
-    cursor_.loaded = none;
+    forget_cursor();
 }
 
 void PackedRows::drop_front(std::size_t count) {

@@ -23,8 +23,8 @@ public:
     [[nodiscard]] std::size_t size() const { return packed_ - dropped_; }
     [[nodiscard]] bool empty() const { return size() == 0; }
     void push_back(ByteSpan row);
-    /// Valid until the next call of any function. Going from row to row is cheap; any other step
-    /// unpacks up to a block.
+    /// Valid until the next call of any function. Going from row to row is cheap, and so is going
+    /// back to where that walk began; any other step unpacks up to a block.
     [[nodiscard]] ByteSpan at(std::size_t position) const;
     /// Keeps the first `size` rows. Requires size <= size().
     void truncate(std::size_t size);
@@ -39,8 +39,9 @@ private:
         std::size_t unpacked = 0;  // rows up to the one in `row`, from the first block on; 0: none
         std::size_t offset = 0;    // behind that row in its block
         Bytes row;
-        Bytes block;                // a full one
-        std::size_t loaded = none;  // its number
+
+        /// Whether the row with this number is this one, or a later one of its block.
+        [[nodiscard]] bool leads_to(std::size_t wanted) const;
     };
 
     /// The packed rows of a block.
@@ -55,6 +56,9 @@ private:
     std::size_t dropped_ = 0;          // rows of the first block that count no more
     Bytes last_;                       // the row before the next one
     mutable Cursor cursor_;
+    mutable Cursor walk_start_;          // retention reads the oldest rows again in every step
+    mutable Bytes block_;                // a full one
+    mutable std::size_t loaded_ = none;  // its number
 };
 
 }  // namespace broker

@@ -61,3 +61,25 @@ TEST_CASE("packed rows: after any changes they are those of a plain list", "[bas
         }
     }
 }
+
+TEST_CASE("packed rows: a repeated walk sees rows that were replaced meanwhile", "[base]") {
+    Random random{1, "packed rows"};
+    PackedRows packed;
+    std::deque<Bytes> rows;
+    auto const fill = [&] {
+        while (rows.size() < 100) {
+            rows.push_back(successor(rows.empty() ? Bytes(61) : rows.back(), random));
+            packed.push_back(rows.back());
+        }
+    };
+    for (std::size_t kept = 1; kept < 100; ++kept) {
+        fill();
+        for (int walk = 0; walk < 3; ++walk) {
+            for (std::size_t position = 20; position < 24; ++position) {
+                REQUIRE(same(packed, rows, position));
+            }
+        }
+        packed.truncate(kept);
+        rows.resize(kept);
+    }
+}
