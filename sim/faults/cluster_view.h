@@ -10,6 +10,10 @@
 
 namespace brokersim {
 
+constexpr std::uint32_t bit_of(ArmOn work) {
+    return 1U << static_cast<unsigned>(work);
+}
+
 /// Counts what reached a host so far, with or without faults. A fault had no chance to take effect
 /// if nothing arrived that it could have acted on.
 struct Activity {
@@ -53,8 +57,9 @@ public:
     /// Disk operations submitted so far, and those that completed.
     [[nodiscard]] virtual std::uint64_t disk_activity(std::uint32_t host) const = 0;
     [[nodiscard]] virtual std::uint64_t disk_completions(std::uint32_t host) const = 0;
-    /// Whether the host is doing this kind of work now.
-    [[nodiscard]] virtual bool in_flight(std::uint32_t host, ArmOn work) const = 0;
+    /// Those of the kinds of work that the host is doing now. kinds: bit_of() each.
+    [[nodiscard]] virtual std::uint32_t in_flight(std::uint32_t host,
+                                                  std::uint32_t kinds) const = 0;
 
     [[nodiscard]] virtual std::uint32_t partitions() const = 0;
     /// The broker that leads with the highest term.

@@ -8,16 +8,11 @@
 #include "sim/faults/cluster_view.h"
 
 #include <algorithm>
-#include <bit>
 #include <cstdint>
 #include <optional>
 #include <vector>
 
 namespace brokersim {
-
-constexpr std::uint32_t bit_of(ArmOn work) {
-    return 1U << static_cast<unsigned>(work);
-}
 
 struct StepWatcher {
     std::uint32_t element = 0;
@@ -49,9 +44,11 @@ public:
         if (idle == awaited_ && all_wait_) {
             return;
         }
-        auto const has_work = [&](const StepWatcher& each) { return (each.waits_for & idle) == 0; };
-        auto at = watchers_.cbegin();
-        while ((at = std::find_if(at, watchers_.cend(), has_work)) != watchers_.cend()) {
+        for (auto at = watchers_.cbegin(); at != watchers_.cend();) {
+            if ((at->waits_for & idle) != 0) {
+                ++at;
+                continue;
+            }
             StepWatcher const watcher = *at++;
             bool const may_have_role =
                 (!watcher.leads || cluster.leader_of(*watcher.leads) == host) &&
@@ -69,12 +66,7 @@ private:
     }
     /// The awaited kinds of work that the host does not have in flight.
     [[nodiscard]] std::uint32_t idle_work(const ClusterView& cluster, std::uint32_t host) const {
-        std::uint32_t idle = 0;
-        for (std::uint32_t left = awaited_; left != 0; left &= left - 1) {
-            auto const work = static_cast<ArmOn>(std::countr_zero(left));
-            idle |= cluster.in_flight(host, work) ? 0 : bit_of(work);
-        }
-        return idle;
+        return awaited_ & ~cluster.in_flight(host, awaited_);
     }
     template <class Goes>
     void remove_if(Goes goes) {

@@ -118,24 +118,20 @@ std::uint64_t LiveCluster::disk_completions(std::uint32_t host) const {
     return probes.count(Probe::wal_write_submitted) + probes.count(Probe::wal_sync_done);
 }
 
-bool LiveCluster::in_flight(std::uint32_t host, ArmOn work) const {
-    switch (work) {
-        case ArmOn::recovery:
-            return is_up(host) && !is_serving(host);
-        case ArmOn::shutdown:
-            return hosts_[host].state == LiveHost::State::stopping;
-        case ArmOn::io_submit:
-        case ArmOn::io_done:
-        case ArmOn::write:
-        case ArmOn::sync:
-        case ArmOn::group_window:
-        case ArmOn::queued_request:
-        case ArmOn::unsent_ack:
-        case ArmOn::replication:
-        case ArmOn::snapshot:
-            return is_up(host) && has_requests_();
+std::uint32_t LiveCluster::in_flight(std::uint32_t host, std::uint32_t kinds) const {
+    constexpr std::uint32_t of_process = bit_of(ArmOn::recovery) | bit_of(ArmOn::shutdown);
+    std::uint32_t found = 0;
+    if (is_up(host) && !is_serving(host)) {
+        found |= bit_of(ArmOn::recovery);
     }
-    return false;
+    if (hosts_[host].state == LiveHost::State::stopping) {
+        found |= bit_of(ArmOn::shutdown);
+    }
+    // From outside, open requests are the only sign of all other kinds.
+    if ((kinds & ~of_process) != 0 && is_up(host) && has_requests_()) {
+        found |= ~of_process;
+    }
+    return found & kinds;
 }
 
 Duration LiveCluster::largest_election_timeout() const {

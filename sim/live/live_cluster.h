@@ -50,7 +50,7 @@ public:
     }
     [[nodiscard]] std::uint64_t disk_activity(std::uint32_t host) const override;
     [[nodiscard]] std::uint64_t disk_completions(std::uint32_t host) const override;
-    [[nodiscard]] bool in_flight(std::uint32_t host, ArmOn work) const override;
+    [[nodiscard]] std::uint32_t in_flight(std::uint32_t host, std::uint32_t kinds) const override;
     [[nodiscard]] std::uint32_t partitions() const override {
         return static_cast<std::uint32_t>(holders_.size());
     }

@@ -49,7 +49,7 @@ public:
     [[nodiscard]] std::uint64_t disk_completions(std::uint32_t host) const override {
         return hosts_[host].disk->operations().completed();
     }
-    [[nodiscard]] bool in_flight(std::uint32_t host, ArmOn work) const override;
+    [[nodiscard]] std::uint32_t in_flight(std::uint32_t host, std::uint32_t kinds) const override;
     [[nodiscard]] std::uint32_t partitions() const override {
         return static_cast<std::uint32_t>(setting_.topics.partitions().size());
     }

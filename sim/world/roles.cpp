@@ -78,52 +78,46 @@ std::vector<std::uint32_t> Cluster::hosts_in_role(TargetKind role, std::uint32_t
     return hosts;
 }
 
-[[gnu::flatten]] bool Cluster::in_flight(std::uint32_t index, ArmOn work) const {
+[[gnu::flatten]] std::uint32_t Cluster::in_flight(std::uint32_t index, std::uint32_t kinds) const {
     const Host& host = hosts_[index];
     if (!host.up()) {
-        return false;
+        return 0;
     }
-    auto const any = [&](auto holds) {
-        return any_replica(setting_.topics, host,
-                           idle_after_[index][static_cast<std::size_t>(work)], holds);
+    std::uint32_t found = 0;
+    auto const add = [&](ArmOn work, bool is_in_flight) {
+        found |= is_in_flight ? bit_of(work) : 0;
     };
-    switch (work) {
-        case ArmOn::io_submit:
-        case ArmOn::io_done:
-        case ArmOn::write:
-            return host.disk->operations().write_in_flight();
-        case ArmOn::sync:
-            return host.disk->operations().sync_in_flight();
-        case ArmOn::group_window:
-            return any(
-                [](const broker::Replica& replica) { return replica.wal().has_open_group(); });
-        case ArmOn::queued_request:
-            return host.node()->admitted_bytes() > 0;
-        case ArmOn::recovery:
-            return !host.node()->serving();
-        case ArmOn::unsent_ack:
-            return any([](const broker::Replica& replica) {
-                const Raft& raft = replica.raft();
-                return raft.is_leader() && raft.uncommitted_bytes() > 0 &&
-                       raft.stable() > raft.commit();
-            });
-        case ArmOn::replication:
-            return any([](const broker::Replica& replica) {
-                const Raft& raft = replica.raft();
-                return any_peer(raft, [&](const broker::raft::Leader::Peer& peer) {
-                    return peer.progress.match() < raft.log().last_index();
-                });
-            });
-        case ArmOn::snapshot:
-            return any([](const broker::Replica& replica) {
-                return any_peer(replica.raft(), [](const broker::raft::Leader::Peer& peer) {
-                    return peer.progress.installing();
-                });
-            });
-        case ArmOn::shutdown:
-            return host.process.stopping;
+    auto const is_asked = [kinds](ArmOn work) { return (kinds & bit_of(work)) != 0; };
+    auto const add_if_any = [&](ArmOn work, auto holds) {
+        std::uint64_t& idle_after = idle_after_[index][static_cast<std::size_t>(work)];
+        add(work, is_asked(work) && any_replica(setting_.topics, host, idle_after, holds));
+    };
+    if (host.disk->operations().write_in_flight()) {
+        found = bit_of(ArmOn::io_submit) | bit_of(ArmOn::io_done) | bit_of(ArmOn::write);
     }
-    return false;
+    add(ArmOn::sync, host.disk->operations().sync_in_flight());
+    add(ArmOn::queued_request, host.node()->admitted_bytes() > 0);
+    add(ArmOn::recovery, is_asked(ArmOn::recovery) && !host.node()->serving());
+    add(ArmOn::shutdown, host.process.stopping);
+    add_if_any(ArmOn::group_window,
+               [](const broker::Replica& replica) { return replica.wal().has_open_group(); });
+    add_if_any(ArmOn::unsent_ack, [](const broker::Replica& replica) {
+        const Raft& raft = replica.raft();
+        return raft.is_leader() && raft.uncommitted_bytes() > 0 && raft.stable() > raft.commit();
+    });
+    add_if_any(ArmOn::replication, [](const broker::Replica& replica) {
+        const Raft& raft = replica.raft();
+        return any_peer(raft, [&](const broker::raft::Leader::Peer& peer) {
+            return peer.progress.match() < raft.log().last_index();
+        });
+    });
+    add_if_any(ArmOn::snapshot, [](const broker::Replica& replica) {
+        return any_peer(replica.raft(), [](const broker::raft::Leader::Peer& peer) {
+            return peer.progress.installing();
+        });
+    });
+    static_assert(arm_on_count == 11, "each kind of work needs its condition above");
+    return found & kinds;
 }
 
 }  // namespace brokersim
