@@ -62,19 +62,7 @@ Distribution Distribution::times(std::int64_t factor) const {
     return made;
 }
 
-std::int64_t Distribution::draw(broker::Random& random) const {
-    switch (kind_) {
-        case Kind::fixed:
-            return low_;
-        case Kind::uniform:
-            return random.between(low_, high_);
-        case Kind::log_uniform:
-            return random.log_uniform(low_, high_);
-        case Kind::exponential:
-            return random.exponential(low_, high_);
-        case Kind::choice:
-            break;
-    }
+std::int64_t Distribution::draw_choice(broker::Random& random) const {
     if (weights_.empty()) {
         return values_[random.below(values_.size())];
     }

@@ -28,7 +28,14 @@ public:
     [[nodiscard]] Distribution times(std::int64_t factor) const;
 
     /// Draws one value; a fixed value uses no randomness.
-    [[nodiscard]] std::int64_t draw(broker::Random& random) const;
+    [[nodiscard]] std::int64_t draw(broker::Random& random) const {
+        // Inline, since runs draw for every message and this library is hardly optimised.
+        return kind_ == Kind::uniform       ? random.between(low_, high_)
+               : kind_ == Kind::fixed       ? low_
+               : kind_ == Kind::exponential ? random.exponential(low_, high_)
+               : kind_ == Kind::log_uniform ? random.log_uniform(low_, high_)
+                                            : draw_choice(random);
+    }
     [[nodiscard]] Kind kind() const { return kind_; }
     /// The smallest and the largest value that can be drawn.
     [[nodiscard]] std::int64_t smallest() const;
@@ -42,6 +49,8 @@ public:
     friend bool operator==(const Distribution&, const Distribution&) = default;
 
 private:
+    [[nodiscard]] std::int64_t draw_choice(broker::Random& random) const;
+
     Kind kind_ = Kind::fixed;
     std::int64_t low_ = 0;   // fixed: the value; exponential: the mean
     std::int64_t high_ = 0;  // exponential: the largest

@@ -10,8 +10,6 @@
 namespace broker {
 namespace {
 
-__extension__ using Wide = unsigned __int128;
-
 // -ln(1 - (i + 0.5) / 256) in units of 1/65536, for i = 0..255: the quantiles of the exponential
 // distribution with mean 1. Stored as constants, because logarithms of different libraries differ
 // in the last bits.
@@ -44,10 +42,7 @@ constexpr std::array<std::uint32_t, 256> exponential_quantiles = {
 
 std::uint64_t Random::below(std::uint64_t bound) {
     CHECK(bound > 0);
-    auto const product = static_cast<Wide>(engine_()) * bound;
-    auto const high = static_cast<std::uint64_t>(product >> 64U);
-    auto const low = static_cast<std::uint64_t>(product);
-    return low >= bound ? high : without_bias(bound, high, low);
+    return below_positive(bound);
 }
 
 std::uint64_t Random::without_bias(std::uint64_t bound, std::uint64_t high, std::uint64_t low) {

@@ -49,7 +49,7 @@ public:
         return Duration{between(low.nanoseconds(), high.nanoseconds())};
     }
     bool chance(Probability probability) {
-        return below(1'000'000'000) < probability.parts_per_billion;
+        return below_positive(1'000'000'000) < probability.parts_per_billion;
     }
     /// Exponentially distributed with the given mean, limited to `max`; uses an integer quantile
     /// table, which ends at 6.24 times the mean.
@@ -58,6 +58,14 @@ public:
     std::int64_t log_uniform(std::int64_t low, std::int64_t high);
 
 private:
+    __extension__ using Wide = unsigned __int128;
+
+    std::uint64_t below_positive(std::uint64_t bound) {
+        auto const product = static_cast<Wide>(engine_()) * bound;
+        auto const high = static_cast<std::uint64_t>(product >> 64U);
+        auto const low = static_cast<std::uint64_t>(product);
+        return low >= bound ? high : without_bias(bound, high, low);
+    }
     /// The rare part of below(). high, low: the halves of its product.
     [[gnu::cold, gnu::noinline]] std::uint64_t without_bias(std::uint64_t bound, std::uint64_t high,
                                                             std::uint64_t low);
