@@ -90,6 +90,13 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND PROJECT_IS_TOP_LEVEL)
     # With more memory the compiler collects garbage less often, which saves a tenth of its time.
     set(memory --param=ggc-min-heapsize=400000 --param=ggc-min-expand=200)
     target_compile_options(brokersim_flags INTERFACE "$<BUILD_INTERFACE:${warnings};${memory}>")
+    if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+        # Vector stores clear and copy a structure sooner than a `rep` instruction starts. The code
+        # of a run exceeds the instruction cache, so padding before jump targets does not pay.
+        set(tuning -mmemset-strategy=libcall:-1:noalign -mmemcpy-strategy=libcall:-1:noalign
+            -fno-align-jumps)
+        target_compile_options(brokersim_flags INTERFACE "$<BUILD_INTERFACE:${tuning}>")
+    endif()
 elseif(NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     # std::stable_sort of libstdc++ 12 uses a deprecated function inside, which clang 19 reports.
     # A precompiled header of pcg names __DATE__, in a seed that nothing here uses.
