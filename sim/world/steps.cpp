@@ -74,7 +74,9 @@ void Steps::step(Host& host, const broker::Event& event) {
     }
     std::uint64_t const submitted = host.disk->operations().submitted();
     ++host.activity.steps;
-    host.clock.credit([this](std::uint32_t element) { faults_.mark_effective(element); });
+    if (host.clock.changed()) [[unlikely]] {
+        host.clock.credit([this](std::uint32_t element) { faults_.mark_effective(element); });
+    }
     if (std::optional<Strengths::Strength> const slow = host.limits.slowness.cpu.strongest()) {
         host.process.busy_until = setting_.now() + Duration{slow->value};
         host.process.slow_step = {setting_.now() + Duration{slow->value}, slow->element};
@@ -158,14 +160,15 @@ void Steps::credit_memory(Host& host) {
     checks_.on_step(host.number, node,
                     {done.event, done.clock, damage_met, done.began_in,
                      timer.is_late ? timer.deadline : Time::never()});
-    if (!node.facts().empty()) {
+    if (checks_.raft().has_cuts()) [[unlikely]] {
         for (broker::PartitionId const partition : checks_.raft().take_cuts()) {
             setting_.declare_loss(partition);
         }
-        if (!std::ranges::all_of(node.facts(), is_routine)) {
-            lives_.on_step(host);
-            record_leaders(host);
-        }
+    }
+    bool const has_news = !std::ranges::all_of(node.facts(), is_routine);
+    if (has_news) [[unlikely]] {
+        lives_.on_step(host);
+        record_leaders(host);
     }
     bool const has_effects =
         !host.network.effects.empty() || host.disk->operations().submitted() != done.submitted;
@@ -180,9 +183,11 @@ void Steps::credit_memory(Host& host) {
     if (HeldRequests* const held = checks_.held(); held != nullptr && !node.over()) {
         held->on_step_over(host.number, node, done.event, done.clock.monotonic);
     }
-    for (const broker::Fact& fact : node.facts()) {
-        if (fact.kind == broker::FactKind::deleted) {
-            checks_.on_removed(host.number, incarnation, fact.partition);
+    if (has_news) [[unlikely]] {
+        for (const broker::Fact& fact : node.facts()) {
+            if (fact.kind == broker::FactKind::deleted) {
+                checks_.on_removed(host.number, incarnation, fact.partition);
+            }
         }
     }
     if (!host.process.recovered && node.serving()) {

@@ -73,6 +73,7 @@ public:
     }
     /// Partitions whose committed log was cut since the last call, after a legal loss.
     [[nodiscard]] std::vector<PartitionId> take_cuts() { return std::exchange(cuts_, {}); }
+    [[nodiscard]] bool has_cuts() const { return !cuts_.empty(); }
 
     [[nodiscard]] const MembershipRules& members() const { return members_; }
     void spill(SpillFile& file) const {
