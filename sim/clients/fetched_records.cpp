@@ -33,7 +33,8 @@ void FetchedRecords::note_corrupt(const partition_ns::RecordBatchView& header, s
     position_ = last + 1;
 }
 
-void FetchedRecords::read(ByteSpan batches, std::int64_t from, std::int64_t position) {
+[[gnu::flatten]] void FetchedRecords::read(ByteSpan batches, std::int64_t from,
+                                           std::int64_t position) {
     position_ = position;
     records_.clear();
     control_.clear();

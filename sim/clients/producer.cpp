@@ -148,7 +148,7 @@ void Producer::expire(std::uint32_t partition) {
     }
 }
 
-bool Producer::form_batch(std::uint32_t partition, Linger linger) {
+[[gnu::flatten]] bool Producer::form_batch(std::uint32_t partition, Linger linger) {
     Partition& state = partitions_[partition];
     if (state.queued.empty() || state.queued.front().accepted > now() ||
         (producer_.idempotent && pid_ < 0)) {
@@ -240,7 +240,7 @@ std::vector<Producer::Part> Producer::with_others(const Part& first, std::uint32
     return parts;
 }
 
-void Producer::send_batches(std::span<const Part> parts, std::uint32_t broker) {
+[[gnu::flatten]] void Producer::send_batches(std::span<const Part> parts, std::uint32_t broker) {
     RequestTag tag;
     tag.kind = RequestKind::produce;
     tag.correlation_id = next_correlation();

@@ -65,7 +65,8 @@ std::uint32_t Connections::open(std::uint32_t client, std::uint32_t broker) {
     return id;
 }
 
-RequestTag* Connections::request(std::uint32_t id, const RequestTag& tag, Bytes frame) {
+[[gnu::flatten]] RequestTag* Connections::request(std::uint32_t id, const RequestTag& tag,
+                                                  Bytes frame) {
     requests_ += 1 + (tag.kind == RequestKind::produce ? tag.further.size() : 0);
     Connection& connection = connections_[id];
     if (connection.answers_lost) {
@@ -99,8 +100,8 @@ RequestTag* Connections::request(std::uint32_t id, const RequestTag& tag, Bytes 
     return owed ? &connection.expected.back() : nullptr;
 }
 
-bool Connections::respond(std::uint32_t id, Bytes frame, std::int64_t leader_epoch,
-                          const RequestTag& tag, std::uint32_t successes) {
+[[gnu::flatten]] bool Connections::respond(std::uint32_t id, Bytes frame, std::int64_t leader_epoch,
+                                           const RequestTag& tag, std::uint32_t successes) {
     Connection& connection = connections_[id];
     if (connection.answers_lost) {
         return false;

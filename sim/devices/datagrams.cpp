@@ -101,7 +101,8 @@ void Datagrams::dispatch(Time at, DatagramInFlight&& datagram) {
     }
 }
 
-void Datagrams::send(std::uint32_t from, std::uint32_t to, Bytes bytes, std::uint32_t word) {
+[[gnu::flatten]] void Datagrams::send(std::uint32_t from, std::uint32_t to, Bytes&& bytes,
+                                      std::uint32_t word) {
     std::uint32_t const number = links_.count_wanted(from, to);
     std::int64_t const latency = times_.draw(from, to);
     Time const sent_before = std::exchange(orders_[links_.number(from, to)].sent, scheduler_.now());

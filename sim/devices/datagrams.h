@@ -44,7 +44,7 @@ public:
               TravelTimes& times);
 
     /// word: the subject of the message, a bit of MessageWord.
-    void send(std::uint32_t from, std::uint32_t to, Bytes bytes, std::uint32_t word = 0);
+    void send(std::uint32_t from, std::uint32_t to, Bytes&& bytes, std::uint32_t word = 0);
     /// The scheduler says that it arrives.
     DatagramInFlight take(std::uint32_t slot);
     /// A node received it: only now is it certain that a duplicate came twice, or that it was

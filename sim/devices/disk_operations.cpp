@@ -30,7 +30,7 @@ DiskTimer::Op timing_of(DiskOperation::Kind kind) {
 
 }  // namespace
 
-DiskOperation& DiskOperations::submit(OpId id, DiskOperation::Kind kind) {
+[[gnu::flatten]] DiskOperation& DiskOperations::submit(OpId id, DiskOperation::Kind kind) {
     std::uint32_t slot = 0;
     if (free_slots_.empty()) {
         slot = static_cast<std::uint32_t>(slots_.size());
@@ -68,7 +68,7 @@ DiskOperation& DiskOperations::release(std::uint32_t slot) {
     return op;
 }
 
-DiskOperation& DiskOperations::complete(std::uint32_t slot) {
+[[gnu::flatten]] DiskOperation& DiskOperations::complete(std::uint32_t slot) {
     ++completed_;
     return release(slot);
 }

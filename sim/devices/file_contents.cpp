@@ -29,7 +29,7 @@ void FileContents::add_change(std::uint32_t inode, bool resizes, std::uint64_t o
     files_[inode].unsynced.push_back(FileChange{next_sequence(), resizes, offset, std::move(data)});
 }
 
-void FileContents::write(std::uint32_t inode, std::uint64_t offset, Bytes data) {
+[[gnu::flatten]] void FileContents::write(std::uint32_t inode, std::uint64_t offset, Bytes data) {
     DiskFile& file = files_[inode];
     set_allocated(file, std::max(file.allocated, offset + data.size()));
     if (faults_.damage.any()) {
@@ -63,7 +63,7 @@ void FileContents::allocate(std::uint32_t inode, std::uint64_t size) {
     }
 }
 
-void FileContents::sync(std::uint32_t inode, std::uint64_t up_to) {
+[[gnu::flatten]] void FileContents::sync(std::uint32_t inode, std::uint64_t up_to) {
     DiskFile& file = files_[inode];
     auto const covered = end_of_covered(file, up_to);
     for (auto change = file.unsynced.begin(); change != covered; ++change) {

@@ -61,7 +61,7 @@ std::uint64_t Segment::known_at(std::uint64_t offset, bool durable) const {
     return known && offset < before.end ? before.end - offset : 0;
 }
 
-void Segment::read(std::uint64_t offset, ByteSpan data, bool durable) {
+[[gnu::flatten]] void Segment::read(std::uint64_t offset, ByteSpan data, bool durable) {
     std::uint64_t const known = known_at(offset, durable);
     if (known >= data.size()) {
         return;  // what is left of a write that was cut short inside its last frame

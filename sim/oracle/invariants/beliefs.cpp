@@ -32,7 +32,7 @@ constexpr const char* role_names[] = {"a follower", "a pre-candidate", "a candid
 Beliefs::Beliefs(const Evidence& evidence, bool commit_before_own_sync)
     : Checker{evidence}, commit_before_own_sync_{commit_before_own_sync}, seen_{topics_} {}
 
-void Beliefs::on_step(std::uint32_t node, const broker::Replica& replica) {
+[[gnu::flatten]] void Beliefs::on_step(std::uint32_t node, const broker::Replica& replica) {
     if (!replica.serving() || logs_.has_ended(replica.partition())) {
         return;
     }

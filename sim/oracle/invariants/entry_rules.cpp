@@ -44,8 +44,8 @@ void EntryRules::spill(SpillFile& file) const {
     }
 }
 
-void EntryRules::on_appended(std::uint32_t node, const broker::Replica& current, LogIndex first,
-                             LogIndex last, bool recovered) {
+[[gnu::flatten]] void EntryRules::on_appended(std::uint32_t node, const broker::Replica& current,
+                                              LogIndex first, LogIndex last, bool recovered) {
     PartitionId const partition = current.partition();
     InfoLog& memory = logs_.memory(node, partition);
     if (first != memory.last_index().next()) {

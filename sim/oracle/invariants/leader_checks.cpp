@@ -26,8 +26,8 @@ Term followed_term(const DiskTruth& truth, const broker::Replica* replica, std::
 
 }  // namespace
 
-void LeaderChecks::on_datagram(std::uint32_t node, broker::BrokerId to, ByteSpan datagram,
-                               Time now) {
+[[gnu::flatten]] void LeaderChecks::on_datagram(std::uint32_t node, broker::BrokerId to,
+                                                ByteSpan datagram, Time now) {
     using broker::raft::MessageKind;
     const broker::raft::Message* message = messages_.on_datagram(node, datagram, now);
     std::optional<PartitionId> const partition = datagram_partition(datagram);
@@ -146,8 +146,8 @@ void LeaderChecks::on_admin(std::uint32_t node, const broker::Replica& leader,
     }
 }
 
-void LeaderChecks::on_delivered(std::uint32_t node, const broker::Replica& leader,
-                                ByteSpan datagram, Time now) {
+[[gnu::flatten]] void LeaderChecks::on_delivered(std::uint32_t node, const broker::Replica& leader,
+                                                 ByteSpan datagram, Time now) {
     if (!broker::raft::decode(datagram.subspan(broker::datagram_header_bytes), received_)) {
         return;
     }

@@ -95,8 +95,9 @@ void SendInvariants::on_produce(std::uint32_t node, const RequestTag& tag,
     }
 }
 
-void SendInvariants::check_ack_all(std::uint32_t node, const RequestTag& tag, std::int64_t offset,
-                                   std::int64_t epoch, const broker::Replica* replica) {
+[[gnu::flatten]] void SendInvariants::check_ack_all(std::uint32_t node, const RequestTag& tag,
+                                                    std::int64_t offset, std::int64_t epoch,
+                                                    const broker::Replica* replica) {
     PartitionId const partition{tag.partition};
     bool const leads = replica != nullptr && replica->leads();
     if (logs_.went_on(partition)) {
