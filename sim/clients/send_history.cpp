@@ -58,21 +58,22 @@ void SendHistory::on_send(Time now, std::uint32_t partition, const ProducerBatch
 bool SendHistory::track_straggler(std::uint32_t partition, const ProducerBatch& batch) {
     std::tuple const name{partition, batch.pid, batch.epoch};
     if (batch.may_straggle && batch.base_sequence == 0) {
-        sent_once_.emplace(name, UINT32_MAX);
+        stragglers_.try_emplace(name);
     }
-    auto const end = sent_once_.find(name);
-    if (end == sent_once_.end()) {
+    auto const straggler = stragglers_.find(name);
+    if (straggler == stragglers_.end()) {
         return false;
     }
+    std::uint32_t& first_unrepeated = straggler->second.first_unrepeated;
     if (batch.attempts <= 1) {
-        end->second = std::min(end->second, batch.ordinal);
+        first_unrepeated = std::min(first_unrepeated, batch.ordinal);
     }
-    return batch.ordinal < end->second;
+    return batch.ordinal < first_unrepeated;
 }
 
 bool SendHistory::may_follow_later_epoch(std::uint32_t partition,
                                          const ProducerBatch& batch) const {
-    return copies_ == Copies::of_first && sent_once_.contains({partition, batch.pid, batch.epoch});
+    return copies_ == Copies::of_first && stragglers_.contains({partition, batch.pid, batch.epoch});
 }
 
 void SendHistory::on_outcome(Time now, std::uint32_t partition, const ProducerBatch& batch,

@@ -108,8 +108,13 @@ private:
     std::uint32_t client_;
     std::uint32_t producer_;
     Copies copies_ = Copies::of_none;
-    /// By partition, producer id and epoch of a straggler: the lowest ordinal with one attempt.
-    std::map<std::tuple<std::uint32_t, std::int64_t, std::int16_t>, std::uint32_t> sent_once_;
+    /// A batch of sequence 0 of which an attempt may arrive after its producer has expired.
+    struct Straggler {
+        /// The lowest ordinal, of its epoch, of a batch with a single attempt.
+        std::uint32_t first_unrepeated = UINT32_MAX;
+    };
+    /// By partition, producer id and epoch.
+    std::map<std::tuple<std::uint32_t, std::int64_t, std::int16_t>, Straggler> stragglers_;
     std::vector<reports::SendMop> messages_;  // of one batch, kept for its memory
 };
 
