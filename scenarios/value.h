@@ -30,11 +30,19 @@ public:
     /// Draws one value; a fixed value uses no randomness.
     [[nodiscard]] std::int64_t draw(broker::Random& random) const {
         // Inline, since runs draw for every message and this library is hardly optimised.
-        return kind_ == Kind::uniform       ? random.between(low_, high_)
-               : kind_ == Kind::fixed       ? low_
-               : kind_ == Kind::exponential ? random.exponential(low_, high_)
-               : kind_ == Kind::log_uniform ? random.log_uniform(low_, high_)
-                                            : draw_choice(random);
+        switch (kind_) {
+            case Kind::fixed:
+                break;
+            [[likely]] case Kind::uniform:
+                return random.between(low_, high_);
+            case Kind::log_uniform:
+                return random.log_uniform(low_, high_);
+            case Kind::exponential:
+                return random.exponential(low_, high_);
+            case Kind::choice:
+                return draw_choice(random);
+        }
+        return low_;
     }
     [[nodiscard]] Kind kind() const { return kind_; }
     /// The smallest and the largest value that can be drawn.
