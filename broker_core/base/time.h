@@ -63,6 +63,11 @@ private:
     std::int64_t nanoseconds_ = 0;
 };
 
+/// As std::min, whose references make g++ pass both times through memory.
+constexpr Time earlier(Time a, Time b) {
+    return Time{a.nanoseconds() < b.nanoseconds() ? a.nanoseconds() : b.nanoseconds()};
+}
+
 inline namespace literals {
 constexpr Duration operator""_ns(unsigned long long n) {
     return Duration{static_cast<std::int64_t>(n)};

@@ -5,7 +5,6 @@
 #include "broker_core/base/ids.h"
 #include "broker_core/base/time.h"
 
-#include <algorithm>
 #include <bit>
 #include <cstddef>
 #include <cstdint>
@@ -23,7 +22,7 @@ public:
         for (std::size_t at = leaves_ + partition.value(); at > 0 && tree_[at] != deadline;
              at /= 2) {
             tree_[at] = deadline;
-            deadline = std::min(deadline, tree_[at ^ 1U]);
+            deadline = earlier(deadline, tree_[at ^ 1U]);
         }
     }
     [[nodiscard]] Time earliest() const { return tree_[1]; }

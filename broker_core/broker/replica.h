@@ -84,8 +84,13 @@ public:
             raft_->limit_payloads(env_.tuning.broker.hot_buffer_bytes);
         }
     }
-    /// Deletes the oldest records beyond the retention limits of the topic or of the tuning. Leader
-    /// only.
+    /// Whether the topic or the tuning limits the size or the age of the records.
+    [[nodiscard]] bool has_retention(const TopicConfig& topic) const {
+        const BrokerTuning& tuning = env_.tuning.broker;
+        return topic.retention_bytes != 0 || topic.retention_time != Duration{} ||
+               tuning.retention_bytes != 0 || tuning.retention_time != Duration{};
+    }
+    /// Deletes the oldest records beyond those limits. Leader only.
     void enforce_retention(Instant now, const TopicConfig& topic);
     /// The broker is about to stop: leaders should choose another successor.
     void announce_stop() {
@@ -163,8 +168,8 @@ public:
     [[nodiscard]] Output& output() { return output_; }
 
     [[nodiscard]] Time next_deadline() const {
-        Time const deadline = std::min(wal_.next_deadline(), earliest_waiter_deadline_);
-        return raft_ ? std::min(deadline, raft_->next_deadline()) : deadline;
+        Time const deadline = earlier(wal_.next_deadline(), earliest_waiter_deadline_);
+        return raft_ ? earlier(deadline, raft_->next_deadline()) : deadline;
     }
     [[nodiscard]] PartitionId partition() const { return info_.id; }
     /// Requires serving().
@@ -288,6 +293,12 @@ private:
     std::uint64_t retained_bytes_ = 0;     // of applied batches from log_start_ on
     std::uint64_t deleted_bytes_ = 0;      // of the entries in the log before log_start_
     std::uint64_t hard_state_number_ = 0;  // the newest one handed to the log
+    /// The first batch that retention keeps, so that a leader need not look it up after each step.
+    struct OldestBatch {
+        Offset log_start{-1};  // it is the first one while the log starts here
+        std::int64_t latest_ms = 0;
+    };
+    OldestBatch oldest_batch_;
     /// Entries being read from the disk for a follower.
     struct ReadingBack {
         std::uint64_t number;  // of Wal::read()

@@ -70,9 +70,8 @@ void Replica::enforce_retention(Instant now, const TopicConfig& topic) {
         topic.retention_bytes != 0 ? topic.retention_bytes : tuning.retention_bytes;
     Duration const time =
         topic.retention_time != Duration{} ? topic.retention_time : tuning.retention_time;
-    bool const limited = bytes != 0 || time != Duration{};
-    if (!limited || !leads() || !watermark_known() || !raft_->accepts_proposals() ||
-        !log_starts_.empty() || deletion_) {
+    if (!leads() || !watermark_known() || !raft_->accepts_proposals() || !log_starts_.empty() ||
+        deletion_) {
         return;
     }
     std::int64_t const oldest_ms =
@@ -83,7 +82,9 @@ void Replica::enforce_retention(Instant now, const TopicConfig& topic) {
         must_free_space() ? 0 : std::min(bytes, env_.tuning.wal.segment_bytes);
     std::uint64_t excess =
         bytes != 0 && retained_bytes_ > bytes + slack ? retained_bytes_ - bytes : 0;
-    if (excess == 0 && time == Duration{}) {
+    bool const is_young =
+        oldest_batch_.log_start == log_start_ && oldest_batch_.latest_ms >= oldest_ms;
+    if ((excess == 0 && (time == Duration{} || is_young)) || log_start_ >= high_watermark()) {
         return;
     }
     LogIndex keep = offsets_.index_of(log_start_);
@@ -96,6 +97,8 @@ void Replica::enforce_retention(Instant now, const TopicConfig& topic) {
         // An earlier version may have stored a batch without any time, whose age is unknown.
         bool const old = latest_ms != partition::no_timestamp && latest_ms < oldest_ms;
         if (excess < entry.size_bytes() && !old) {
+            oldest_batch_ = {std::max(log_start_, offsets_.base_of(keep)),
+                             latest_ms == partition::no_timestamp ? INT64_MAX : latest_ms};
             break;  // a batch stays while a part of it is within the limit
         }
         excess -= std::min(excess, entry.size_bytes());
@@ -246,6 +249,7 @@ void Replica::install() {
     Result<PartitionState> state =
         decode_partition_state(snapshot.state, snapshot.index, producers_.options());
     CHECK(state.has_value());  // its checksum is whole, so a leader encoded it
+    oldest_batch_ = {};
     base_state_ = std::move(*state);
     producers_ = base_state_.producers;
     offsets_.restart(snapshot.index, base_state_.next, base_state_.counts_records);

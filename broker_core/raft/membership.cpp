@@ -204,7 +204,7 @@ void Raft::begin_change(Time now, Configuration target) {
     append_configuration(now, std::move(target));
 }
 
-bool Raft::maybe_promote(Time now) {
+inline bool Raft::maybe_promote(Time now) {
     auto& leader = std::get<Leader>(role_);
     if (!leader.joining || leader.transfer ||
         !may_vote(leader.joining->target, leader.joining->round_end) ||
