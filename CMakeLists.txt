@@ -169,18 +169,22 @@ function(brokersim_units name size)
     endwhile()
 endfunction()
 
-# brokersim_library(NAME ALIAS [NOT_IN_RUNS] [SIM_HEADERS] SOURCES... LINK libraries...): one
-# static library per folder. Dependencies between folders run one way; tests/house checks every
-# #include against the table. NOT_IN_RUNS: runs do not wait for this code, which is compiled in half
-# the time instead. SIM_HEADERS: uses the precompiled BROKERSIM_SIM_HEADERS.
+# brokersim_library(NAME ALIAS [NOT_IN_RUNS] [SIM_HEADERS] [HOT sources...] SOURCES sources...
+#                   LINK libraries...): one static library per folder. Dependencies between folders
+# run one way; tests/house checks every #include against the table.
+#   NOT_IN_RUNS  runs do not wait for this code, which is compiled in half the time instead
+#   SIM_HEADERS  uses the precompiled BROKERSIM_SIM_HEADERS
+#   HOT          further sources, which most events of a run pass through: they form one unit, so
+#                that the compiler can inline the calls between them
 function(brokersim_library name alias)
-    cmake_parse_arguments(ARG "NOT_IN_RUNS;SIM_HEADERS" "" "SOURCES;LINK" ${ARGN})
-    add_library(${name} STATIC ${ARG_SOURCES})
+    cmake_parse_arguments(ARG "NOT_IN_RUNS;SIM_HEADERS" "" "HOT;SOURCES;LINK" ${ARGN})
+    add_library(${name} STATIC ${ARG_HOT} ${ARG_SOURCES})
     set_target_properties(${name} PROPERTIES UNITY_BUILD_MODE GROUP)
+    set(hot "")
     set(plain "")
     set(planted "")
     set(with_defects "")
-    foreach(source IN LISTS ARG_SOURCES)
+    foreach(source IN LISTS ARG_HOT ARG_SOURCES)
         get_source_file_property(alone ${source} SKIP_UNITY_BUILD_INCLUSION)
         set(path ${CMAKE_CURRENT_SOURCE_DIR}/${source})
         get_property(patches GLOBAL PROPERTY "patches of ${path}")
@@ -188,12 +192,15 @@ function(brokersim_library name alias)
             continue()
         elseif(path IN_LIST BROKERSIM_WITH_DEFECTS)
             list(APPEND with_defects ${path})
+        elseif(source IN_LIST ARG_HOT)
+            list(APPEND hot ${path})
         elseif(patches)
             list(APPEND planted ${path})
         else()
             list(APPEND plain ${path})
         endif()
     endforeach()
+    brokersim_units(hot ${CMAKE_UNITY_BUILD_BATCH_SIZE} ${hot})
     brokersim_units(plain ${CMAKE_UNITY_BUILD_BATCH_SIZE} ${plain})
     brokersim_units(planted ${BROKERSIM_PLANTED_UNIT_SIZE} ${planted})
     brokersim_units(with_defects ${BROKERSIM_PLANTED_UNIT_SIZE} ${with_defects})

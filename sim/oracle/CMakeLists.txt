@@ -1,19 +1,17 @@
-# The rules that see most steps come first, so that one unit holds them and their calls are inlined.
 brokersim_library(brokersim_oracle brokersim::oracle SIM_HEADERS
-    SOURCES
-            invariants/leader_checks.cpp invariants/message_rules.cpp
-            invariants/repeated_appends.cpp invariants/append_bytes.cpp invariants/in_sync_rule.cpp
-            invariants/lagging_followers.cpp invariants/snapshot_transfers.cpp
-            invariants/quorum_contact.cpp invariants/confirmations.cpp invariants/heartbeats.cpp
-            invariants/anchors.cpp invariants/handovers.cpp invariants/producer_expiry.cpp
-            invariants/beliefs.cpp invariants/raft_invariants.cpp invariants/commit_rules.cpp
-            invariants/election_rules.cpp invariants/membership_rules.cpp
-            invariants/retention_rules.cpp invariants/sync_proofs.cpp invariants/producer_order.cpp
-            invariants/cluster_log.cpp invariants/send_invariants.cpp invariants/produce_answers.cpp
-            invariants/attempt_fates.cpp invariants/long_polls.cpp invariants/produce_waits.cpp
-            loss_ledger.cpp node_records.cpp
-            disk/disk_log.cpp disk/intact_bytes.cpp disk/owed_log.cpp disk/proven_frames.cpp
-            disk/replica_files.cpp disk/segment.cpp disk/unparsed_bytes.cpp disk_truth.cpp
+    HOT disk/disk_log.cpp disk/intact_bytes.cpp disk/segment.cpp disk_truth.cpp
+        invariants/anchors.cpp invariants/append_bytes.cpp invariants/attempt_fates.cpp
+        invariants/beliefs.cpp invariants/cluster_log.cpp invariants/commit_rules.cpp
+        invariants/confirmations.cpp invariants/election_rules.cpp invariants/handovers.cpp
+        invariants/heartbeats.cpp invariants/in_sync_rule.cpp invariants/lagging_followers.cpp
+        invariants/leader_checks.cpp invariants/long_polls.cpp invariants/membership_rules.cpp
+        invariants/message_rules.cpp invariants/produce_answers.cpp invariants/produce_waits.cpp
+        invariants/producer_expiry.cpp invariants/producer_order.cpp invariants/quorum_contact.cpp
+        invariants/raft_invariants.cpp invariants/repeated_appends.cpp
+        invariants/retention_rules.cpp invariants/send_invariants.cpp
+        invariants/snapshot_transfers.cpp invariants/sync_proofs.cpp loss_ledger.cpp
+        node_records.cpp
+    SOURCES disk/owed_log.cpp disk/proven_frames.cpp disk/replica_files.cpp disk/unparsed_bytes.cpp
             invariants/compaction_backlog.cpp invariants/entry_rules.cpp invariants/fetch_limits.cpp
             invariants/idle_tails.cpp invariants/incoming_snapshots.cpp
             invariants/leader_lineage.cpp invariants/leader_returns.cpp invariants/move_targets.cpp

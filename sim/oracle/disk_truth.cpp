@@ -14,7 +14,7 @@ namespace wal = broker::wal;
 namespace {
 
 /// What is known of the beginning of a file, now that this was written; empty if there is a gap.
-ByteSpan grow_head(broker::Bytes& head, std::uint64_t offset, ByteSpan data) {
+[[gnu::noinline]] ByteSpan grow_head(broker::Bytes& head, std::uint64_t offset, ByteSpan data) {
     if (offset > head.size()) {
         return {};
     }
@@ -31,6 +31,16 @@ broker::Bytes with_zeros(ByteSpan written, std::uint64_t size) {
 }
 
 constexpr std::size_t state_slots = 2;  // their mirrors may follow
+
+[[gnu::noinline]] void write_slot(std::vector<broker::Bytes>& slots, std::uint64_t offset,
+                                  ByteSpan data) {
+    std::size_t const slot = offset / wal::hard_state_slot_stride;
+    slots.resize(std::max(slots.size(), slot + 1));
+    // A slot is written from its beginning on, sometimes in two parts.
+    std::uint64_t const begin = offset - slot * wal::hard_state_slot_stride;
+    slots[slot].resize(begin);
+    broker::append(slots[slot], data);
+}
 
 /// An update counts once its mirror is durable, too: until then, damage to one copy can take it.
 std::optional<wal::HardStateSlot> complete_slot(const std::vector<broker::Bytes>& slots,
@@ -60,14 +70,6 @@ DiskTruth::DiskTruth(std::uint32_t nodes, std::uint32_t partitions, CommittedLin
     for (std::uint32_t node = 1; node <= nodes; ++node) {
         identify(node, broker::DiskUuid{node});
     }
-}
-
-DiskTruth::File& DiskTruth::file(std::uint32_t node, std::uint32_t inode) {
-    std::vector<File>& files = nodes_[node - 1].files;
-    if (files.size() <= inode) {
-        files.resize(inode + 1);
-    }
-    return files[inode];
 }
 
 void DiskTruth::identify(std::uint32_t node, broker::DiskUuid disk) {
@@ -111,8 +113,8 @@ void DiskTruth::file_reopened(std::uint32_t node, std::uint32_t inode, std::stri
     entry.reopened = true;
 }
 
-void DiskTruth::written(std::uint32_t node, std::uint32_t inode, std::uint64_t offset,
-                        ByteSpan data) {
+[[gnu::flatten]] void DiskTruth::written(std::uint32_t node, std::uint32_t inode,
+                                         std::uint64_t offset, ByteSpan data) {
     File& entry = file(node, inode);
     if (!entry.known || entry.is_state) {
         return;
@@ -128,50 +130,50 @@ void DiskTruth::written(std::uint32_t node, std::uint32_t inode, std::uint64_t o
         log.files().write_base(inode, whole ? data : grow_head(entry.head, offset, data));
         return;
     }
-    Segment* segment = entry.remade_of ? nullptr : log.files().segment_of(inode);
-    if (segment == nullptr) {
-        ByteSpan const head = offset == 0 ? data : grow_head(entry.head, offset, data);
-        std::optional<wal::SegmentHeader> const header = wal::decode_segment_header(head);
-        // A partial first write leaves no header, and a failed one of a new header the old one.
-        if (!header || header->segment == entry.remade_of) {
-            // Only a write into the header can change that, and it replaces what follows. The rest
-            // may be a whole segment of zeros.
-            ByteSpan kept = offset == 0 ? data : entry.head;
-            kept = kept.first(std::min<std::size_t>(kept.size(), wal::segment_header_bytes));
-            entry.head = broker::Bytes(kept.begin(), kept.end());
-            return;
-        }
-        if (std::optional<SegmentId> const former = std::exchange(entry.remade_of, std::nullopt)) {
-            log.unlink_segment(*former, false);
-        }
-        Segment fresh;
-        fresh.header = *header;
-        fresh.inode = inode;
-        segment = &log.insert(std::move(fresh));
-        segment->read(0, head, false);
-        entry.head = broker::Bytes{};
-        broker::Bytes const whole_durably = std::exchange(entry.durable_head, {});
-        segment->read(0, whole_durably, true);
-    } else {
+    if (Segment* const segment = entry.remade_of ? nullptr : log.files().segment_of(inode)) {
         segment->read(offset, data, false);
+    } else if (!begin_segment(log, entry, inode, offset, data)) {
+        return;
     }
     log.advance(false);
     losses_->log_advanced(node, entry.partition);
 }
 
-void DiskTruth::durable(std::uint32_t node, std::uint32_t inode, std::uint64_t offset,
-                        ByteSpan data) {
+[[gnu::noinline]] bool DiskTruth::begin_segment(DiskLog& log, File& entry, std::uint32_t inode,
+                                                std::uint64_t offset, ByteSpan data) {
+    ByteSpan const head = offset == 0 ? data : grow_head(entry.head, offset, data);
+    std::optional<wal::SegmentHeader> const header = wal::decode_segment_header(head);
+    // A partial first write leaves no header, and a failed one of a new header the old one.
+    if (!header || header->segment == entry.remade_of) {
+        // Only a write into the header can change that, and it replaces what follows. The rest
+        // may be a whole segment of zeros.
+        ByteSpan kept = offset == 0 ? data : entry.head;
+        kept = kept.first(std::min<std::size_t>(kept.size(), wal::segment_header_bytes));
+        entry.head = broker::Bytes(kept.begin(), kept.end());
+        return false;
+    }
+    if (std::optional<SegmentId> const former = std::exchange(entry.remade_of, std::nullopt)) {
+        log.unlink_segment(*former, false);
+    }
+    Segment fresh;
+    fresh.header = *header;
+    fresh.inode = inode;
+    Segment& segment = log.insert(std::move(fresh));
+    segment.read(0, head, false);
+    entry.head = broker::Bytes{};
+    broker::Bytes const whole_durably = std::exchange(entry.durable_head, {});
+    segment.read(0, whole_durably, true);
+    return true;
+}
+
+[[gnu::flatten]] void DiskTruth::durable(std::uint32_t node, std::uint32_t inode,
+                                         std::uint64_t offset, ByteSpan data) {
     File& entry = file(node, inode);
     if (!entry.known) {
         return;
     }
     if (entry.is_state) {
-        std::size_t const slot = offset / wal::hard_state_slot_stride;
-        entry.slots.resize(std::max(entry.slots.size(), slot + 1));
-        // A slot is written from its beginning on, sometimes in two parts.
-        std::uint64_t const begin = offset - slot * wal::hard_state_slot_stride;
-        entry.slots[slot].resize(begin);
-        broker::append(entry.slots[slot], data);
+        write_slot(entry.slots, offset, data);
         read_state(node, entry);
         return;
     }
@@ -192,7 +194,7 @@ void DiskTruth::durable(std::uint32_t node, std::uint32_t inode, std::uint64_t o
     losses_->log_advanced(node, entry.partition);
 }
 
-void DiskTruth::read_state(std::uint32_t node, const File& file) {
+[[gnu::noinline]] void DiskTruth::read_state(std::uint32_t node, const File& file) {
     if (!file.state_linked_durably) {
         return;
     }

@@ -141,7 +141,17 @@ private:
     [[nodiscard]] Replica& replica(std::uint32_t node, PartitionId partition) {
         return nodes_[node - 1].replicas[partition.value()];
     }
-    File& file(std::uint32_t node, std::uint32_t inode);
+    File& file(std::uint32_t node, std::uint32_t inode) {
+        std::vector<File>& files = nodes_[node - 1].files;
+        if (files.size() <= inode) [[unlikely]] {
+            files.resize(inode + 1);
+        }
+        return files[inode];
+    }
+    /// Bytes were written to a file that is no segment of the log yet. Returns whether they
+    /// complete its header.
+    static bool begin_segment(DiskLog& log, File& entry, std::uint32_t inode, std::uint64_t offset,
+                              ByteSpan data);
     void read_state(std::uint32_t node, const File& file);
     /// Folds the log again, and reports what it lacks now.
     void refold_after_damage(std::uint32_t node, PartitionId partition, Folds folds = {});

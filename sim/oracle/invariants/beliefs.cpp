@@ -93,7 +93,8 @@ const char* disorder(const Standing& of) {
     }
 }
 
-void Beliefs::check_role(std::uint32_t node, const broker::Replica& replica, Seen& seen) {
+[[gnu::noinline]] void Beliefs::check_role(std::uint32_t node, const broker::Replica& replica,
+                                           Seen& seen) {
     const raft::Raft& raft = replica.raft();
     std::size_t const before = seen.role;
     std::size_t const now = raft.role().index();

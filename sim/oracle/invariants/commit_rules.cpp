@@ -266,7 +266,7 @@ LogIndex CommitRules::on_committed(std::uint32_t node, const broker::Replica& cu
     return replaces ? diverged : LogIndex{};
 }
 
-void CommitRules::check_same(std::uint32_t node, PartitionId partition, LogIndex commit) {
+inline void CommitRules::check_same(std::uint32_t node, PartitionId partition, LogIndex commit) {
     const InfoLog& memory = logs_.memory(node, partition);
     for (LogIndex index = commit_of(node, partition).next(); index <= commit; ++index) {
         const EntryInfo* const truth = logs_.committed(partition).at(index);
@@ -372,8 +372,8 @@ void CommitRules::check_copies(std::uint32_t node, PartitionId partition) {
     });
 }
 
-LogIndex CommitRules::legal_divergence(std::uint32_t node, PartitionId partition, LogIndex commit,
-                                       Term term) const {
+inline LogIndex CommitRules::legal_divergence(std::uint32_t node, PartitionId partition,
+                                              LogIndex commit, Term term) const {
     const InfoLog& committed = logs_.committed(partition);
     const InfoLog& memory = logs_.memory(node, partition);
     LogIndex const high = first_lacked(memory, committed, std::min(committed.last_index(), commit));

@@ -55,7 +55,8 @@ void LongPolls::look_at_affected(std::uint32_t node, const broker::Node& broker,
     });
 }
 
-bool LongPolls::look(std::uint32_t node, const broker::Node& broker, Fetch& fetch, Time clock) {
+inline bool LongPolls::look(std::uint32_t node, const broker::Node& broker, Fetch& fetch,
+                            Time clock) {
     const Connection& connection = network_.connections().at(fetch.connection);
     if (connection.arrived == 0 || !connection.carries_answers() ||
         connection.expected.front().correlation_id > fetch.correlation_id) {

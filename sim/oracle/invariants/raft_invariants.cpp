@@ -58,8 +58,8 @@ void RaftInvariants::on_step(std::uint32_t node, const broker::Node& broker, Tim
     }
 }
 
-void RaftInvariants::on_fact(std::uint32_t node, const broker::Node& broker,
-                             const broker::Fact& fact, bool damage_met) {
+inline void RaftInvariants::on_fact(std::uint32_t node, const broker::Node& broker,
+                                    const broker::Fact& fact, bool damage_met) {
     PartitionId const partition = fact.partition;
     const broker::Replica& current = *broker.replica(partition);
     switch (fact.kind) {
@@ -125,8 +125,8 @@ void RaftInvariants::on_fact(std::uint32_t node, const broker::Node& broker,
     entries_.check_accepted(node, partition);
 }
 
-void RaftInvariants::on_committed(std::uint32_t node, const broker::Node& broker,
-                                  const broker::Fact& fact) {
+inline void RaftInvariants::on_committed(std::uint32_t node, const broker::Node& broker,
+                                         const broker::Fact& fact) {
     PartitionId const partition = fact.partition;
     LogIndex const replaced = commits_.on_committed(node, *broker.replica(partition), fact.index,
                                                     end_before(broker, partition));
