@@ -230,7 +230,7 @@ void Client::on_timer() {
     pump();
 }
 
-void Client::ask_metadata() {
+inline void Client::ask_metadata() {
     if (metadata_asked_ || !cluster_.lacks_leaders() || !wants_metadata() ||
         now() < metadata_retry_at_) {
         return;
@@ -277,19 +277,19 @@ void Client::pump() {
     arm();
 }
 
-Time Client::next_deadline() const {
+inline Time Client::next_deadline() const {
     Time deadline = own_deadline();
     for (const Link& link : links_) {
-        deadline = std::min(deadline, link.connect_deadline);
+        deadline = earlier(deadline, link.connect_deadline);
         if (!link.requests.empty()) {
-            deadline = std::min(deadline, link.requests.front().deadline);
+            deadline = earlier(deadline, link.requests.front().deadline);
         }
         if (!link.connection && link.retry_at > now()) {
-            deadline = std::min(deadline, link.retry_at);
+            deadline = earlier(deadline, link.retry_at);
         }
     }
     if (!metadata_asked_ && metadata_retry_at_ > now() && wants_metadata()) {
-        deadline = std::min(deadline, metadata_retry_at_);
+        deadline = earlier(deadline, metadata_retry_at_);
     }
     return deadline;
 }

@@ -202,7 +202,7 @@ void Producer::expire(std::uint32_t partition) {
     return true;
 }
 
-void Producer::work_on(std::uint32_t partition) {
+inline void Producer::work_on(std::uint32_t partition) {
     std::optional<std::uint32_t> const broker = cluster_.leader(partition);
     if (!broker || !reach(*broker)) {
         return;

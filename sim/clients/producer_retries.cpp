@@ -79,30 +79,30 @@ Time Producer::own_deadline() const {
         const Partition& state = partitions_[partition];
         if (!state.queued.empty()) {
             Time const accepted = state.queued.front().accepted;
-            deadline = std::min(deadline, accepted + producer_.delivery_timeout);
+            deadline = earlier(deadline, accepted + producer_.delivery_timeout);
             if (accepted + producer_.linger > now()) {
-                deadline = std::min(deadline, accepted + producer_.linger);
+                deadline = earlier(deadline, accepted + producer_.linger);
                 // A batch may be full when a pause ends.
                 Time const resumes = state.queued.back().accepted;
-                deadline = resumes > now() ? std::min(deadline, resumes) : deadline;
+                deadline = resumes > now() ? earlier(deadline, resumes) : deadline;
             }
         }
         if (!producer_.idempotent) {
-            deadline = std::min(deadline, state.retries.next_deadline(now()));
+            deadline = earlier(deadline, state.retries.next_deadline(now()));
             return;
         }
         for (const Batch& batch : state.batches) {
             if (batch.state == BatchState::backing_off && batch.retry_at > now()) {
-                deadline = std::min(deadline, batch.retry_at);
+                deadline = earlier(deadline, batch.retry_at);
             }
             if (batch.state != BatchState::in_flight && batch.expires > now()) {
-                deadline = std::min(deadline, batch.expires);
+                deadline = earlier(deadline, batch.expires);
             }
         }
     });
     if (producer_.idempotent && pid_ < 0 && !pid_request_.is_asked &&
         pid_request_.retry_at > now()) {
-        deadline = std::min(deadline, pid_request_.retry_at);
+        deadline = earlier(deadline, pid_request_.retry_at);
     }
     return deadline;
 }

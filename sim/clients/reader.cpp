@@ -93,7 +93,7 @@ Time Reader::own_deadline() const {
     for (std::uint32_t const index : queue_) {
         const Partition& partition = partitions_[index];
         if (!partition.asked && !partition.complete && partition.retry_at > now()) {
-            deadline = std::min(deadline, partition.retry_at);
+            deadline = earlier(deadline, partition.retry_at);
         }
     }
     return deadline;

@@ -109,13 +109,8 @@ bool DiskErrors::strikes(Active& active, DiskWork work, std::uint32_t inode, boo
     return counts ? is_turn(active, inode) : !writeback && error.nth <= 1;
 }
 
-DiskStrike DiskErrors::strike(DiskWork work, std::uint32_t inode, bool covers) {
-    ++met_[static_cast<std::size_t>(work)];
-    covering_syncs_ += covers ? 1U : 0U;
+DiskStrike DiskErrors::strike_by_errors(DiskWork work, std::uint32_t inode, bool covers) {
     DiskStrike strike;
-    if (errors_.empty()) {
-        return strike;
-    }
     // Of several that strike at once the first one is reported.
     std::erase_if(errors_, [&](Active& active) {
         if (!strikes(active, work, inode, covers)) {

@@ -58,7 +58,11 @@ public:
 
     /// An operation of this kind completes, on this file if it has one: what strikes it.
     /// covers: of a sync, whether there is anything that it should make durable.
-    DiskStrike strike(DiskWork work, std::uint32_t inode, bool covers);
+    DiskStrike strike(DiskWork work, std::uint32_t inode, bool covers) {
+        ++met_[static_cast<std::size_t>(work)];
+        covering_syncs_ += covers ? 1U : 0U;
+        return any() ? strike_by_errors(work, inode, covers) : DiskStrike{};
+    }
     /// A read or write of `length` bytes may be cut short. Returns how many bytes are missing at
     /// its end, at least one and never all; 0: it is not struck.
     std::uint64_t cut_short(FaultKind kind, std::uint64_t length, broker::Random& random);
@@ -102,6 +106,7 @@ private:
         std::vector<Count> counts;  // if it waits for an nth sync
     };
     static bool is_turn(Active& active, std::uint32_t inode);
+    DiskStrike strike_by_errors(DiskWork work, std::uint32_t inode, bool covers);
     static bool strikes(Active& active, DiskWork work, std::uint32_t inode, bool covers);
 
     std::vector<Active> errors_;

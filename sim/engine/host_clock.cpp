@@ -6,18 +6,7 @@
 namespace brokersim {
 namespace {
 
-constexpr std::int64_t million = 1'000'000;
 constexpr std::int32_t stands = -1'000'000;
-
-/// nanoseconds * factor / divisor, rounded towards zero, without overflow for any run.
-[[gnu::always_inline]] inline std::int64_t scaled(std::int64_t nanoseconds, std::int64_t factor,
-                                                  std::int64_t divisor) {
-    std::int64_t product = 0;
-    if (__builtin_mul_overflow(nanoseconds, factor, &product)) {
-        return nanoseconds / divisor * factor + nanoseconds % divisor * factor / divisor;
-    }
-    return product / divisor;
-}
 
 }  // namespace
 
@@ -25,11 +14,6 @@ HostClock::HostClock(const NodeClock& clock)
     : clock_{clock},
       monotonic_{Time{}, Time{}, clock.drift_ppm},
       wall_{Time{}, Time{} + clock.offset, clock.drift_ppm} {}
-
-Time HostClock::Line::at(Time now) const {
-    Duration const passed = now - from;
-    return value + passed + Duration{scaled(passed.nanoseconds(), ppm, million)};
-}
 
 void HostClock::Line::turn(Time now, std::int32_t to_ppm) {
     value = at(now);
@@ -43,15 +27,6 @@ void HostClock::Sum::add(const ClockChange& change, std::int32_t times) {
     monotonic_ppm += change.monotonic_ppm * times;
     wall_stops += change.wall_stands ? times : 0;
     monotonic_stops += change.monotonic_stands ? times : 0;
-}
-
-broker::Instant HostClock::at(Time now) const {
-    if (changed()) {
-        return changed_at(now);
-    }
-    // Both lines begin at the same time and have the same rate.
-    Time const monotonic = monotonic_.at(now);
-    return broker::Instant{monotonic, monotonic + (wall_.value - monotonic_.value)};
 }
 
 broker::Instant HostClock::changed_at(Time now) const {

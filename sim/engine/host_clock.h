@@ -36,7 +36,14 @@ class HostClock {
 public:
     explicit HostClock(const NodeClock& clock);
 
-    [[nodiscard]] broker::Instant at(Time now) const;
+    [[nodiscard]] broker::Instant at(Time now) const {
+        if (changed()) [[unlikely]] {
+            return changed_at(now);
+        }
+        // Both lines begin at the same time and have the same rate.
+        Time const monotonic = monotonic_.at(now);
+        return broker::Instant{monotonic, monotonic + (wall_.value - monotonic_.value)};
+    }
     /// The first virtual time at which the monotonic clock shows `monotonic` or more, at its
     /// current rate. Time::never() if it is stopped.
     [[nodiscard]] Time when(Time monotonic) const;
@@ -58,13 +65,28 @@ public:
     }
 
 private:
+    static constexpr std::int64_t million = 1'000'000;
+
+    /// nanoseconds * factor / divisor, rounded towards zero, without overflow for any run.
+    static std::int64_t scaled(std::int64_t nanoseconds, std::int64_t factor,
+                               std::int64_t divisor) {
+        std::int64_t product = 0;
+        if (__builtin_mul_overflow(nanoseconds, factor, &product)) {
+            return nanoseconds / divisor * factor + nanoseconds % divisor * factor / divisor;
+        }
+        return product / divisor;
+    }
+
     /// A clock that shows `value` at `from`, and 1 + ppm / 10^6 nanoseconds more per nanosecond.
     struct Line {
         Time from;
         Time value;
         std::int32_t ppm = 0;
 
-        [[nodiscard]] Time at(Time now) const;
+        [[nodiscard]] Time at(Time now) const {
+            Duration const passed = now - from;
+            return value + passed + Duration{scaled(passed.nanoseconds(), ppm, million)};
+        }
         void turn(Time now, std::int32_t to_ppm);
     };
 

@@ -209,7 +209,7 @@ void Steps::credit_memory(Host& host) {
     arm_timer(host, setting_.scheduler);
 }
 
-void Steps::trace_facts(const Host& host) const {
+inline void Steps::trace_facts(const Host& host) const {
     for (const broker::Fact& fact : host.node()->facts()) {
         if (fact.kind == broker::FactKind::fate) {
             continue;  // the answer says it, and is folded when it leaves
@@ -329,7 +329,7 @@ void Steps::release_effects(Host& host) {
     setting_.network.datagrams().send(host.index(), effect.to, std::move(effect.bytes), word);
 }
 
-void Steps::respond(Host& host, Effect& effect) {
+inline void Steps::respond(Host& host, Effect& effect) {
     Connection& connection = setting_.network.connections().at(effect.to);
     if (connection.closed_by_broker) {
         checks_.violations().add("B13", host.number, [&] {
