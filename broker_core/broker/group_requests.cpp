@@ -81,7 +81,7 @@ groups::Coordinator& Node::coordinator() {
     return groups_->leadership->coordinator;
 }
 
-void Node::answer_groups() {
+void Node::answer_groups(Time now) {
     groups::Answers answers = std::exchange(coordinator().answers(), {});
     for (const groups::JoinAnswer& join : answers.joins) {
         protocol::JoinGroupResponse response;
@@ -111,7 +111,13 @@ void Node::answer_groups() {
     }
     const Replica* const replica = leading(groups_->partition);
     for (; replica != nullptr && led.is_assignment_due(*replica); led.assignments.pop_front()) {
-        answer_sync(led.assignments.front().answer);
+        groups::SyncAnswer& held = led.assignments.front().answer;
+        // The member may have expired meanwhile, and another one may own its partitions by now.
+        held.error = coordinator().heartbeat(now, held.group, held.member, held.generation);
+        if (held.error != KafkaError::none) {
+            held.assignment.clear();
+        }
+        answer_sync(held);
     }
 }
 
@@ -141,7 +147,7 @@ void Node::on_join_group(Time now, ConnectionId connection, const protocol::Requ
             std::string{each.name}, Bytes{each.metadata.begin(), each.metadata.end()}});
     }
     coordinator().join(now, join->group, std::move(wanted), open_slot(connection, request.header));
-    answer_groups();
+    answer_groups(now);
 }
 
 void Node::on_sync_group(Time now, ConnectionId connection, const protocol::RequestFrame& request) {
@@ -164,7 +170,7 @@ void Node::on_sync_group(Time now, ConnectionId connection, const protocol::Requ
     }
     coordinator().sync(now, sync->group, sync->member, sync->generation, std::move(assignments),
                        open_slot(connection, request.header));
-    answer_groups();
+    answer_groups(now);
 }
 
 void Node::on_heartbeat(Time now, ConnectionId connection, const protocol::RequestFrame& request) {
@@ -195,7 +201,7 @@ void Node::on_leave_group(Time now, ConnectionId connection,
     response.error = group_error();
     if (response.error == KafkaError::none) {
         response.error = coordinator().leave(now, leave->group, leave->member);
-        answer_groups();
+        answer_groups(now);
     }
     answer(connection, request.header, response);
 }

@@ -329,7 +329,7 @@ private:
     [[nodiscard]] protocol::KafkaError group_error() const;
     groups::Coordinator& coordinator();  // requires group_error() == none
     /// Sends the answers to requests of groups that waited.
-    void answer_groups();
+    void answer_groups(Time now);
     [[nodiscard]] bool takes_offsets(const Replica& replica) const;
     /// Appends batches of offsets, at least one. Of the two response frames the caller gets
     /// `stored` once all are committed, or `unknown` if this broker cannot tell.

@@ -51,7 +51,8 @@ void Coordinator::change(std::string_view group, Act act) {
     for (const JoinAnswer& answer : std::span{answers_.joins}.subspan(joins)) {
         waiting_.erase(answer.to);
     }
-    for (const SyncAnswer& answer : std::span{answers_.syncs}.subspan(syncs)) {
+    for (SyncAnswer& answer : std::span{answers_.syncs}.subspan(syncs)) {
+        answer.group = name;
         waiting_.erase(answer.to);
     }
     if (before == GroupState::completing && changed.state() == GroupState::stable) {

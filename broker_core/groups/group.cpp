@@ -21,6 +21,25 @@ void refuse(const Caller& caller, std::string member, KafkaError error, Answers&
     answers.joins.push_back(std::move(answer));
 }
 
+void refuse_syncs(Member& member, KafkaError error, Answers& answers) {
+    for (const Caller& caller : std::exchange(member.syncing, {})) {
+        answers.syncs.push_back(SyncAnswer{caller, error, {}});
+    }
+}
+
+void refuse_requests(Member& member, KafkaError error, Answers& answers) {
+    for (const Caller& caller : std::exchange(member.joining, {})) {
+        refuse(caller, member.id, error, answers);
+    }
+    refuse_syncs(member, error, answers);
+}
+
+/// Returns whether that was the last of the callers.
+bool drop_callers(std::vector<Caller>& callers, ConnectionId connection) {
+    auto const is_closed = [=](const Caller& caller) { return caller.connection == connection; };
+    return std::erase_if(callers, is_closed) > 0 && callers.empty();
+}
+
 }  // namespace
 
 ByteSpan Member::metadata_for(std::string_view protocol) const {
@@ -120,10 +139,7 @@ void Group::join(Time now, JoinRequest request, std::string new_member, const Ca
         answer_join(now, *member, caller, answers);
         return;
     }
-    if (member->joining) {
-        refuse(*member->joining, member->id, KafkaError::unknown_member_id, answers);
-    }
-    member->joining = caller;
+    member->joining.push_back(caller);
     if (state_ != GroupState::preparing) {
         prepare(now, answers);
     }
@@ -132,10 +148,8 @@ void Group::join(Time now, JoinRequest request, std::string new_member, const Ca
 
 void Group::prepare(Time now, Answers& answers) {
     for (Member& member : members_) {
-        if (member.syncing) {
-            answers.syncs.push_back(
-                SyncAnswer{*member.syncing, KafkaError::rebalance_in_progress, {}});
-            member.syncing.reset();
+        if (!member.syncing.empty()) {
+            refuse_syncs(member, KafkaError::rebalance_in_progress, answers);
             member.silent_until = now + member.session_timeout;
         }
     }
@@ -149,12 +163,11 @@ void Group::prepare(Time now, Answers& answers) {
 }
 
 void Group::maybe_complete(Time now, Answers& answers) {
-    bool const all = std::all_of(members_.begin(), members_.end(),
-                                 [](const Member& member) { return member.joining.has_value(); });
+    bool const all = std::ranges::all_of(members_, &Member::has_joined);
     if (state_ != GroupState::preparing || now < settles_at_ || (!all && now < complete_by_)) {
         return;
     }
-    std::erase_if(members_, [](const Member& member) { return !member.joining; });
+    std::erase_if(members_, [](const Member& member) { return !member.has_joined(); });
     complete_by_ = Time::never();
     ++generation_;
     is_resumed_ = false;
@@ -174,7 +187,9 @@ void Group::maybe_complete(Time now, Answers& answers) {
         complete_by_ =
             std::max({complete_by_, now + member.rebalance_timeout, now + member.session_timeout});
         member.assignment.clear();
-        answer_join(now, member, *std::exchange(member.joining, std::nullopt), answers);
+        for (const Caller& caller : std::exchange(member.joining, {})) {
+            answer_join(now, member, caller, answers);
+        }
     }
 }
 
@@ -239,13 +254,11 @@ void Group::sync(Time now, std::string_view member, std::int32_t generation,
     }
     found->silent_until = now + found->session_timeout;
     if (state_ == GroupState::stable) {
-        answers.syncs.push_back(SyncAnswer{caller, KafkaError::none, found->assignment});
+        answers.syncs.push_back(
+            SyncAnswer{caller, KafkaError::none, found->assignment, found->id, generation_});
         return;
     }
-    if (found->syncing) {
-        answers.syncs.push_back(SyncAnswer{*found->syncing, KafkaError::unknown_member_id, {}});
-    }
-    found->syncing = caller;
+    found->syncing.push_back(caller);
     if (member != leader_) {
         return;
     }
@@ -257,9 +270,9 @@ void Group::sync(Time now, std::string_view member, std::int32_t generation,
     state_ = GroupState::stable;
     complete_by_ = Time::never();
     for (Member& each : members_) {
-        if (each.syncing) {
-            answers.syncs.push_back(SyncAnswer{*each.syncing, KafkaError::none, each.assignment});
-            each.syncing.reset();
+        for (const Caller& waiting : std::exchange(each.syncing, {})) {
+            answers.syncs.push_back(
+                SyncAnswer{waiting, KafkaError::none, each.assignment, each.id, generation_});
             each.silent_until = now + each.session_timeout;
         }
     }
@@ -276,8 +289,8 @@ KafkaError Group::heartbeat(Time now, std::string_view member, std::int32_t gene
 }
 
 KafkaError Group::may_commit(Time now, std::string_view member, std::int32_t generation) {
-    if (member.empty() && generation < 0) {
-        return members_.empty() ? KafkaError::none : KafkaError::unknown_member_id;
+    if (generation < 0 && members_.empty()) {
+        return KafkaError::none;
     }
     Member* found = nullptr;
     KafkaError const error = check(member, generation, found);
@@ -308,12 +321,7 @@ void Group::remove(Time now, const std::vector<std::string>& ids, Answers& answe
     for (const std::string& id : ids) {
         auto const at = std::ranges::find(members_, id, &Member::id);
         CHECK(at != members_.end());
-        if (at->joining) {
-            refuse(*at->joining, id, KafkaError::unknown_member_id, answers);
-        }
-        if (at->syncing) {
-            answers.syncs.push_back(SyncAnswer{*at->syncing, KafkaError::unknown_member_id, {}});
-        }
+        refuse_requests(*at, KafkaError::unknown_member_id, answers);
         members_.erase(at);
     }
     if (state_ != GroupState::preparing) {
@@ -325,15 +333,13 @@ void Group::remove(Time now, const std::vector<std::string>& ids, Answers& answe
 void Group::on_connection_closed(Time now, ConnectionId connection, Answers& answers) {
     std::vector<std::string> lost;
     for (Member& member : members_) {
-        if (member.joining && member.joining->connection == connection) {
-            member.joining.reset();
+        if (drop_callers(member.joining, connection)) {
             if (member.silent_until == Time{}) {  // no answer ever told the member its id
                 lost.push_back(member.id);
             }
             member.silent_until = now + member.session_timeout;
         }
-        if (member.syncing && member.syncing->connection == connection) {
-            member.syncing.reset();
+        if (drop_callers(member.syncing, connection)) {
             member.silent_until = now + member.session_timeout;
         }
     }
@@ -354,14 +360,7 @@ void Group::on_deadline(Time now, Answers& answers) {
 
 void Group::refuse_waiting(KafkaError error, Answers& answers) {
     for (Member& member : members_) {
-        if (member.joining) {
-            refuse(*member.joining, member.id, error, answers);
-            member.joining.reset();
-        }
-        if (member.syncing) {
-            answers.syncs.push_back(SyncAnswer{*member.syncing, error, {}});
-            member.syncing.reset();
-        }
+        refuse_requests(member, error, answers);
     }
 }
 
@@ -369,7 +368,7 @@ Time Group::next_deadline() const {
     Time deadline = Time::never();
     bool all = true;
     for (const Member& member : members_) {
-        all = all && member.joining;
+        all = all && member.has_joined();
         deadline = member.waits() ? deadline : std::min(deadline, member.silent_until);
     }
     return std::min(deadline, state_ == GroupState::preparing && all ? settles_at_ : complete_by_);

@@ -22,7 +22,6 @@
 #include "broker_core/protocol/error_code.h"
 
 #include <cstdint>
-#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -64,11 +63,13 @@ struct Member {
     Duration rebalance_timeout;
     std::vector<Protocol> protocols;
     Bytes assignment;
-    Time silent_until;              // removed then, unless it waits for an answer
-    std::optional<Caller> joining;  // waits for the next generation
-    std::optional<Caller> syncing;  // waits for the leader's assignment
+    Time silent_until;  // removed then, unless it waits for an answer
+    // Requests that wait. A client may repeat one, and each then gets the same answer.
+    std::vector<Caller> joining;  // for the next generation
+    std::vector<Caller> syncing;  // for the leader's assignment
 
-    [[nodiscard]] bool waits() const { return joining || syncing; }
+    [[nodiscard]] bool has_joined() const { return !joining.empty(); }
+    [[nodiscard]] bool waits() const { return has_joined() || !syncing.empty(); }
     /// What the leader of the group needs for the assignment; empty without that protocol.
     [[nodiscard]] ByteSpan metadata_for(std::string_view protocol) const;
 };
@@ -96,6 +97,10 @@ struct SyncAnswer {
     Caller to;
     KafkaError error = KafkaError::none;
     Bytes assignment;
+    // Of an assignment: the membership that it is for.
+    std::string member = {};
+    std::int32_t generation = -1;
+    std::string group = {};  // set by the coordinator
 };
 
 struct Answers {
@@ -127,8 +132,8 @@ public:
               std::vector<Assignment> assignments, const Caller& caller, Answers& answers);
     KafkaError heartbeat(Time now, std::string_view member, std::int32_t generation);
     KafkaError leave(Time now, std::string_view member, Answers& answers);
-    /// Whether such a member may commit offsets now. generation -1 without a member: a consumer
-    /// that assigns its partitions itself, which only an empty group allows.
+    /// Whether such a member may commit offsets now. generation -1: a consumer that assigns its
+    /// partitions itself, which only an empty group allows.
     KafkaError may_commit(Time now, std::string_view member, std::int32_t generation);
     /// A new member that never learned its id cannot come back, so it leaves with its connection.
     void on_connection_closed(Time now, ConnectionId connection, Answers& answers);

@@ -35,8 +35,7 @@ class ThreeBrokers(unittest.TestCase):
         topics = ("kcat:3", "kafka-python:3", "kafkajs:3", "restarts:3", "__consumer_offsets",
                   "groups:3")
         flags = [word for topic in topics for word in ("--topic", topic)]
-        # If several leaders move at once, kafkajs joins its group twice, and the member that it
-        # forgot blocks the group for some session timeouts.
+        # Each move of a leader makes kafkajs join its group again, which would delay the cases.
         flags += ["--preferred-leader-after", "0"]
         cls.cluster = Cluster(BROKERD, flags=flags)
         cls.addClassCleanup(cls.cluster.__exit__)

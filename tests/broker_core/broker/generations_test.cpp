@@ -112,6 +112,19 @@ TEST_CASE("generations: no member gets partitions before a quorum has stored the
           KafkaError::not_coordinator);
 }
 
+TEST_CASE("generations: a member that expires while it waits gets no partitions", "[broker]") {
+    MemberBench bench;
+    bench.send_assignment(1);
+
+    bench.pause(61_s);  // its session ends before the generation is committed
+    bench.settle();
+
+    protocol::SyncGroupResponse const synced =
+        bench.take_response(1, 2, protocol::decode_sync_group_response);
+    CHECK(synced.error == KafkaError::unknown_member_id);
+    CHECK(synced.assignment.empty());
+}
+
 TEST_CASE("generations: they outlive rewrites of the log", "[broker]") {
     MemberBench bench;
     REQUIRE(bench.assign(1).error == KafkaError::none);

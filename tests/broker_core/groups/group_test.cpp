@@ -67,6 +67,55 @@ struct Bench {
 
 }  // namespace
 
+TEST_CASE("groups: a member that repeats a request gets the same answer to both", "[groups]") {
+    Bench bench;
+    std::vector<JoinAnswer> const old = bench.form(2);
+    bench.join(1, old[0].member);
+    bench.join(2, old[1].member, {{"range", {}}});
+    bench.joined();
+    bench.join(2, old[1].member);
+    bench.join(2, old[1].member);
+    CHECK(bench.joined().empty());
+
+    bench.join(1, old[0].member);
+
+    std::vector<JoinAnswer> const next = bench.joined();
+    REQUIRE(next.size() == 3);
+    for (const JoinAnswer& answer : next) {
+        CHECK(answer.error == KafkaError::none);
+    }
+    bench.sync(next[1]);
+    bench.sync(next[2]);
+    CHECK(bench.synced().empty());
+    bench.sync(next[0], {{old[1].member, Bytes{std::byte{5}}}});
+    std::vector<SyncAnswer> const synced = bench.synced();
+    REQUIRE(synced.size() == 3);
+    CHECK(synced[1].assignment == Bytes{std::byte{5}});
+    CHECK(synced[2].assignment == Bytes{std::byte{5}});
+}
+
+TEST_CASE("groups: a member waits while one of its connections is open", "[groups]") {
+    Bench bench;
+    std::vector<JoinAnswer> const old = bench.form(2);
+    bench.join(1, old[0].member);
+    Caller const open = bench.join(3, old[0].member);
+
+    bench.coordinator.on_connection_closed(bench.now, ConnectionId{1});
+    bench.join(2, old[1].member);
+
+    std::vector<JoinAnswer> const next = bench.joined();
+    REQUIRE(next.size() == 2);
+    CHECK(next[0].to == open);
+    CHECK(next[0].error == KafkaError::none);
+}
+
+TEST_CASE("groups: an empty group takes a commit without a generation from anyone", "[groups]") {
+    Bench bench;
+    CHECK(bench.coordinator.may_commit(bench.now, "g", "former", -1) == KafkaError::none);
+    CHECK(bench.coordinator.may_commit(bench.now, "g", "former", 1) ==
+          KafkaError::unknown_member_id);
+}
+
 TEST_CASE("groups: a resumed group asks its members for their other protocols", "[groups]") {
     std::vector<Protocol> const both = {{"range", {}}, {"roundrobin", {}}};
     Bench first;
