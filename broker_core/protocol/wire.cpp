@@ -80,8 +80,12 @@ void Encoder::uvarint(std::uint32_t value) {
     field(static_cast<std::uint8_t>(value));
 }
 
+std::string_view Decoder::compact_text_of(std::int64_t length) {
+    return text_of(length <= INT16_MAX ? length : -1);
+}
+
 void Decoder::compact_string(std::string_view& text) {
-    text = text_of(std::int64_t{uvarint()} - 1);
+    text = compact_text_of(std::int64_t{uvarint()} - 1);
 }
 
 void Decoder::compact_nullable_string(std::optional<std::string_view>& text) {
@@ -89,7 +93,7 @@ void Decoder::compact_nullable_string(std::optional<std::string_view>& text) {
     if (length == -1) {
         text.reset();
     } else {
-        text = text_of(length);
+        text = compact_text_of(length);
     }
 }
 

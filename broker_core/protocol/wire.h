@@ -223,6 +223,8 @@ private:
         ByteSpan const bytes = reader_.bytes(static_cast<std::size_t>(length));
         return {reinterpret_cast<char const*>(bytes.data()), bytes.size()};
     }
+    /// No longer than any other string, so that a response can repeat it.
+    std::string_view compact_text_of(std::int64_t length);
     std::uint32_t uvarint();
 
     ByteReader reader_;

@@ -198,6 +198,20 @@ TEST_CASE("protocol: a list of any length decodes whole, and not if it is cut sh
     CHECK_FALSE(decode_metadata_response(bytes, 4).has_value());
 }
 
+TEST_CASE("protocol: a compact string is no longer than one that can be encoded", "[protocol]") {
+    std::size_t const length = GENERATE(32'767U, 32'768U);
+    bool const is_nullable = GENERATE(false, true);
+    Bytes bytes{static_cast<std::byte>(length + 1) | std::byte{0x80}, std::byte{0x80},
+                std::byte{2}};
+    bytes.resize(bytes.size() + length, std::byte{'a'});
+    Decoder decoder{bytes};
+    std::optional<std::string_view> text;
+
+    is_nullable ? decoder.compact_nullable_string(text) : decoder.compact_string(text.emplace());
+
+    CHECK(decoder.finished() == (length == 32'767));
+}
+
 TEST_CASE("protocol: a list holds none, one inside, and more on the heap", "[protocol]") {
     List<int> list;
     CHECK(list.empty());
