@@ -90,6 +90,17 @@ Result<void> Node::wish_for(Instant now, PartitionId partition, const std::vecto
     return {};
 }
 
+bool Node::catches_up(PartitionId partition, Time now) const {
+    const Replica* const own = replica(partition);
+    if (own == nullptr || !own->serving() || !own->raft().lags()) {
+        return false;
+    }
+    // Under load, a replica that is in sync also lags by the entries in flight.
+    std::vector<BrokerId> const in_sync =
+        in_sync_replicas(partition, leadership_of(partition, now), now);
+    return std::ranges::count(in_sync, config_.identity.node) == 0;
+}
+
 protocol::ReassignedPartitionResult Node::reassign(Instant now, std::string_view topic,
                                                    const protocol::ReassignedPartition& asked,
                                                    ReplicaCount count) {
@@ -102,6 +113,10 @@ protocol::ReassignedPartitionResult Node::reassign(Instant now, std::string_view
     std::optional<PartitionId> const partition = topics_.find(topic, asked.index);
     if (!partition || is_deleted(*partition) || existing_topic(topic, now.monotonic) == nullptr) {
         return refuse(KafkaError::unknown_topic_or_partition, "there is no such partition");
+    }
+    if (catches_up(*partition, now.monotonic)) {
+        return refuse(KafkaError::leader_not_available,
+                      "this broker is catching up with the partition: ask another one, or later");
     }
     bool const is_under_way = reassigning(*partition, now.monotonic).is_under_way();
     std::vector<BrokerId> const voters = leadership_of(*partition, now.monotonic).voters;

@@ -219,6 +219,11 @@ public:
     /// The last permanently committed entry: no power loss can undo it. Where entries count before
     /// they are synced, that is the last entry of a leader's own term that a quorum has synced.
     [[nodiscard]] LogIndex anchor() const { return config_.unsynced_quorum ? anchor_ : commit_; }
+    /// Whether this node follows a leader that has committed entries which it lacks.
+    [[nodiscard]] bool lags() const {
+        return !is_leader() && leader() != BrokerId{} &&
+               leader_commit_ > std::max(verified_, commit_);
+    }
     /// The current configuration: the latest in the log, committed or not, unless a forced one is
     /// not in the log yet.
     [[nodiscard]] const Configuration& configuration() const {
@@ -392,7 +397,8 @@ private:
     LogIndex synced_;  // Survives a power loss of this node. Invariant: synced_ <= stable_.
     /// Follower: the log is known to match the leader of this term up to here.
     LogIndex verified_;
-    LogIndex anchor_;  // see anchor(). Invariant: log_.start() <= anchor_ <= commit_.
+    LogIndex leader_commit_;  // committed, by the last append or heartbeat of a leader
+    LogIndex anchor_;         // see anchor(). Invariant: log_.start() <= anchor_ <= commit_.
     /// Incremented by each truncation and install, so that a proof for an earlier log is ignored.
     Generation generation_;
     /// Invariant while leading: the payload bytes of (commit_, last_index] that are in memory.

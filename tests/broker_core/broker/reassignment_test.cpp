@@ -195,6 +195,26 @@ TEST_CASE("reassignment: the newest request counts, also at a broker with an old
     CHECK(bench.voters(1) == last);
 }
 
+TEST_CASE("reassignment: a broker that catches up refuses a request", "[broker]") {
+    FourBrokers bench;
+    bench.kill(3);
+    REQUIRE(bench.alter(1, Ids{1, 3, 4}) == KafkaError::none);
+    bench.pass(20_s);  // the leader forgets that request
+    bench.boot(3);
+    bench.pause(bench.tuning().raft.heartbeat);
+    bench.step(1, DeadlineReached{});
+    bench.deliver_from(1);
+    REQUIRE(bench.replica(3).leader() == BrokerId{1});
+    REQUIRE(bench.voters(3) == Ids{1, 2, 3});
+
+    CHECK(bench.alter(3, Ids{1, 2, 4}) == KafkaError::leader_not_available);
+
+    bench.pass(1_s);
+    CHECK(bench.alter(3, Ids{1, 2, 4}) == KafkaError::none);
+    bench.pass(4_s);
+    CHECK(bench.voters(1) == Ids{1, 2, 4});
+}
+
 TEST_CASE("reassignment: asking for the present replicas removes a leftover learner", "[broker]") {
     FourBrokers bench;
     bench.cut(4);
