@@ -3,6 +3,7 @@
 
 #include "broker_core/base/check.h"
 #include "scenarios/diagnostic.h"
+#include "scenarios/extends.h"
 #include "scenarios/json_reader.h"
 #include "scenarios/layout.h"
 
@@ -16,6 +17,22 @@ bool sends_for_over_a_second(const WorkloadSpec& workload) {
     constexpr std::int64_t milli = 1000;
     return workload.steps.empty() &&
            (workload.messages.smallest() - 1) * milli > workload.rate_mhz.largest();
+}
+
+/// Deletes the keys of the base's expectation that do not go with `holds`.
+std::string deleted_expectation(const Scenario& from) {
+    if (from.expect.kind == ExpectSpec::Kind::holds) {
+        return "";
+    }
+    SourceTree const source = load_source(from.path);
+    const JsonMember* const expect = source.root ? source.root->find("expect") : nullptr;
+    std::string text;
+    for (const char* const key : {"voids", "violates", "in_seeds"}) {
+        if (expect != nullptr && expect->value.find(key) != nullptr) {
+            text += fmt::format(R"("{}": null, )", key);
+        }
+    }
+    return text;
 }
 
 }  // namespace
@@ -47,13 +64,9 @@ std::string new_scenario(const NewScenario& what, const Scenario& from) {
         "  }},\n",
         sends_for_over_a_second(from.workload) ? "1s" : "0s",
         quote_json(fmt::format("leader({}/0)", topic)));
-    using Kind = ExpectSpec::Kind;
-    text +=
-        fmt::format(R"("expect": {{"holds": ["no_lost_acks", "recovery_sound", "recovers"], {})"
-                    R"("sometimes": ["recovery_truncated_tail"]}}}})",
-                    from.expect.kind == Kind::voids      ? R"("voids": null, )"
-                    : from.expect.kind == Kind::violates ? R"("violates": null, "in_seeds": null, )"
-                                                         : "");
+    text += fmt::format(R"("expect": {{"holds": ["no_lost_acks", "recovery_sound", "recovers"], {})"
+                        R"("sometimes": ["recovery_truncated_tail"]}}}})",
+                        deleted_expectation(from));
     JsonDocument const document = read_json({"", text}, 0, false);
     CHECK(document.root.has_value());
     return lay_out(*document.root);

@@ -157,6 +157,9 @@ def author(folder):
     path = out.strip()
     expect("new: writes a file and says which", code == 0 and
            os.path.isfile(os.path.join(own, path)), out + err)
+    for base in ("small-log-acked-on-write", "two-of-three-rotten", "ack-on-write"):
+        made = run("new", f"from-{base}", "--from", base, "--in", folder, cwd=own)
+        expect(f"new: from {base}, which must not pass", made[0] == 0, made[2])
     expect("new: never over a file", run("new", "my-first", cwd=own)[0] == 2)
     expect("new: the file is right", run("check", path, cwd=own)[0] == 0)
     expect("new: the file is laid out", run("fmt", "--check", path, cwd=own)[0] == 0)
