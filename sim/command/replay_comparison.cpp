@@ -8,7 +8,7 @@
 #include "sim/harness/run_text.h"
 #include "sim/harness/source_id.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 
@@ -42,23 +42,46 @@ std::vector<reports::EventMark> recorded_marks(const Subject& subject) {
     return reports::decode_marks(read_bytes(subject.folder + "/trace.hash").value_or(""));
 }
 
-/// Describes where this run diverged from the recorded one, with that event on both sides if
-/// trace.hash has it. event: set to its number.
-std::string divergence(const Subject& subject, const Marked& now, std::uint64_t& event) {
+/// Where a run diverged from the recorded one.
+struct Divergence {
+    std::string place;  // "at event 7"
+    std::string sides;  // lines with that event in both runs
+};
+
+/// Without trace.hash, as in a pin, only the checkpoints of repro.json are known.
+Divergence divergence(const Subject& subject, const Marked& now) {
     std::vector<reports::EventMark> const recorded = recorded_marks(subject);
-    event = recorded.empty() ? 0 : first_difference(recorded, now.marks);
-    if (event > 0) {
-        return side("recorded", recorded, event) + side("now", now.marks, event);
+    if (std::uint64_t const event = recorded.empty() ? 0 : first_difference(recorded, now.marks)) {
+        return {fmt::format("at event {}", event),
+                side("recorded", recorded, event) + side("now", now.marks, event)};
     }
     const std::vector<std::uint64_t>& then = subject.repro->checkpoints;
-    const std::vector<std::uint64_t>& here = now.result.checkpoints;
-    std::size_t first = 0;
-    while (first < then.size() && first < here.size() && then[first] == here[first]) {
-        ++first;
+    auto const equal = std::ranges::mismatch(then, now.result.checkpoints).in1 - then.begin();
+    std::uint64_t const before = static_cast<std::uint64_t>(equal) * Trace::checkpoint_every;
+    return {fmt::format("between events {} and {}", before + 1, before + Trace::checkpoint_every),
+            "  trace.hash does not name the exact event\n"};
+}
+
+/// The ids of the faults that took effect in the recorded run, and did not now.
+std::vector<std::string> faults_missed(const reports::Repro& then, const RunResult& now) {
+    std::vector<std::string> ids;
+    for (const reports::Repro::FaultRow& fault : then.faults) {
+        auto const again = std::ranges::find(now.faults, fault.id, &FaultLine::id);
+        if (fault.fate == fate_text(ElementFate::effective) &&
+            (again == now.faults.end() || again->fate != ElementFate::effective)) {
+            ids.push_back(fault.id);
+        }
     }
-    event = first * Trace::checkpoint_every + 1;
-    return fmt::format("  between events {} and {}: trace.hash does not name the exact event\n",
-                       event, event + Trace::checkpoint_every - 1);
+    return ids;
+}
+
+std::string effects_text(std::vector<std::string> missed) {
+    constexpr std::size_t named_max = 5;
+    std::size_t const count = missed.size();
+    missed.resize(std::min(count, named_max));
+    return count == 0 ? "and its faults took effect"
+                      : fmt::format("but {} of its faults no longer took effect ({}{})", count,
+                                    fmt::join(missed, ", "), count > named_max ? ", .." : "");
 }
 
 ExitCode code_of(RunVerdict verdict) {
@@ -96,35 +119,26 @@ Comparison compare_with_record(const Subject& subject, const Marked& now) {
         return {code_of(result.verdict), fmt::format("identical: {} events, hash {:016x}\n",
                                                      result.events, result.trace_hash)};
     }
-    std::uint64_t event = 0;
-    std::string const sides = divergence(subject, now, event);
+    auto const [place, sides] = divergence(subject, now);
     if (then.source == source_id().source) {
         return {ExitCode::nondeterminism,
-                fmt::format("not deterministic at event {}: same source, same seed, other hash\n",
-                            event) +
-                    sides};
+                fmt::format("not deterministic {}: same source, same seed, other hash\n{}", place,
+                            sides)};
     }
     if (result.verdict == RunVerdict::fail && result.signature == then.signature) {
-        return {ExitCode::finding,
-                fmt::format("same failure, diverged at event {}\n", event) + sides};
+        return {ExitCode::finding, fmt::format("same failure, diverged {}\n{}", place, sides)};
     }
     if (result.verdict == RunVerdict::fail) {
-        return {ExitCode::finding,
-                fmt::format("gone, another failure: {}  (diverged at event {})\n", result.signature,
-                            event) +
-                    sides};
+        return {ExitCode::finding, fmt::format("gone, another failure: {}  (diverged {})\n{}",
+                                               result.signature, place, sides)};
     }
     if (result.verdict == RunVerdict::pass) {
-        return {ExitCode::ok,
-                fmt::format("gone: the run passes, and its faults took effect; diverged at event "
-                            "{}\n",
-                            event) +
-                    sides};
+        return {ExitCode::ok, fmt::format("gone: the run passes, {}; diverged {}\n{}",
+                                          effects_text(faults_missed(then, result)), place, sides)};
     }
     return {ExitCode::inconclusive,
-            fmt::format("gone, but {}: the run proves nothing; diverged at event {}\n",
-                        name_of(result.verdict), event) +
-                sides};
+            fmt::format("gone, but {}: the run proves nothing; diverged {}\n{}",
+                        name_of(result.verdict), place, sides)};
 }
 
 Comparison compare_with_itself(const Subject& subject, const Marked& now) {

@@ -292,6 +292,15 @@ def test_changed_source():
         expect("the bug is fixed: gone, 0", fixed.returncode == 0 and "gone" in fixed.stderr,
                fixed.stderr)
         expect("bisect: gone is 0", run("replay", "--bisect", bundle).returncode == 0)
+        clean["faults"] = [*repro["faults"], {"id": "idle", "kind": "pause", "target": "n1",
+                                              "fate": "effective"}]
+        (bundle / "repro.json").write_text(json.dumps(clean))
+        (bundle / "trace.hash").unlink()
+        unproved = run("replay", bundle).stderr
+        expect("a fault that no longer takes effect is named",
+               re.search(r"no longer took effect \(.*idle\)", unproved), unproved)
+        expect("without trace.hash, only a range is known", "diverged between events" in unproved,
+               unproved)
 
 
 def test_replay_options():
