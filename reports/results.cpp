@@ -161,6 +161,9 @@ std::string to_json(const Manifest& manifest) {
                              {"sometimes", one.sometimes},
                              {"sometimes_after", one.sometimes_after},
                              {"chunks_reserved", one.chunks_reserved}});
+        for (std::uint64_t const seed : one.listed_seeds) {
+            scenarios.back()["listed_seeds"].push_back(seed_text(seed));
+        }
     }
     Json object = {{"v", 1},
                    {"campaign_seed", seed_text(manifest.campaign_seed)},
@@ -177,6 +180,7 @@ std::string to_json(const Manifest& manifest) {
                    {"not_built", manifest.not_built},
                    {"known", manifest.known},
                    {"directory", manifest.directory},
+                   {"pins", manifest.pins},
                    {"scenarios", scenarios}};
     if (manifest.timeout_ns) {
         object["timeout_ns"] = *manifest.timeout_ns;
@@ -209,6 +213,7 @@ tl::expected<Manifest, std::string> parse_manifest(std::string_view json) {
         manifest.not_built = object.value("not_built", std::uint64_t{0});
         manifest.known = object.value("known", std::string{});
         manifest.directory = object.value("directory", std::string{});
+        manifest.pins = object.value("pins", std::vector<std::string>{});
         if (object.contains("timeout_ns")) {
             manifest.timeout_ns = object.at("timeout_ns").get<std::int64_t>();
         }
@@ -224,6 +229,9 @@ tl::expected<Manifest, std::string> parse_manifest(std::string_view json) {
                 one.at("sometimes").get<std::vector<std::string>>(),
                 one.at("sometimes_after").get<std::uint64_t>(),
                 one.value("chunks_reserved", std::uint64_t{0})});
+            for (const std::string& seed : one.value("listed_seeds", std::vector<std::string>{})) {
+                manifest.scenarios.back().listed_seeds.push_back(from_hex(seed));
+            }
         }
         if (manifest.shards == 0 || manifest.shard >= manifest.shards ||
             manifest.scenarios.empty()) {

@@ -38,7 +38,8 @@ struct CampaignScenario {
     /// Probes that some seed must reach, once `sometimes_after` seeds have run.
     std::vector<std::string> sometimes;
     std::uint64_t sometimes_after = 0;
-    std::uint64_t chunks_reserved = 0;  // further chunks of a scenario that is not drawn
+    std::uint64_t chunks_reserved = 0;             // further chunks of a scenario that is not drawn
+    std::vector<std::uint64_t> listed_seeds = {};  // by its file; its first chunk begins with them
 
     /// Whether it must not pass: it plants a bug, must violate a property, or must be void.
     [[nodiscard]] bool is_canary() const {
@@ -66,7 +67,8 @@ struct Manifest {
     std::string known;
     std::optional<std::int64_t> timeout_ns;
     std::optional<std::uint64_t> memory_mib;
-    std::string directory;  // where relative paths begin; empty in older campaigns
+    std::string directory;          // where relative paths begin; empty in older campaigns
+    std::vector<std::string> pins;  // the first shard must replay them; none in older campaigns
 };
 /// Hashes of the scenarios that must not pass.
 std::set<std::string> canary_hashes(const Manifest& manifest);

@@ -87,14 +87,14 @@ struct ScenarioSums {
 };
 
 void add_chunks(const Merge& merge, Summary& summary) {
-    std::map<std::string, Canary> canaries;
+    std::map<std::pair<std::string, std::string>, Canary> canaries;  // by hash and name
     std::set<std::uint32_t> probes;
     std::set<std::string> const must_not_pass = canary_hashes(summary.manifest);
     std::map<std::string, ScenarioSums> by_scenario;
     for (const auto& [number, chunk] : merge.chunks()) {
         ++summary.chunks;
         if (!chunk.mutant.empty() || must_not_pass.contains(chunk.scenario_hash)) {
-            Canary& canary = canaries[chunk.scenario_hash];
+            Canary& canary = canaries[{chunk.scenario_hash, chunk.scenario}];
             canary.scenario = chunk.scenario;
             canary.mutant = chunk.mutant;
             canary.seeds += chunk.seeds;
@@ -123,7 +123,7 @@ void add_chunks(const Merge& merge, Summary& summary) {
         sums.seeds += chunk.seeds;
         sums.sometimes.insert(chunk.sometimes.begin(), chunk.sometimes.end());
     }
-    for (auto& [hash, canary] : canaries) {
+    for (auto& [key, canary] : canaries) {
         summary.canaries.push_back(std::move(canary));
     }
     for (std::size_t probe = 0; probe < broker::probe_count; ++probe) {

@@ -86,7 +86,7 @@ struct Summary {
     std::vector<Trouble> troubles;
     std::vector<PinResult> bad_pins;
     std::vector<std::string> refused;  // results that are damaged, or of another campaign
-    std::vector<std::string> stopped;  // parts that ended before their time was up
+    std::vector<std::string> stopped;  // parts that ended before their work was done
     bool nothing_ran = false;          // or only canaries, although other scenarios were to run
     std::uint64_t findings_lost = 0;   // chunks with a failed seed that no line names
     std::uint64_t torn = 0;

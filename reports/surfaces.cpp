@@ -173,7 +173,7 @@ std::string summary_markdown(const Summary& summary) {
     if (!summary.manifest.note.empty()) {
         head += escape_markdown(summary.manifest.note) + "\n\n";
     }
-    if (summary.failed == 0 && summary.passed > 0 && problems.empty()) {
+    if (summary.failed == 0 && summary.findings.empty() && summary.passed > 0 && problems.empty()) {
         broker::append_text(head,
                             "Nothing failed: at 95 % the chance per seed is below {:.2g}.\n\n",
                             1 - std::pow(0.05, 1 / static_cast<double>(summary.passed)));

@@ -3,6 +3,7 @@
 
 #include "files/output.h"
 #include "sim/campaign/campaign_folder.h"
+#include "sim/campaign/campaign_pins.h"
 #include "sim/campaign/driver.h"
 #include "sim/campaign/earlier_attempts.h"
 #include "sim/campaign/kept_scenarios.h"
@@ -11,7 +12,6 @@
 #include "sim/campaign/publish.h"
 #include "sim/campaign/status.h"
 #include "sim/harness/on_all_cores.h"
-#include "sim/harness/regress.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/stop_signal.h"
 #include "sim/harness/wall_clock.h"
@@ -115,8 +115,10 @@ std::optional<std::string> begin_results(const PreparedCampaign& campaign, Resul
 
 /// Replays the pinned failures, and returns whether their results are written. A signal spoils the
 /// replays, so the next attempt repeats them.
-bool play_pins(ResultFile& results, const StopSignal& stop, DriverState& state) {
-    std::vector<reports::PinResult> const pins = replay_pins(RegressCommand{}.folder, &stop);
+bool play_pins(const PreparedCampaign& campaign, ResultFile& results, const StopSignal& stop,
+               DriverState& state) {
+    std::vector<reports::PinResult> const pins =
+        replay_open_pins(campaign.manifest, campaign.before, stop);
     return stop.asked() || std::ranges::all_of(pins, [&](const reports::PinResult& pin) {
                reports::add_pin(state.pins, pin);
                return results.append(reports::to_json(pin));
@@ -183,7 +185,7 @@ ExitCode campaign_command(const CampaignCommand& command) {
                     manifest.scenarios.size(), part_text(manifest)));
     DriverOptions driving = driver_options(command, prepared, stop);
     // A pinned failure that is back is reported at once.
-    if (prepared.plays_pins && !play_pins(results, stop, driving.before)) {
+    if (manifest.shard == 0 && !play_pins(prepared, results, stop, driving.before)) {
         say(fmt::format("brokersim: cannot write {}: {}\n", *path, std::strerror(errno)));
         return ExitCode::environment;
     }

@@ -50,6 +50,12 @@ reports::CampaignScenario describe(const Scenario& scenario, const std::string& 
     }
     one.seeds_first =
         one.mutant.empty() ? std::max<std::uint64_t>(scenario.run.seed_count, 1) : canary_seeds_max;
+    one.listed_seeds = scenario.run.seed_list;
+    if (one.listed_seeds.size() > reports::seeds_per_chunk) {
+        say(fmt::format("{} lists {} seeds; a campaign plays the first {}, and `run` all\n", path,
+                        one.listed_seeds.size(), reports::seeds_per_chunk));
+        one.listed_seeds.resize(reports::seeds_per_chunk);
+    }
     one.drawn = draws_anything(scenario) && scenario.expect.kind == ExpectSpec::Kind::holds;
     one.sometimes = scenario.expect.sometimes;
     one.sometimes_after = std::max(4 * scenario.run.seed_count, sometimes_after_min);
@@ -217,6 +223,7 @@ ExitCode make_manifest(const CampaignCommand& command, reports::Manifest& manife
     manifest.canaries = command.canaries;
     std::error_code error;
     manifest.directory = files::current_path(error).string();
+    manifest.pins = find_pins(RegressCommand{}.folder);
     return ExitCode::ok;
 }
 

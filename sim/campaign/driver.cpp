@@ -100,10 +100,12 @@ bool Driver::send(Slot& slot) {
     std::uint64_t const end = slot.job->plan.first_k + slot.job->plan.seeds;
     slot.begun = false;
     slot.clock.start(slot.process);
+    bool const is_listed = plan_.is_first(slot.job->plan.chunk) && !scenario.listed_seeds.empty();
     // If the worker has exited, reading its output shows it.
     slot.process.tell(limit_line(options_.seed_timeout_ns));
-    slot.process.tell(fmt::format("run {} {} {} {}", manifest_.campaign_seed, slot.next_k,
-                                  end - slot.next_k, scenario.path));
+    slot.process.tell(fmt::format("{} {} {} {} {}", is_listed ? "listed" : "run",
+                                  manifest_.campaign_seed, slot.next_k, end - slot.next_k,
+                                  scenario.path));
     return true;
 }
 
@@ -228,15 +230,14 @@ void Driver::finish(Slot& slot) {
         if (reports::is_finding(seed) && ++signatures[seed.signature] == 1) {
             state_.last_new_ns = options_.before.elapsed_ns + wall_clock_ns() - began_ns_;
         }
+        bool const is_new = reports::is_finding(seed) && seed.mutant.empty() &&
+                            !options_.known.contains(seed.signature);
+        new_failures_ += is_new ? 1U : 0U;
     }
     write(reports::to_json(chunk));
     ++state_.chunks;
     if (!manifest_.scenarios[job.plan.scenario].is_canary()) {
         state_.failed += chunk.failed;
-        for (const reports::SeedResult& seed : slot.seeds) {
-            bool const is_new = seed.verdict == "fail" && !options_.known.contains(seed.signature);
-            new_failures_ += is_new ? 1U : 0U;
-        }
         state_.voided += chunk.voided;
         state_.inconclusive += chunk.inconclusive;
     }
@@ -250,7 +251,7 @@ void Driver::on_lost_seed(Slot& slot, const std::string& violated, const std::st
     seed.scenario_hash = scenario.hash;
     seed.mutant = scenario.mutant;
     seed.k = slot.next_k;
-    seed.seed = SeedPlan::seed_of(manifest_.campaign_seed, slot.next_k);
+    seed.seed = plan_.seed_at(slot.next_k);
     seed.verdict = "fail";
     seed.violated = {violated};
     seed.signature = reports::unseen_signature(scenario.mutant, violated, what);
@@ -276,7 +277,7 @@ void Driver::on_death(Slot& slot, int status) {
     WorkerEnd const ended = end_of(status);
     if (!ended.trouble.empty()) {
         const reports::CampaignScenario& scenario = manifest_.scenarios[slot.job->plan.scenario];
-        std::uint64_t const seed = SeedPlan::seed_of(manifest_.campaign_seed, slot.next_k);
+        std::uint64_t const seed = plan_.seed_at(slot.next_k);
         ++state_.troubles;
         discard_chunk(slot);
         write(reports::to_json(

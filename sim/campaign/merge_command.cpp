@@ -23,6 +23,11 @@ bool have_same_scenarios(const reports::Manifest& a, const reports::Manifest& b)
                               });
 }
 
+reports::Manifest without_planted_bugs(reports::Manifest manifest) {
+    std::erase_if(manifest.scenarios, [](const auto& one) { return !one.mutant.empty(); });
+    return manifest;
+}
+
 bool is_same_campaign(const reports::Manifest& one, const reports::Manifest& other) {
     return one.campaign_seed == other.campaign_seed && one.source == other.source &&
            one.shards == other.shards && have_same_scenarios(one, other);
@@ -39,9 +44,17 @@ tl::expected<MergedParts, ExitCode> read_parts(const MergeInputs& inputs) {
             return tl::unexpected(read.error());
         }
         first = first ? first : *read;
+        if (read->shard == 0) {
+            first->pins = read->pins;  // another machine may have other ones
+        }
         if (!is_same_campaign(*first, *read)) {
-            say(fmt::format("brokersim: {} belongs to another campaign or to other sources\n",
-                            folder));
+            bool const differs_in_bugs =
+                is_same_campaign(without_planted_bugs(*first), without_planted_bugs(*read));
+            say(fmt::format("brokersim: {} {}\n", folder,
+                            differs_in_bugs
+                                ? "has other planted bugs, and so other seeds: parts with folders "
+                                  "of their own need --all-canaries or --no-canaries"
+                                : "belongs to another campaign or to other sources"));
             return tl::unexpected(ExitCode::usage);
         }
         if (first->seeds != read->seeds) {

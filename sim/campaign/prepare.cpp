@@ -146,13 +146,6 @@ ExitCode prepare_resumed(const CampaignCommand& command, PreparedCampaign& campa
         campaign.budget_ns = *command.budget_ns;
         campaign.is_used_up = false;
     }
-    // An attempt may have ended between the lines of two pins.
-    auto const has_result = [&](const std::string& pin) {
-        auto const found = campaign.before.pins().find(pin);
-        return found != campaign.before.pins().end() && found->second.was_replayed();
-    };
-    campaign.plays_pins = campaign.manifest.shard == 0 &&
-                          !std::ranges::all_of(find_pins(RegressCommand{}.folder), has_result);
     return ExitCode::ok;
 }
 
@@ -236,6 +229,10 @@ ExitCode prepare_new(const CampaignCommand& command, PreparedCampaign& campaign)
     if (ExitCode const made = make_manifest(command, campaign.manifest); made != ExitCode::ok) {
         return made;
     }
+    if (campaign.manifest.not_built > 0 && command.shard.count > 1 && !is_begun) {
+        say("the plan depends on what is built here: share --out between the parts, or give each "
+            "--all-canaries or --no-canaries\n");
+    }
     campaign.manifest.shard = command.shard.index;
     campaign.manifest.shards = command.shard.count;
     campaign.manifest.note = command.shard.note;
@@ -260,9 +257,7 @@ ExitCode prepare_campaign(const CampaignCommand& command, PreparedCampaign& camp
     if (ExitCode const taken = take_known(command.known, campaign); taken != ExitCode::ok) {
         return taken;
     }
-    RegressCommand const pins;
-    campaign.plays_pins = command.shard.index == 0 && !find_pins(pins.folder).empty();
-    if (campaign.plays_pins && !are_pins_readable(pins.folder)) {
+    if (command.shard.index == 0 && !are_pins_readable(RegressCommand{}.folder)) {
         return ExitCode::scenario;
     }
     return prepare_new(command, campaign);

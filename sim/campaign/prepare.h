@@ -22,7 +22,6 @@ struct PreparedCampaign {
     std::int64_t budget_ns = 0;  // for this attempt; 0: no time limit
     bool is_used_up = false;     // they took all the time: only reports are to be written
     bool is_begun = false;       // the folder has a manifest
-    bool plays_pins = false;
 };
 
 /// Reads everything that the campaign will need, and writes nothing, so that a dry run ends as the

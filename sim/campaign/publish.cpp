@@ -14,6 +14,7 @@
 #include "scenarios/parser.h"
 #include "scenarios/writer.h"
 #include "sim/campaign/campaign_folder.h"
+#include "sim/campaign/campaign_pins.h"
 #include "sim/campaign/kept_scenarios.h"
 #include "sim/harness/bundle.h"
 #include "sim/harness/mutant.h"
@@ -165,6 +166,22 @@ void replay_into_bundle(const files::path& folder, const std::string& kept_in,
     }
 }
 
+/// Whether the bundle in the place of this seed is of a run that the campaign did not play.
+bool is_foreign(const files::path& bundle, const reports::Manifest& manifest,
+                const reports::SeedResult& seed) {
+    auto const text = read_text((bundle / "repro.json").string());
+    auto const repro = reports::parse_repro(text ? text->text : "");
+    if (!repro) {
+        return false;
+    }
+    bool const has_scenario = std::ranges::count(manifest.scenarios, repro->scenario_hash,
+                                                 &reports::CampaignScenario::hash) > 0;
+    // A merge writes missing bundles with its own sources.
+    return !has_scenario ||
+           (repro->trace_hash != seed.trace_hash && repro->source != manifest.source &&
+            repro->source != source_id().source);
+}
+
 /// Returns how many bundles are missing because the time was over.
 std::size_t write_bundles(const std::string& folder, const PublishOptions& options,
                           const reports::Manifest& manifest,
@@ -179,7 +196,14 @@ std::size_t write_bundles(const std::string& folder, const PublishOptions& optio
         }
         for (const reports::SeedResult& seed : row->shortest) {
             files::path const target = files::path{folder} / reports::bundle_path(seed);
-            if (files::exists(target / "repro.json") || !is_own(seed, manifest, options.whole)) {
+            if (!is_own(seed, manifest, options.whole)) {
+                continue;
+            }
+            if (is_foreign(target, manifest, seed)) {  // an earlier merge wrote to this folder
+                std::error_code error;
+                files::remove_all(target, error);
+            }
+            if (files::exists(target / "repro.json")) {
                 continue;
             }
             if (wall_clock_ns() - began > options.bundles_ns || options.is_stopped()) {
@@ -282,6 +306,13 @@ reports::Summary summary_of(const reports::Merge& merge, const reports::Manifest
                                   "runs, or the file is cut off");
     }
     summary.stopped = stopped_shards(merge, manifest, options.whole);
+    std::vector<std::string> const unplayed = unplayed_pins(manifest, merge);
+    if (!unplayed.empty() && (options.whole || manifest.shard == 0)) {
+        summary.stopped.push_back(fmt::format(
+            "{} of {} pinned failures were not replayed, such as {}: --resume{} replays them",
+            unplayed.size(), manifest.pins.size(), unplayed.front(),
+            manifest.shards == 1 ? "" : " of part 1"));
+    }
     if (!options.whole) {  // the plan may give a part only canaries, or no chunk
         summary.nothing_ran = summary.chunks == 0 &&
                               manifest.shard < SeedPlan{manifest}.chunks().value_or(UINT64_MAX);

@@ -144,7 +144,7 @@ ExitCode worker_command(const WorkerCommand& command) {
         words >> campaign_seed >> first >> count;
         std::getline(words >> std::ws, path);
         bool const measures = verb == "measure";
-        if ((verb != "run" && !measures) || path.empty()) {
+        if ((verb != "run" && verb != "listed" && !measures) || path.empty()) {
             return ExitCode::usage;
         }
         auto scenario = loaded.find(path);
@@ -167,8 +167,11 @@ ExitCode worker_command(const WorkerCommand& command) {
             }
             RunOptions options;
             options.diagnose = !measures;
-            RunResult const run =
-                run_timed(scenario->second, SeedPlan::seed_of(campaign_seed, k), options, limit);
+            std::uint64_t const seed =
+                verb == "listed"
+                    ? SeedPlan::first_seed_of(campaign_seed, k, scenario->second.run.seed_list)
+                    : SeedPlan::seed_of(campaign_seed, k);
+            RunResult const run = run_timed(scenario->second, seed, options, limit);
             reports::SeedResult const result = result_of(scenario->second, k, run);
             if (!answer(reports::to_json(result))) {
                 return ExitCode::environment;

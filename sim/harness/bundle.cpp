@@ -155,6 +155,12 @@ namespace {
 
 using BundleFiles = std::vector<std::pair<const char*, std::string>>;  // name and content
 
+std::optional<reports::Repro> repro_in(const files::path& folder) {
+    auto const text = read_text((folder / "repro.json").string());
+    auto repro = reports::parse_repro(text ? text->text : "");
+    return repro ? std::optional{std::move(*repro)} : std::nullopt;
+}
+
 /// Scenarios share their default seeds, and one bug fails many of them. So a bundle replaces only
 /// one of the same scenario, which may have been edited or moved.
 files::path folder_for(const files::path& root, const reports::Repro& repro) {
@@ -162,8 +168,7 @@ files::path folder_for(const files::path& root, const reports::Repro& repro) {
         root /
         reports::signature_folder(repro.signature.empty() ? repro.verdict : repro.signature) /
         fmt::format("{:016x}", repro.seed);
-    auto const text = read_text((folder / "repro.json").string());
-    auto const earlier = reports::parse_repro(text ? text->text : "");
+    std::optional<reports::Repro> const earlier = repro_in(folder);
     if (earlier && (earlier->scenario_name != repro.scenario_name ||
                     (earlier->scenario_path != repro.scenario_path &&
                      earlier->scenario_hash != repro.scenario_hash))) {
@@ -227,6 +232,10 @@ tl::expected<std::string, std::string> write_bundle(const std::string& root, con
     files::create_directories(folder, error);
     if (error) {
         return tl::unexpected(fmt::format("{}: {}", folder.string(), error.message()));
+    }
+    if (auto const earlier = repro_in(folder);
+        earlier && earlier->scenario_hash != recorded.scenario_hash) {
+        files::remove(folder / "shrunk.json", error);  // of the scenario before it was edited
     }
     BundleFiles const written =
         of.repro_only ? BundleFiles{}

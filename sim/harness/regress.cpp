@@ -213,9 +213,10 @@ bool are_pins_readable(const std::string& folder) {
            static_cast<std::ptrdiff_t>(pins.size());
 }
 
-std::vector<reports::PinResult> replay_pins(const std::string& folder, const StopSignal* stop) {
+std::vector<reports::PinResult> replay_pins(const std::vector<std::string>& paths,
+                                            const StopSignal* stop) {
     std::vector<reports::PinResult> results;
-    for (const std::string& path : find_pins(folder)) {
+    for (const std::string& path : paths) {
         tl::expected<Subject, ExitCode> const subject = find_subject(path, std::nullopt, false);
         if (!subject) {
             results.push_back({path, Kind::stale, "it cannot be read"});
@@ -254,7 +255,7 @@ ExitCode regress_command(const RegressCommand& command) {
     if (!command.pin.empty()) {
         return pin(command);
     }
-    std::vector<reports::PinResult> const pins = replay_pins(command.folder);
+    std::vector<reports::PinResult> const pins = replay_pins(find_pins(command.folder));
     if (pins.empty()) {
         say(fmt::format("no pinned failure below {}\n", command.folder));
         return ExitCode::nothing_ran;

@@ -25,10 +25,10 @@ bool is_pin_readable(const std::string& path);
 /// The same for every pin below the folder.
 bool are_pins_readable(const std::string& folder);
 
-/// Replays every pinned failure below the folder, and prints each outcome. A failure of the clean
-/// broker must be gone, with its faults in effect (else the pin is stale); a planted bug must still
+/// Replays these pinned failures in their order, and prints each outcome. A failure of the clean
+/// broker must be gone, in a run that passes (else the pin is stale); a planted bug must still
 /// fail in the same way. After `stop`, the remaining pins have no result.
-std::vector<reports::PinResult> replay_pins(const std::string& folder,
+std::vector<reports::PinResult> replay_pins(const std::vector<std::string>& paths,
                                             const StopSignal* stop = nullptr);
 /// 0, 1 (a failure is back), 4, or 6 (a pin is stale).
 ExitCode code_of(const std::vector<reports::PinResult>& pins);

@@ -48,6 +48,19 @@ std::uint64_t SeedPlan::seed_of(std::uint64_t campaign_seed, std::uint64_t k) {
     return broker::mix64(broker::mix64(campaign_seed) + k);
 }
 
+std::uint64_t SeedPlan::first_seed_of(std::uint64_t campaign_seed, std::uint64_t k,
+                                      std::span<const std::uint64_t> listed) {
+    std::uint64_t const place = k % seeds_per_chunk;
+    return place < listed.size() ? listed[place] : seed_of(campaign_seed, k);
+}
+
+std::uint64_t SeedPlan::seed_at(std::uint64_t k) const {
+    std::uint64_t const chunk = k / seeds_per_chunk;
+    return is_first(chunk)
+               ? first_seed_of(manifest_.campaign_seed, k, manifest_.scenarios[chunk].listed_seeds)
+               : seed_of(manifest_.campaign_seed, k);
+}
+
 std::uint64_t SeedPlan::first_share(std::size_t scenario) const {
     std::uint64_t const wanted = wanted_first(manifest_.scenarios[scenario]);
     bool const is_scarce = manifest_.seeds > 0 && manifest_.seeds < first_seeds_;
@@ -71,9 +84,10 @@ ChunkPlan SeedPlan::at(std::uint64_t chunk) const {
     std::uint64_t const drawn =
         broker::mix64(broker::fold64(broker::mix64(manifest_.campaign_seed), chunk));
     plan.twice = chunk == 0 || chunk == first_product_chunk_ || (drawn >> 32U) % twice_one_in == 0;
-    if (chunk < manifest_.scenarios.size()) {
+    if (is_first(chunk)) {
         plan.scenario = chunk;
-        plan.seeds = std::max<std::uint64_t>(first_share(chunk), 1);
+        plan.seeds = std::max<std::uint64_t>(
+            {first_share(chunk), manifest_.scenarios[chunk].listed_seeds.size(), 1});
         return plan;
     }
     plan.seeds = chunks_ && chunk + 1 == *chunks_ ? last_chunk_seeds_ : seeds_per_chunk;

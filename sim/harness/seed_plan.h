@@ -3,10 +3,11 @@
 // Chunk c is the 64 consecutive numbers k = 64c .. 64c + 63, and seed(k) = mix(mix(S) + k) for the
 // campaign seed S, so that campaigns with neighbouring seeds share no run.
 // The first chunks go to the scenarios in turn, one each, with as many seeds as their files set (at
-// most 64; fewer, but at least one, if the campaign has fewer seeds in total). Every third later
-// chunk goes to a scenario that has reserved chunks, while any are left. Each other one goes to a
-// scenario that is drawn by weight from the hash of (campaign seed, c). Scenarios that plant a bug
-// have only their first chunk, and it does not count towards the seeds of the campaign.
+// most 64; fewer, but at least one, if the campaign has fewer seeds in total). Such a chunk begins
+// with the seeds that the file lists, however few the campaign has. Every third later chunk goes to
+// a scenario that has reserved chunks, while any are left. Each other one goes to a scenario that
+// is drawn by weight from the hash of (campaign seed, c). Scenarios that plant a bug have only
+// their first chunk, and it does not count towards the seeds of the campaign.
 // Shard i of n, counted from 0, runs the chunks with c mod n = i, so the plan does not depend on n.
 #pragma once
 
@@ -14,6 +15,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <vector>
 
 namespace brokersim {
@@ -34,6 +36,14 @@ public:
     [[nodiscard]] std::optional<std::uint64_t> chunks() const { return chunks_; }
     [[nodiscard]] ChunkPlan at(std::uint64_t chunk) const;
     [[nodiscard]] static std::uint64_t seed_of(std::uint64_t campaign_seed, std::uint64_t k);
+    /// The same in the first chunk of a scenario. listed: the seeds that its file lists.
+    [[nodiscard]] static std::uint64_t first_seed_of(std::uint64_t campaign_seed, std::uint64_t k,
+                                                     std::span<const std::uint64_t> listed);
+    [[nodiscard]] bool is_first(std::uint64_t chunk) const {
+        return chunk < manifest_.scenarios.size();
+    }
+    /// The seed that this campaign plays as number k.
+    [[nodiscard]] std::uint64_t seed_at(std::uint64_t k) const;
 
 private:
     /// Seeds of the first chunk of a scenario; fewer than its file wants if the campaign has few.

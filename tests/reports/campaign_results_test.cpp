@@ -214,6 +214,17 @@ TEST_CASE("summary: what a campaign lacks stands before what passed", "[summary]
     CHECK(missing < markdown.find("virtual hours"));
 }
 
+TEST_CASE("summary: a finding in a control is no campaign without failures", "[summary]") {
+    Summary summary;
+    summary.seeds = 80;
+    summary.passed = 80;
+    CHECK_THAT(summary_markdown(summary), Catch::Contains("Nothing failed"));
+
+    summary.findings.emplace_back().row.shortest = {failed_seed(1, "L2/x/none")};
+
+    CHECK_THAT(summary_markdown(summary), !Catch::Contains("Nothing failed"));
+}
+
 TEST_CASE("junit: a case fails if and only if the campaign is not green", "[summary]") {
     auto const failures = [](const std::string& lines, const std::vector<KnownFinding>& known,
                              std::vector<Hole> holes) {

@@ -1,0 +1,27 @@
+// The pinned failures of a campaign, which its first shard replays before the first seed.
+//
+// The manifest names those that were there when the campaign began, so a campaign without their
+// results is incomplete, wherever it is resumed or merged.
+#pragma once
+
+#include "reports/merge.h"
+#include "reports/results.h"
+#include "sim/harness/stop_signal.h"
+
+#include <string>
+#include <vector>
+
+namespace brokersim {
+
+/// The pins of the manifest that have no result.
+std::vector<std::string> unplayed_pins(const reports::Manifest& manifest,
+                                       const reports::Merge& results);
+
+/// Replays those, and pins that were added since the campaign began. Their paths begin at the
+/// directory of the campaign, or at the current one on a machine that lacks it. After `stop`, the
+/// remaining pins have no result.
+std::vector<reports::PinResult> replay_open_pins(const reports::Manifest& manifest,
+                                                 const reports::Merge& results,
+                                                 const StopSignal& stop);
+
+}  // namespace brokersim

@@ -1,0 +1,140 @@
+"""A campaign plays what its inputs ask for, and reports only its own runs.
+
+usage: campaign_inputs.py BROKERSIM SOURCE_DIR [TEST...]
+"""
+
+import json
+import shutil
+import subprocess
+
+from support import EXE, SMALL, WORK, campaign, expect, main, merged, run, stuck_scenario, summary
+
+ALONE = SMALL[0] / "small-alone.json"
+
+
+def run_in(folder, *words):
+    return subprocess.run([EXE, *map(str, words)], cwd=folder, capture_output=True, text=True,
+                          timeout=600)
+
+
+def scenario(name, base, **keys):
+    path = WORK / f"{name}.json"
+    path.write_text(json.dumps({"format": 1, "name": name, "why": "A test.", "extends": base,
+                                **keys}))
+    return path
+
+
+def failed_seeds(out):
+    lines = map(json.loads, merged(out).splitlines())
+    return [int(line["seed"], 16) for line in lines if line["type"] == "seed"]
+
+
+def test_pins_from_elsewhere():
+    home, out = WORK / "home", WORK / "home/night"
+    home.mkdir()
+    run_in(home, "run", stuck_scenario(), "--seed", 1, "--out", "failed")
+    run_in(home, "regress", "--pin", next(home.glob("failed/*/*/repro.json")).parent)
+    (pin,) = (str(path.relative_to(home)) for path in home.glob("scenarios/regressions/*/*"))
+    run_in(home, "campaign", ALONE, "--no-canaries", "--seed", 1, "--seeds", 100,
+           "--shard", "2/2", "--out", out)
+    shutil.copytree(out, WORK / "without-pin")
+    resumed = run_in(WORK, "campaign", "--resume", "--shard", "1/2", "--out", out)
+    expect("the first part replays the pin", resumed.returncode == 1 and
+           "IT IS BACK" in resumed.stderr, resumed.stderr)
+    run_in(home, "campaign", "--resume", "--shard", "1/2", "--out", out)
+    expect("under the name that it has at home",
+           [bad["path"] for bad in summary(out)["bad_pins"]] == [pin], summary(out)["bad_pins"])
+    for path in out.glob("shard-*.jsonl"):
+        lines = path.read_text().splitlines(keepends=True)
+        path.write_text("".join(line for line in lines if json.loads(line)["type"] != "pin"))
+    lacking = run_in(WORK, "merge", out)
+    expect("a pin without a result makes it incomplete", lacking.returncode == 7 and
+           f"not replayed, such as {pin}" in lacking.stderr, lacking.stderr)
+    shutil.rmtree(home / "scenarios")
+    gone = run_in(WORK, "campaign", "--resume", "--shard", "1/2", "--out", WORK / "without-pin")
+    expect("a pin that is gone proves nothing", gone.returncode == 6, gone.stderr)
+
+
+def test_listed_seeds():
+    listed = scenario("listed", stuck_scenario().name,
+                      run={"seeds": {"list": ["7", "0x2a", "9"]}})
+    few = campaign(WORK / "few", "--seeds", 1, scenarios=[ALONE, listed])
+    expect("all are played, however few seeds the campaign has",
+           failed_seeds(WORK / "few") == [7, 42, 9] and "0 differences" in few.stderr, few.stderr)
+    bundle = summary(WORK / "few")["findings"][0]["shortest"][0]["bundle"]
+    expect("their bundles are written", (WORK / "few" / bundle / "repro.json").exists())
+    campaign(WORK / "more", "--seeds", 8, scenarios=[listed])
+    seeds = failed_seeds(WORK / "more")
+    expect("later chunks do not repeat them", seeds[:3] == [7, 42, 9] and len(set(seeds)) == 8,
+           seeds)
+    many = scenario("many", stuck_scenario().name,
+                    run={"seeds": {"list": [*map(str, range(1, 66))]}})
+    planned = campaign(WORK / "many", "--seeds", 1, "--dry-run", scenarios=[many])
+    expect("a list beyond one chunk is named", "plays the first 64" in planned.stderr and
+           "64 seeds first" in planned.stdout, planned)
+
+
+def test_bundles_of_an_earlier_merge():
+    out = WORK / "nightly"
+    for messages in (20, 24):
+        edited = scenario("edited", stuck_scenario().name, workload={"messages": messages})
+        night = WORK / f"night-{messages}"
+        campaign(night, "--seeds", 1, "--seed", 7, scenarios=[edited])
+        run("merge", night, "--out", out)
+        bundle = summary(out)["findings"][0]["shortest"][0]["bundle"]
+        for name in ("repro.json", "shrunk.json"):
+            expect(f"{name} is of the night with {messages} messages",
+                   (out / bundle / name).read_text() == (night / bundle / name).read_text())
+        (out / bundle / "notes.txt").write_text("mine")
+        run("merge", night, "--out", out)
+        expect("a second merge keeps the bundle", (out / bundle / "notes.txt").exists())
+
+
+def test_shrunk_file_of_an_edited_scenario():
+    out = WORK / "runs"
+    edited = scenario("changing", stuck_scenario().name, workload={"messages": 20})
+    run("run", edited, "--seed", 1, "--out", out)
+    shrunk = next(out.glob("*/*/repro.json")).with_name("shrunk.json")
+    shrunk.write_text("{}")
+    run("run", edited, "--seed", 1, "--out", out)
+    expect("the same run keeps it", shrunk.exists())
+    scenario("changing", stuck_scenario().name, workload={"messages": 24})
+    run("run", edited, "--seed", 1, "--out", out)
+    expect("another run removes it", not shrunk.exists())
+
+
+def test_control_that_fails_otherwise():
+    control = scenario("control", stuck_scenario().name, tags=["demonstration"],
+                       expect={"holds": None, "violates": "no_lost_acks"})
+    out = WORK / "failing-control"
+    result = campaign(out, "--seeds", 1000, "--fail-fast", "-j", 1, scenarios=[control, ALONE])
+    expect("its finding ends the campaign", result.returncode in (1, 7) and
+           "failure limit" in next(out.glob("shard-*.jsonl")).read_text(), result.stderr)
+
+
+def test_controls_with_one_hash():
+    twins = [scenario(name, stuck_scenario().name, tags=["demonstration"],
+                      expect={"holds": None, "violates": "liveness"})
+             for name in ("first-twin", "second-twin")]
+    campaign(WORK / "twins", "--seeds", 10, scenarios=[*twins, ALONE])
+    names = [canary["scenario"] for canary in summary(WORK / "twins")["canaries"]]
+    expect("each has a row", names == ["first-twin", "second-twin"], names)
+
+
+def test_parts_with_other_planted_bugs():
+    folders = [WORK / f"part-{part}" for part in (1, 2)]
+    for part, folder in enumerate(folders, 1):
+        campaign(folder, "--seeds", 100, "--seed", 1, "--shard", f"{part}/2", scenarios=[ALONE])
+    path = folders[1] / "manifest.json"
+    manifest = json.loads(path.read_text())
+    manifest["scenarios"].insert(0, {**manifest["scenarios"][0], "mutant": "ack-on-write"})
+    path.write_text(json.dumps(manifest))
+    result = run("merge", *folders)
+    expect("merge names the remedy", result.returncode == 2 and "--all-canaries" in result.stderr,
+           result.stderr)
+
+
+main([test_pins_from_elsewhere, test_listed_seeds, test_bundles_of_an_earlier_merge,
+      test_shrunk_file_of_an_edited_scenario, test_control_that_fails_otherwise,
+      test_controls_with_one_hash, test_parts_with_other_planted_bugs],
+     [])
