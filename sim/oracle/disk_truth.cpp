@@ -132,36 +132,36 @@ void DiskTruth::file_reopened(std::uint32_t node, std::uint32_t inode, std::stri
     }
     if (Segment* const segment = entry.remade_of ? nullptr : log.files().segment_of(inode)) {
         segment->read(offset, data, false);
-    } else if (!begin_segment(log, entry, inode, offset, data)) {
+    } else if (!entry.begin_segment(log, inode, offset, data)) {
         return;
     }
     log.advance(false);
     losses_->log_advanced(node, entry.partition);
 }
 
-[[gnu::noinline]] bool DiskTruth::begin_segment(DiskLog& log, File& entry, std::uint32_t inode,
-                                                std::uint64_t offset, ByteSpan data) {
-    ByteSpan const head = offset == 0 ? data : grow_head(entry.head, offset, data);
-    std::optional<wal::SegmentHeader> const header = wal::decode_segment_header(head);
+[[gnu::noinline]] bool DiskTruth::File::begin_segment(DiskLog& log, std::uint32_t inode,
+                                                      std::uint64_t offset, ByteSpan data) {
+    ByteSpan const start = offset == 0 ? data : grow_head(head, offset, data);
+    std::optional<wal::SegmentHeader> const header = wal::decode_segment_header(start);
     // A partial first write leaves no header, and a failed one of a new header the old one.
-    if (!header || header->segment == entry.remade_of) {
+    if (!header || header->segment == remade_of) {
         // Only a write into the header can change that, and it replaces what follows. The rest
         // may be a whole segment of zeros.
-        ByteSpan kept = offset == 0 ? data : entry.head;
+        ByteSpan kept = offset == 0 ? data : head;
         kept = kept.first(std::min<std::size_t>(kept.size(), wal::segment_header_bytes));
-        entry.head = broker::Bytes(kept.begin(), kept.end());
+        head = broker::Bytes(kept.begin(), kept.end());
         return false;
     }
-    if (std::optional<SegmentId> const former = std::exchange(entry.remade_of, std::nullopt)) {
+    if (std::optional<SegmentId> const former = std::exchange(remade_of, std::nullopt)) {
         log.unlink_segment(*former, false);
     }
     Segment fresh;
     fresh.header = *header;
     fresh.inode = inode;
     Segment& segment = log.insert(std::move(fresh));
-    segment.read(0, head, false);
-    entry.head = broker::Bytes{};
-    broker::Bytes const whole_durably = std::exchange(entry.durable_head, {});
+    segment.read(0, start, false);
+    head = broker::Bytes{};
+    broker::Bytes const whole_durably = std::exchange(durable_head, {});
     segment.read(0, whole_durably, true);
     return true;
 }

@@ -127,6 +127,10 @@ private:
         std::vector<broker::Bytes> slots;  // state files: durable bytes of the slots and mirrors
         broker::Bytes head;          // others: written so far of a header that is not whole yet
         broker::Bytes durable_head;  // and durable, where writes need no sync
+
+        /// Bytes were written, and the file is no segment of the log yet. Returns whether they
+        /// complete its header.
+        bool begin_segment(DiskLog& log, std::uint32_t inode, std::uint64_t offset, ByteSpan data);
     };
     struct Node {
         std::vector<File> files;  // by inode
@@ -148,10 +152,6 @@ private:
         }
         return files[inode];
     }
-    /// Bytes were written to a file that is no segment of the log yet. Returns whether they
-    /// complete its header.
-    static bool begin_segment(DiskLog& log, File& entry, std::uint32_t inode, std::uint64_t offset,
-                              ByteSpan data);
     void read_state(std::uint32_t node, const File& file);
     /// Folds the log again, and reports what it lacks now.
     void refold_after_damage(std::uint32_t node, PartitionId partition, Folds folds = {});
