@@ -22,7 +22,7 @@ constexpr Row table[] = {
         .range(1, 1'000'000'000'000).or_else("20000000"),
     key("run", "wall_limit", duration, "maximum processor time of a run; then it is cut off")
         .range(ms, 24 * hour).or_else("60s"),
-    key("run", "seeds", object, "seeds that `run` uses without --seeds; a campaign begins with them"),
+    key("run", "seeds", object, "seeds of `run` without --seeds; the first ones of a campaign"),
     key("run", "comment", any, "free text, ignored"),
 
     key("run.seeds", "count", integer, "number of seeds").range(1, 1'000'000'000),
