@@ -36,18 +36,27 @@ void Links::mark_cut(std::uint32_t from, std::uint32_t to, std::uint32_t word) {
 }
 
 void Links::summarise_faults() {
-    has_delays_ = std::ranges::any_of(faults_, &MessageFault::delays);
+    has_delays_ = !delays_.empty() ||
+                  std::ranges::count(faults_, FaultKind::slow_link, &MessageFault::kind) > 0;
     has_queues_ = std::ranges::any_of(faults_, [](const MessageFault& fault) {
         return fault.kind == FaultKind::clog || fault.kind == FaultKind::bandwidth;
     });
 }
 
 void Links::begin(const MessageFault& fault) {
-    faults_.push_back(fault);
+    if (fault.kind == FaultKind::delay) {
+        delays_.begin(fault.element, fault.filter(), fault.by);
+    } else {
+        faults_.push_back(fault);
+    }
     summarise_faults();
 }
 
 std::optional<MessageFault> Links::end(std::uint32_t element) {
+    if (delays_.end(element)) {
+        summarise_faults();
+        return MessageFault{.element = element, .kind = FaultKind::delay};
+    }
     auto const at = std::find_if(faults_.begin(), faults_.end(), [=](const MessageFault& fault) {
         return fault.element == element;
     });
@@ -66,7 +75,7 @@ std::uint64_t Links::chances(std::uint32_t element) const {
             return fault.chances;
         }
     }
-    return 0;
+    return delays_.chances(element).value_or(0);
 }
 
 void Links::lift_all() {
@@ -74,6 +83,7 @@ void Links::lift_all() {
         cuts.clear();
     }
     faults_.clear();
+    delays_ = {};
     summarise_faults();
 }
 
@@ -92,28 +102,17 @@ std::int64_t Links::slowed(std::uint32_t ends, std::uint32_t word) {
 }
 
 Duration Links::added_delay(std::uint32_t ends, std::uint32_t word) {
-    Duration added;
-    for (MessageFault& fault : faults_) {
-        if (fault.kind == FaultKind::delay && fault.strikes(ends, word)) {
-            added += fault.by;
-            if (++fault.chances == 1 && fault.by > Duration{}) {
-                mark_effective(fault.element);
-            }
-        }
-    }
-    return added;
+    return delays_.strike(ends, word, [this](std::uint32_t element) { mark_effective(element); });
 }
 
 Duration Links::delay_of(std::uint32_t from, std::uint32_t to, Duration latency_max) const {
     Duration slowed = latency_max;
-    Duration added;
+    Duration added = delays_.largest(broker_bit(from) | broker_bit(to));
     for (const MessageFault& fault : faults_) {
         if ((fault.brokers & (broker_bit(from) | broker_bit(to))) == 0) {
             continue;
         }
-        if (fault.kind == FaultKind::delay) {
-            added += fault.by;
-        } else if (fault.kind == FaultKind::reorder) {
+        if (fault.kind == FaultKind::reorder) {
             added += fault.by * 10;  // the largest that is drawn
         } else if (fault.kind == FaultKind::slow_link && fault.factor > 1) {
             slowed = slowed_by(slowed, fault.factor);

@@ -8,6 +8,7 @@
 #include "broker_core/base/random.h"
 #include "broker_core/base/time.h"
 #include "faults/fault.h"
+#include "sim/devices/link_delays.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -48,12 +49,9 @@ struct MessageFault {
     std::vector<std::uint32_t> held;  // clog: slots of datagrams
     std::uint32_t only = 0;           // bits of MessageWord; 0: strikes all messages
 
-    /// Whether it makes every message that it strikes travel longer.
-    [[nodiscard]] bool delays() const {
-        return kind == FaultKind::slow_link || kind == FaultKind::delay;
-    }
+    [[nodiscard]] MessageFilter filter() const { return {brokers, only}; }
     [[nodiscard]] bool strikes(std::uint32_t ends, std::uint32_t word) const {
-        return (brokers & ends) != 0 && (only == 0 || (only & word) != 0);
+        return filter().matches(ends, word);
     }
 };
 
@@ -116,7 +114,7 @@ public:
     void begin(const MessageFault& fault);
     /// Ends the message fault of this element and returns it, if it is in force.
     std::optional<MessageFault> end(std::uint32_t element);
-    /// In the order in which they began.
+    /// All but delays, in the order in which they began.
     [[nodiscard]] std::vector<MessageFault>& faults() { return faults_; }
     /// How many messages a fault in force could have struck. A message that a cut stopped is none.
     [[nodiscard]] std::uint64_t chances(std::uint32_t element) const;
@@ -156,7 +154,7 @@ private:
     };
 
     [[nodiscard]] bool stops_word(std::uint32_t from, std::uint32_t to, std::uint32_t word) const;
-    /// Call after every change of faults_.
+    /// Call after every change of faults_ or delays_.
     void summarise_faults();
 
     std::uint32_t brokers_;
@@ -164,6 +162,7 @@ private:
     std::vector<std::vector<Cut>> cuts_;  // in force, by link
     std::vector<std::uint32_t> wanted_;   // by link
     std::vector<MessageFault> faults_;
+    LinkDelays delays_;
     bool has_delays_ = false;
     bool has_queues_ = false;
     std::vector<std::uint32_t> effective_;  // Invariant: no element stands twice.

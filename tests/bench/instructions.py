@@ -43,6 +43,8 @@ LONG_RUNS = {
         "faults": {"random": {"reset": {"every": "50ms"}}}},
     "with clock jumps": {
         "faults": {"random": {"clock_forward": {"every": "50ms", "args": {"by": "1ms"}}}}},
+    "with delays that pile up": {
+        "faults": {"random": {"delay": {"every": "50ms", "for": "1h", "args": {"by": "1us"}}}}},
     "with retention, crashes and wipes": {
         "tuning": {"partition.retention_bytes": "4KiB", "wal.segment_bytes": "4KiB",
                    "raft.snapshot_threshold": 10, "raft.trailing": 5},
