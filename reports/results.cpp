@@ -80,6 +80,7 @@ SeedResult seed_of(const Json& json) {
     seed.seed = from_hex(json.at("seed").get<std::string>());
     seed.verdict = json.at("verdict").get<std::string>();
     seed.expected = json.value("expected", false);
+    seed.listed = json.value("listed", false);
     seed.violated = json.at("violated").get<std::vector<std::string>>();
     seed.signature = json.at("signature").get<std::string>();
     seed.symptoms = json.value("symptoms", std::vector<std::string>{});
@@ -252,6 +253,9 @@ std::string to_json(const SeedResult& result, bool wall) {
     json["seed"] = seed_text(result.seed);
     json["verdict"] = result.verdict;
     json["expected"] = result.expected;
+    if (result.listed) {
+        json["listed"] = true;
+    }
     json["violated"] = result.violated;
     json["signature"] = result.signature;
     if (!result.symptoms.empty()) {

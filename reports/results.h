@@ -112,6 +112,7 @@ struct SeedResult {
     std::vector<std::uint32_t> sometimes;  // indexes of the reached ones in the scenario's list
     std::vector<std::string> symptoms;     // RunResult::symptom_names()
     std::vector<std::string> resembles;    // RunResult::resemblances()
+    bool listed = false;  // by its scenario, so another scenario may have the same seed
 };
 /// Whether the run reached its time limit, which another run of the seed may not.
 [[nodiscard]] inline bool is_cut_off(const SeedResult& seed) {
@@ -185,12 +186,13 @@ struct PinResult {
     Outcome outcome = Outcome::ok;
     std::string text;  // the outcome in words
 
-    /// Results files identify such a stale pin by this text.
+    /// Results files identify these stale pins by their texts.
     static constexpr const char* machine_failed =
         "not replayed, because the machine failed: keep the pin";
-    [[nodiscard]] bool was_replayed() const { return text != machine_failed; }
+    static constexpr const char* unreadable = "it cannot be read";
+    [[nodiscard]] bool was_replayed() const { return text != machine_failed && text != unreadable; }
 };
-/// Keeps the worst result of each pin, by path. Any replay supersedes a failure of the machine.
+/// Keeps the worst result of each pin, by path. Any replay supersedes a result without one.
 void add_pin(std::map<std::string, PinResult>& pins, const PinResult& pin);
 std::string to_json(const PinResult& pin);
 

@@ -1,6 +1,7 @@
 // Decides what the results of a campaign mean.
 #include "reports/summary.h"
 
+#include "broker_core/base/hash.h"
 #include "broker_core/base/probes.h"
 #include "files/installation.h"
 #include "reports/bugs.h"
@@ -352,8 +353,15 @@ std::string repro_command(const Manifest& manifest, const SeedResult& seed) {
                        seed.seed);
 }
 
+std::string bundles_root(const SeedResult& seed) {
+    return seed.listed ? fmt::format("findings/listed-{}-{:08x}", seed.scenario_hash,
+                                     static_cast<std::uint32_t>(broker::hash_text(seed.scenario)))
+                       : "findings";
+}
+
 std::string bundle_path(const SeedResult& seed) {
-    return fmt::format("findings/{}/{:016x}", signature_folder(seed.signature), seed.seed);
+    return fmt::format("{}/{}/{:016x}", bundles_root(seed), signature_folder(seed.signature),
+                       seed.seed);
 }
 
 }  // namespace brokersim::reports

@@ -143,6 +143,8 @@ std::string pin_text(const PinResult& pin);
 std::string hole_text(const Manifest& manifest, const Hole& hole);
 /// The command that reproduces a seed in any clone, at the commit that found it.
 std::string repro_command(const Manifest& manifest, const SeedResult& seed);
+/// The folder that holds its bundle by signature and seed, relative to the campaign's folder.
+std::string bundles_root(const SeedResult& seed);
 /// The folder of its bundle, relative to the campaign's folder.
 std::string bundle_path(const SeedResult& seed);
 

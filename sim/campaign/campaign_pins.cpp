@@ -18,13 +18,21 @@ bool was_replayed(const reports::Merge& results, const std::string& pin) {
     return found != results.pins().end() && found->second.was_replayed();
 }
 
-/// Where the paths of pins begin; empty: at the current directory.
-files::path home_of_pins(const reports::Manifest& manifest) {
+/// Those of the manifest, and those that are in its directory or in the current one by now.
+std::set<std::string> all_pins(const reports::Manifest& manifest) {
+    std::string const folder = RegressCommand{}.folder;
+    std::set<std::string> pins{manifest.pins.begin(), manifest.pins.end()};
+    for (std::string& path : find_pins(folder)) {
+        pins.insert(std::move(path));
+    }
     files::path const home{manifest.directory};
     std::error_code error;
-    bool const is_elsewhere = files::is_directory(home / RegressCommand{}.folder, error) &&
-                              !files::equivalent(home, ".", error);
-    return is_elsewhere ? home : files::path{};
+    if (!home.empty() && files::is_directory(home / folder, error)) {
+        for (const std::string& path : find_pins((home / folder).string())) {
+            pins.insert(files::path{path}.lexically_relative(home).string());
+        }
+    }
+    return pins;
 }
 
 }  // namespace
@@ -40,15 +48,13 @@ std::vector<std::string> unplayed_pins(const reports::Manifest& manifest,
 std::vector<reports::PinResult> replay_open_pins(const reports::Manifest& manifest,
                                                  const reports::Merge& results,
                                                  const StopSignal& stop) {
-    files::path const home = home_of_pins(manifest);
-    std::set<std::string> open{manifest.pins.begin(), manifest.pins.end()};
-    for (const std::string& path : find_pins((home / RegressCommand{}.folder).string())) {
-        open.insert(home.empty() ? path : files::path{path}.lexically_relative(home).string());
-    }
+    std::set<std::string> open = all_pins(manifest);
     std::erase_if(open, [&](const std::string& pin) { return was_replayed(results, pin); });
     std::vector<std::string> paths;
     for (const std::string& pin : open) {
-        paths.push_back((home / pin).string());
+        std::error_code error;
+        paths.push_back(
+            files::exists(pin, error) ? pin : (files::path{manifest.directory} / pin).string());
     }
     std::vector<reports::PinResult> replayed = replay_pins(paths, &stop);
     auto name = open.begin();

@@ -17,8 +17,8 @@ namespace brokersim {
 std::vector<std::string> unplayed_pins(const reports::Manifest& manifest,
                                        const reports::Merge& results);
 
-/// Replays those, and pins that were added since the campaign began. Their paths begin at the
-/// directory of the campaign, or at the current one on a machine that lacks it. After `stop`, the
+/// Replays those, and pins that were added since the campaign began. A pin that the current
+/// directory lacks is read from the one where the campaign began. After `stop`, the
 /// remaining pins have no result.
 std::vector<reports::PinResult> replay_open_pins(const reports::Manifest& manifest,
                                                  const reports::Merge& results,

@@ -100,10 +100,9 @@ bool Driver::send(Slot& slot) {
     std::uint64_t const end = slot.job->plan.first_k + slot.job->plan.seeds;
     slot.begun = false;
     slot.clock.start(slot.process);
-    bool const is_listed = plan_.is_first(slot.job->plan.chunk) && !scenario.listed_seeds.empty();
     // If the worker has exited, reading its output shows it.
     slot.process.tell(limit_line(options_.seed_timeout_ns));
-    slot.process.tell(fmt::format("{} {} {} {} {}", is_listed ? "listed" : "run",
+    slot.process.tell(fmt::format("{} {} {} {} {}", plan_.is_listed(slot.next_k) ? "listed" : "run",
                                   manifest_.campaign_seed, slot.next_k, end - slot.next_k,
                                   scenario.path));
     return true;
@@ -252,6 +251,7 @@ void Driver::on_lost_seed(Slot& slot, const std::string& violated, const std::st
     seed.mutant = scenario.mutant;
     seed.k = slot.next_k;
     seed.seed = plan_.seed_at(slot.next_k);
+    seed.listed = plan_.is_listed(slot.next_k);
     seed.verdict = "fail";
     seed.violated = {violated};
     seed.signature = reports::unseen_signature(scenario.mutant, violated, what);

@@ -157,7 +157,7 @@ void replay_into_bundle(const files::path& folder, const std::string& kept_in,
     std::vector<std::string> words = {"bundle", kept,
                                       "--path", path,
                                       "--seed", fmt::format("{:#x}", seed.seed),
-                                      "--out",  (folder / "findings").string()};
+                                      "--out",  (folder / reports::bundles_root(seed)).string()};
     if (!seed.mutant.empty()) {
         words.emplace_back("--repro-only");  // which is enough to see it again
     }
@@ -166,20 +166,30 @@ void replay_into_bundle(const files::path& folder, const std::string& kept_in,
     }
 }
 
-/// Whether the bundle in the place of this seed is of a run that the campaign did not play.
-bool is_foreign(const files::path& bundle, const reports::Manifest& manifest,
-                const reports::SeedResult& seed) {
+/// Moves aside the bundle in the place of this seed if it is of a run that the campaign did not
+/// play, as after an earlier merge into the same folder.
+void set_foreign_aside(const files::path& bundle, const reports::Manifest& manifest,
+                       const reports::SeedResult& seed) {
     auto const text = read_text((bundle / "repro.json").string());
     auto const repro = reports::parse_repro(text ? text->text : "");
     if (!repro) {
-        return false;
+        return;
     }
-    bool const has_scenario = std::ranges::count(manifest.scenarios, repro->scenario_hash,
-                                                 &reports::CampaignScenario::hash) > 0;
     // A merge writes missing bundles with its own sources.
-    return !has_scenario ||
-           (repro->trace_hash != seed.trace_hash && repro->source != manifest.source &&
-            repro->source != source_id().source);
+    bool const has_own_run = repro->trace_hash == seed.trace_hash ||
+                             repro->source == manifest.source ||
+                             repro->source == source_id().source;
+    if (repro->scenario_hash == seed.scenario_hash && has_own_run) {
+        return;
+    }
+    std::error_code error;
+    std::string aside;
+    for (int number = 1; aside.empty() || files::exists(aside, error); ++number) {
+        aside = fmt::format("{}-earlier-{}", bundle.string(), number);
+    }
+    files::rename(bundle, aside, error);
+    say(fmt::format("{} is of another campaign: {}\n", bundle.string(),
+                    error ? error.message() : "moved to " + aside));
 }
 
 /// Returns how many bundles are missing because the time was over.
@@ -199,10 +209,7 @@ std::size_t write_bundles(const std::string& folder, const PublishOptions& optio
             if (!is_own(seed, manifest, options.whole)) {
                 continue;
             }
-            if (is_foreign(target, manifest, seed)) {  // an earlier merge wrote to this folder
-                std::error_code error;
-                files::remove_all(target, error);
-            }
+            set_foreign_aside(target, manifest, seed);
             if (files::exists(target / "repro.json")) {
                 continue;
             }

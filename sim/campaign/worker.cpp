@@ -1,6 +1,7 @@
 // The worker's loop: reads a command, runs it, answers.
 #include "sim/campaign/worker.h"
 
+#include "reports/merge.h"
 #include "reports/results.h"
 #include "scenarios/parser.h"
 #include "sim/harness/mutant.h"
@@ -167,12 +168,14 @@ ExitCode worker_command(const WorkerCommand& command) {
             }
             RunOptions options;
             options.diagnose = !measures;
+            const std::vector<std::uint64_t>& list = scenario->second.run.seed_list;
+            std::uint64_t const place = k % reports::seeds_per_chunk;
+            bool const is_listed = verb == "listed" && place < list.size();
             std::uint64_t const seed =
-                verb == "listed"
-                    ? SeedPlan::first_seed_of(campaign_seed, k, scenario->second.run.seed_list)
-                    : SeedPlan::seed_of(campaign_seed, k);
+                is_listed ? list[place] : SeedPlan::seed_of(campaign_seed, k);
             RunResult const run = run_timed(scenario->second, seed, options, limit);
-            reports::SeedResult const result = result_of(scenario->second, k, run);
+            reports::SeedResult result = result_of(scenario->second, k, run);
+            result.listed = is_listed;
             if (!answer(reports::to_json(result))) {
                 return ExitCode::environment;
             }

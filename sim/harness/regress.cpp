@@ -219,7 +219,7 @@ std::vector<reports::PinResult> replay_pins(const std::vector<std::string>& path
     for (const std::string& path : paths) {
         tl::expected<Subject, ExitCode> const subject = find_subject(path, std::nullopt, false);
         if (!subject) {
-            results.push_back({path, Kind::stale, "it cannot be read"});
+            results.push_back({path, Kind::stale, reports::PinResult::unreadable});
             continue;
         }
         int status = static_cast<int>(subject->repro->mutant.empty() ? ExitCode::environment

@@ -48,17 +48,15 @@ std::uint64_t SeedPlan::seed_of(std::uint64_t campaign_seed, std::uint64_t k) {
     return broker::mix64(broker::mix64(campaign_seed) + k);
 }
 
-std::uint64_t SeedPlan::first_seed_of(std::uint64_t campaign_seed, std::uint64_t k,
-                                      std::span<const std::uint64_t> listed) {
-    std::uint64_t const place = k % seeds_per_chunk;
-    return place < listed.size() ? listed[place] : seed_of(campaign_seed, k);
+bool SeedPlan::is_listed(std::uint64_t k) const {
+    std::uint64_t const chunk = k / seeds_per_chunk;
+    return chunk < manifest_.scenarios.size() &&
+           k % seeds_per_chunk < manifest_.scenarios[chunk].listed_seeds.size();
 }
 
 std::uint64_t SeedPlan::seed_at(std::uint64_t k) const {
-    std::uint64_t const chunk = k / seeds_per_chunk;
-    return is_first(chunk)
-               ? first_seed_of(manifest_.campaign_seed, k, manifest_.scenarios[chunk].listed_seeds)
-               : seed_of(manifest_.campaign_seed, k);
+    return is_listed(k) ? manifest_.scenarios[k / seeds_per_chunk].listed_seeds[k % seeds_per_chunk]
+                        : seed_of(manifest_.campaign_seed, k);
 }
 
 std::uint64_t SeedPlan::first_share(std::size_t scenario) const {
@@ -84,7 +82,7 @@ ChunkPlan SeedPlan::at(std::uint64_t chunk) const {
     std::uint64_t const drawn =
         broker::mix64(broker::fold64(broker::mix64(manifest_.campaign_seed), chunk));
     plan.twice = chunk == 0 || chunk == first_product_chunk_ || (drawn >> 32U) % twice_one_in == 0;
-    if (is_first(chunk)) {
+    if (chunk < manifest_.scenarios.size()) {
         plan.scenario = chunk;
         plan.seeds = std::max<std::uint64_t>(
             {first_share(chunk), manifest_.scenarios[chunk].listed_seeds.size(), 1});

@@ -1,7 +1,7 @@
-// SeedPlan: assigns seeds to scenarios, as a function of the campaign's seed alone.
+// SeedPlan: assigns seeds to scenarios, as a function of the campaign's manifest alone.
 //
 // Chunk c is the 64 consecutive numbers k = 64c .. 64c + 63, and seed(k) = mix(mix(S) + k) for the
-// campaign seed S, so that campaigns with neighbouring seeds share no run.
+// campaign seed S, so that campaigns with neighbouring seeds share no drawn run.
 // The first chunks go to the scenarios in turn, one each, with as many seeds as their files set (at
 // most 64; fewer, but at least one, if the campaign has fewer seeds in total). Such a chunk begins
 // with the seeds that the file lists, however few the campaign has. Every third later chunk goes to
@@ -15,7 +15,6 @@
 
 #include <cstdint>
 #include <optional>
-#include <span>
 #include <vector>
 
 namespace brokersim {
@@ -36,12 +35,8 @@ public:
     [[nodiscard]] std::optional<std::uint64_t> chunks() const { return chunks_; }
     [[nodiscard]] ChunkPlan at(std::uint64_t chunk) const;
     [[nodiscard]] static std::uint64_t seed_of(std::uint64_t campaign_seed, std::uint64_t k);
-    /// The same in the first chunk of a scenario. listed: the seeds that its file lists.
-    [[nodiscard]] static std::uint64_t first_seed_of(std::uint64_t campaign_seed, std::uint64_t k,
-                                                     std::span<const std::uint64_t> listed);
-    [[nodiscard]] bool is_first(std::uint64_t chunk) const {
-        return chunk < manifest_.scenarios.size();
-    }
+    /// Whether number k is a seed that the file of its scenario lists.
+    [[nodiscard]] bool is_listed(std::uint64_t k) const;
     /// The seed that this campaign plays as number k.
     [[nodiscard]] std::uint64_t seed_at(std::uint64_t k) const;
 

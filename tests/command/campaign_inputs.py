@@ -50,9 +50,17 @@ def test_pins_from_elsewhere():
     lacking = run_in(WORK, "merge", out)
     expect("a pin without a result makes it incomplete", lacking.returncode == 7 and
            f"not replayed, such as {pin}" in lacking.stderr, lacking.stderr)
-    shutil.rmtree(home / "scenarios")
-    gone = run_in(WORK, "campaign", "--resume", "--shard", "1/2", "--out", WORK / "without-pin")
-    expect("a pin that is gone proves nothing", gone.returncode == 6, gone.stderr)
+    resume = ("campaign", "--resume", "--shard", "1/2", "--out", WORK / "without-pin")
+    (home / "scenarios").rename(home / "away")
+    gone = run_in(WORK, *resume)
+    expect("a pin that is out of reach proves nothing", gone.returncode == 6, gone.stderr)
+    (home / "away").rename(home / "scenarios")
+    expect("a later attempt replays it", run_in(WORK, *resume).returncode == 1)
+    (WORK / "other/scenarios/regressions").mkdir(parents=True)
+    parts = [run_in(folder, "campaign", ALONE, "--no-canaries", "--seed", 1, "--seeds", 100,
+                    "--shard", part, "--out", WORK / "shared")
+             for folder, part in ((WORK / "other", "2/2"), (home, "1/2"))]
+    expect("the first part replays pins that the others lack", parts[1].returncode == 1, parts[1])
 
 
 def test_listed_seeds():
@@ -61,8 +69,13 @@ def test_listed_seeds():
     few = campaign(WORK / "few", "--seeds", 1, scenarios=[ALONE, listed])
     expect("all are played, however few seeds the campaign has",
            failed_seeds(WORK / "few") == [7, 42, 9] and "0 differences" in few.stderr, few.stderr)
-    bundle = summary(WORK / "few")["findings"][0]["shortest"][0]["bundle"]
-    expect("their bundles are written", (WORK / "few" / bundle / "repro.json").exists())
+    twins = [scenario(name, stuck_scenario().name, run={"seeds": {"list": ["7"]}})
+             for name in ("one-list", "other-list")]
+    campaign(WORK / "both", "--seeds", 1, scenarios=twins)
+    bundles = [json.loads((WORK / "both" / seed["bundle"] / "repro.json").read_text())
+               for seed in summary(WORK / "both")["findings"][0]["shortest"]]
+    expect("each scenario has its own bundle of a seed",
+           sorted(repro["scenario"]["name"] for repro in bundles) == ["one-list", "other-list"])
     campaign(WORK / "more", "--seeds", 8, scenarios=[listed])
     seeds = failed_seeds(WORK / "more")
     expect("later chunks do not repeat them", seeds[:3] == [7, 42, 9] and len(set(seeds)) == 8,
@@ -88,6 +101,7 @@ def test_bundles_of_an_earlier_merge():
         (out / bundle / "notes.txt").write_text("mine")
         run("merge", night, "--out", out)
         expect("a second merge keeps the bundle", (out / bundle / "notes.txt").exists())
+    expect("that of the first night is set aside", (out / f"{bundle}-earlier-1/notes.txt").exists())
 
 
 def test_shrunk_file_of_an_edited_scenario():
