@@ -90,17 +90,6 @@ Result<void> Node::wish_for(Instant now, PartitionId partition, const std::vecto
     return {};
 }
 
-bool Node::catches_up(PartitionId partition, Time now) const {
-    const Replica* const own = replica(partition);
-    if (own == nullptr || !own->serving() || !own->raft().lags()) {
-        return false;
-    }
-    // Under load, a replica that is in sync also lags by the entries in flight.
-    std::vector<BrokerId> const in_sync =
-        in_sync_replicas(partition, leadership_of(partition, now), now);
-    return std::ranges::count(in_sync, config_.identity.node) == 0;
-}
-
 protocol::ReassignedPartitionResult Node::reassign(Instant now, std::string_view topic,
                                                    const protocol::ReassignedPartition& asked,
                                                    ReplicaCount count) {
@@ -114,7 +103,9 @@ protocol::ReassignedPartitionResult Node::reassign(Instant now, std::string_view
     if (!partition || is_deleted(*partition) || existing_topic(topic, now.monotonic) == nullptr) {
         return refuse(KafkaError::unknown_topic_or_partition, "there is no such partition");
     }
-    if (catches_up(*partition, now.monotonic)) {
+    // It may lack a change of members that is too old for the leader to rebase a wish over it.
+    if (const Replica* const own = replica(*partition);
+        own != nullptr && own->serving() && own->raft().is_catching_up(now.monotonic)) {
         return refuse(KafkaError::leader_not_available,
                       "this broker is catching up with the partition: ask another one, or later");
     }

@@ -219,10 +219,11 @@ public:
     /// The last permanently committed entry: no power loss can undo it. Where entries count before
     /// they are synced, that is the last entry of a leader's own term that a quorum has synced.
     [[nodiscard]] LogIndex anchor() const { return config_.unsynced_quorum ? anchor_ : commit_; }
-    /// Whether this node follows a leader that has committed entries which it lacks.
-    [[nodiscard]] bool lags() const {
-        return !is_leader() && leader() != BrokerId{} &&
-               leader_commit_ > std::max(verified_, commit_);
+    /// Whether this node follows a leader, and has lacked committed entries for an election timeout
+    /// or since its start. A follower under load lacks those in flight only for moments.
+    [[nodiscard]] bool is_catching_up(Time now) const {
+        return !is_leader() && leader() != BrokerId{} && lacks_committed_ &&
+               now >= up_to_date_until_;
     }
     /// The current configuration: the latest in the log, committed or not, unless a forced one is
     /// not in the log yet.
@@ -289,6 +290,7 @@ private:
     void on_message(Time now, const Received& received);
     void dispatch(Time now, const Received& received);
     void note_record_counter(const Message& message);
+    void note_leader_commit(Time now, LogIndex committed);
     /// Handles the term of a message. Returns whether the message is to be processed further.
     bool settle_term(Time now, const Message& message);
     void on_durable(const DurableLog& durable);
@@ -397,8 +399,9 @@ private:
     LogIndex synced_;  // Survives a power loss of this node. Invariant: synced_ <= stable_.
     /// Follower: the log is known to match the leader of this term up to here.
     LogIndex verified_;
-    LogIndex leader_commit_;  // committed, by the last append or heartbeat of a leader
-    LogIndex anchor_;         // see anchor(). Invariant: log_.start() <= anchor_ <= commit_.
+    bool lacks_committed_ = false;  // by the last append or heartbeat of a leader
+    Time up_to_date_until_;         // an election timeout after it last lacked no such entry
+    LogIndex anchor_;               // see anchor(). Invariant: log_.start() <= anchor_ <= commit_.
     /// Incremented by each truncation and install, so that a proof for an earlier log is ignored.
     Generation generation_;
     /// Invariant while leading: the payload bytes of (commit_, last_index] that are in memory.

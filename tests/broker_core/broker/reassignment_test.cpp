@@ -197,10 +197,11 @@ TEST_CASE("reassignment: the newest request counts, also at a broker with an old
 
 TEST_CASE("reassignment: a broker that catches up refuses a request", "[broker]") {
     FourBrokers bench;
-    bench.kill(3);
+    bool const is_cut_off = GENERATE(false, true);
+    is_cut_off ? bench.cut(3) : bench.kill(3);
     REQUIRE(bench.alter(1, Ids{1, 3, 4}) == KafkaError::none);
     bench.pass(20_s);  // the leader forgets that request
-    bench.boot(3);
+    is_cut_off ? bench.cut(0) : bench.boot(3);
     bench.pause(bench.tuning().raft.heartbeat);
     bench.step(1, DeadlineReached{});
     bench.deliver_from(1);
