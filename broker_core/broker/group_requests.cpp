@@ -340,6 +340,8 @@ bool Node::serve_offset_fetch(const ParkedRead& read) {
             each.metadata = committed->metadata;
         }
     };
+    std::set<std::pair<std::string_view, std::int32_t>>
+        answered;  // a request must not multiply their metadata
     if (fetch.topics) {
         for (const protocol::PartitionsOfTopic& topic : *fetch.topics) {
             protocol::FetchedOffsetsOfTopic& of_topic = response.topics.add();
@@ -350,7 +352,11 @@ bool Node::serve_offset_fetch(const ParkedRead& read) {
                         offsets->find(groups::TopicPartition{std::string{topic.name}, index});
                     return at != offsets->end() ? &at->second : nullptr;
                 };
-                add(of_topic, index, offsets != nullptr ? find() : nullptr);
+                const groups::CommittedOffset* const committed =
+                    offsets != nullptr ? find() : nullptr;
+                if (committed == nullptr || answered.emplace(topic.name, index).second) {
+                    add(of_topic, index, committed);
+                }
             }
         }
     } else if (offsets != nullptr) {
@@ -400,7 +406,11 @@ void Node::on_describe_groups(ConnectionId connection, const protocol::RequestFr
         return;
     }
     protocol::DescribeGroupsResponse response;
+    std::set<std::string_view> answered;  // a request must not multiply the members
     for (std::string_view const name : describe->groups) {
+        if (!answered.insert(name).second) {
+            continue;
+        }
         protocol::DescribedGroup& described = response.groups.add();
         described.group = name;
         described.error = group_error();

@@ -10,6 +10,7 @@
 #include <fmt/compile.h>
 
 #include <algorithm>
+#include <set>
 #include <span>
 
 namespace broker {
@@ -109,8 +110,11 @@ Bytes Node::metadata_frame(Time now, const Slot& slot) const {
             }
         }
     } else {
+        std::set<std::string_view> answered;  // a request must not multiply the partitions
         for (std::string_view const name : *metadata->topics) {
-            describe(name, existing_topic(name, now));
+            if (metadata->topics->size() == 1 || answered.insert(name).second) {
+                describe(name, existing_topic(name, now));
+            }
         }
     }
     response.brokers.reserve(topics_.brokers());

@@ -279,9 +279,6 @@ private:
     /// From now on, the brokers want the partition to be on these, ascending. Errors: busy: it has
     /// no leader; invalid: one of them cannot hold it.
     Result<void> wish_for(Instant now, PartitionId partition, const std::vector<BrokerId>& to);
-    /// Whether this broker may lack a change of members that is too old for the leader to rebase a
-    /// wish over it.
-    [[nodiscard]] bool catches_up(PartitionId partition, Time now) const;
     enum class ReplicaCount : std::uint8_t { stays, may_change };
     protocol::ReassignedPartitionResult reassign(Instant now, std::string_view topic,
                                                  const protocol::ReassignedPartition& asked,

@@ -89,6 +89,7 @@ struct ParkedRead {
     std::int16_t version = 0;
     std::set<std::uint64_t> waits_for;  // numbers of confirmations
     bool lost = false;                  // a confirmation failed
+    std::size_t opened_bytes = 0;       // of records, by the look-ups of the present attempt
     DiskReads reads;
 
     [[nodiscard]] bool waits() const { return !waits_for.empty() || reads.in_flight() > 0; }

@@ -36,9 +36,16 @@ Bytes with_max_timestamp(RecordBatchView batch, std::int64_t now_ms, Decompresso
 }
 
 std::optional<TimedOffset> find_by_time(RecordBatchView batch, std::int64_t timestamp_ms,
-                                        Offset from, Decompressor decompressor) {
+                                        Offset from, Decompressor decompressor,
+                                        std::size_t* opened_bytes) {
     Bytes buffer;
     RecordReader reader{batch, plain_records(batch, decompressor, decompressed_max_bytes, buffer)};
+    if (opened_bytes != nullptr) {
+        // A decompression that fails may have worked up to the limit.
+        bool const has_failed = batch.is_compressed() && buffer.empty() && decompressor != nullptr;
+        *opened_bytes +=
+            has_failed ? decompressed_max_bytes : std::max(buffer.size(), batch.records().size());
+    }
     bool only_below = false;
     for (Record record; reader.next(record);) {
         if (record.timestamp_ms < timestamp_ms) {

@@ -28,9 +28,12 @@ inline constexpr std::size_t decompressed_max_bytes = 64 << 20;
 /// decompressed_max_bytes or lacks the record that the header states, or because there is no
 /// decompressor, the answer is the batch's first record from `from` on: a consumer that begins
 /// there reads too much, but misses nothing.
+///
+/// opened_bytes: if given, grows by the size of the records that were opened.
 [[nodiscard]] std::optional<TimedOffset> find_by_time(RecordBatchView batch,
                                                       std::int64_t timestamp_ms, Offset from,
-                                                      Decompressor decompressor);
+                                                      Decompressor decompressor,
+                                                      std::size_t* opened_bytes = nullptr);
 
 /// Whether the header does not state the time of the latest record. Some clients leave that field
 /// to the broker, as Kafka computes it on arrival.

@@ -265,6 +265,33 @@ TEST_CASE("fetch from disk: a time is looked up in the one batch that has it", "
     CHECK(bench.disk().count(Kind::read) == 0);
 }
 
+TEST_CASE("fetch from disk: the look-ups of one request open at most 64 MiB", "[broker]") {
+    Leader bench{0};
+    Bytes const value(512 << 10);
+    std::vector<partition::Record> const records{{.value = value, .timestamp_ms = 2000},
+                                                 {.value = as_bytes("v"), .timestamp_ms = 2005}};
+    Bytes batch;
+    partition::encode_batch(batch, {}, records);
+    bench.produce(batch);
+    bench.settle();
+    bench.take();
+    protocol::ListOffsetsRequest message;
+    protocol::ListOffsetsTopic& topic = message.topics.add();
+    topic.name = "orders";
+    for (int i = 0; i < 129; ++i) {
+        topic.partitions.push_back({0, 2003});
+    }
+
+    bench.request(1, 1, message, 2);
+    bench.complete_disk(1);
+
+    test::Sent const sent = bench.take();
+    auto const frame = protocol::decode_response_frame(ByteSpan{sent.frame}.subspan(4));
+    auto const response = protocol::decode_list_offsets_response(frame->body, 2);
+    CHECK(response->topics[0].partitions[127].offset == Offset{11});
+    CHECK(response->topics[0].partitions[128].offset == Offset{10});  // the batch's first record
+}
+
 TEST_CASE("fetch from disk: a result without a waiting client is dropped", "[broker]") {
     Leader bench{0};
     bench.fetch(Offset{0});

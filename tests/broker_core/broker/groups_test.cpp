@@ -322,6 +322,23 @@ TEST_CASE("groups: administrators list, describe and delete them", "[broker]") {
     CHECK(bench.committed(1).offset == Offset{-1});
 }
 
+TEST_CASE("groups: a name that a request repeats is answered once", "[broker]") {
+    test::GroupBench bench;
+    bench.serve_groups(1);
+    REQUIRE(bench.commit(1, 7) == KafkaError::none);
+    protocol::OffsetFetchRequest fetch = test::GroupBench::to_fetch("g");
+    (*fetch.topics)[0].partitions.push_back(0);
+    protocol::DescribeGroupsRequest const describe{{"g", "h", "g"}};
+    protocol::MetadataRequest metadata;
+    metadata.topics = {"orders", "orders"};
+
+    CHECK(bench.ask(1, fetch, 5, protocol::decode_offset_fetch_response)
+              .topics[0]
+              .partitions.size() == 1);
+    CHECK(bench.ask(1, describe, 1, protocol::decode_describe_groups_response).groups.size() == 2);
+    CHECK(bench.ask(1, metadata, 4, protocol::decode_metadata_response).topics.size() == 1);
+}
+
 TEST_CASE("groups: a deletion also removes offsets that still wait for the log", "[broker]") {
     GroupBench bench;
     bench.serve_groups(1);
