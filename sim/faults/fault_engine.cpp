@@ -216,12 +216,14 @@ std::optional<std::uint32_t> FaultEngine::source_of(const Trigger& trigger, std:
     if (!trigger.target) {
         return host;
     }
-    std::vector<std::uint32_t> const wanted = finder(random).hosts(*trigger.target);
-    std::vector<std::uint32_t> hosts;
+    std::vector<std::uint32_t> const wanted = finder(random).candidates(*trigger.target);
+    std::vector<std::uint32_t> hosts{host};
     if (trigger.event.starts_with("fault_")) {
         hosts = resolved(std::string{of});
+        if (hosts.empty()) {
+            hosts = wanted;  // a fault without brokers of its own concerns all
+        }
     }
-    hosts.push_back(host);
     auto const found = std::ranges::find_first_of(hosts, wanted);
     return found == hosts.end() ? std::nullopt : std::optional{*found};
 }

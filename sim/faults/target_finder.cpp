@@ -124,6 +124,22 @@ std::vector<std::uint32_t> TargetFinder::hosts(const Target& target) const {
     return hosts;
 }
 
+std::vector<std::uint32_t> TargetFinder::candidates(const Target& target) const {
+    using enum TargetKind;
+    if (target.kind == one) {
+        std::vector<std::uint32_t> any(cluster_.brokers());
+        std::iota(any.begin(), any.end(), 0U);
+        return any;
+    }
+    if (target.kind == follower) {
+        return this->followers(target);
+    }
+    bool const is_role = target.kind == candidate || target.kind == learner ||
+                         target.kind == lagging || target.kind == tiebreaker ||
+                         target.kind == former_leader;
+    return is_role ? cluster_.hosts_in_role(target.kind, target.partition) : hosts(target);
+}
+
 std::vector<std::uint32_t> TargetFinder::members(const Target& target) const {
     std::vector<std::uint32_t> members;
     if (target.kind == TargetKind::clients) {

@@ -28,6 +28,8 @@ public:
 
     /// 0-based hosts. Empty if no host fits.
     [[nodiscard]] std::vector<std::uint32_t> hosts(const Target& target) const;
+    /// The same without the choice of one: all hosts in the role, and any host for `one`.
+    [[nodiscard]] std::vector<std::uint32_t> candidates(const Target& target) const;
     /// Members of the network: brokers, then clients.
     [[nodiscard]] std::vector<std::uint32_t> members(const Target& target) const;
     /// Draws `count` hosts whose broker has not failed through a bug, ascending.
