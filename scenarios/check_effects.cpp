@@ -60,6 +60,11 @@ enum class Restarts : bool { no, yes };
 void check_crash_kind(Meaning& m, FaultKind kind, const Element& arguments, Restarts restarts,
                       const std::string& fault_at) {
     std::string const at = fault_at + "/args/kind";
+    if (kind == FaultKind::crash && arguments.crash == CrashKind::process &&
+        arguments.crash_shape != CrashShape::drawn) {
+        warn_of_key(m, fault_at + "/args/shape", "shape has no effect: only the process dies",
+                    R"(write "kind": "power")");
+    }
     bool const serves = arguments.crash == CrashKind::serve_then_power;
     if (kind == FaultKind::rolling_restart && arguments.graceful &&
         arguments.crash != CrashKind::mixed) {

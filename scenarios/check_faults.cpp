@@ -180,6 +180,11 @@ void check_trigger(Meaning& m, const Trigger& trigger, const std::vector<DrawnFi
         if (trigger.event == "step_done") {
             m.error(at + "/when/target", "SCN224",
                     "event \"step_done\" does not belong to a broker", "remove the target");
+        } else if (trigger.target->kind == TargetKind::client ||
+                   trigger.target->kind == TargetKind::clients) {
+            m.findings.warn(m.span(at + "/when/target"), at + "/when/target", "SCN109",
+                            "this never fires: events belong to brokers, not to clients",
+                            "remove the target");
         }
     }
     if (!trigger.of.empty()) {

@@ -47,6 +47,14 @@ bool same(const JsonValue& a, const JsonValue& b) {
     });
 }
 
+/// Whether a later base of a list brings back the value of a shared ancestor, which an earlier base
+/// had changed. A file has a lower number than its bases, and those of a list ascend.
+bool reverts(const Findings& findings, const JsonMember& earlier, const JsonMember& later) {
+    auto const file = findings.files.begin() + later.key_span.file;
+    return earlier.key_span.file < later.key_span.file &&
+           std::ranges::find(findings.files.begin(), file, file->path, &SourceFile::path) != file;
+}
+
 /// Merges `own` into `base`; both are objects.
 void merge(Findings& findings, JsonValue& base, JsonValue own, const std::string& pointer) {
     std::map<std::string, std::size_t, std::less<>> index;
@@ -82,6 +90,13 @@ void merge(Findings& findings, JsonValue& base, JsonValue own, const std::string
                     findings.warn(member.value.span, at, "SCN107",
                                   "this repeats the inherited value",
                                   "remove the key, unless it shall stay when the base changes");
+                }
+                if (const JsonMember& earlier = base.members[found->second];
+                    reverts(findings, earlier, member) && !same(earlier.value, value)) {
+                    findings.warn(
+                        earlier.value.span, at, "SCN109",
+                        "this has no effect: a later base inherits another value",
+                        "name this base last, or repeat the value in the file that extends both");
                 }
                 base.members[found->second] = {member.key, member.key_span, std::move(value)};
             } else {
