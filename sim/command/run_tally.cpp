@@ -114,8 +114,11 @@ bool Tally::add(const RunResult& result) {
             finding_text(command_, result, loaded_.path,
                          bundle_of(command_, scenario, loaded_.path, result, is_bundle_lost_));
     }
-    found_ = found_ || expected;
-    bool const enough = ++done_ >= seeds_.asked && found_;
+    found_ += expected ? 1U : 0U;
+    ++done_;
+    bool const enough =
+        done_ >= seeds_.asked &&
+        found_ >= (expects_violation() ? findings_needed(scenario.expect, done_) : 1);
     has_given_up_ = command_.until_fail && !expected && is_one_too_many(result);
     return !enough && !has_given_up_ && !is_output_lost();
 }

@@ -83,7 +83,7 @@ private:
     reports::CheckCounts checks_;
     broker::Probes probes_;
     std::size_t done_ = 0;
-    bool found_ = false;
+    std::uint64_t found_ = 0;  // seeds that ended as expected
     bool has_given_up_ = false;
     bool is_bundle_lost_ = false;
 };

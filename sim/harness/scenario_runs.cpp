@@ -182,7 +182,7 @@ ScenarioOutcome run_seeds(const Scenario& scenario, const std::vector<std::uint6
                           const std::function<bool(const RunResult&)>& on_result) {
     ScenarioOutcome outcome;
     std::set<std::string> hit;
-    std::uint64_t with_faults = 0;
+    bool has_faults = false;
     bool has_effect = false;
     for (std::uint64_t const seed : seeds) {
         std::optional<RunResult> const one = run(seed);
@@ -191,7 +191,7 @@ ScenarioOutcome run_seeds(const Scenario& scenario, const std::vector<std::uint6
         }
         const RunResult& result = *one;
         ++outcome.runs;
-        with_faults += result.plan.empty() ? 0U : 1U;
+        has_faults = has_faults || !result.plan.empty();
         has_effect = has_effect || std::ranges::any_of(
                                        result.fault_counts,
                                        [](const FaultCount& count) { return count.effective > 0; });
@@ -235,8 +235,9 @@ ScenarioOutcome run_seeds(const Scenario& scenario, const std::vector<std::uint6
             }
         }
     }
-    outcome.has_only_idle_faults =
-        !scenario.faults.random.empty() && with_faults >= seeds_to_judge_reach && !has_effect;
+    outcome.has_only_idle_faults = !scenario.faults.random.empty() &&
+                                   outcome.runs >= seeds_to_judge_reach && has_faults &&
+                                   !has_effect;
     outcome.code = code_of(scenario, outcome);
     return outcome;
 }

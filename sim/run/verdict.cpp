@@ -182,14 +182,18 @@ std::string why_unstored(const Scenario& scenario, const RunOutcome& outcome,
                                       : 0;
     const FaultSpec& faults = scenario.faults;
     bool const has_faults = faults.swarm || !faults.random.empty() || !faults.script.empty();
+    bool const has_begun = scenario.workload.steps.empty() ||
+                           outcome.unstarted_steps.size() < scenario.workload.steps.size();
     if (outcome.asked == 0 || outcome.never_sent + outcome.failed + dropped < outcome.asked ||
-        (has_faults && faults_excuse && outcome.too_large == 0) ||
+        (has_faults && faults_excuse && has_begun && outcome.too_large == 0) ||
         std::ranges::count(scenario.expect.reaches, name_of(broker::Probe::produce_refused)) > 0) {
         return {};
     }
     return fmt::format("no message of the workload was stored: {} failed, {} were never sent{}",
                        outcome.failed + dropped, outcome.never_sent,
-                       outcome.too_large > 0 ? "; brokers refused batches as too large" : "");
+                       outcome.too_large > 0 ? "; brokers refused batches as too large"
+                       : has_begun           ? ""
+                                             : "; no step began");
 }
 
 void collect_probes(const Scenario& scenario, bool commit_before_own_sync, RunResult& result) {

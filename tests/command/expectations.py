@@ -41,6 +41,44 @@ def test_nothing_is_proved():
     ends(6, "no fault took effect",
          scenario("idle", faults={"random": {"crash": {"every": "500ms", "events": [NEVER]}}}),
          "--seeds", 50)
+    ends(6, "no fault took effect",
+         scenario("rare", faults={"random": {"crash": {"enabled": 0.5, "every": "500ms",
+                                                       "events": [NEVER]}}}), "--seeds", 50)
+    ends(6, "no step began",
+         scenario("waiting", workload={"steps": [{"id": "late", "when": {"event": NEVER},
+                                                  "messages": 5}]}), "--seed", 1)
+
+
+def test_target_of_a_trigger():
+    """Any broker that fits it counts."""
+    def second_after(name, first, when):
+        script = [{"id": "first", "at": "300ms", **first},
+                  {"id": "second", "when": when, "do": "pause", "target": "one", "for": "100ms"}]
+        ends(0, "10 pass", scenario(name, faults={"script": script}, expect={"holds": ["safety"]}),
+             "--seeds", 10)
+
+    crash = {"do": "crash", "target": "follower(orders/0)", "for": "200ms"}
+    second_after("any-follower", crash, {"event": "node_up", "target": "follower(orders/0)"})
+    second_after("any-broker", crash, {"event": "node_down", "target": "one"})
+    second_after("all-links", {"do": "delay", "for": "1s", "args": {"by": "1ms"}},
+                 {"event": "fault_started", "id": "first", "target": "n2"})
+
+
+def test_keys_without_effect():
+    def warns(words, path):
+        checked = run("scenario", "check", path)
+        expect(f"{path.stem} warns", checked.returncode == 0 and words in checked.stderr, checked)
+
+    crash = {"id": "it", "do": "crash", "target": "n1"}
+    warns("events belong to brokers", scenario("of-client", faults={"script": [
+        crash | {"when": {"event": "producer_retry", "target": "client(p1)"}}]}))
+    warns("shape has no effect", scenario("shaped", faults={"script": [
+        crash | {"at": "1s", "args": {"kind": "process", "shape": "drop_all"}}]}))
+    for name, keys in (("five", {"cluster": {"brokers": 5}}), ("long", {"run": {"settle": "9s"}}),
+                       ("both", {"extends": ["five.json", "long.json"]})):
+        (WORK / f"{name}.json").write_text(json.dumps(
+            {"format": 1, "name": name, "why": "A test.", "extends": "base-three-brokers", **keys}))
+    warns("a later base inherits another value", WORK / "both.json")
 
 
 def test_one_checker():
@@ -119,5 +157,5 @@ def test_recorded_plan_of_planted_bug():
 
 main([test_nothing_is_proved, test_one_checker, test_seeds, test_probability_in_arguments,
       test_every_failure_shrinks, test_pin_beside_comments, test_new_scenario_has_its_fault,
-      test_recorded_plan],
+      test_recorded_plan, test_target_of_a_trigger, test_keys_without_effect],
      [test_recorded_plan_of_planted_bug])
