@@ -78,6 +78,23 @@ private:
     std::string error_;
 };
 
+/// A replay does not depend on these rows, so a bundle may lack them or any of their fields.
+std::vector<Repro::FaultRow> fault_rows(const Json& object) {
+    std::vector<Repro::FaultRow> rows;
+    auto const faults = object.find("faults");
+    if (faults == object.end() || !faults->is_array()) {
+        return rows;
+    }
+    for (const Json& fault : *faults) {
+        auto const text = [&fault](const char* key) {
+            auto const found = fault.find(key);
+            return found != fault.end() && found->is_string() ? found->get<std::string>() : "";
+        };
+        rows.push_back({text("id"), text("kind"), text("target"), text("fate")});
+    }
+    return rows;
+}
+
 }  // namespace
 
 std::string without_workload_key(std::string_view scenario_json, const std::string& key) {
@@ -192,6 +209,7 @@ tl::expected<Repro, std::string> parse_repro(std::string_view json) {
                 Repro::PlanElement{one["element"].dump(), one["drawn"].get<bool>()});
         }
     }
+    repro.faults = fault_rows(object);
     auto const scenario = object.find("scenario");
     if (scenario == object.end() || !scenario->is_object()) {
         fields.fail("scenario");

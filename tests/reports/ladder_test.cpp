@@ -331,6 +331,7 @@ TEST_CASE("bundle: it reads back unchanged, even with hostile text", "[bundle]")
     repro.trace_hash = 0x123456789abcdef0U;
     repro.checkpoints = {1, UINT64_MAX};
     repro.plan = {{R"({"id":"f"})", true}};
+    repro.faults = {{"f", "crash", "n1", "effective"}};
     repro.violated = {"R16"};
     repro.signature = "R16/x/none";
 
