@@ -340,8 +340,8 @@ bool Node::serve_offset_fetch(const ParkedRead& read) {
             each.metadata = committed->metadata;
         }
     };
-    std::set<std::pair<std::string_view, std::int32_t>>
-        answered;  // a request must not multiply their metadata
+    // A request that repeats a partition must not multiply the metadata of its commit.
+    std::set<std::pair<std::string_view, std::int32_t>> answered;
     if (fetch.topics) {
         for (const protocol::PartitionsOfTopic& topic : *fetch.topics) {
             protocol::FetchedOffsetsOfTopic& of_topic = response.topics.add();

@@ -112,6 +112,7 @@ Bytes Node::metadata_frame(Time now, const Slot& slot) const {
     } else {
         std::set<std::string_view> answered;  // a request must not multiply the partitions
         for (std::string_view const name : *metadata->topics) {
+            // Most requests name one topic, and need no allocation for the set.
             if (metadata->topics->size() == 1 || answered.insert(name).second) {
                 describe(name, existing_topic(name, now));
             }

@@ -17,9 +17,9 @@ namespace brokersim {
 std::vector<std::string> unplayed_pins(const reports::Manifest& manifest,
                                        const reports::Merge& results);
 
-/// Replays those, and pins that were added since the campaign began. A pin that the current
-/// directory lacks is read from the one where the campaign began. After `stop`, the
-/// remaining pins have no result.
+/// Replays every pin that `results` has no replay of, including unreadable ones and those added
+/// since the campaign began. A pin that the current directory lacks is read from the one where the
+/// campaign began. After `stop`, the remaining pins have no result.
 std::vector<reports::PinResult> replay_open_pins(const reports::Manifest& manifest,
                                                  const reports::Merge& results,
                                                  const StopSignal& stop);
