@@ -117,6 +117,7 @@ ChunkResult chunk_of(const Json& json) {
     chunk.voided = json.at("void").get<std::uint64_t>();
     chunk.inconclusive = json.at("inconclusive").get<std::uint64_t>();
     chunk.cut_off = json.value("cut_off", std::uint64_t{0});
+    chunk.listed = json.value("listed", std::uint64_t{0});
     chunk.expected = json.at("expected").get<std::uint64_t>();
     chunk.fold = from_hex(json.at("fold").get<std::string>());
     chunk.events = json.at("events").get<std::uint64_t>();
@@ -326,6 +327,7 @@ void ChunkResult::add(const SeedResult& seed) {
     voided += seed.verdict == "void" ? 1U : 0U;
     inconclusive += seed.verdict == "inconclusive" ? 1U : 0U;
     cut_off += is_cut_off(seed) ? 1U : 0U;
+    listed += seed.listed ? 1U : 0U;
     expected += seed.expected ? 1U : 0U;
     fold = broker::fold64(fold, seed.trace_hash);
     events += seed.events;
@@ -355,6 +357,9 @@ std::string to_json(const ChunkResult& result, bool wall) {
     json["inconclusive"] = result.inconclusive;
     if (result.cut_off > 0) {
         json["cut_off"] = result.cut_off;
+    }
+    if (result.listed > 0) {
+        json["listed"] = result.listed;
     }
     json["expected"] = result.expected;
     json["fold"] = fmt::format("{:016x}", result.fold);

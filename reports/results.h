@@ -39,7 +39,7 @@ struct CampaignScenario {
     std::vector<std::string> sometimes;
     std::uint64_t sometimes_after = 0;
     std::uint64_t chunks_reserved = 0;             // further chunks of a scenario that is not drawn
-    std::vector<std::uint64_t> listed_seeds = {};  // by its file; its first chunk begins with them
+    std::vector<std::uint64_t> listed_seeds = {};  // by its file; it opens with them
 
     /// Whether it must not pass: it plants a bug, must violate a property, or must be void.
     [[nodiscard]] bool is_canary() const {
@@ -158,6 +158,7 @@ struct ChunkResult {
     CheckCounts checks;
     std::vector<std::uint32_t> sometimes;  // indexes of the reached ones in the scenario's list
     std::uint64_t cut_off = 0;             // of the inconclusive seeds
+    std::uint64_t listed = 0;              // of the seeds, those that the scenario lists
 
     void add(const SeedResult& seed);
 };

@@ -113,6 +113,7 @@ void add_chunks(const Merge& merge, Summary& summary) {
         summary.failed += chunk.failed;
         summary.scenarios[chunk.scenario].seeds += chunk.seeds;
         summary.scenarios[chunk.scenario].failed += chunk.failed;
+        summary.scenarios[chunk.scenario].listed += chunk.listed;
         summary.voided += chunk.voided;
         summary.inconclusive += chunk.inconclusive;
         for (const auto& [kind, sums] : chunk.faults) {

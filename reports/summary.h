@@ -50,6 +50,7 @@ inline constexpr std::uint64_t seeds_for_fixed = 300;
 struct ScenarioCounts {
     std::uint64_t seeds = 0;
     std::uint64_t failed = 0;
+    std::uint64_t listed = 0;  // of the seeds, those that its file lists
 };
 
 struct Summary {

@@ -66,6 +66,20 @@ std::string without_seeds_text(const Summary& summary) {
                              names.size(), summary.manifest.scenarios.size(), names.front());
 }
 
+/// A line for each scenario whose list of seeds was played only in part.
+std::string unplayed_lists_text(const Summary& summary) {
+    std::string text;
+    for (const CampaignScenario& scenario : summary.manifest.scenarios) {
+        auto const played = summary.scenarios.find(scenario.name);
+        if (played != summary.scenarios.end() &&
+            played->second.listed < scenario.listed_seeds.size()) {
+            broker::append_text(text, "these results hold {} of the {} seeds that {} lists\n",
+                                played->second.listed, scenario.listed_seeds.size(), scenario.name);
+        }
+    }
+    return text;
+}
+
 /// Empty if every message was sent.
 std::string never_sent_text(const Summary& summary) {
     return summary.never_sent == 0
@@ -121,7 +135,8 @@ std::string failure_lines(const SummaryFinding& finding) {
 /// Planted bugs and scenarios that did not run.
 std::string unplayed_text(const Summary& summary) {
     return (summary.has_planted_bugs() ? "" : "no planted bug ran, so a pass proves little\n") +
-           not_built_text(summary.manifest) + without_seeds_text(summary);
+           not_built_text(summary.manifest) + without_seeds_text(summary) +
+           unplayed_lists_text(summary);
 }
 
 /// Known findings, effects of faults and probes that were expected and did not occur.

@@ -8,6 +8,7 @@
 #include "sim/harness/mutant_build.h"
 #include "sim/harness/regress.h"
 #include "sim/harness/scenario_files.h"
+#include "sim/harness/seed_plan.h"
 #include "sim/harness/source_id.h"
 
 #include <fmt/format.h>
@@ -51,11 +52,6 @@ reports::CampaignScenario describe(const Scenario& scenario, const std::string& 
     one.seeds_first =
         one.mutant.empty() ? std::max<std::uint64_t>(scenario.run.seed_count, 1) : canary_seeds_max;
     one.listed_seeds = scenario.run.seed_list;
-    if (one.listed_seeds.size() > reports::seeds_per_chunk) {
-        say(fmt::format("{} lists {} seeds; a campaign plays the first {}, and `run` all\n", path,
-                        one.listed_seeds.size(), reports::seeds_per_chunk));
-        one.listed_seeds.resize(reports::seeds_per_chunk);
-    }
     one.drawn = draws_anything(scenario) && scenario.expect.kind == ExpectSpec::Kind::holds;
     one.sometimes = scenario.expect.sometimes;
     one.sometimes_after = std::max(4 * scenario.run.seed_count, sometimes_after_min);
@@ -63,14 +59,14 @@ reports::CampaignScenario describe(const Scenario& scenario, const std::string& 
     return one;
 }
 
-/// The chunks that a scenario needs after its first, for the seeds that its file asks for and for a
-/// verdict on `sometimes`.
+/// The chunks that a scenario needs after its opening ones, for the seeds that its file asks for
+/// and for a verdict on `sometimes`.
 std::uint64_t chunks_to_reserve(const reports::CampaignScenario& one) {
     if (one.drawn || one.is_canary()) {
         return 0;
     }
     std::uint64_t const wanted = one.sometimes.empty() ? one.seeds_first : one.sometimes_after;
-    std::uint64_t const missing = wanted - std::min(one.seeds_first, reports::seeds_per_chunk);
+    std::uint64_t const missing = wanted - std::min(wanted, wanted_first(one));
     return (missing + reports::seeds_per_chunk - 1) / reports::seeds_per_chunk;
 }
 

@@ -102,9 +102,12 @@ bool Driver::send(Slot& slot) {
     slot.clock.start(slot.process);
     // If the worker has exited, reading its output shows it.
     slot.process.tell(limit_line(options_.seed_timeout_ns));
-    slot.process.tell(fmt::format("{} {} {} {} {}", plan_.is_listed(slot.next_k) ? "listed" : "run",
-                                  manifest_.campaign_seed, slot.next_k, end - slot.next_k,
-                                  scenario.path));
+    std::uint64_t const list_k =
+        plan_.first_chunk_of(slot.job->plan.scenario) * reports::seeds_per_chunk;
+    std::string const verb =
+        plan_.is_listed(slot.next_k) ? fmt::format("listed {}", list_k) : "run";
+    slot.process.tell(fmt::format("{} {} {} {} {}", verb, manifest_.campaign_seed, slot.next_k,
+                                  end - slot.next_k, scenario.path));
     return true;
 }
 

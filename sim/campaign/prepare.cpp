@@ -306,7 +306,8 @@ void show_plan(const PreparedCampaign& campaign) {
         std::string const later = one.drawn      ? fmt::format(", then by weight {}", one.weight)
                                   : reserved > 0 ? fmt::format(", then up to {} more", reserved)
                                                  : "";
-        print_line(fmt::format("{:<44} {:>3} seeds first{}{}", one.name, plan.at(i).seeds, later,
+        print_line(fmt::format("{:<44} {:>3} seeds first{}{}", one.name, plan.opening_seeds(i),
+                               later,
                                one.mutant.empty() ? "" : ", or until it finds " + one.mutant));
     }
     std::size_t const done = campaign.before.chunks().size();

@@ -1,7 +1,6 @@
 // The worker's loop: reads a command, runs it, answers.
 #include "sim/campaign/worker.h"
 
-#include "reports/merge.h"
 #include "reports/results.h"
 #include "scenarios/parser.h"
 #include "sim/harness/mutant.h"
@@ -142,6 +141,10 @@ ExitCode worker_command(const WorkerCommand& command) {
             }
             continue;
         }
+        std::uint64_t list_k = 0;
+        if (verb == "listed") {
+            words >> list_k;
+        }
         words >> campaign_seed >> first >> count;
         std::getline(words >> std::ws, path);
         bool const measures = verb == "measure";
@@ -169,7 +172,7 @@ ExitCode worker_command(const WorkerCommand& command) {
             RunOptions options;
             options.diagnose = !measures;
             const std::vector<std::uint64_t>& list = scenario->second.run.seed_list;
-            std::uint64_t const place = k % reports::seeds_per_chunk;
+            std::uint64_t const place = k - list_k;
             bool const is_listed = verb == "listed" && place < list.size();
             std::uint64_t const seed =
                 is_listed ? list[place] : SeedPlan::seed_of(campaign_seed, k);

@@ -13,33 +13,41 @@ using reports::seeds_per_chunk;
 constexpr std::uint64_t twice_one_in = 20;    // 5 %
 constexpr std::uint64_t reserved_one_in = 3;  // a short campaign must still reach the swarms
 
+}  // namespace
+
 std::uint64_t wanted_first(const reports::CampaignScenario& one) {
-    return std::min(one.seeds_first, seeds_per_chunk);
+    return std::max<std::uint64_t>(std::min(one.seeds_first, seeds_per_chunk),
+                                   one.listed_seeds.size());
 }
 
-}  // namespace
+std::uint64_t opening_chunks(const reports::CampaignScenario& one) {
+    return std::max<std::uint64_t>((wanted_first(one) + seeds_per_chunk - 1) / seeds_per_chunk, 1);
+}
 
 SeedPlan::SeedPlan(const reports::Manifest& manifest) : manifest_{manifest} {
     for (const reports::CampaignScenario& one : manifest.scenarios) {
         weights_ += one.drawn ? one.weight : 0;
         first_seeds_ += one.mutant.empty() ? wanted_first(one) : 0;
         by_reservation_.push_back(by_reservation_.size());
+        first_chunks_.push_back(opening_end_);
+        opening_end_ += opening_chunks(one);
     }
+    auto const product = std::ranges::find_if(
+        manifest.scenarios,
+        [](const reports::CampaignScenario& one) { return one.mutant.empty(); });
+    auto const planted = static_cast<std::size_t>(product - manifest.scenarios.begin());
+    first_product_chunk_ = planted < first_chunks_.size() ? first_chunks_[planted] : opening_end_;
     std::ranges::stable_sort(by_reservation_, {},
                              [&](std::size_t i) { return manifest.scenarios[i].chunks_reserved; });
-    auto const product =
-        std::find_if(manifest.scenarios.begin(), manifest.scenarios.end(),
-                     [](const reports::CampaignScenario& one) { return one.mutant.empty(); });
-    first_product_chunk_ = static_cast<std::uint64_t>(product - manifest.scenarios.begin());
     if (manifest.seeds > 0) {
-        // Every scenario runs its first chunk, even if the campaign has fewer seeds in total.
+        // Every scenario runs its opening chunks, even if the campaign has fewer seeds in total.
         std::uint64_t const later =
             weights_ > 0 && manifest.seeds > first_seeds_ ? manifest.seeds - first_seeds_ : 0;
-        chunks_ = manifest.scenarios.size() + (later + seeds_per_chunk - 1) / seeds_per_chunk;
+        chunks_ = opening_end_ + (later + seeds_per_chunk - 1) / seeds_per_chunk;
         last_chunk_seeds_ =
             later % seeds_per_chunk == 0 ? seeds_per_chunk : later % seeds_per_chunk;
     } else if (weights_ == 0) {
-        chunks_ = manifest.scenarios.size();
+        chunks_ = opening_end_;
         last_chunk_seeds_ = seeds_per_chunk;
     }
 }
@@ -48,15 +56,32 @@ std::uint64_t SeedPlan::seed_of(std::uint64_t campaign_seed, std::uint64_t k) {
     return broker::mix64(broker::mix64(campaign_seed) + k);
 }
 
+std::optional<std::size_t> SeedPlan::opened_by(std::uint64_t chunk) const {
+    if (chunk >= opening_end_) {
+        return std::nullopt;
+    }
+    auto const next = std::ranges::upper_bound(first_chunks_, chunk);
+    return static_cast<std::size_t>(next - first_chunks_.begin()) - 1;
+}
+
 bool SeedPlan::is_listed(std::uint64_t k) const {
-    std::uint64_t const chunk = k / seeds_per_chunk;
-    return chunk < manifest_.scenarios.size() &&
-           k % seeds_per_chunk < manifest_.scenarios[chunk].listed_seeds.size();
+    std::optional<std::size_t> const scenario = opened_by(k / seeds_per_chunk);
+    return scenario && k - first_chunks_[*scenario] * seeds_per_chunk <
+                           manifest_.scenarios[*scenario].listed_seeds.size();
 }
 
 std::uint64_t SeedPlan::seed_at(std::uint64_t k) const {
-    return is_listed(k) ? manifest_.scenarios[k / seeds_per_chunk].listed_seeds[k % seeds_per_chunk]
-                        : seed_of(manifest_.campaign_seed, k);
+    std::optional<std::size_t> const scenario = opened_by(k / seeds_per_chunk);
+    if (!scenario || !is_listed(k)) {
+        return seed_of(manifest_.campaign_seed, k);
+    }
+    return manifest_.scenarios[*scenario]
+        .listed_seeds[k - first_chunks_[*scenario] * seeds_per_chunk];
+}
+
+std::uint64_t SeedPlan::opening_seeds(std::size_t scenario) const {
+    return std::max<std::uint64_t>(
+        {first_share(scenario), manifest_.scenarios[scenario].listed_seeds.size(), 1});
 }
 
 std::uint64_t SeedPlan::first_share(std::size_t scenario) const {
@@ -82,10 +107,10 @@ ChunkPlan SeedPlan::at(std::uint64_t chunk) const {
     std::uint64_t const drawn =
         broker::mix64(broker::fold64(broker::mix64(manifest_.campaign_seed), chunk));
     plan.twice = chunk == 0 || chunk == first_product_chunk_ || (drawn >> 32U) % twice_one_in == 0;
-    if (chunk < manifest_.scenarios.size()) {
-        plan.scenario = chunk;
-        plan.seeds = std::max<std::uint64_t>(
-            {first_share(chunk), manifest_.scenarios[chunk].listed_seeds.size(), 1});
+    if (std::optional<std::size_t> const scenario = opened_by(chunk)) {
+        std::uint64_t const before = (chunk - first_chunks_[*scenario]) * seeds_per_chunk;
+        plan.scenario = *scenario;
+        plan.seeds = std::min(opening_seeds(*scenario) - before, seeds_per_chunk);
         return plan;
     }
     plan.seeds = chunks_ && chunk + 1 == *chunks_ ? last_chunk_seeds_ : seeds_per_chunk;
@@ -94,7 +119,7 @@ ChunkPlan SeedPlan::at(std::uint64_t chunk) const {
 }
 
 std::optional<std::size_t> SeedPlan::reserved_for(std::uint64_t chunk) const {
-    std::uint64_t const later = chunk - manifest_.scenarios.size();
+    std::uint64_t const later = chunk - opening_end_;
     if (later % reserved_one_in != reserved_one_in - 1) {
         return std::nullopt;
     }

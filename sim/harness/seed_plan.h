@@ -2,12 +2,13 @@
 //
 // Chunk c is the 64 consecutive numbers k = 64c .. 64c + 63, and seed(k) = mix(mix(S) + k) for the
 // campaign seed S, so that campaigns with neighbouring seeds share no drawn run.
-// The first chunks go to the scenarios in turn, one each, with as many seeds as their files set (at
-// most 64; fewer, but at least one, if the campaign has fewer seeds in total). Such a chunk begins
-// with the seeds that the file lists, however few the campaign has. Every third later chunk goes to
-// a scenario that has reserved chunks, while any are left. Each other one goes to a scenario that
-// is drawn by weight from the hash of (campaign seed, c). Scenarios that plant a bug have only
-// their first chunk, and it does not count towards the seeds of the campaign.
+// The opening chunks go to the scenarios in turn. A scenario opens with one chunk of as many seeds
+// as its file sets (at most 64; fewer, but at least one, if the campaign has fewer seeds in total).
+// If the file lists seeds, it opens with all of them, in as many chunks as they fill, however few
+// seeds the campaign has. Every third later chunk goes to a scenario that has reserved chunks,
+// while any are left. Each other one goes to a scenario that is drawn by weight from the hash of
+// (campaign seed, c). Scenarios that plant a bug have only their opening chunks, and these do not
+// count towards the seeds of the campaign.
 // Shard i of n, counted from 0, runs the chunks with c mod n = i, so the plan does not depend on n.
 #pragma once
 
@@ -27,6 +28,10 @@ struct ChunkPlan {
     bool twice = false;  // the chunk runs again in another process
 };
 
+/// The seeds that a scenario opens with if the campaign has enough, and the chunks that they fill.
+std::uint64_t wanted_first(const reports::CampaignScenario& one);
+std::uint64_t opening_chunks(const reports::CampaignScenario& one);
+
 class SeedPlan {
 public:
     explicit SeedPlan(const reports::Manifest& manifest);
@@ -34,6 +39,12 @@ public:
     /// Total number of chunks; nothing if only time limits the campaign.
     [[nodiscard]] std::optional<std::uint64_t> chunks() const { return chunks_; }
     [[nodiscard]] ChunkPlan at(std::uint64_t chunk) const;
+    /// Where the opening chunks of a scenario begin. Its listed seeds are numbered from there on.
+    [[nodiscard]] std::uint64_t first_chunk_of(std::size_t scenario) const {
+        return first_chunks_[scenario];
+    }
+    /// Seeds of the opening chunks of a scenario.
+    [[nodiscard]] std::uint64_t opening_seeds(std::size_t scenario) const;
     [[nodiscard]] static std::uint64_t seed_of(std::uint64_t campaign_seed, std::uint64_t k);
     /// Whether number k is a seed that the file of its scenario lists.
     [[nodiscard]] bool is_listed(std::uint64_t k) const;
@@ -41,12 +52,17 @@ public:
     [[nodiscard]] std::uint64_t seed_at(std::uint64_t k) const;
 
 private:
-    /// Seeds of the first chunk of a scenario; fewer than its file wants if the campaign has few.
+    /// The scenario that opens with this chunk, if any.
+    [[nodiscard]] std::optional<std::size_t> opened_by(std::uint64_t chunk) const;
+    /// The share of a scenario in the first seeds; less than its file wants if the campaign has
+    /// few.
     [[nodiscard]] std::uint64_t first_share(std::size_t scenario) const;
     [[nodiscard]] std::optional<std::size_t> reserved_for(std::uint64_t chunk) const;
     [[nodiscard]] std::size_t drawn_by_weight(std::uint64_t drawn) const;
 
     const reports::Manifest& manifest_;
+    std::vector<std::uint64_t> first_chunks_;  // by scenario
+    std::uint64_t opening_end_ = 0;            // the first chunk behind the opening ones
     std::vector<std::size_t> by_reservation_;  // scenarios, the smallest reservation first
     std::uint64_t weights_ = 0;                // of the scenarios that are drawn
     std::uint64_t first_seeds_ = 0;            // sum of the files' own seeds, without planted bugs

@@ -80,11 +80,28 @@ def test_listed_seeds():
     seeds = failed_seeds(WORK / "more")
     expect("later chunks do not repeat them", seeds[:3] == [7, 42, 9] and len(set(seeds)) == 8,
            seeds)
-    many = scenario("many", stuck_scenario().name,
-                    run={"seeds": {"list": [*map(str, range(1, 66))]}})
-    planned = campaign(WORK / "many", "--seeds", 1, "--dry-run", scenarios=[many])
-    expect("a list beyond one chunk is named", "plays the first 64" in planned.stderr and
-           "64 seeds first" in planned.stdout, planned)
+
+
+def test_long_list_of_seeds():
+    seeds = [*range(1, 131)]
+    many = scenario("many", stuck_scenario().name, run={"seeds": {"list": [*map(str, seeds)]}})
+    few = scenario("few", stuck_scenario().name, run={"seeds": {"list": ["999"]}})
+    known = WORK / "known.json"  # so that no time goes into shrinking
+    campaign(WORK / "signature", "--seeds", 1, scenarios=[few])
+    known.write_text(json.dumps([{"signature": finding["signature"], "until": "2999-01-01"}
+                                 for finding in summary(WORK / "signature")["findings"]]))
+    common = ("--seed", 1, "--known", known, "--seeds")
+    campaign(WORK / "long", *common, 1, scenarios=[many, few])
+    expect("every seed is played", failed_seeds(WORK / "long") == [*seeds, 999],
+           failed_seeds(WORK / "long"))
+    for part in ("1/2", "2/2"):
+        done = campaign(WORK / "long-parts", *common, 140, "--shard", part, scenarios=[many, few])
+        expect("a part names what it lacks", ("66 of the 130 seeds that many lists" in done.stderr)
+               == (part == "1/2"), done.stderr)
+    run("merge", WORK / "long-parts")
+    played = failed_seeds(WORK / "long-parts")
+    expect("they count towards --seeds", played[:131] == [*seeds, 999] and
+           len(set(played)) == len(played) == 140, played)
 
 
 def test_bundles_of_an_earlier_merge():
@@ -148,7 +165,8 @@ def test_parts_with_other_planted_bugs():
            result.stderr)
 
 
-main([test_pins_from_elsewhere, test_listed_seeds, test_bundles_of_an_earlier_merge,
-      test_shrunk_file_of_an_edited_scenario, test_control_that_fails_otherwise,
-      test_controls_with_one_hash, test_parts_with_other_planted_bugs],
+main([test_pins_from_elsewhere, test_listed_seeds, test_long_list_of_seeds,
+      test_bundles_of_an_earlier_merge, test_shrunk_file_of_an_edited_scenario,
+      test_control_that_fails_otherwise, test_controls_with_one_hash,
+      test_parts_with_other_planted_bugs],
      [])
