@@ -219,7 +219,7 @@ struct RunSpec {
     std::uint64_t max_events = 20'000'000;
     Duration wall_limit = Duration{60'000'000'000};
     std::uint64_t seed_count = 1;
-    std::vector<std::uint64_t> seed_list;  // if not empty, replaces the count
+    std::vector<std::uint64_t> seed_list;  // distinct; if not empty, replaces the count
 };
 
 enum class VoidReason : std::uint8_t {

@@ -15,6 +15,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 namespace brokersim {
 namespace {
@@ -236,13 +237,14 @@ void read_seeds(ObjectReader& run, RunSpec& spec) {
     object.one_of({"count", "list"}, false);
     spec.seed_count = static_cast<std::uint64_t>(object.number("count").value_or(1));
     std::size_t index = 0;
+    std::set<std::uint64_t> listed;  // a seed that repeats would only repeat its run
     for (const JsonValue* item : object.list("list")) {
         tl::expected<std::uint64_t, ValueError> seed = read_seed(*item);
-        if (seed) {
-            spec.seed_list.push_back(*seed);
-        } else {
+        if (!seed) {
             object.findings().add(item->span, pointer_to(object.pointer("list"), index),
                                   std::move(seed.error()));
+        } else if (listed.insert(*seed).second) {
+            spec.seed_list.push_back(*seed);
         }
         ++index;
     }

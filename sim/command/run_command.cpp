@@ -21,10 +21,21 @@
 #include <charconv>
 #include <cstdio>
 #include <filesystem>
+#include <set>
+#include <span>
 #include <utility>
 
 namespace brokersim {
 namespace {
+
+std::size_t pinned_among(const Scenario& scenario, std::span<const std::uint64_t> seeds) {
+    std::set<std::uint64_t> pinned;
+    for (const Regression& regression : scenario.regressions) {
+        pinned.insert(regression.seed);
+    }
+    return static_cast<std::size_t>(
+        std::ranges::count_if(seeds, [&](std::uint64_t seed) { return pinned.contains(seed); }));
+}
 
 /// pinned: how many of the runs played a pinned seed.
 std::string summary_line(const Scenario& scenario, const ScenarioOutcome& outcome,
@@ -210,8 +221,10 @@ ExitCode run_one(const RunCommand& command, const LoadedScenario& loaded,
     if (enough || command.counters) {
         tally.print_counters(outcome);
     }
-    say(summary_line(scenario, outcome, command.seed ? 0 : scenario.regressions.size(),
-                     command.net));
+    say(summary_line(
+        scenario, outcome,
+        command.seed ? 0 : pinned_among(scenario, std::span{seeds.all}.first(outcome.runs)),
+        command.net));
     if (!command.history_path.empty() && command.hung) {
         say("brokersim: --history: a run that hangs leaves none\n");
     } else if (!command.history_path.empty()) {

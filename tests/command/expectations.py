@@ -97,6 +97,19 @@ def test_seeds():
     ends(1, "1 scenarios, 1 not", stuck, scenario("later"), "--until-fail")
 
 
+def test_repeated_seeds():
+    repeats = {"virtual_time": "2s", "seeds": {"list": ["7", "8", "0x8", "7"]}}
+    pins = [{"seed": "8"}] * 2
+    ends(0, " 2 runs", scenario("listed-twice", run=repeats))
+    ends(0, " 1 of them pinned", scenario("pinned-twice", run=repeats, regressions=pins))
+    ends(6, f"never reached: {NEVER}",
+         scenario("judged", run=repeats, regressions=pins,
+                  expect={"holds": ["safety"], "sometimes": [NEVER]}))
+    planned = run("campaign", WORK / "listed-twice.json", "--no-canaries", "--seeds", 1,
+                  "--dry-run")
+    expect("a campaign plays each once", " 2 seeds first" in planned.stdout, planned)
+
+
 def test_probability_in_arguments():
     for probability in (0.5, 1):
         done = run("scenario", "check", scenario("drops", expect={"holds": ["safety"]}, faults={
@@ -155,7 +168,8 @@ def test_recorded_plan_of_planted_bug():
                                        expect={"violates": "safety"}))
 
 
-main([test_nothing_is_proved, test_one_checker, test_seeds, test_probability_in_arguments,
-      test_every_failure_shrinks, test_pin_beside_comments, test_new_scenario_has_its_fault,
-      test_recorded_plan, test_target_of_a_trigger, test_keys_without_effect],
+main([test_nothing_is_proved, test_one_checker, test_seeds, test_repeated_seeds,
+      test_probability_in_arguments, test_every_failure_shrinks, test_pin_beside_comments,
+      test_new_scenario_has_its_fault, test_recorded_plan, test_target_of_a_trigger,
+      test_keys_without_effect],
      [test_recorded_plan_of_planted_bug])
