@@ -63,6 +63,28 @@ def test_pins_from_elsewhere():
     expect("the first part replays pins that the others lack", parts[1].returncode == 1, parts[1])
 
 
+def test_pin_whose_fault_misses():
+    for may_miss, code, words in ((True, 0, "no longer took effect (late)"), (False, 6, "stale")):
+        home = WORK / f"missing-{code}"
+        home.mkdir()
+        idle = scenario("idle", stuck_scenario().name, faults={"script": [
+            {"id": "late", "when": {"event": "snapshot_installed"}, "do": "crash", "target": "n1",
+             "may_miss": may_miss},
+            {"id": "power", "at": "500ms", "do": "crash", "target": "all"}]})
+        run_in(home, "run", idle, "--seed", 1, "--out", "failed")
+        repro = json.loads(next(home.glob("failed/*/*/repro.json")).read_text())
+        # As if other sources had failed in spite of enough time, and had reached the fault.
+        repro.update(source="another", trace_hash="00000000000000ff")
+        repro["scenario"]["run"]["settle"] = "auto"
+        repro["faults"][0]["fate"] = "effective"
+        (home / "scenarios/regressions").mkdir(parents=True)
+        (home / "scenarios/regressions/idle.repro.json").write_text(json.dumps(repro))
+        for command in (["regress"], ["campaign", ALONE, "--no-canaries", "--seeds", 1]):
+            done = run_in(home, *command)
+            expect(f"{command[0]} with may_miss {may_miss}",
+                   done.returncode == code and words in done.stderr, done)
+
+
 def test_listed_seeds():
     listed = scenario("listed", stuck_scenario().name,
                       run={"seeds": {"list": ["7", "0x2a", "9"]}})
@@ -165,8 +187,8 @@ def test_parts_with_other_planted_bugs():
            result.stderr)
 
 
-main([test_pins_from_elsewhere, test_listed_seeds, test_long_list_of_seeds,
-      test_bundles_of_an_earlier_merge, test_shrunk_file_of_an_edited_scenario,
-      test_control_that_fails_otherwise, test_controls_with_one_hash,
-      test_parts_with_other_planted_bugs],
+main([test_pins_from_elsewhere, test_pin_whose_fault_misses, test_listed_seeds,
+      test_long_list_of_seeds, test_bundles_of_an_earlier_merge,
+      test_shrunk_file_of_an_edited_scenario, test_control_that_fails_otherwise,
+      test_controls_with_one_hash, test_parts_with_other_planted_bugs],
      [])
