@@ -11,6 +11,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 namespace brokersim {
 namespace {
@@ -78,27 +79,45 @@ void check_property(Meaning& m, const std::string& name, const std::string& at, 
          near ? fmt::format("did you mean \"{}\"?", *near) : "", near ? quote_json(*near) : ""});
 }
 
-/// Reports properties that this workload can never violate.
+/// The property whose demands on the workload a rule shares; any other name is returned as it is.
+/// B4 is missing: it bounds the copies of a message also where retries make them legal.
+std::string_view property_behind(std::string_view name) {
+    return name == "B2"                    ? "no_lost_acks"
+           : name == "B3"                  ? "no_duplicates"
+           : name == "B9" || name == "B10" ? "dedup_sound"
+           : name == "B11"                 ? "retention_sound"
+                                           : name;
+}
+
+/// Reports properties and rules that this workload can never violate.
 void check_shown(Meaning& m, const std::string& name, const std::string& at) {
     const WorkloadSpec& workload = m.scenario.workload;
     if (!m.good({"/workload"})) {
         return;
     }
+    std::string_view const property = property_behind(name);
+    auto const report = [&](std::string code, std::string message, std::string help = "") {
+        if (property == name) {
+            m.error(at, std::move(code), std::move(message), std::move(help));
+        } else {  // format 1 accepts the id of a rule with every workload
+            m.findings.warn(m.span(at), at, "SCN108", std::move(message), std::move(help));
+        }
+    };
     bool const never_all = workload.acks.largest() < static_cast<int>(ProducerAcks::all);
     bool const never_idempotent = workload.idempotent.largest() == 0 || never_all;
-    if (name == "no_lost_acks" && workload.acks.largest() == 0) {
-        m.error(at, "SCN209", "acks is always 0: no message is acknowledged, so none can be lost");
-    } else if (name == "no_duplicates" && workload.retry_attempts.largest() > 0 &&
+    if (property == "no_lost_acks" && workload.acks.largest() == 0) {
+        report("SCN209", "acks is always 0: no message is acknowledged, so none can be lost");
+    } else if (property == "no_duplicates" && workload.retry_attempts.largest() > 0 &&
                never_idempotent) {
-        m.error(
-            at, "SCN210",
+        report(
+            "SCN210",
             "when a producer that is not idempotent retries, the message may be stored twice (T03)",
             R"(write "idempotent": true, or "retry_attempts": 0)");
-    } else if (name == "dedup_sound" && never_idempotent) {
-        m.error(at, "SCN212",
-                "no producer in this scenario is idempotent, so the broker deduplicates nothing");
-    } else if (name == "retention_sound" && !lets_records_go(m.scenario)) {
-        m.error(at, "SCN212", "no topic in this scenario deletes records");
+    } else if (property == "dedup_sound" && never_idempotent) {
+        report("SCN212",
+               "no producer in this scenario is idempotent, so the broker deduplicates nothing");
+    } else if (property == "retention_sound" && !lets_records_go(m.scenario)) {
+        report("SCN212", "no topic in this scenario deletes records");
     }
 }
 

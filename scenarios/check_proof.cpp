@@ -68,23 +68,25 @@ void check_threats(Meaning& m) {
     for (std::size_t i = 0; i < expect.holds.size(); ++i) {
         // A group names all checks that every run makes, also in a control run without faults, so
         // it is allowed.
-        const PropertyRow* const row = property_of(expect.holds[i]);
+        std::optional<std::string_view> const threats = threats_of(expect.holds[i]);
         std::string const at = pointer_to("/expect/holds", i);
-        if (row == nullptr || !m.good({at})) {
+        if (!threats || !m.good({at})) {
             continue;
         }
-        if (!is_threatened(m.scenario, row->threats)) {
-            std::string message =
-                fmt::format("no fault in this scenario can violate {}", row->name);
-            std::string help = row->threats.empty() ? "add a fault, or write \"safety\""
-                                                    : fmt::format("add one of: {}", row->threats);
-            if (m.scenario.cluster.image.empty()) {
+        const PropertyRow* const row = property_of(expect.holds[i]);
+        std::string_view const name = row != nullptr ? row->name : expect.holds[i];
+        if (!is_threatened(m.scenario, *threats)) {
+            std::string message = fmt::format("no fault in this scenario can violate {}", name);
+            std::string help = threats->empty() ? "add a fault, or write \"safety\""
+                                                : fmt::format("add one of: {}", *threats);
+            if (row != nullptr && m.scenario.cluster.image.empty()) {
                 m.error(at, "SCN231", std::move(message), std::move(help));
             } else {
-                // cluster.image once counted as a threat: such a file was valid and stays valid.
+                // Format 1 accepts one of several rules of a property, and cluster.image as a
+                // threat.
                 m.findings.warn(m.span(at), at, "SCN108", std::move(message), std::move(help));
             }
-        } else if (row->name == "no_lost_acks" && excuses_every_loss(m)) {
+        } else if (name == "no_lost_acks" && excuses_every_loss(m)) {
             m.error(
                 at, "SCN231",
                 "this cannot fail: with acks=1 a power loss of a quorum excuses every loss (T09)",

@@ -64,8 +64,11 @@ constexpr std::array table = {
     CodeRow{"SCN106", "every seed has the same trace hash",
             "Nothing in the scenario is random, so more seeds add nothing.", "", ""},
     CodeRow{"SCN107", "a key that repeats its inherited value", "Remove the key.", "", ""},
-    CodeRow{"SCN108", "an expectation that no fault could have violated",
-            "In no seed did a fault have an effect that could violate the property.", "", ""},
+    CodeRow{
+        "SCN108", "an expectation that no fault could have violated",
+        "In no seed did a fault have an effect that could violate the property. `scenario check` "
+        "gives this warning for the id of a rule that the faults or the workload cannot violate.",
+        "", ""},
     CodeRow{"SCN110", "a virtual_time that max_events cannot last for",
             "Quiet brokers exchange heartbeats, and each is an event.", "", ""},
     CodeRow{"SCN109", "a key without effect",

@@ -166,6 +166,20 @@ bool is_invariant(std::string_view id) {
     });
 }
 
+std::optional<std::string_view> threats_of(std::string_view name) {
+    // Unlike the rest of recovery_sound, these need no restart: a leader that sends a snapshot or
+    // truncates a follower's log suffices.
+    if (name == "R22" || name == "R25") {
+        return "";
+    }
+    for (const PropertyRow& row : properties) {
+        if (row.name == name || std::ranges::count(row.ids, name) > 0) {
+            return row.threats;
+        }
+    }
+    return std::nullopt;
+}
+
 std::vector<std::string_view> ids_of_property(std::string_view name) {
     std::vector<std::string_view> ids;
     bool const group = name == "safety" || name == "liveness";

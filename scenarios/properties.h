@@ -1,6 +1,7 @@
 // What a scenario can expect: properties, the check ids behind them, anomalies, probes and notes.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -25,6 +26,10 @@ std::vector<std::string_view> ids_of_property(std::string_view name);
 
 /// Whether `id` is a check id of a property, such as R16.
 bool is_invariant(std::string_view id);
+
+/// The kinds of faults that can violate a property or a check id, as in PropertyRow::threats.
+/// Nothing for a group or an unknown name.
+std::optional<std::string_view> threats_of(std::string_view name);
 
 /// Anomaly codes of the judge, such as LOST_ACKED, in the order of its rules.
 std::span<const std::string_view> anomaly_codes();

@@ -124,18 +124,15 @@ void warn_of_expectations(Preview& preview, const Scenario& scenario,
     if (scenario.expect.kind != ExpectSpec::Kind::holds) {
         return;
     }
-    for (const PropertyRow& row : property_table()) {
-        bool const named = std::find(scenario.expect.holds.begin(), scenario.expect.holds.end(),
-                                     row.name) != scenario.expect.holds.end();
-        bool const threatened =
-            std::any_of(effective.begin(), effective.end(), [&](FaultKind kind) {
+    for (const std::string& name : scenario.expect.holds) {
+        std::optional<std::string_view> const threats = threats_of(name);
+        if (threats && std::ranges::none_of(effective, [&](FaultKind kind) {
                 return kind != FaultKind::heal && kind != FaultKind::restart &&
-                       (row.threats.empty() || has_word(row.threats, name_of(kind)));
-            });
-        if (named && !threatened) {
+                       (threats->empty() || has_word(*threats, name_of(kind)));
+            })) {
             preview.warnings.push_back(
                 {"SCN108",
-                 fmt::format("{} is vacuous: no fault that took effect could break it", row.name)});
+                 fmt::format("{} is vacuous: no fault that took effect could break it", name)});
         }
     }
 }

@@ -81,6 +81,13 @@ def test_keys_without_effect():
     warns("a later base inherits another value", WORK / "both.json")
 
 
+def test_preview_of_a_rule():
+    idle = scenario("idle-rule", expect={"holds": ["R7"]},
+                    faults={"random": {"crash": {"every": "500ms", "events": [NEVER]}}})
+    done = run("scenario", "preview", idle, "--seeds", 2)
+    expect("preview judges a rule id", "R7 is vacuous" in done.stdout + done.stderr, done)
+
+
 def test_one_checker():
     ends(1, "found in 0", scenario("stalls", **DEMONSTRATION, expect={"violates": "no_duplicates"}),
          "--net", "history")
@@ -171,5 +178,5 @@ def test_recorded_plan_of_planted_bug():
 main([test_nothing_is_proved, test_one_checker, test_seeds, test_repeated_seeds,
       test_probability_in_arguments, test_every_failure_shrinks, test_pin_beside_comments,
       test_new_scenario_has_its_fault, test_recorded_plan, test_target_of_a_trigger,
-      test_keys_without_effect],
+      test_keys_without_effect, test_preview_of_a_rule],
      [test_recorded_plan_of_planted_bug])
