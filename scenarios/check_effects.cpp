@@ -225,8 +225,9 @@ void check_effects(Meaning& m) {
     const FaultSpec& faults = m.scenario.faults;
     for (std::size_t i = 0; i < faults.script.size(); ++i) {
         // A drawn plan that was written as a script states arguments that it does not use.
+        bool const was_drawn = faults.script[i].may_miss && is_drawn_id(faults.script[i].id);
         std::string const at = pointer_to("/faults/script", i);
-        if (m.good({at}) && !faults.script[i].may_miss) {
+        if (m.good({at}) && !was_drawn) {
             check_scripted_effects(m, faults.script[i], at);
         }
     }

@@ -87,6 +87,11 @@ std::string drawn_id(FaultKind kind, std::size_t number) {
     return fmt::format("{}#{}", name_of(kind), number);
 }
 
+bool is_drawn_id(std::string_view id) {
+    std::size_t const mark = id.find('#');
+    return mark != std::string_view::npos && fault_kind_named(id.substr(0, mark)).has_value();
+}
+
 void set_field(Trigger& trigger, ElementField field, std::int64_t value) {
     switch (field) {
         case ElementField::at:

@@ -69,5 +69,7 @@ void arm_or_place(broker::Random& random, FaultKind kind, Duration at, Trigger& 
 
 /// The id of a drawn element, such as "crash#3" for the third drawn crash.
 std::string drawn_id(FaultKind kind, std::size_t number);
+/// Whether the id is such a one, or that of a fault which a drawn element brings along.
+bool is_drawn_id(std::string_view id);
 
 }  // namespace brokersim
