@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 namespace brokersim {
@@ -17,6 +18,17 @@ void warn_of_key(Meaning& m, const std::string& at, std::string message, std::st
     if (m.good({at})) {
         m.findings.warn(m.span(at), at, "SCN109", std::move(message), std::move(help));
     }
+}
+
+/// Whether the file has no base and states every default, as the scenario of a bundle does. The
+/// sample consists of keys that people rarely write together, and that every release has written.
+bool is_resolved(const Meaning& m) {
+    constexpr std::array sample = {"payload_content", "first_sequence",   "flavour",
+                                   "retry_backoff",   "delivery_timeout", "fetch_bytes",
+                                   "reread_after"};
+    return !m.written("", "extends") && std::ranges::all_of(sample, [&](const char* key) {
+        return m.written("/workload", key);
+    });
 }
 
 void check_setup_effects(Meaning& m) {
@@ -35,9 +47,8 @@ void check_setup_effects(Meaning& m) {
                     "stagger is cut short: all brokers start by the end of the warm-up",
                     fmt::format("set run.warm_up to at least {}", write_duration(last_start)));
     }
-    // A resolved scenario states both keys, but has no base.
-    if (m.written("", "extends") && !scenario.workload.steps.empty() &&
-        m.written("/workload", "messages") && m.span("/workload/messages").file == 0) {
+    if (!scenario.workload.steps.empty() && m.written("/workload", "messages") &&
+        m.span("/workload/messages").file == 0 && !is_resolved(m)) {
         warn_of_key(m, "/workload/messages", "messages has no effect beside steps",
                     "set the messages of each step");
     }
@@ -92,12 +103,51 @@ void check_awaited(Meaning& m, const Element& element, const std::string& at) {
             warn_of_key(m, at + "/when/id", "this never fires: a heal is no fault",
                         "wait for fault_ended of a fault that it heals");
         }
-        if (element.target.kind == TargetKind::same && element.target.id == other.id &&
-            rules_of(other.kind).target == TargetUse::links &&
-            other.target.kind == TargetKind::all && other.trigger.kind != Trigger::Kind::arm) {
-            warn_of_key(m, at + "/target", "this matches no broker: that fault acts on all links",
-                        R"(write "all")");
-        }
+    }
+}
+
+/// Warns of `same(ID)` if that fault strikes no brokers of its own.
+void check_same(Meaning& m, const Target& target, const std::string& at) {
+    const std::vector<ScriptElement>& script = m.scenario.faults.script;
+    auto const other = std::ranges::find(script, target.id, &Element::id);
+    if (target.kind != TargetKind::same || other == script.end()) {
+        return;
+    }
+    // An armed fault takes the brokers of its target when one of them has the work.
+    bool const is_armed = other->trigger.kind == Trigger::Kind::arm;
+    TargetUse const use = rules_of(other->kind).target;
+    if (use == TargetUse::links && other->target.kind == TargetKind::all && !is_armed) {
+        warn_of_key(m, at, "this matches no broker: that fault acts on all links",
+                    R"(write "all")");
+    } else if (use == TargetUse::clients && !(is_armed && other->target.kind == TargetKind::same)) {
+        warn_of_key(m, at, "this matches no broker: that fault acts on clients", "name a broker");
+    } else if (other->kind == FaultKind::heal) {
+        warn_of_key(m, at, "this matches no broker: a heal has no target",
+                    "name a fault that it heals");
+    }
+}
+
+void check_target_effect(Meaning& m, FaultKind kind, const Target& target, const std::string& at) {
+    if (rules_of(kind).target == TargetUse::clients && target.kind == TargetKind::same) {
+        warn_of_key(m, at + "/target", "this matches no client: same() names only brokers",
+                    R"x(write "clients" or "client(p1)")x");
+    } else if (kind == FaultKind::restart && target.kind == TargetKind::one) {
+        warn_of_key(m, at + "/target", R"(this starts nothing: "one" draws a broker that is up)",
+                    R"x(write "all", or "same(ID)" of the fault that stops the broker)x");
+    } else {
+        check_same(m, target, at + "/target");
+    }
+}
+
+void check_flap(Meaning& m, FaultKind kind, const Element& arguments,
+                const std::vector<DrawnField>& drawn, const std::string& at) {
+    // A range that begins at 0 hardly ever draws it.
+    auto const by = std::ranges::find(drawn, ElementField::by, &DrawnField::field);
+    bool const is_range = by != drawn.end() && by->value.kind() != Distribution::Kind::choice &&
+                          by->value.largest() > 0;
+    if (kind == FaultKind::flap && arguments.by == Duration{} && !is_range) {
+        warn_of_key(m, at + "/args/by", "the links would flap without any time passing",
+                    R"(write a time such as "100ms")");
     }
 }
 
@@ -158,6 +208,7 @@ void check_scripted_effects(Meaning& m, const ScriptElement& element, const std:
     bool const is_timed = m.written(at, "for");
     check_crash_kind(m, element.kind, element, is_timed ? Restarts::yes : Restarts::no, at);
     check_awaited(m, element, at);
+    check_target_effect(m, element.kind, element.target, at);
     bool const is_healed = std::ranges::any_of(m.scenario.faults.script, [&](const Element& other) {
         return other.kind == FaultKind::heal && (other.heals.empty() || other.heals == element.id);
     });
@@ -170,11 +221,16 @@ void check_scripted_effects(Meaning& m, const ScriptElement& element, const std:
         warn_of_key(m, at + "/args/age", "the image is younger: none precedes the run phase",
                     R"(choose a later "at")");
     }
-    if (element.kind == FaultKind::flap && element.by == Duration{}) {
-        warn_of_key(m, at + "/args/by", "the links would flap without any time passing",
-                    R"(write a time such as "100ms")");
-    }
+    check_flap(m, element.kind, element, element.drawn, at);
     const Trigger& trigger = element.trigger;
+    if (trigger.target) {
+        check_same(m, *trigger.target, at + "/when/target");
+    }
+    for (std::size_t i = 0; i < element.groups.size(); ++i) {
+        for (std::size_t j = 0; j < element.groups[i].size(); ++j) {
+            check_same(m, element.groups[i][j], pointer_to(pointer_to(at + "/topology", i), j));
+        }
+    }
     if (trigger.kind == Trigger::Kind::arm && trigger.nth > 1 && !trigger.counts_operations()) {
         warn_of_key(m, at + "/arm/nth", "nth has no effect: only io_submit and io_done are counted",
                     R"(count a probe instead: "when": {"event": "wal_sync_started", "nth": 2})");
@@ -186,7 +242,9 @@ void check_random_effects(Meaning& m, const RandomFault& fault, const std::strin
                      at);
     check_ending(m, fault.kind, fault.arguments, fault.lasts.has_value(), at);
     check_deleted_topic(m, fault.kind, fault.arguments, at);
+    check_flap(m, fault.kind, fault.arguments, fault.drawn, at);
     for (const Target& target : fault.targets) {
+        check_target_effect(m, fault.kind, target, at);
         check_image_target(m, fault.kind, target, at);
         check_successor(m, fault.kind, fault.arguments, target, at);
     }

@@ -51,6 +51,12 @@ def test_steps_without_effect():
             {"id": "b", "when": {"event": "leader_elected", "nth": 99}, "messages": 10}]}}))
     done = run("scenario", "check", path)
     expect("check warns", "no effect beside steps" in done.stdout + done.stderr, done)
+    resolved = WORK / "resolved/steps.json"
+    resolved.parent.mkdir()
+    resolved.write_text(run("scenario", "show", path, "--resolved").stdout)
+    done = run("scenario", "check", resolved)
+    expect("but not of a resolved file", done.returncode == 0 and
+           "beside steps" not in done.stdout + done.stderr, done)
     done = run("scenario", "preview", path, "--seeds", 2)
     text = done.stdout + done.stderr
     expect("preview names the step", done.returncode == 6 and "step b never began" in text
