@@ -40,6 +40,8 @@ struct CampaignScenario {
     std::uint64_t sometimes_after = 0;
     std::uint64_t chunks_reserved = 0;             // further chunks of a scenario that is not drawn
     std::vector<std::uint64_t> listed_seeds = {};  // by its file; it opens with them
+    /// Its opening chunks begin here, or behind those of the scenario before it if that is later.
+    std::uint64_t first_chunk = 0;
 
     /// Whether it must not pass: it plants a bug, must violate a property, or must be void.
     [[nodiscard]] bool is_canary() const {

@@ -16,7 +16,6 @@
 #include <charconv>
 #include <filesystem>
 #include <map>
-#include <numeric>
 #include <set>
 #include <string_view>
 #include <unistd.h>
@@ -135,10 +134,17 @@ bool add_results(const std::string& folder, reports::Merge& merge) {
     return !error;
 }
 
-std::vector<std::uint64_t> ends_of_shards(const reports::Merge& merge, std::uint32_t shards) {
+std::vector<std::uint64_t> ends_of_shards(const reports::Merge& merge,
+                                          const reports::Manifest& manifest) {
+    std::uint32_t const shards = manifest.shards;
+    SeedPlan const plan{manifest};
     std::vector<std::uint64_t> ends(shards);
-    if (!merge.chunks().empty()) {
-        std::iota(ends.begin(), ends.end(), std::uint64_t{1});
+    for (std::uint32_t shard = 0; shard < shards && !merge.chunks().empty(); ++shard) {
+        std::uint64_t first = shard;
+        while (first < plan.end().value_or(UINT64_MAX) && !plan.has(first)) {
+            first += shards;
+        }
+        ends[shard] = first + 1;
     }
     for (std::uint64_t const chunk : merge.begun_chunks()) {
         ends[chunk % shards] = chunk + 1;
@@ -150,14 +156,14 @@ std::vector<reports::Hole> holes_of(const reports::Merge& merge, const reports::
                                     bool whole) {
     std::vector<reports::Hole> holes;
     SeedPlan const plan{manifest};
-    std::vector<std::uint64_t> const ends = ends_of_shards(merge, manifest.shards);
+    std::vector<std::uint64_t> const ends = ends_of_shards(merge, manifest);
     for (std::uint32_t shard = 0; shard < manifest.shards; ++shard) {
         if (!whole && shard != manifest.shard) {
             continue;
         }
-        std::uint64_t const end = plan.chunks().value_or(ends[shard]);
+        std::uint64_t const end = plan.end().value_or(ends[shard]);
         for (std::uint64_t chunk = shard; chunk < end; chunk += manifest.shards) {
-            if (merge.chunks().contains(chunk)) {
+            if (!plan.has(chunk) || merge.chunks().contains(chunk)) {
                 continue;
             }
             bool const extends = !holes.empty() && holes.back().shard == shard &&
@@ -202,7 +208,7 @@ std::vector<std::string> unended_shards(const reports::Merge& merge,
 
 std::vector<std::string> stopped_shards(const reports::Merge& merge,
                                         const reports::Manifest& manifest, bool whole) {
-    if (manifest.budget_ns == 0 || SeedPlan{manifest}.chunks()) {
+    if (manifest.budget_ns == 0 || SeedPlan{manifest}.end()) {
         return {};
     }
     std::map<std::string, std::set<std::string>> endings;  // by shard

@@ -36,7 +36,8 @@ bool add_results(const std::string& folder, reports::Merge& merge);
 
 /// By shard: its chunks below this number need results, however little time it has. These are the
 /// chunks up to the last one that it began, and its first once any shard has a result.
-std::vector<std::uint64_t> ends_of_shards(const reports::Merge& merge, std::uint32_t shards);
+std::vector<std::uint64_t> ends_of_shards(const reports::Merge& merge,
+                                          const reports::Manifest& manifest);
 
 /// The chunks of the manifest's plan that the results lack.
 std::vector<reports::Hole> holes_of(const reports::Merge& merge, const reports::Manifest& manifest,

@@ -17,6 +17,7 @@
 #include <ctime>
 #include <filesystem>
 #include <unistd.h>
+#include <utility>
 
 namespace brokersim {
 namespace {
@@ -112,7 +113,7 @@ bool plants(const reports::CampaignScenario& one) {
 
 /// Names of the planted bugs that a campaign needs, of those that scenarios plant.
 std::vector<std::string> wanted_mutants(const std::vector<reports::CampaignScenario>& scenarios,
-                                        bool all) {
+                                        bool all, const Shard& shard) {
     // All take minutes. One that is found shows that a pass proves something.
     constexpr std::size_t enough = 1;
     std::vector<std::string> names;
@@ -120,7 +121,10 @@ std::vector<std::string> wanted_mutants(const std::vector<reports::CampaignScena
     for (const reports::CampaignScenario& one : scenarios) {
         if (plants(one)) {
             names.push_back(one.mutant);
-            has_current = has_current || !current_mutant(one.mutant).empty();
+            // Other parts may have other bugs built, so the first part needs one that it runs
+            // itself.
+            bool const counts = shard.index > 0 || one.first_chunk % shard.count == 0;
+            has_current = has_current || (counts && !current_mutant(one.mutant).empty());
         }
     }
     if (!all) {
@@ -133,8 +137,9 @@ std::vector<std::string> wanted_mutants(const std::vector<reports::CampaignScena
 /// would have it in another broker. Returns how many. A dry run builds none, and keeps those that
 /// would be built.
 std::uint64_t keep_built(std::vector<reports::CampaignScenario>& scenarios, bool all,
-                         bool dry_run) {
-    std::vector<std::string> wanted = wanted_mutants(scenarios, all);
+                         const CampaignCommand& command) {
+    bool const dry_run = command.dry_run;
+    std::vector<std::string> wanted = wanted_mutants(scenarios, all, command.shard);
     if (!dry_run) {
         build_mutants(wanted);
     }
@@ -186,11 +191,15 @@ ExitCode make_manifest(const CampaignCommand& command, reports::Manifest& manife
             return added;
         }
     }
-    manifest.not_built =
-        keep_built(manifest.scenarios, by_name || command.all_canaries, command.dry_run);
     // Planted bugs run first: if one is not found, the results of the other scenarios prove
     // nothing.
     std::stable_partition(manifest.scenarios.begin(), manifest.scenarios.end(), plants);
+    // Every machine numbers the chunks alike, whichever bugs it has built.
+    std::uint64_t next_chunk = 0;
+    for (reports::CampaignScenario& one : manifest.scenarios) {
+        one.first_chunk = std::exchange(next_chunk, next_chunk + opening_chunks(one));
+    }
+    manifest.not_built = keep_built(manifest.scenarios, by_name || command.all_canaries, command);
     if (manifest.scenarios.empty()) {
         say("brokersim: no scenarios to run\n");
         return ExitCode::nothing_ran;

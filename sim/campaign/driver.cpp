@@ -43,22 +43,17 @@ Driver::Driver(const reports::Manifest& manifest, ResultFile& results, DriverOpt
     for (std::uint32_t i = 0; i < options_.jobs; ++i) {
         slots_.push_back(std::make_unique<Slot>());
     }
-    if (plan_.chunks()) {
-        std::uint64_t const all = *plan_.chunks();
-        state_.chunks_in_all = all > manifest.shard
-                                   ? (all - manifest.shard + manifest.shards - 1) / manifest.shards
-                                   : 0;
-    }
+    state_.chunks_in_all = plan_.chunks_of(manifest.shard, manifest.shards);
     // Chunks that an earlier attempt ran but did not run a second time for comparison.
     for (std::uint64_t const chunk : options_.done) {
-        if (plan_.at(chunk).twice && !options_.rechecked.contains(chunk)) {
+        if (plan_.has(chunk) && plan_.at(chunk).twice && !options_.rechecked.contains(chunk)) {
             again_.push_back(Job{plan_.at(chunk), std::nullopt, 0});
         }
     }
     std::uint64_t const owed_below =
-        std::min(options_.owed_below, plan_.chunks().value_or(UINT64_MAX));
+        std::min(options_.owed_below, plan_.end().value_or(UINT64_MAX));
     for (; next_chunk_ < owed_below; next_chunk_ += manifest.shards) {
-        if (!options_.done.contains(next_chunk_)) {
+        if (plan_.has(next_chunk_) && !options_.done.contains(next_chunk_)) {
             again_.push_back(Job{plan_.at(next_chunk_), std::nullopt, 0});
         }
     }
@@ -76,10 +71,10 @@ std::optional<Driver::Job> Driver::next_job() {
         again_.pop_front();
         return job;
     }
-    while (!plan_.chunks() || next_chunk_ < *plan_.chunks()) {
+    while (next_chunk_ < plan_.end().value_or(UINT64_MAX)) {
         std::uint64_t const chunk = next_chunk_;
         next_chunk_ += manifest_.shards;
-        if (!options_.done.contains(chunk)) {
+        if (plan_.has(chunk) && !options_.done.contains(chunk)) {
             return Job{plan_.at(chunk), std::nullopt, 0};
         }
     }

@@ -4,69 +4,168 @@
 #include "sim/campaign/campaign_folder.h"
 #include "sim/campaign/known_file.h"
 #include "sim/harness/scenario_files.h"
+#include "sim/harness/seed_plan.h"
 
 #include <fmt/core.h>
 
 #include <algorithm>
 #include <filesystem>
-#include <optional>
+#include <map>
+#include <set>
+#include <utility>
+#include <vector>
 
 namespace brokersim {
 namespace {
 
+using reports::CampaignScenario;
+
+/// The scenarios of a manifest, by the number of their first chunk.
+using Numbered = std::map<std::uint64_t, CampaignScenario>;
+
+/// Also for older manifests, which state no numbers.
+Numbered numbered(const reports::Manifest& manifest) {
+    SeedPlan const plan{manifest};
+    Numbered scenarios;
+    for (std::size_t i = 0; i < manifest.scenarios.size(); ++i) {
+        CampaignScenario one = manifest.scenarios[i];
+        one.first_chunk = plan.first_chunk_of(i);
+        scenarios.emplace(plan.first_chunk_of(i), std::move(one));
+    }
+    return scenarios;
+}
+
 /// Each machine may have its scenario files at other paths.
-bool have_same_scenarios(const reports::Manifest& a, const reports::Manifest& b) {
-    return std::ranges::equal(a.scenarios, b.scenarios,
-                              [](reports::CampaignScenario one, const auto& other) {
-                                  one.path = other.path;
-                                  return one == other;
-                              });
+bool is_same_scenario(CampaignScenario one, const CampaignScenario& other) {
+    one.path = other.path;
+    return one == other;
+}
+
+/// Whether `other` has each scenario of `one` at the same chunk, or leaves the chunk unused because
+/// the planted bug was not built.
+bool has_place_for(const reports::Manifest& one, const reports::Manifest& other) {
+    Numbered const theirs = numbered(other);
+    SeedPlan const plan{other};
+    return std::ranges::all_of(numbered(one), [&](const auto& own) {
+        auto const same = theirs.find(own.first);
+        return same != theirs.end()
+                   ? is_same_scenario(own.second, same->second)
+                   : !own.second.mutant.empty() && other.not_built > 0 && !plan.has(own.first);
+    });
 }
 
 reports::Manifest without_planted_bugs(reports::Manifest manifest) {
     std::erase_if(manifest.scenarios, [](const auto& one) { return !one.mutant.empty(); });
+    for (CampaignScenario& one : manifest.scenarios) {
+        one.first_chunk = 0;
+    }
     return manifest;
 }
 
 bool is_same_campaign(const reports::Manifest& one, const reports::Manifest& other) {
     return one.campaign_seed == other.campaign_seed && one.source == other.source &&
-           one.shards == other.shards && have_same_scenarios(one, other);
+           one.shards == other.shards && has_place_for(one, other) && has_place_for(other, one);
+}
+
+/// The scenarios of all parts. A planted bug counts as not built if the part that has its chunk
+/// lacks it, whatever other parts have built.
+class JointPlan {
+public:
+    void add(const std::string& folder, const reports::Manifest& manifest) {
+        std::vector<std::uint32_t> shards = begun_shards(folder);
+        shards.push_back(manifest.shard);
+        Numbered const own = numbered(manifest);
+        all_.insert(own.begin(), own.end());
+        for (std::uint32_t const shard : shards) {
+            std::set<std::uint64_t>& known = known_to_[shard];
+            for (const auto& [first_chunk, one] : own) {
+                known.insert(first_chunk);
+            }
+        }
+    }
+
+    /// Replaces the scenarios of one part's manifest.
+    void apply_to(reports::Manifest& manifest) const {
+        std::uint64_t const selected = manifest.scenarios.size() + manifest.not_built;
+        manifest.scenarios.clear();
+        for (const auto& [first_chunk, one] : all_) {
+            if (is_due(one, manifest.shards)) {
+                manifest.scenarios.push_back(one);
+            }
+        }
+        manifest.not_built =
+            selected - std::min<std::uint64_t>(selected, manifest.scenarios.size());
+    }
+
+private:
+    /// Whether a part that has one of its chunks knows the scenario, or is missing.
+    [[nodiscard]] bool is_due(const CampaignScenario& one, std::uint32_t shards) const {
+        for (std::uint64_t i = 0; i < opening_chunks(one); ++i) {
+            auto const known = known_to_.find((one.first_chunk + i) % shards);
+            if (known == known_to_.end() || known->second.contains(one.first_chunk)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    Numbered all_;
+    std::map<std::uint64_t, std::set<std::uint64_t>> known_to_;  // first chunks, by shard
+};
+
+/// Prints why the folder cannot be merged with those of `earlier`, if it cannot.
+bool fits(const std::string& folder, const reports::Manifest& manifest,
+          const std::vector<reports::Manifest>& earlier) {
+    for (const reports::Manifest& other : earlier) {
+        if (!is_same_campaign(other, manifest)) {
+            bool const differs_in_bugs =
+                is_same_campaign(without_planted_bugs(other), without_planted_bugs(manifest));
+            say(fmt::format(
+                "brokersim: {} {}\n", folder,
+                differs_in_bugs
+                    ? "selects other planted bugs, and so has other seeds: give all parts "
+                      "the same scenarios, and --no-canaries to all or none"
+                    : "belongs to another campaign or to other sources"));
+            return false;
+        }
+        if (other.seeds != manifest.seeds) {
+            say(fmt::format("brokersim: {} holds a campaign with another --seeds\n", folder));
+            return false;
+        }
+    }
+    return true;
 }
 
 }  // namespace
 
 tl::expected<MergedParts, ExitCode> read_parts(const MergeInputs& inputs) {
     MergedParts parts;
-    std::optional<reports::Manifest> first;
+    std::vector<reports::Manifest> distinct;  // one for each choice of planted bugs
+    JointPlan joint;
     for (const std::string& folder : inputs.folders) {
         auto const read = read_manifest(folder);
         if (!read) {
             return tl::unexpected(read.error());
         }
-        first = first ? first : *read;
+        if (!fits(folder, *read, distinct)) {
+            return tl::unexpected(ExitCode::usage);
+        }
+        if (std::ranges::none_of(distinct, [&](const reports::Manifest& other) {
+                return std::ranges::equal(other.scenarios, read->scenarios, is_same_scenario);
+            })) {
+            distinct.push_back(*read);
+        }
         if (read->shard == 0) {
-            first->pins = read->pins;  // another machine may have other ones
+            distinct.front().pins = read->pins;  // another machine may have other ones
         }
-        if (!is_same_campaign(*first, *read)) {
-            bool const differs_in_bugs =
-                is_same_campaign(without_planted_bugs(*first), without_planted_bugs(*read));
-            say(fmt::format("brokersim: {} {}\n", folder,
-                            differs_in_bugs
-                                ? "has other planted bugs, and so other seeds: parts with folders "
-                                  "of their own need --all-canaries or --no-canaries"
-                                : "belongs to another campaign or to other sources"));
-            return tl::unexpected(ExitCode::usage);
-        }
-        if (first->seeds != read->seeds) {
-            say(fmt::format("brokersim: {} holds a campaign with another --seeds\n", folder));
-            return tl::unexpected(ExitCode::usage);
-        }
+        joint.add(folder, *read);
         if (!add_results(folder, parts.results)) {
             return tl::unexpected(ExitCode::environment);
         }
     }
-    parts.manifest = *first;
-    parts.options.known_path = inputs.known.empty() ? known_path_of(*first) : inputs.known;
+    parts.manifest = distinct.front();
+    joint.apply_to(parts.manifest);
+    parts.options.known_path = inputs.known.empty() ? known_path_of(parts.manifest) : inputs.known;
     auto known = read_known(parts.options.known_path);
     if (!known) {
         return tl::unexpected(known.error());

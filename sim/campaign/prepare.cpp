@@ -229,10 +229,6 @@ ExitCode prepare_new(const CampaignCommand& command, PreparedCampaign& campaign)
     if (ExitCode const made = make_manifest(command, campaign.manifest); made != ExitCode::ok) {
         return made;
     }
-    if (campaign.manifest.not_built > 0 && command.shard.count > 1 && !is_begun) {
-        say("the plan depends on what is built here: share --out between the parts, or give each "
-            "--all-canaries or --no-canaries\n");
-    }
     campaign.manifest.shard = command.shard.index;
     campaign.manifest.shards = command.shard.count;
     campaign.manifest.note = command.shard.note;
@@ -310,12 +306,13 @@ void show_plan(const PreparedCampaign& campaign) {
                                later,
                                one.mutant.empty() ? "" : ", or until it finds " + one.mutant));
     }
+    std::optional<std::uint64_t> const chunks = plan.chunks_of(0, 1);
     std::size_t const done = campaign.before.chunks().size();
-    say(fmt::format("{} scenarios, {}{}\n", manifest.scenarios.size(),
-                    plan.chunks() ? fmt::format("{} chunks of at most {} seeds", *plan.chunks(),
-                                                reports::seeds_per_chunk)
-                                  : std::string{"as many seeds as the time allows"},
-                    done > 0 ? fmt::format("; {} chunks are done", done) : ""));
+    say(fmt::format(
+        "{} scenarios, {}{}\n", manifest.scenarios.size(),
+        chunks ? fmt::format("{} chunks of at most {} seeds", *chunks, reports::seeds_per_chunk)
+               : std::string{"as many seeds as the time allows"},
+        done > 0 ? fmt::format("; {} chunks are done", done) : ""));
 }
 
 }  // namespace brokersim

@@ -321,8 +321,9 @@ reports::Summary summary_of(const reports::Merge& merge, const reports::Manifest
             manifest.shards == 1 ? "" : " of part 1"));
     }
     if (!options.whole) {  // the plan may give a part only canaries, or no chunk
-        summary.nothing_ran = summary.chunks == 0 &&
-                              manifest.shard < SeedPlan{manifest}.chunks().value_or(UINT64_MAX);
+        summary.nothing_ran =
+            summary.chunks == 0 &&
+            SeedPlan{manifest}.chunks_of(manifest.shard, manifest.shards) != std::uint64_t{0};
     }
     for (const reports::CampaignScenario& one : manifest.scenarios) {
         summary.scenario_files[one.hash] = split_child(one.path).path;

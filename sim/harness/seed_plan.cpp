@@ -29,8 +29,8 @@ SeedPlan::SeedPlan(const reports::Manifest& manifest) : manifest_{manifest} {
         weights_ += one.drawn ? one.weight : 0;
         first_seeds_ += one.mutant.empty() ? wanted_first(one) : 0;
         by_reservation_.push_back(by_reservation_.size());
-        first_chunks_.push_back(opening_end_);
-        opening_end_ += opening_chunks(one);
+        first_chunks_.push_back(std::max(one.first_chunk, opening_end_));
+        opening_end_ = first_chunks_.back() + opening_chunks(one);
     }
     auto const product = std::ranges::find_if(
         manifest.scenarios,
@@ -43,11 +43,11 @@ SeedPlan::SeedPlan(const reports::Manifest& manifest) : manifest_{manifest} {
         // Every scenario runs its opening chunks, even if the campaign has fewer seeds in total.
         std::uint64_t const later =
             weights_ > 0 && manifest.seeds > first_seeds_ ? manifest.seeds - first_seeds_ : 0;
-        chunks_ = opening_end_ + (later + seeds_per_chunk - 1) / seeds_per_chunk;
+        end_ = opening_end_ + (later + seeds_per_chunk - 1) / seeds_per_chunk;
         last_chunk_seeds_ =
             later % seeds_per_chunk == 0 ? seeds_per_chunk : later % seeds_per_chunk;
     } else if (weights_ == 0) {
-        chunks_ = opening_end_;
+        end_ = opening_end_;
         last_chunk_seeds_ = seeds_per_chunk;
     }
 }
@@ -57,11 +57,30 @@ std::uint64_t SeedPlan::seed_of(std::uint64_t campaign_seed, std::uint64_t k) {
 }
 
 std::optional<std::size_t> SeedPlan::opened_by(std::uint64_t chunk) const {
-    if (chunk >= opening_end_) {
+    auto const begun = static_cast<std::size_t>(std::ranges::upper_bound(first_chunks_, chunk) -
+                                                first_chunks_.begin());
+    if (begun == 0 ||
+        chunk - first_chunks_[begun - 1] >= opening_chunks(manifest_.scenarios[begun - 1])) {
         return std::nullopt;
     }
-    auto const next = std::ranges::upper_bound(first_chunks_, chunk);
-    return static_cast<std::size_t>(next - first_chunks_.begin()) - 1;
+    return begun - 1;
+}
+
+bool SeedPlan::has(std::uint64_t chunk) const {
+    return chunk < opening_end_ ? opened_by(chunk).has_value() : chunk < end_.value_or(UINT64_MAX);
+}
+
+std::optional<std::uint64_t> SeedPlan::chunks_of(std::uint32_t shard, std::uint32_t shards) const {
+    if (!end_) {
+        return std::nullopt;
+    }
+    auto const below = [&](std::uint64_t end) { return (end + shards - 1 - shard) / shards; };
+    std::uint64_t count = below(*end_) - below(opening_end_);
+    for (std::size_t i = 0; i < first_chunks_.size(); ++i) {
+        count += below(first_chunks_[i] + opening_chunks(manifest_.scenarios[i])) -
+                 below(first_chunks_[i]);
+    }
+    return count;
 }
 
 bool SeedPlan::is_listed(std::uint64_t k) const {
@@ -106,14 +125,15 @@ ChunkPlan SeedPlan::at(std::uint64_t chunk) const {
     plan.first_k = chunk * seeds_per_chunk;
     std::uint64_t const drawn =
         broker::mix64(broker::fold64(broker::mix64(manifest_.campaign_seed), chunk));
-    plan.twice = chunk == 0 || chunk == first_product_chunk_ || (drawn >> 32U) % twice_one_in == 0;
+    plan.twice = chunk == first_chunks_.front() || chunk == first_product_chunk_ ||
+                 (drawn >> 32U) % twice_one_in == 0;
     if (std::optional<std::size_t> const scenario = opened_by(chunk)) {
         std::uint64_t const before = (chunk - first_chunks_[*scenario]) * seeds_per_chunk;
         plan.scenario = *scenario;
         plan.seeds = std::min(opening_seeds(*scenario) - before, seeds_per_chunk);
         return plan;
     }
-    plan.seeds = chunks_ && chunk + 1 == *chunks_ ? last_chunk_seeds_ : seeds_per_chunk;
+    plan.seeds = end_ && chunk + 1 == *end_ ? last_chunk_seeds_ : seeds_per_chunk;
     plan.scenario = reserved_for(chunk).value_or(drawn_by_weight(drawn));
     return plan;
 }

@@ -9,6 +9,8 @@
 // while any are left. Each other one goes to a scenario that is drawn by weight from the hash of
 // (campaign seed, c). Scenarios that plant a bug have only their opening chunks, and these do not
 // count towards the seeds of the campaign.
+// A planted bug that is not built leaves the numbers of its chunks unused, so the other chunks do
+// not depend on what a machine has built.
 // Shard i of n, counted from 0, runs the chunks with c mod n = i, so the plan does not depend on n.
 #pragma once
 
@@ -36,8 +38,14 @@ class SeedPlan {
 public:
     explicit SeedPlan(const reports::Manifest& manifest);
 
-    /// Total number of chunks; nothing if only time limits the campaign.
-    [[nodiscard]] std::optional<std::uint64_t> chunks() const { return chunks_; }
+    /// All chunks have a number below this; nothing if only time limits the campaign.
+    [[nodiscard]] std::optional<std::uint64_t> end() const { return end_; }
+    /// Whether a chunk has this number.
+    [[nodiscard]] bool has(std::uint64_t chunk) const;
+    /// How many chunks shard i of n has; nothing if only time limits the campaign.
+    [[nodiscard]] std::optional<std::uint64_t> chunks_of(std::uint32_t shard,
+                                                         std::uint32_t shards) const;
+    /// Requires has(chunk).
     [[nodiscard]] ChunkPlan at(std::uint64_t chunk) const;
     /// Where the opening chunks of a scenario begin. Its listed seeds are numbered from there on.
     [[nodiscard]] std::uint64_t first_chunk_of(std::size_t scenario) const {
@@ -67,7 +75,7 @@ private:
     std::uint64_t weights_ = 0;                // of the scenarios that are drawn
     std::uint64_t first_seeds_ = 0;            // sum of the files' own seeds, without planted bugs
     std::uint64_t first_product_chunk_ = 0;
-    std::optional<std::uint64_t> chunks_;
+    std::optional<std::uint64_t> end_;
     std::uint64_t last_chunk_seeds_ = 0;
 };
 

@@ -6,8 +6,10 @@ usage: campaign_inputs.py BROKERSIM SOURCE_DIR [TEST...]
 import json
 import shutil
 import subprocess
+import sys
 
-from support import EXE, SMALL, WORK, campaign, expect, main, merged, run, stuck_scenario, summary
+from support import (EXE, ROOT, SMALL, WORK, campaign, expect, main, merged, run, stuck_scenario,
+                     summary)
 
 ALONE = SMALL[0] / "small-alone.json"
 
@@ -174,6 +176,57 @@ def test_controls_with_one_hash():
     expect("each has a row", names == ["first-twin", "second-twin"], names)
 
 
+def machine_with(name, bugs):
+    """A copy of the program that cannot build, beside workers that find these bugs at once."""
+    folder = WORK / name
+    (folder / "mutants").mkdir(parents=True)
+    shutil.copy(EXE, folder / "brokersim")
+    source = run("worker", input="source\n").stdout.strip()
+    for bug in bugs:
+        worker = folder / f"mutants/brokersim-{bug}"
+        worker.write_text(f"""#!{sys.executable}
+import json, sys
+for line in sys.stdin if sys.argv[1] == "worker" else []:
+    if line == "source\\n":
+        print("{source}", flush=True)
+    if line.startswith("run "):
+        print(json.dumps(dict(
+            v=1, type="seed", scenario="{bug}", scenario_hash="h", mutant="{bug}", seed="0x1",
+            k=int(line.split()[2]), verdict="fail", expected=True, violated=["R16"], probes=[],
+            signature="{bug}:R16/x/none", events=1, virtual_ns=1, faults={{}}, trace_hash="1")))
+        print("done", flush=True)
+""")
+        worker.chmod(0o755)
+    return folder
+
+
+def test_parts_that_built_different_bugs():
+    bugs = ["ack-on-write", "truncate-on-overlap", "visible-past-commit", "vote-ignores-the-log"]
+    scenarios = [f"{ROOT}/scenarios/library/canaries/{bug}.json" for bug in bugs]
+
+    def part(machine, out, *words):
+        run_there = [machine / "brokersim", "campaign", *scenarios, ALONE, "--seed", "1", "-q"]
+        return subprocess.run([*run_there, "--out", WORK / out, *words], cwd=WORK, text=True,
+                              capture_output=True, timeout=600)
+
+    # The first part has the chunks of bugs 0 and 2, the second those of 1 and 3.
+    first, second = machine_with("first", bugs[:2]), machine_with("second", bugs[2:])
+    part(first, "built-1", "--seeds", "200", "--shard", "1/2")
+    part(second, "built-2", "--seeds", "200", "--shard", "2/2")
+    part(machine_with("alone", bugs[::3]), "built-alone", "--seeds", "200")
+    for order in ((1, 2), (2, 1)):
+        out = WORK / f"built-from-{order[0]}"
+        done = run("merge", *(WORK / f"built-{part}" for part in order), "--out", out)
+        expect("they merge", done.returncode == 0, done.stderr)
+        expect("to the results of one machine", done.returncode == 0 and
+               merged(out) == merged(WORK / "built-alone") and "2 scenarios did not run" in
+               done.stderr and "no seed of" not in done.stderr, done.stderr)
+    part(machine_with("bare", []), "timed-1", "--budget", "50ms", "--shard", "1/2")
+    lacking = run("merge", WORK / "timed-1")
+    expect("a part is missed although its first chunks are unused",
+           lacking.returncode == 7 and "of shard 2/2" in lacking.stderr, lacking.stderr)
+
+
 def test_parts_with_other_planted_bugs():
     folders = [WORK / f"part-{part}" for part in (1, 2)]
     for part, folder in enumerate(folders, 1):
@@ -183,12 +236,13 @@ def test_parts_with_other_planted_bugs():
     manifest["scenarios"].insert(0, {**manifest["scenarios"][0], "mutant": "ack-on-write"})
     path.write_text(json.dumps(manifest))
     result = run("merge", *folders)
-    expect("merge names the remedy", result.returncode == 2 and "--all-canaries" in result.stderr,
+    expect("merge names the remedy", result.returncode == 2 and "--no-canaries" in result.stderr,
            result.stderr)
 
 
 main([test_pins_from_elsewhere, test_pin_whose_fault_misses, test_listed_seeds,
       test_long_list_of_seeds, test_bundles_of_an_earlier_merge,
       test_shrunk_file_of_an_edited_scenario, test_control_that_fails_otherwise,
-      test_controls_with_one_hash, test_parts_with_other_planted_bugs],
+      test_controls_with_one_hash, test_parts_that_built_different_bugs,
+      test_parts_with_other_planted_bugs],
      [])
