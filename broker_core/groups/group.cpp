@@ -40,6 +40,16 @@ bool drop_callers(std::vector<Caller>& callers, ConnectionId connection) {
     return std::erase_if(callers, is_closed) > 0 && callers.empty();
 }
 
+/// What a member takes in the leader's JoinGroup response, whichever protocol the group chooses.
+std::size_t listed_bytes(std::string_view id, const std::vector<Protocol>& protocols) {
+    constexpr std::size_t lengths_bytes = 8;  // of the id, the instance id and the metadata
+    std::size_t largest = 0;
+    for (const Protocol& protocol : protocols) {
+        largest = std::max(largest, protocol.metadata.size());
+    }
+    return lengths_bytes + id.size() + largest;
+}
+
 }  // namespace
 
 ByteSpan Member::metadata_for(std::string_view protocol) const {
@@ -77,6 +87,14 @@ bool Group::shares_protocol(const std::vector<Protocol>& protocols) const {
     std::set<std::string_view> const common = common_protocols();
     return std::ranges::any_of(protocols,
                                [&](const Protocol& each) { return common.contains(each.name); });
+}
+
+std::size_t Group::listed_bytes_without(const Member* except) const {
+    std::size_t bytes = 0;
+    for (const Member& member : members_) {
+        bytes += &member == except ? 0 : listed_bytes(member.id, member.protocols);
+    }
+    return bytes;
 }
 
 void Group::resume(Time now, Generation generation) {
@@ -117,6 +135,12 @@ void Group::join(Time now, JoinRequest request, std::string new_member, const Ca
     }
     if (!fits) {
         refuse(caller, std::move(request.member), KafkaError::inconsistent_group_protocol, answers);
+        return;
+    }
+    std::size_t const own_bytes =
+        listed_bytes(is_new ? new_member : request.member, request.protocols);
+    if (listed_bytes_without(member) + own_bytes > member_list_max_bytes) {
+        refuse(caller, std::move(request.member), group_max_size_reached, answers);
         return;
     }
     bool const repeats = !is_new && member->protocols == request.protocols;

@@ -31,6 +31,12 @@ namespace broker::groups {
 
 using protocol::KafkaError;
 
+/// Of the ids and metadata of all members, which the leader gets in one JoinGroup response. The
+/// response stays below the 100,000,000 bytes that librdkafka accepts by default.
+inline constexpr std::size_t member_list_max_bytes = 95 << 20;
+/// Kafka's GROUP_MAX_SIZE_REACHED (KIP-389).
+inline constexpr KafkaError group_max_size_reached{81};
+
 /// The request that an answer is for.
 struct Caller {
     ConnectionId connection;
@@ -125,6 +131,7 @@ public:
     }
 
     /// new_member: the id for the member if the request names none; never used before.
+    /// Refuses a request that would let the group exceed member_list_max_bytes.
     void join(Time now, JoinRequest request, std::string new_member, const Caller& caller,
               Answers& answers);
     /// assignments: empty unless the member is the leader.
@@ -155,6 +162,8 @@ private:
     /// The names of those that every member supports.
     [[nodiscard]] std::set<std::string_view> common_protocols() const;
     [[nodiscard]] bool shares_protocol(const std::vector<Protocol>& protocols) const;
+    /// What the members other than `except` may take in the leader's JoinGroup response.
+    [[nodiscard]] std::size_t listed_bytes_without(const Member* except) const;
     void prepare(Time now, Answers& answers);
     /// Begins the next generation if no member is missing, or its time is over.
     void maybe_complete(Time now, Answers& answers);

@@ -67,6 +67,37 @@ struct Bench {
 
 }  // namespace
 
+TEST_CASE("groups: the coordinator bounds the member list that the leader gets", "[groups]") {
+    Bench bench;
+    auto const of_mib = [](std::size_t mib) {
+        return std::vector<Protocol>{{"sticky", {}}, {"range", Bytes(mib << 20U)}};
+    };
+    bench.join(1, {}, {{"range", Bytes(std::size_t{1} << 20U)}});
+    bench.join(2, {}, of_mib(93));
+    bench.join(3, {}, of_mib(1));
+    std::vector<JoinAnswer> const refused = bench.joined();
+    REQUIRE(refused.size() == 1);
+    CHECK(refused[0].to.connection == ConnectionId{3});
+    CHECK(static_cast<int>(refused[0].error) == 81);
+
+    bench.pass(1_s);
+    std::vector<JoinAnswer> const members = bench.joined();
+    REQUIRE(members.size() == 2);
+    CHECK(members[0].members.size() == 2);
+
+    // A member may not grow beyond the bound either, and the refusal starts no rebalance.
+    bench.join(1, members[0].member, of_mib(2));
+    std::vector<JoinAnswer> const grown = bench.joined();
+    REQUIRE(grown.size() == 1);
+    CHECK(static_cast<int>(grown[0].error) == 81);
+    CHECK(bench.coordinator.groups().at("g").state() == GroupState::completing);
+
+    // Its former metadata does not count against it.
+    bench.join(1, members[0].member, of_mib(1));
+    CHECK(bench.joined().empty());
+    CHECK(bench.coordinator.groups().at("g").state() == GroupState::preparing);
+}
+
 TEST_CASE("groups: a member that repeats a request gets the same answer to both", "[groups]") {
     Bench bench;
     std::vector<JoinAnswer> const old = bench.form(2);
