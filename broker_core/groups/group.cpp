@@ -140,7 +140,7 @@ void Group::join(Time now, JoinRequest request, std::string new_member, const Ca
     std::size_t const own_bytes =
         listed_bytes(is_new ? new_member : request.member, request.protocols);
     if (listed_bytes_without(member) + own_bytes > member_list_max_bytes) {
-        refuse(caller, std::move(request.member), group_max_size_reached, answers);
+        refuse(caller, std::move(request.member), KafkaError::group_max_size_reached, answers);
         return;
     }
     bool const repeats = !is_new && member->protocols == request.protocols;

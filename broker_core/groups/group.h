@@ -34,8 +34,6 @@ using protocol::KafkaError;
 /// Of the ids and metadata of all members, which the leader gets in one JoinGroup response. The
 /// response stays below the 100,000,000 bytes that librdkafka accepts by default.
 inline constexpr std::size_t member_list_max_bytes = 95 << 20;
-/// Kafka's GROUP_MAX_SIZE_REACHED (KIP-389).
-inline constexpr KafkaError group_max_size_reached{81};
 
 /// The request that an answer is for.
 struct Caller {

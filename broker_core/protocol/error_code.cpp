@@ -58,6 +58,7 @@ constexpr ErrorRow error_rows[] = {
     {KafkaError::fenced_leader_epoch, "FENCED_LEADER_EPOCH", Retry::yes},
     {KafkaError::unknown_leader_epoch, "UNKNOWN_LEADER_EPOCH", Retry::yes},
     {KafkaError::offset_not_available, "OFFSET_NOT_AVAILABLE", Retry::yes},
+    {KafkaError::group_max_size_reached, "GROUP_MAX_SIZE_REACHED", Retry::no},
     {KafkaError::no_reassignment_in_progress, "NO_REASSIGNMENT_IN_PROGRESS", Retry::no},
     {KafkaError::invalid_record, "INVALID_RECORD", Retry::no},
 };

@@ -52,6 +52,7 @@ enum class KafkaError : std::int16_t {
     fenced_leader_epoch = 74,
     unknown_leader_epoch = 75,
     offset_not_available = 78,
+    group_max_size_reached = 81,
     no_reassignment_in_progress = 85,
     invalid_record = 87,
 };

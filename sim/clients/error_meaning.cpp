@@ -55,6 +55,7 @@ bool definitely_not_appended(KafkaError error) {
         case KafkaError::rebalance_in_progress:
         case KafkaError::non_empty_group:
         case KafkaError::group_id_not_found:
+        case KafkaError::group_max_size_reached:
             return false;
     }
     return false;
