@@ -277,7 +277,7 @@ private:
     };
     [[nodiscard]] Reassigning reassigning(PartitionId partition, Time now) const;
     /// From now on, the brokers want the partition to be on these, ascending. Errors: busy: it has
-    /// no leader; invalid: one of them cannot hold it.
+    /// no leader, or this broker is catching up; invalid: one of them cannot hold it.
     Result<void> wish_for(Instant now, PartitionId partition, const std::vector<BrokerId>& to);
     enum class ReplicaCount : std::uint8_t { stays, may_change };
     protocol::ReassignedPartitionResult reassign(Instant now, std::string_view topic,

@@ -42,6 +42,12 @@ std::optional<std::vector<BrokerId>> replicas_of(const protocol::List<std::int32
     return valid ? std::optional{brokers} : std::nullopt;
 }
 
+/// Such a replica may lack a change of members that is too old for the leader to rebase a wish
+/// over it.
+bool is_catching_up(const Replica* replica, Time now) {
+    return replica != nullptr && replica->serving() && replica->raft().is_catching_up(now);
+}
+
 }  // namespace
 
 // ---------------------------------------------------------------------------------------------
@@ -77,6 +83,9 @@ Result<void> Node::wish_for(Instant now, PartitionId partition, const std::vecto
     if (leadership.leader == BrokerId{}) {
         return fail(ErrorCode::busy, "node: reassignment without a leader");
     }
+    if (is_catching_up(replica(partition), now.monotonic)) {
+        return fail(ErrorCode::busy, "node: reassignment while catching up");
+    }
     const std::vector<BrokerId>& hosts = topics_.partition(partition).hosts;
     if (to.empty() || !std::includes(hosts.begin(), hosts.end(), to.begin(), to.end())) {
         return fail(ErrorCode::invalid, "node: reassignment");
@@ -103,9 +112,7 @@ protocol::ReassignedPartitionResult Node::reassign(Instant now, std::string_view
     if (!partition || is_deleted(*partition) || existing_topic(topic, now.monotonic) == nullptr) {
         return refuse(KafkaError::unknown_topic_or_partition, "there is no such partition");
     }
-    // It may lack a change of members that is too old for the leader to rebase a wish over it.
-    if (const Replica* const own = replica(*partition);
-        own != nullptr && own->serving() && own->raft().is_catching_up(now.monotonic)) {
+    if (is_catching_up(replica(*partition), now.monotonic)) {
         return refuse(KafkaError::leader_not_available,
                       "this broker is catching up with the partition: ask another one, or later");
     }

@@ -209,6 +209,9 @@ TEST_CASE("reassignment: a broker that catches up refuses a request", "[broker]"
     REQUIRE(bench.voters(3) == Ids{1, 2, 3});
 
     CHECK(bench.alter(3, Ids{1, 2, 4}) == KafkaError::leader_not_available);
+    ReassignPartition const by_event{{BrokerId{1}, BrokerId{2}, BrokerId{4}}};
+    bench.step(3, AdminRequested{1, PartitionId{0}, by_event});
+    CHECK(bench.node(3).facts().back().kind == FactKind::admin_refused);
 
     bench.pass(1_s);
     CHECK(bench.alter(3, Ids{1, 2, 4}) == KafkaError::none);
