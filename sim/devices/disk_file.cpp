@@ -115,8 +115,16 @@ bool same_bytes(ByteSpan a, std::uint64_t a_size, ByteSpan b, std::uint64_t b_si
            is_equal(a.first(both), b.first(both));
 }
 
+bool same_bytes(const SharedBytes& a, std::uint64_t a_size, const SharedBytes& b,
+                std::uint64_t b_size) {
+    if (a_size != b_size) {
+        return false;
+    }
+    return a.size() == b.size() ? a.starts_with(b) : same_bytes(a.span(), a_size, b.span(), b_size);
+}
+
 bool operator==(const FileImage& a, const FileImage& b) {
-    return a.name == b.name && same_bytes(a.written.span(), a.size, b.written.span(), b.size);
+    return a.name == b.name && same_bytes(a.written, a.size, b.written, b.size);
 }
 
 }  // namespace brokersim

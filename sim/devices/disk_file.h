@@ -43,6 +43,9 @@ struct FileImage {
 };
 /// Whether two files read the same, wherever their written bytes end.
 bool same_bytes(ByteSpan a, std::uint64_t a_size, ByteSpan b, std::uint64_t b_size);
+/// The same without loading a file that is an unchanged copy of the other.
+bool same_bytes(const SharedBytes& a, std::uint64_t a_size, const SharedBytes& b,
+                std::uint64_t b_size);
 bool operator==(const FileImage& a, const FileImage& b);
 
 /// All files as they are left by a power loss that keeps exactly what is durable.

@@ -133,8 +133,8 @@ bool DiskFiles::is_like(const DiskImage& image) const {
                       [this](const auto& name, const FileImage& other) {
                           const FileBytes& durable = contents_.at(name.second).durable;
                           return name.first == other.name &&
-                                 same_bytes(durable.written.span(), durable.size,
-                                            other.written.span(), other.size);
+                                 same_bytes(durable.written, durable.size, other.written,
+                                            other.size);
                       });
 }
 

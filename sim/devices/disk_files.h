@@ -75,8 +75,8 @@ public:
     [[nodiscard]] const OwedErrors& owed_errors() const { return faults_.owed; }
     /// Whether some file reads as something else than was written to it.
     [[nodiscard]] bool is_damaged() const;
-    [[nodiscard]] ByteSpan durable_bytes(std::uint32_t inode) const {
-        return contents_.at(inode).durable.written.span();
+    [[nodiscard]] const SharedBytes& durable_bytes(std::uint32_t inode) const {
+        return contents_.at(inode).durable.written;
     }
     /// All sectors of zeros at the end of a file, as a file system that compresses reports them.
     /// While a fault could strike a read of them: without their first MiB, and behind all damage.

@@ -33,6 +33,14 @@ void SharedBytes::copy(std::size_t offset, std::size_t length, Bytes& target) co
     }
 }
 
+bool SharedBytes::starts_with(const SharedBytes& prefix) const {
+    if (prefix.size() > size()) {
+        return false;
+    }
+    return prefix.size() == 0 || buffer_ == prefix.buffer_ ||
+           is_equal(span().first(prefix.size()), prefix.span());
+}
+
 void SharedBytes::reserve(std::size_t capacity) {
     if (capacity > this->capacity()) {
         move_to_own_buffer(capacity);

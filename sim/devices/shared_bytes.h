@@ -26,6 +26,8 @@ public:
     }
     /// Appends a part to `target`, and loads nothing else. Requires offset + length <= size().
     void copy(std::size_t offset, std::size_t length, broker::Bytes& target) const;
+    /// Neither loads nor compares bytes if one is a copy of the other, which has only grown since.
+    [[nodiscard]] bool starts_with(const SharedBytes& prefix) const;
     /// How many bytes it can hold before it moves.
     [[nodiscard]] std::size_t capacity() const { return buffer_ ? buffer_->items().capacity() : 0; }
 

@@ -12,7 +12,7 @@
 namespace brokersim {
 
 ByteSpan bytes_at(const FaultScene& scene, std::uint32_t host, const Spot& spot) {
-    return part_of(scene.disks.disk(host).files().durable_bytes(spot.inode), spot);
+    return part_of(scene.disks.disk(host).files().durable_bytes(spot.inode).span(), spot);
 }
 
 namespace {

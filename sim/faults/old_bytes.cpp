@@ -222,16 +222,17 @@ private:
         return true;
     }
     /// What the media held of a file; it ends where nothing was written yet.
-    [[nodiscard]] ByteSpan file_before(const FaultScene& scene, std::uint32_t host,
-                                       std::uint32_t inode) const {
+    [[nodiscard]] SharedBytes file_before(const FaultScene& scene, std::uint32_t host,
+                                          std::uint32_t inode) const {
         auto const place = static_cast<std::size_t>(
             std::find(scene.hosts.begin(), scene.hosts.end(), host) - scene.hosts.begin());
         CHECK(place < before_.size());
-        return inode < before_[place].size() ? before_[place][inode].span() : ByteSpan{};
+        return inode < before_[place].size() ? before_[place][inode] : SharedBytes{};
     }
     [[nodiscard]] Bytes before(const FaultScene& scene, std::uint32_t host,
                                const Spot& spot) const {
-        ByteSpan const written = part_of(file_before(scene, host, spot.inode), spot);
+        SharedBytes const file = file_before(scene, host, spot.inode);
+        ByteSpan const written = part_of(file.span(), spot);
         Bytes bytes{written.begin(), written.end()};
         bytes.resize(spot.length);
         return bytes;
@@ -247,10 +248,8 @@ private:
         const DiskFiles& files = scene.disks.disk(host).files();
         // Logs mostly grow: then only frames from the former last sector on have changed.
         changed_ = proven_spots(scene, host, [&](std::uint32_t inode) {
-            ByteSpan const now = files.durable_bytes(inode);
-            ByteSpan const then = file_before(scene, host, inode);
-            bool const has_grown =
-                then.size() <= now.size() && is_equal(now.first(then.size()), then);
+            SharedBytes const then = file_before(scene, host, inode);
+            bool const has_grown = files.durable_bytes(inode).starts_with(then);
             return has_grown ? sectors_of({inode, then.size(), 0}).offset : 0;
         });
         return changed_;
@@ -263,15 +262,15 @@ private:
         for (std::span<const Spot> left = changed_frames(scene, host); !left.empty();) {
             std::span<const Spot> const frames = first_file_of(left);
             left = left.subspan(frames.size());
-            ByteSpan const now = files.durable_bytes(frames[0].inode);
-            ByteSpan const then = file_before(scene, host, frames[0].inode);
+            const SharedBytes& now = files.durable_bytes(frames[0].inode);
+            SharedBytes const then = file_before(scene, host, frames[0].inode);
             for (std::size_t i = 0; i < frames.size(); ++i) {
                 std::uint64_t const count = 1 + scene.random.below(frames_max);
                 Spot const whole = sectors_of(run_of(frames, i, count));
                 std::uint64_t const end = whole.offset + whole.length;
                 if (end <= frames.back().offset && end <= now.size() &&
-                    !same_bytes(part_of(now, whole), whole.length, part_of(then, whole),
-                                whole.length)) {
+                    !same_bytes(part_of(now.span(), whole), whole.length,
+                                part_of(then.span(), whole), whole.length)) {
                     spots.push_back(whole);
                 }
             }

@@ -70,7 +70,7 @@ TEST_CASE("damage: a file reads as damaged until the fault is healed", "[sim]") 
     CHECK(at.disk.faults().damage.met() == 1);
     CHECK(at.disk.faults().damage.chances(7) == 1);
     CHECK(at.disk.faults().damage.take_effective() == std::vector<std::uint32_t>{7});
-    CHECK(text_of(at.disk.files().durable_bytes(at.inode(log_name))) == "aaaa");
+    CHECK(text_of(at.disk.files().durable_bytes(at.inode(log_name)).span()) == "aaaa");
 
     at.disk.faults().damage.lift(7);
     CHECK(at.read(log_name) == "aaaa");

@@ -6,6 +6,7 @@
 
 #include <catch2/catch.hpp>
 
+#include <algorithm>
 #include <vector>
 
 namespace brokersim {
@@ -83,6 +84,9 @@ TEST_CASE("shared bytes: spilling changes no copy, whatever follows", "[sim]") {
             copies[one].truncate(place);
             models[one].resize(std::min(place, models[one].size()));
         } else if (choice == 3) {
+            bool const is_prefix =
+                std::ranges::mismatch(models[one], models[other]).in2 == models[other].end();
+            REQUIRE(copies[one].starts_with(copies[other]) == is_prefix);
             REQUIRE(is_equal(copies[one].span(), models[one]));
         } else if (choice < 6) {
             copies[one].spill(*file);
@@ -112,6 +116,10 @@ TEST_CASE("shared bytes: they stay spilled until they are needed in one piece", 
     Bytes part;
     log.copy(1, 2, part);
     CHECK(is_equal(part, as_bytes("bc")));
+    SharedBytes shorter = log;
+    shorter.truncate(3);
+    CHECK(log.starts_with(shorter));
+    CHECK_FALSE(shorter.starts_with(log));
     CHECK(log.is_spilled());
 
     CHECK(is_equal(log.span(), as_bytes("abcd")));
