@@ -89,6 +89,7 @@ std::uint64_t Segment::parse(std::uint64_t offset, ByteSpan data, bool durable) 
         header_durable = true;
     }
     std::vector<Frame>& frames = frames_.edit();
+    auto place = first_from(frames, at);
     while (at < offset + data.size()) {
         // Frames are decoded at their place in the segment, but only this write's bytes are here.
         std::uint64_t const start = wal::frame_start(at);
@@ -96,7 +97,9 @@ std::uint64_t Segment::parse(std::uint64_t offset, ByteSpan data, bool durable) 
             return at;
         }
         ByteSpan const rest = data.subspan(start - offset);
-        auto const place = first_from(frames, start);
+        while (place != frames.end() && place->offset < start) {
+            ++place;
+        }
         bool const is_known = place != frames.end() && place->offset == start;
         // A sync reports the bytes of a write again, whose checksums were verified then.
         if (durable && is_known && place->padded_from() - start <= rest.size() &&
@@ -118,8 +121,9 @@ std::uint64_t Segment::parse(std::uint64_t offset, ByteSpan data, bool durable) 
         Frame const frame = frame_of(*frame_header, rest, start, durable);
         if (place == frames.end()) {
             frames.push_back(frame);
+            place = frames.end();
         } else {
-            frames.insert(place, frame);
+            place = frames.insert(place, frame);
         }
     }
     return at;

@@ -74,7 +74,7 @@ void EntryRules::spill(SpillFile& file) const {
             members_.on_change(node, current, entry);
         }
         memory.push_entry(entry, entry.shed_bytes == 0 ? nullptr : written.at(index));
-        check_identity(node, partition, index, entry);
+        check_identity(node, partition, index, entry, *memory.at(memory.last_index()));
         if (is_own && !entry.control) {
             check_batch(node, partition, index);
         }
@@ -82,16 +82,15 @@ void EntryRules::spill(SpillFile& file) const {
 }
 
 void EntryRules::check_identity(std::uint32_t node, PartitionId partition, LogIndex index,
-                                const broker::raft::Entry& entry) {
-    const InfoLog& memory = logs_.memory(node, partition);
-    std::uint64_t const chain = memory.at(memory.last_index())->chain;
+                                const broker::raft::Entry& entry, const EntryInfo& info) {
+    std::uint64_t const chain = info.chain;
     Partition& shared = partitions_[partition.value()];
     const SeenEntry* const known = shared.find(index, entry.term);
     if (known == nullptr) {
         ProducerNumbers const numbers =
             entry.control ? ProducerNumbers{}
                           : producer_numbers(broker::partition::RecordBatchView{entry.payload},
-                                             memory.at(memory.last_index())->clock_ms);
+                                             info.clock_ms);
         shared.add(index, SeenEntry{entry.term, chain, node, violations_.event(), numbers});
         return;
     }

@@ -66,7 +66,7 @@ private:
         return owed_[(node - 1) * partitions_.size() + partition.value()];
     }
     void check_identity(std::uint32_t node, PartitionId partition, LogIndex index,
-                        const broker::raft::Entry& entry);
+                        const broker::raft::Entry& entry, const EntryInfo& info);
     /// Checks that the leader had accepted the batch that it just appended.
     void check_batch(std::uint32_t node, PartitionId partition, LogIndex index);
 
