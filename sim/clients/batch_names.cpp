@@ -46,13 +46,12 @@ void Producer::encode_batch(std::uint32_t partition, Batch& batch) {
     partition_ns::RecordBatchBuilder builder{
         batch.records, identity,
         has_append_time ? partition_ns::attribute_append_time : std::uint16_t{0}};
-    broker::Bytes value;
     for (const ProducerMessage& message : batch.messages) {
-        value.clear();
-        append_payload(value, MessageIdentity{run_id_, number_, message.sequence},
+        value_.clear();
+        append_payload(value_, MessageIdentity{run_id_, number_, message.sequence},
                        message.payload_bytes, producer_.payload_content);
         partition_ns::Record record;
-        record.value = broker::ByteSpan{value};
+        record.value = broker::ByteSpan{value_};
         record.timestamp_ms =
             shown_ms(producer_.timestamps, std::max(Time{}, batch.formed - message.age));
         if (times_.is_kept()) {

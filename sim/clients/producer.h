@@ -171,6 +171,7 @@ private:
     SendHistory history_;
     std::uint64_t run_id_;
     RecordTimes& times_;
+    broker::Bytes value_;  // of the record that is encoded, kept for its memory
     broker::Random payload_random_;
     broker::Random age_random_;
     broker::Random request_random_;
