@@ -6,6 +6,7 @@
 #include "scenarios/extends.h"
 #include "scenarios/json_reader.h"
 #include "scenarios/layout.h"
+#include "scenarios/parser.h"
 
 #include <fmt/format.h>
 
