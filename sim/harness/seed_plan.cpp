@@ -83,19 +83,22 @@ std::optional<std::uint64_t> SeedPlan::chunks_of(std::uint32_t shard, std::uint3
     return count;
 }
 
-bool SeedPlan::is_listed(std::uint64_t k) const {
+std::optional<std::uint64_t> SeedPlan::listed_seed(std::uint64_t k) const {
     std::optional<std::size_t> const scenario = opened_by(k / seeds_per_chunk);
-    return scenario && k - first_chunks_[*scenario] * seeds_per_chunk <
-                           manifest_.scenarios[*scenario].listed_seeds.size();
+    if (!scenario) {
+        return std::nullopt;
+    }
+    const std::vector<std::uint64_t>& list = manifest_.scenarios[*scenario].listed_seeds;
+    std::uint64_t const place = k - first_chunks_[*scenario] * seeds_per_chunk;
+    return place < list.size() ? std::optional{list[place]} : std::nullopt;
+}
+
+bool SeedPlan::is_listed(std::uint64_t k) const {
+    return listed_seed(k).has_value();
 }
 
 std::uint64_t SeedPlan::seed_at(std::uint64_t k) const {
-    std::optional<std::size_t> const scenario = opened_by(k / seeds_per_chunk);
-    if (!scenario || !is_listed(k)) {
-        return seed_of(manifest_.campaign_seed, k);
-    }
-    return manifest_.scenarios[*scenario]
-        .listed_seeds[k - first_chunks_[*scenario] * seeds_per_chunk];
+    return listed_seed(k).value_or(seed_of(manifest_.campaign_seed, k));
 }
 
 std::uint64_t SeedPlan::opening_seeds(std::size_t scenario) const {

@@ -62,6 +62,7 @@ public:
 private:
     /// The scenario that opens with this chunk, if any.
     [[nodiscard]] std::optional<std::size_t> opened_by(std::uint64_t chunk) const;
+    [[nodiscard]] std::optional<std::uint64_t> listed_seed(std::uint64_t k) const;
     /// The share of a scenario in the first seeds; less than its file wants if the campaign has
     /// few.
     [[nodiscard]] std::uint64_t first_share(std::size_t scenario) const;
