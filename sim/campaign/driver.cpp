@@ -291,8 +291,7 @@ void Driver::on_death(Slot& slot, int status) {
 }
 
 void Driver::check_time(Slot& slot) {
-    if (slot.job && slot.process.running() &&
-        slot.clock.elapsed_ns(slot.process) > options_.seed_timeout_ns) {
+    if (slot.job && slot.process.running() && slot.clock.elapsed_ns() > options_.seed_timeout_ns) {
         slot.process.stop();
         on_lost_seed(slot, "L5", "hang.wall_limit",
                      fmt::format("the seed took more than {} s and was stopped",

@@ -17,6 +17,7 @@
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/stop_signal.h"
 #include "sim/harness/subject.h"
+#include "sim/harness/wall_clock.h"
 #include "sim/run/run.h"
 #include "sim/run/shrink.h"
 
@@ -131,14 +132,14 @@ std::string text_for(const ShrinkResult& result, const std::string& out) {
 /// Shrinks, and ends the process if a run outlasts the budget by far. The file then holds the last
 /// result that was stored on the way.
 ShrinkResult shrink_or_exit(const Subject& subject, const RunResult& original, ShrinkOptions how,
-                            const std::string& out, std::int64_t seconds) {
+                            const std::string& out, HardDeadline::Allowance allowance) {
     // A stream, a pipe or a link to one of them would receive every result.
     std::error_code error;
     files::file_status const status = files::symlink_status(out, error);
     bool const is_stored =
         out != standard_output && (!files::exists(status) || files::is_regular_file(status));
     HardDeadline const deadline{
-        seconds,
+        allowance,
         fmt::format("brokersim: a run does not end within the budget, so shrinking stops{}\n",
                     is_stored ? "; if there is a result so far, it is in " + out : ""),
         ExitCode::inconclusive};
@@ -205,10 +206,10 @@ ExitCode shrink_command(const ShrinkCommand& command, const std::vector<std::str
     }
     RunOptions options;
     options.plan = subject->recorded_plan();
-    auto const began = Clock::now();
+    std::int64_t const began_ns = cpu_ns();
     RunResult const original = run_subject(*subject, options);
     // An attempt that begins within the budget has time for some runs like this one.
-    std::int64_t const grace_seconds = 5 + (Clock::now() - began) * 10 / std::chrono::seconds{1};
+    std::int64_t const grace_ns = 5 * second_ns + (cpu_ns() - began_ns) * 10;
     if (original.verdict != RunVerdict::fail) {
         say(fmt::format("brokersim: nothing to shrink: the verdict is {}\n",
                         name_of(original.verdict)));
@@ -231,8 +232,8 @@ ExitCode shrink_command(const ShrinkCommand& command, const std::vector<std::str
     how.progress = [&](const ShrinkResult& result) { progress.tell(result); };
     std::error_code error;
     files::create_directories(files::absolute(out).parent_path(), error);
-    ShrinkResult const result =
-        shrink_or_exit(*subject, original, how, out, command.budget_seconds + grace_seconds);
+    ShrinkResult const result = shrink_or_exit(*subject, original, how, out,
+                                               {command.budget_seconds * second_ns, grace_ns});
     if (!result.started) {
         say(
             fmt::format("brokersim: with its faults as a script the run does not fail with {}; the "

@@ -10,11 +10,19 @@
 
 namespace brokersim {
 
-/// If it still exists after `seconds`, the process prints `message` to stderr and exits with
+/// If it still exists when its time is over, the process prints `message` to stderr and exits with
 /// `code`. Only one may exist at a time.
 class HardDeadline {
 public:
-    HardDeadline(std::int64_t seconds, std::string message, ExitCode code);
+    struct Allowance {
+        std::int64_t budget_ns = 0;  // of wall-clock time
+        /// Then the process, or a child that it has forked, may spin or block for so long. Waiting
+        /// for a processor does not count.
+        std::int64_t grace_ns = 0;
+    };
+
+    /// Forks a watchdog. If the machine refuses another process, there is no deadline.
+    HardDeadline(Allowance allowance, std::string message, ExitCode code);
     HardDeadline(const HardDeadline&) = delete;
     HardDeadline& operator=(const HardDeadline&) = delete;
     ~HardDeadline();
@@ -24,6 +32,7 @@ private:
 
     std::string message_;
     ExitCode code_;
+    int watchdog_ = -1;
 };
 
 }  // namespace brokersim

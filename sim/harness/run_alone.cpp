@@ -46,7 +46,7 @@ tl::expected<reports::SeedResult, std::string> run_alone(const std::string& exec
     worker.tell("bundle " + path);
     SeedClock clock;
     clock.start(worker);
-    while (clock.elapsed_ns(worker) <= limit_ns) {
+    while (clock.elapsed_ns() <= limit_ns) {
         if (wait_for_output({&worker}).empty()) {
             continue;
         }

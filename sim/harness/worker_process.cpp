@@ -11,7 +11,6 @@
 #include <csignal>
 #include <cstdlib>
 #include <cstring>
-#include <ctime>
 #include <fcntl.h>
 #include <filesystem>
 #include <poll.h>
@@ -165,33 +164,15 @@ int WorkerProcess::stop() {
     return wait();
 }
 
-std::int64_t WorkerProcess::cpu_ns() const {
-    clockid_t clock{};
-    timespec used{};
-    if (!running() || clock_getcpuclockid(pid_, &clock) != 0 || clock_gettime(clock, &used) != 0) {
-        return 0;
-    }
-    return static_cast<std::int64_t>(used.tv_sec) * second_ns + used.tv_nsec;
-}
-
-void SeedClock::start(const WorkerProcess& worker) {
-    looked_at_ns_ = wall_clock_ns();
-    waited_ns_ = 0;
-    cpu_ns_ = worker.cpu_ns();
-}
-
-std::int64_t SeedClock::elapsed_ns(const WorkerProcess& worker) {
+std::int64_t SeedClock::elapsed_ns() {
     constexpr std::int64_t patience = 5;
-    constexpr std::int64_t longest_look_ns = second_ns;
     constexpr std::int64_t own_end_ns = 3 * second_ns;
-    std::int64_t const now_ns = wall_clock_ns();
-    waited_ns_ += std::min(now_ns - looked_at_ns_, longest_look_ns);
-    looked_at_ns_ = now_ns;
-    return std::max(worker.cpu_ns() - cpu_ns_ - own_end_ns, waited_ns_ / patience);
+    ProcessClock::Reading const used = clock_.read();
+    return std::max(used.cpu_ns - own_end_ns, used.blocked_ns / patience);
 }
 
 std::string source_of(const std::string& executable) {
-    constexpr int waits_max = 100;  // a suspension of this process uses up only one
+    constexpr std::int64_t limit_ns = 2 * second_ns;
     std::signal(SIGPIPE, SIG_IGN);  // the worker may exit before a command is written
     WorkerProcess worker;
     if (!worker.start(executable, 0, WorkerProcess::Environment::same) || !worker.tell("source")) {
@@ -199,7 +180,9 @@ std::string source_of(const std::string& executable) {
     }
     bool closed = false;
     std::vector<std::string> lines;
-    for (int waits = 0; waits < waits_max && lines.empty() && !closed; ++waits) {
+    SeedClock clock;
+    clock.start(worker);
+    while (lines.empty() && !closed && clock.elapsed_ns() <= limit_ns) {
         wait_for_output({&worker});
         lines = worker.lines(closed);
     }

@@ -1,6 +1,8 @@
 // The driver's side of a worker: a child process and the two pipes to it.
 #pragma once
 
+#include "sim/harness/process_clock.h"
+
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -25,8 +27,6 @@ public:
     [[nodiscard]] const std::string& executable() const { return executable_; }
     [[nodiscard]] int output() const { return from_; }
     [[nodiscard]] int pid() const { return pid_; }
-    /// Processor time that the worker has used so far; 0 if it has exited.
-    [[nodiscard]] std::int64_t cpu_ns() const;
 
     bool tell(const std::string& line);
     /// The complete lines that have arrived; call when output() is readable. closed: set at end of
@@ -47,21 +47,18 @@ private:
     std::string partial_;
 };
 
-/// How long a worker has been running one seed. Processor time counts, because a run never blocks
-/// and a busy machine must not cause a hang; but not its first seconds, in which a worker that is
-/// over its limit ends the run itself, or tells in which event it hangs. Other time counts a fifth,
-/// so that a worker that sleeps forever is caught too. Time between two looks that are far apart
-/// does not count: this process was stopped, and its workers with it.
+/// How long a worker has been running one seed; waiting for a processor does not count. Processor
+/// time counts, but not its first seconds, in which a worker that is over its limit ends the run
+/// itself, or tells in which event it hangs. The time in which the worker is blocked counts a
+/// fifth, since it may wait for a file.
 class SeedClock {
 public:
-    void start(const WorkerProcess& worker);
+    void start(const WorkerProcess& worker) { clock_.start(worker.pid()); }
     /// Call it several times a second.
-    [[nodiscard]] std::int64_t elapsed_ns(const WorkerProcess& worker);
+    [[nodiscard]] std::int64_t elapsed_ns();
 
 private:
-    std::int64_t looked_at_ns_ = 0;
-    std::int64_t waited_ns_ = 0;
-    std::int64_t cpu_ns_ = 0;
+    ProcessClock clock_;
 };
 
 /// Waits a moment for output of any of these workers; returns the indexes of those that have some.
@@ -76,7 +73,7 @@ struct WorkerEnd {
 /// status: as stop() and wait() return it.
 WorkerEnd end_of(int status);
 
-/// The source identity of that executable; empty if it does not answer within a few seconds.
+/// The source identity of that executable; empty if it exits or hangs without an answer.
 std::string source_of(const std::string& executable);
 
 /// Path of this executable.

@@ -135,7 +135,7 @@ void Measurer::on_end(Slot& slot) {
 }
 
 void Measurer::check_time(Slot& slot) {
-    if (slot.outcome && slot.clock.elapsed_ns(asked(slot)) > options_.seed_timeout_ns) {
+    if (slot.outcome && slot.clock.elapsed_ns() > options_.seed_timeout_ns) {
         asked(slot).stop();
         on_result(slot, lost(slot, "HANG",
                              fmt::format("the seed took more than {} s and was stopped",

@@ -35,6 +35,12 @@ brokersim_test(test_sim SIM_HEADERS
 target_compile_definitions(test_sim PRIVATE
     BROKERSIM_LIBRARY_DIR="scenarios/library")
 
+# What runs around the runs: worker processes, and the order of their work.
+brokersim_test(test_workers SIM_HEADERS
+    SOURCES harness/process_clock_test.cpp
+            ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp
+    LINK brokersim::command)
+
 # The calls that the compiler adds for `locate`, in a program of its own.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     brokersim_test(test_coverage
