@@ -11,10 +11,10 @@
 #include "sim/campaign/progress.h"
 #include "sim/campaign/publish.h"
 #include "sim/campaign/status.h"
-#include "sim/harness/on_all_cores.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/stop_signal.h"
 #include "sim/harness/wall_clock.h"
+#include "sim/harness/worker_count.h"
 
 #include <fmt/core.h>
 
@@ -74,10 +74,29 @@ std::string reason_of(DriverEnd end) {
     return "";
 }
 
+/// The workers that --jobs asks for, or as many as fit. Says so if that leaves processors idle.
+std::uint32_t choose_workers(const CampaignCommand& command, const reports::Manifest& manifest) {
+    if (command.jobs > 0) {
+        return command.jobs;
+    }
+    WorkerCount const count = count_workers(manifest.memory_mib.value_or(default_worker_mib));
+    if (count.workers < count.processors) {
+        say(
+            fmt::format("brokersim: the memory limit has room for workers on {} of {} processors; "
+                        "a smaller --memory makes room for more\n",
+                        count.workers, count.processors));
+    }
+    return count.workers;
+}
+
+std::string workers_text(std::uint32_t workers) {
+    return fmt::format("{} {}", workers, workers == 1 ? "worker" : "workers");
+}
+
 DriverOptions driver_options(const CampaignCommand& command, const PreparedCampaign& campaign,
                              const StopSignal& stop) {
     DriverOptions options;
-    options.jobs = command.jobs > 0 ? command.jobs : core_count();
+    options.jobs = choose_workers(command, campaign.manifest);
     options.budget_ns = campaign.budget_ns;
     options.seed_timeout_ns = campaign.manifest.timeout_ns.value_or(options.seed_timeout_ns);
     options.memory_mib = campaign.manifest.memory_mib.value_or(options.memory_mib);
@@ -152,6 +171,7 @@ ExitCode campaign_command(const CampaignCommand& command) {
     const reports::Manifest& manifest = prepared.manifest;
     if (command.dry_run) {
         show_plan(prepared);
+        say(workers_text(choose_workers(command, manifest)) + "\n");
         say(manifest.note.empty() ? "" : fmt::format("{}\n", manifest.note));
         say(manifest.shards == 1
                 ? ""
@@ -181,9 +201,9 @@ ExitCode campaign_command(const CampaignCommand& command) {
     if (!path) {
         return ExitCode::environment;
     }
-    say(fmt::format("campaign {}  seed {:#x}  {} scenarios{}\n", folder, manifest.campaign_seed,
-                    manifest.scenarios.size(), part_text(manifest)));
     DriverOptions driving = driver_options(command, prepared, stop);
+    say(fmt::format("campaign {}  seed {:#x}  {} scenarios{}  {}\n", folder, manifest.campaign_seed,
+                    manifest.scenarios.size(), part_text(manifest), workers_text(driving.jobs)));
     // A pinned failure that is back is reported at once.
     if (manifest.shard == 0 && !play_pins(prepared, results, stop, driving.before)) {
         say(fmt::format("brokersim: cannot write {}: {}\n", *path, std::strerror(errno)));

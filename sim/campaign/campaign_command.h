@@ -17,7 +17,7 @@ struct CampaignCommand {
     std::optional<std::int64_t> budget_ns;
     std::optional<std::uint64_t> seeds;
     std::optional<std::uint64_t> seed;  // of the campaign
-    std::uint32_t jobs = 0;             // 0: one per core
+    std::uint32_t jobs = 0;             // 0: as many as fit
     std::string out;                    // empty: runs/UTC time-campaign seed
     bool resume = false;
     Shard shard;

@@ -11,6 +11,7 @@
 #include "reports/results.h"
 #include "sim/campaign/result_file.h"
 #include "sim/harness/seed_plan.h"
+#include "sim/harness/worker_count.h"
 #include "sim/harness/worker_process.h"
 
 #include <cstdint>
@@ -49,7 +50,7 @@ struct DriverOptions {
     std::uint32_t jobs = 1;
     std::int64_t budget_ns = 0;  // for this attempt; 0: no time limit
     std::int64_t seed_timeout_ns = 60'000'000'000;
-    std::uint64_t memory_mib = 2048;
+    std::uint64_t memory_mib = default_worker_mib;
     std::uint64_t failures_max = 0;     // unexpected failures that end it; 0: any number
     std::set<std::string> known;        // signatures that do not count for that
     DriverState before;                 // what earlier attempts did

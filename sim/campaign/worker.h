@@ -13,13 +13,14 @@
 #pragma once
 
 #include "sim/harness/exit_code.h"
+#include "sim/harness/worker_count.h"
 
 #include <cstdint>
 
 namespace brokersim {
 
 struct WorkerCommand {
-    std::uint64_t memory_mib = 2048;  // of address space; 0: no limit
+    std::uint64_t memory_mib = default_worker_mib;  // of address space; 0: no limit
 };
 /// Runs until its input ends. Exit code 75 if out of memory.
 ExitCode worker_command(const WorkerCommand& command);

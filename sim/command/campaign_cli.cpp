@@ -71,7 +71,9 @@ struct CampaignWords {
         seeds = campaign_app.add_option("--seeds", seed_count, "total number of seeds")
                     ->check(CLI::Range(std::int64_t{0}, std::int64_t{1'000'000'000'000}));
         campaign_app.add_option("--seed", seed, "seed of the campaign (default: a new one)");
-        campaign_app.add_option("-j,--jobs", campaign.jobs, "workers (default: one per core)")
+        campaign_app
+            .add_option("-j,--jobs", campaign.jobs,
+                        "workers (default: one per usable processor, if their --memory fits)")
             ->check(CLI::Range(1, 1024));
         campaign_app.add_option("--out", campaign.out, "folder for the results")
             ->check(is_folder_name());

@@ -33,7 +33,9 @@ struct MutantsWords {
             run_app.add_option("--seeds", seed_count, "seeds per campaign (default: its budget)")
                 ->check(CLI::Range(std::int64_t{0}, std::int64_t{1'000'000'000}));
         run_app.add_option("--seed", seed, "seed of all campaigns (default: a fixed one)");
-        run_app.add_option("-j,--jobs", command.jobs, "campaigns at once (default: one per core)")
+        run_app
+            .add_option("-j,--jobs", command.jobs,
+                        "campaigns at once (default: one per usable processor, if memory allows)")
             ->check(CLI::Range(1, 1024));
         run_app.add_flag("--shrink", command.shrink, "also shrink the scenario of each finding");
         run_app.add_flag("--update", command.update,

@@ -4,11 +4,11 @@ brokersim_library(brokersim_temporary_file brokersim::temporary_file NOT_IN_RUNS
     LINK brokersim::engine)
 
 brokersim_library(brokersim_harness brokersim::harness NOT_IN_RUNS SIM_HEADERS
-    SOURCES answers_apart.cpp bundle.cpp colour.cpp cpu_limit.cpp event_log.cpp
+    SOURCES answers_apart.cpp bundle.cpp cgroup_limits.cpp colour.cpp cpu_limit.cpp event_log.cpp
             exit_code.cpp hard_deadline.cpp mutant.cpp mutant_build.cpp next_build.cpp
             on_all_cores.cpp preview.cpp process_clock.cpp regress.cpp run_alone.cpp run_text.cpp
             scenario_files.cpp scenario_runs.cpp seed_plan.cpp signal_relay.cpp source_id.cpp
-            stop_signal.cpp subject.cpp worker_process.cpp
+            stop_signal.cpp subject.cpp worker_count.cpp worker_process.cpp
     LINK brokersim::run brokersim::reports brokersim::temporary_file)
 
 add_custom_target(brokersim_source_id

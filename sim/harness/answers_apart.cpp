@@ -2,7 +2,7 @@
 #include "sim/harness/answers_apart.h"
 
 #include "sim/harness/cpu_limit.h"
-#include "sim/harness/on_all_cores.h"
+#include "sim/harness/worker_count.h"
 
 #include <algorithm>
 #include <array>
@@ -60,8 +60,8 @@ class Children {
 public:
     Children(std::uint64_t count, const Variation& variation, std::int64_t limit_ns)
         : count_{count}, variation_{variation}, limit_ns_{limit_ns}, answers_{count} {
-        for (std::uint64_t first = 0; first < std::min<std::uint64_t>(count, core_count());
-             ++first) {
+        std::uint64_t const shares = std::min<std::uint64_t>(count, count_workers().workers);
+        for (std::uint64_t first = 0; first < shares; ++first) {
             shares_.push_back(Share{first});
         }
     }

@@ -1,5 +1,5 @@
-// Runs variations of a run in forked processes, one per core, so that a variation that hangs or
-// crashes costs only its own answer.
+// Runs variations of a run in forked processes, as many as fit (worker_count.h), so that a
+// variation that hangs or crashes costs only its own answer.
 #pragma once
 
 #include "sim/engine/run_watch.h"

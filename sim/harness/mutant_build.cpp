@@ -5,6 +5,7 @@
 #include "sim/harness/mutant.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/source_id.h"
+#include "sim/harness/worker_count.h"
 #include "sim/harness/worker_process.h"
 
 #include <fmt/core.h>
@@ -74,6 +75,10 @@ std::string how_to_build_mutants() {
                  "cmake --install build/release --prefix PREFIX --component planted`\n";
 }
 
+std::string ninja_jobs() {
+    return fmt::format("-j{}", count_workers().workers);
+}
+
 bool can_build_mutants() {
     std::error_code ignored;
     return planted_mutant().empty() &&
@@ -101,7 +106,7 @@ void build_mutants(std::vector<std::string> names) {
     say(names.size() == 1 ? fmt::format("brokersim: building the planted bug {}\n", names.front())
                           : fmt::format("brokersim: building {} planted bugs\n", names.size()));
     // A patch that no longer applies must not stop the others.
-    std::vector<std::string> command = {"ninja", "-C", folder.string(), "-k", "0"};
+    std::vector<std::string> command = {"ninja", "-C", folder.string(), "-k", "0", ninja_jobs()};
     for (const std::string& name : names) {
         command.push_back("brokersim-" + name);
     }
@@ -121,7 +126,8 @@ std::string mutant_for_debugger(const std::string& name) {
     if (can_build_mutants() && is_current(name)) {
         std::filesystem::path const folder = build_folder();
         BuildLock const lock{folder};
-        if (run_captured({"ninja", "-C", folder.string(), "debug-" + name}).code == 0) {
+        if (run_captured({"ninja", "-C", folder.string(), ninja_jobs(), "debug-" + name}).code ==
+            0) {
             return (folder / "sim" / "mutants" / ("debug-" + name)).string();
         }
     }

@@ -26,4 +26,7 @@ void build_mutants(std::vector<std::string> names);
 /// Returns that executable, else current_mutant().
 std::string mutant_for_debugger(const std::string& name);
 
+/// The option that lets ninja run as many compilers as fit. Its own default ignores memory limits.
+std::string ninja_jobs();
+
 }  // namespace brokersim

@@ -1,6 +1,8 @@
 // Each child adds up its share, and writes the sum to a pipe.
 #include "sim/harness/on_all_cores.h"
 
+#include "sim/harness/worker_count.h"
+
 #include <algorithm>
 #include <array>
 #include <cerrno>
@@ -54,13 +56,9 @@ std::optional<std::uint64_t> finish(const Child& child) {
 
 }  // namespace
 
-std::uint32_t core_count() {
-    return static_cast<std::uint32_t>(std::max(1L, sysconf(_SC_NPROCESSORS_ONLN)));
-}
-
 std::uint64_t sum_on_all_cores(std::uint64_t count,
                                const std::function<std::uint64_t(std::uint64_t)>& value) {
-    std::uint64_t const shares = std::clamp<std::uint64_t>(count, 1, core_count());
+    std::uint64_t const shares = std::clamp<std::uint64_t>(count, 1, count_workers().workers);
     auto const sum_share = [&](std::uint64_t share) {
         std::uint64_t sum = 0;
         for (std::uint64_t number = share; number < count; number += shares) {

@@ -1,13 +1,10 @@
-// Shares independent runs among forked processes, one per core.
+// Shares independent runs among forked processes, as many as fit (worker_count.h).
 #pragma once
 
 #include <cstdint>
 #include <functional>
 
 namespace brokersim {
-
-/// The cores of this machine, at least 1.
-std::uint32_t core_count();
 
 /// Adds up `value` of the numbers below `count`. `value` may run in another process, so it must
 /// have no side effects. The share of a process that cannot start, or dies, runs here.

@@ -5,6 +5,7 @@
 #include "sim/harness/cpu_limit.h"
 #include "sim/harness/mutant.h"
 #include "sim/harness/wall_clock.h"
+#include "sim/harness/worker_count.h"
 #include "sim/harness/worker_process.h"
 
 #include <fmt/core.h>
@@ -37,9 +38,8 @@ tl::expected<reports::SeedResult, std::string> run_alone(const std::string& exec
                                                          const std::string& path,
                                                          std::int64_t limit_ns) {
     std::signal(SIGPIPE, SIG_IGN);
-    constexpr std::uint64_t memory_mib = 2048;
     WorkerProcess worker;
-    if (!worker.start(executable, memory_mib, WorkerProcess::Environment::same)) {
+    if (!worker.start(executable, default_worker_mib, WorkerProcess::Environment::same)) {
         return tl::unexpected(std::string{"cannot start another process"});
     }
     worker.tell(limit_line(limit_ns));

@@ -8,6 +8,7 @@
 #pragma once
 
 #include "reports/results.h"
+#include "sim/harness/worker_count.h"
 #include "sim/harness/worker_process.h"
 
 #include <cstdint>
@@ -49,7 +50,7 @@ struct MeasureOptions {
     std::uint64_t seed = 0;       // campaign c makes its own seeds from this and c
     std::uint64_t campaigns = 1;  // of each measurement
     std::uint32_t jobs = 1;
-    std::uint64_t memory_mib = 2048;
+    std::uint64_t memory_mib = default_worker_mib;
     std::int64_t seed_timeout_ns = 60'000'000'000;
     std::function<bool()> stop;  // polled between waits; true: stop now
 };

@@ -9,9 +9,9 @@
 #include "reports/merge.h"
 #include "sim/harness/mutant.h"
 #include "sim/harness/mutant_build.h"
-#include "sim/harness/on_all_cores.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/stop_signal.h"
+#include "sim/harness/worker_count.h"
 #include "sim/harness/worker_process.h"
 #include "sim/mutants/scoreboard.h"
 #include "sim/mutants/selection.h"
@@ -133,7 +133,8 @@ private:
         options.clean = clean_;
         options.seed = command_.seed;
         options.campaigns = campaigns;
-        options.jobs = command_.jobs > 0 ? command_.jobs : core_count();
+        options.jobs =
+            command_.jobs > 0 ? command_.jobs : count_workers(options.memory_mib).workers;
         options.stop = [this] { return stop_.asked(); };
         std::vector<std::uint64_t> left(whose.size(), campaigns);
         Measurer measurer{measurements, options};

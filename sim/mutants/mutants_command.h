@@ -22,7 +22,7 @@ struct MutantsCommand {
     std::optional<std::uint64_t> campaigns;
     std::optional<std::uint64_t> seeds;  // most seeds per campaign
     std::uint64_t seed = 0;              // makes the seeds of the campaigns; 0: the fixed ones
-    std::uint32_t jobs = 0;              // 0: one per core
+    std::uint32_t jobs = 0;              // 0: as many as fit
     bool shrink = false;
     bool update = false;  // store the figures in faults/mutants/scoreboard.json
     bool json = false;

@@ -5,6 +5,7 @@
 #include "files/write_file.h"
 #include "reports/escape.h"
 #include "sim/harness/mutant.h"
+#include "sim/harness/mutant_build.h"
 
 #include <fmt/core.h>
 
@@ -152,7 +153,8 @@ tl::expected<std::string, BuildError> build_patched(const PatchFile& patch, cons
         return wrong_patch(stale);
     }
     // The archives must be built from the same sources as the patched copy.
-    Captured const current = run_captured({tree.ninja, "-C", tree.folder, std::string{linked}});
+    Captured const current =
+        run_captured({tree.ninja, "-C", tree.folder, ninja_jobs(), std::string{linked}});
     if (current.code != 0) {
         return unsupported("the build fails:\n" + current.output);
     }

@@ -42,6 +42,7 @@ brokersim_command_test("campaign: parts, job schedulers and budgets" 20 parts.py
 brokersim_command_test("campaign: every report is red if something failed" 5 campaign_verdicts.py)
 brokersim_command_test("campaign: it plays its pins and listed seeds, and only its own runs count" 2
     campaign_inputs.py)
+brokersim_command_test("campaign: it fits its machine" 15 machines.py)
 brokersim_command_test("campaign: the ready files for CI and job schedulers" 55 ready_files.py)
 brokersim_command_test("campaign: it finds the planted bugs, and no others" 140
     campaign.py --planted)

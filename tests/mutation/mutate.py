@@ -70,7 +70,7 @@ def command_line():
                         help="runs of the sound broker (default: 2000)")
     parser.add_argument("--trials", type=positive, default=50,
                         help="runs with each mutation, at most (default: 50)")
-    parser.add_argument("--jobs", type=positive, default=os.cpu_count())
+    parser.add_argument("--jobs", type=positive, default=len(os.sched_getaffinity(0)))
     parser.add_argument("--json", action="store_true", help="a line for every mutation")
     return parser
 
