@@ -19,7 +19,7 @@ jobs:
         part: [1, 2, 3, 4]
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: Run a part of the campaign
         env:
@@ -27,7 +27,7 @@ jobs:
         run: >-
           ./dev fast campaign --budget 4h --all-canaries --seed "$GITHUB_RUN_ID"
           --shard "$PART/4" --out "runs/part-$PART"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: part-${{ matrix.part }}
@@ -40,9 +40,9 @@ jobs:
     container: debian:12
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           pattern: part-*
           path: runs
@@ -51,7 +51,7 @@ jobs:
       - name: Write the step summary
         if: always()
         run: cat runs/night/summary.md >> "$GITHUB_STEP_SUMMARY"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: night

@@ -86,8 +86,25 @@ def test_github():
                (READY / f"{ready}.yml").read_text())
 
 
+def test_actions_run_on_node_24():
+    """GitHub's runners no longer have Node 20."""
+    first_major = {"checkout": 5, "upload-artifact": 6, "download-artifact": 7}
+    for path in (*READY.glob("github-*.yml"), READY.parent / "README.md"):
+        used = re.findall(r"uses: actions/([\w-]+)@v(\d+)", path.read_text())
+        expect(f"the actions of {path.name}",
+               used and all(int(major) >= first_major[name] for name, major in used), used)
+
+
+def minutes(text):
+    return int(text[:-1]) * {"m": 1, "h": 60}[text[-1]]
+
+
 def test_gitlab():
     jobs = yaml.safe_load((READY / "gitlab-ci.yml").read_text())
+    budget = minutes(re.search(r"--budget (\w+)", jobs["campaign"]["script"][0]).group(1))
+    script = minutes(jobs["campaign"]["variables"]["RUNNER_SCRIPT_TIMEOUT"])
+    expect("a hosted runner has time to build, run, shrink and upload",
+           30 + budget * 1.1 <= script < minutes(jobs["campaign"]["timeout"]) <= 180)
     parts = jobs["campaign"]["parallel"]
     told = {"CI_PIPELINE_ID": "18", "CI_NODE_TOTAL": str(parts)}
     subprocess.run(["rm", "-rf", TREE / "runs"], check=True)
@@ -103,6 +120,11 @@ def test_gitlab():
 def test_kubernetes():
     job = yaml.safe_load((READY / "kubernetes.yaml").read_text())["spec"]
     container = job["template"]["spec"]["containers"][0]
+    first_rule = job["podFailurePolicy"]["rules"][0]
+    expect("an eviction uses up no retry", first_rule["action"] == "Ignore" and
+           first_rule["onPodConditions"][0]["type"] == "DisruptionTarget", first_rule)
+    expect("a pod knows its share of the node",
+           container["resources"]["limits"] == container["resources"]["requests"])
     words = [word.replace("/runs", str(WORK / "volume"))
              for word in container["command"] + container["args"]]
     for index in (4, 0):
@@ -115,18 +137,33 @@ def test_slurm():
     """A stand-in for sbatch runs what it is given at once, as the tasks of an array, with the
     variables that Slurm 22.05 sets for them."""
     program(TREE / "bin/sbatch", """#!/bin/sh
-for word; do case $word in --array=*) parts=${word#--array=1-} ;; esac; last=$word; done
-if [ -z "${parts:-}" ]; then exec sh -c "$last"; fi
-echo 31
-export SLURM_ARRAY_JOB_ID=31 SLURM_ARRAY_TASK_COUNT=$parts
-export SLURM_ARRAY_TASK_MIN=1 SLURM_ARRAY_TASK_MAX=$parts SLURM_ARRAY_TASK_STEP=1
-for task in $(seq "$parts"); do
+echo "$*" >>submitted
+for word; do case $word in --array=*) array=${word#--array=} ;; esac; last=$word; done
+if [ -z "${array:-}" ]; then exec sh -c "$last"; fi
+echo "$ANSWER"
+first=${array%-*} final=${array#*-}
+export SLURM_ARRAY_JOB_ID=${ANSWER%;*} SLURM_ARRAY_TASK_COUNT=$((final - first + 1))
+export SLURM_ARRAY_TASK_MIN=$first SLURM_ARRAY_TASK_MAX=$final SLURM_ARRAY_TASK_STEP=1
+for task in $(seq "$first" "$final"); do
     SLURM_ARRAY_TASK_ID=$task bash "$last" >&2
 done
 """)
-    done = shell(str(READY / "slurm.sh"), PARTS="3", BUDGET="1h", BROKERSIM="brokersim")
-    expect("an array and its merge", done.returncode == 0 and
-           summary(TREE / "runs/night-31")["seeds"] > 0, done.stdout + done.stderr)
+
+    def submit(answer, **variables):
+        done = shell(str(READY / "slurm.sh"), PARTS="3", BUDGET="8h", BROKERSIM="brokersim",
+                     ANSWER=answer, **variables)
+        expect(f"an array and its merge, as job {answer}", done.returncode == 0, done.stderr)
+        return [line.split() for line in (TREE / "submitted").read_text().splitlines()[-2:]]
+
+    array, merge = submit("31")
+    expect("the night has one answer", summary(TREE / "runs/night-31")["seeds"] > 0)
+    expect("both jobs ask for their time", "--time=558" in array and "--time=60" in merge, array)
+    for path in TREE.glob("runs/night-31/*-02-of-03*"):
+        path.unlink()
+    array, merge = submit("32;east", NIGHT="31", ARRAY="2")
+    expect("the merge waits for that job on its cluster",
+           {"--dependency=afterany:32", "--clusters=east"} <= set(merge), merge)
+    expect("a missing part joins its night", summary(TREE / "runs/night-31")["holes"] == [])
 
 
-main([test_github, test_gitlab, test_kubernetes, test_slurm], [])
+main([test_github, test_actions_run_on_node_24, test_gitlab, test_kubernetes, test_slurm], [])

@@ -15,6 +15,9 @@ spec:
   backoffLimitPerIndex: 3
   podFailurePolicy:
     rules:
+      - action: Ignore  # an evicted or preempted pod goes on elsewhere, and uses up no retry
+        onPodConditions:
+          - {type: DisruptionTarget, status: "True"}
       - action: FailIndex  # a finding (1) stays one if the part runs again
         onExitCodes:
           operator: In
@@ -27,8 +30,9 @@ spec:
           image: registry.example.com/brokersim
           command: [brokersim, campaign, --budget, 8h, --seed, "20260101"]
           args: [--shard-count, "16", --out, /runs/20260101]
-          resources:
+          resources:  # brokersim counts its workers by the limits: one processor and 2Gi for each
             requests: {cpu: "2", memory: 4Gi}
+            limits: {cpu: "2", memory: 4Gi}
           volumeMounts:
             - {name: runs, mountPath: /runs}
       volumes:

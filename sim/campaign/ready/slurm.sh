@@ -4,7 +4,7 @@
 #
 #   PARTS=16 BUDGET=8h sim/campaign/ready/slurm.sh
 #
-# If part 5 of night 123 is missing: NIGHT=123 PARTS=16 BUDGET=8h sbatch --array=5 THIS_FILE
+# If part 5 of night 123 is missing, put NIGHT=123 ARRAY=5 before the same command.
 #SBATCH --job-name=brokersim
 #SBATCH --output=runs/slurm-%A_%a.log
 set -eu
@@ -12,10 +12,23 @@ brokersim=${BROKERSIM:-build/release/sim/brokersim}
 
 if [ -z "${SLURM_ARRAY_TASK_ID:-}" ]; then
     export PARTS=${PARTS:-16} BUDGET=${BUDGET:-8h}
+    if ! [[ $BUDGET =~ ^([1-9][0-9]*)([smh])$ ]]; then
+        echo "BUDGET=$BUDGET is not a time such as 90s, 10m or 8h" >&2
+        exit 2
+    fi
+    declare -A seconds=([s]=1 [m]=60 [h]=3600)
+    budget_s=$((BASH_REMATCH[1] * ${seconds[${BASH_REMATCH[2]}]}))
+    # Without --time, the partition's default may end a task early. Shrinking takes a tenth of the
+    # budget, and half an hour is for pins, planted bugs and reports.
+    minutes=$((budget_s * 11 / 600 + 30))
     mkdir -p runs
-    night=$(sbatch --parsable --array="1-$PARTS" "$0")
-    sbatch --dependency="afterany:$night" --job-name=brokersim-merge \
-        --output="runs/night-$night.log" --wrap "$brokersim merge runs/night-$night"
+    submitted=$(sbatch --parsable --time="$minutes" --array="${ARRAY:-1-$PARTS}" "$0")
+    # On a site with several clusters, sbatch prints ID;CLUSTER.
+    IFS=';' read -r job cluster <<<"$submitted"
+    night=${NIGHT:-$job}
+    sbatch ${cluster:+"--clusters=$cluster"} --dependency="afterany:$job" --time=60 \
+        --job-name=brokersim-merge --output="runs/night-$night.log" \
+        --wrap "$brokersim merge runs/night-$night"
     exit
 fi
 night=${NIGHT:-$SLURM_ARRAY_JOB_ID}
