@@ -8,6 +8,7 @@
 #include "reports/diagnosis.h"
 #include "reports/escape.h"
 #include "reports/groups.h"
+#include "reports/swarms.h"
 
 #include <fmt/format.h>
 
@@ -145,9 +146,16 @@ void add_chunks(const Merge& merge, Summary& summary) {
     }
 }
 
-}  // namespace
-
-namespace {
+/// Whether the campaign has swarms, and none of them had a seed.
+bool missed_all_swarms(const Summary& summary) {
+    std::vector<bool> const is_swarm = swarms_of(summary.manifest);
+    for (std::size_t i = 0; i < is_swarm.size(); ++i) {
+        if (is_swarm[i] && summary.has_seeds_of(summary.manifest.scenarios[i])) {
+            return false;
+        }
+    }
+    return std::ranges::count(is_swarm, true) > 0;
+}
 
 /// Seeds of a scenario, or of all children of its matrix, that could have shown a finding.
 std::uint64_t seeds_judged(const Merge& merge, const std::string& scenario) {
@@ -171,13 +179,16 @@ void add_absent(const Merge& merge, const std::vector<KnownFinding>& known, Summ
         std::string text = one.signature + " (" + one.issue + ")";
         std::uint64_t const seeds =
             one.scenario.empty() ? summary.seeds : seeds_judged(merge, one.scenario);
-        if (seeds >= seeds_for_fixed) {
+        bool const may_be_elsewhere = one.scenario.empty() && !summary.sampled_all();
+        if (seeds >= seeds_for_fixed && !may_be_elsewhere) {
             summary.looks_fixed.push_back(std::move(text));
             summary.fixed_in_any = summary.fixed_in_any || one.scenario.empty();
             continue;
         }
         if (!one.scenario.empty()) {
             text += fmt::format(", of which {} ran {}", one.scenario, seeds);
+        } else if (may_be_elsewhere) {
+            text += ", perhaps of a scenario that did not run";
         }
         summary.not_seen.push_back(std::move(text));
     }
@@ -212,9 +223,30 @@ bool Summary::has_planted_bugs() const {
                        [](const Canary& canary) { return !canary.mutant.empty(); });
 }
 
+bool Summary::has_seeds_of(const CampaignScenario& scenario) const {
+    return scenarios.contains(scenario.name) ||
+           std::ranges::count(canaries, scenario.name, &Canary::scenario) > 0;
+}
+
+std::vector<std::string> Summary::without_seeds() const {
+    std::vector<std::string> names;
+    for (const CampaignScenario& scenario : manifest.scenarios) {
+        if (!has_seeds_of(scenario)) {
+            names.push_back(scenario.name);
+        }
+    }
+    return names;
+}
+
+bool Summary::sampled_all() const {
+    return std::ranges::all_of(manifest.scenarios, [this](const CampaignScenario& scenario) {
+        return scenario.is_canary() || has_seeds_of(scenario);
+    });
+}
+
 bool Summary::proves_too_little() const {
     return prove_too_little(voided + inconclusive, seeds) || !weak_faults.empty() ||
-           !never_reached.empty();
+           !never_reached.empty() || never_searched;
 }
 
 std::string Problem::line() const {
@@ -258,6 +290,9 @@ std::vector<Problem> problems_of(const Summary& summary) {
         for (const std::string& never : summary.never_reached) {
             gaps.push_back("never reached: " + never);
         }
+        if (summary.never_searched) {
+            gaps.emplace_back(never_searched_text);
+        }
         problems.emplace_back("proof", fmt::to_string(fmt::join(gaps, "; ")));
     }
     return problems;
@@ -272,6 +307,7 @@ Summary summarise(const Merge& merge, const Manifest& manifest,
     summary.nothing_ran = std::ranges::all_of(manifest.scenarios, &CampaignScenario::is_canary)
                               ? summary.chunks == 0
                               : summary.seeds == 0;
+    summary.never_searched = !summary.nothing_ran && missed_all_swarms(summary);
     for (SignatureRow& row : merge.signatures()) {
         if (row.planted) {
             for (Canary& canary : summary.canaries) {

@@ -89,6 +89,7 @@ struct Summary {
     std::vector<std::string> refused;  // results that are damaged, or of another campaign
     std::vector<std::string> stopped;  // parts that ended before their work was done
     bool nothing_ran = false;          // or only canaries, although other scenarios were to run
+    bool never_searched = false;       // others ran, but none of the swarms
     std::uint64_t findings_lost = 0;   // chunks with a failed seed that no line names
     std::uint64_t torn = 0;
     std::uint64_t duplicates = 0;
@@ -97,13 +98,21 @@ struct Summary {
     [[nodiscard]] std::uint64_t bugs() const;  // that they probably have
     [[nodiscard]] bool canaries_found() const;
     [[nodiscard]] bool has_planted_bugs() const;
+    [[nodiscard]] bool has_seeds_of(const CampaignScenario& scenario) const;
+    /// The names of the scenarios of which the results hold no seed.
+    [[nodiscard]] std::vector<std::string> without_seeds() const;
+    /// Whether each scenario that must pass had a seed. If not, no estimate holds for the campaign.
+    [[nodiscard]] bool sampled_all() const;
     [[nodiscard]] bool is_incomplete() const {
         return !holes.empty() || !refused.empty() || !stopped.empty();
     }
     /// Whether more than 1 % of the seeds proved nothing, a kind of fault hardly ever took effect,
-    /// or an entry of `sometimes` was never reached.
+    /// an entry of `sometimes` was never reached, or no swarm ran.
     [[nodiscard]] bool proves_too_little() const;
 };
+
+inline constexpr std::string_view never_searched_text =
+    "no swarm ran, so the campaign did not search for new bugs";
 
 /// A reason besides its findings why a campaign is red. All reports use this list.
 struct Problem {

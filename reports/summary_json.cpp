@@ -139,6 +139,7 @@ std::string summary_json(const Summary& summary) {
                          {"void", summary.voided},
                          {"inconclusive", summary.inconclusive},
                          {"scenarios", scenarios},
+                         {"without_seeds", summary.without_seeds()},
                          {"chunks", summary.chunks},
                          {"events", summary.events},
                          {"virtual_ns", summary.virtual_ns},

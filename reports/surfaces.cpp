@@ -53,13 +53,7 @@ std::string not_built_text(const Manifest& manifest) {
 
 /// Empty if the results hold a seed of every scenario.
 std::string without_seeds_text(const Summary& summary) {
-    std::vector<std::string_view> names;
-    for (const CampaignScenario& scenario : summary.manifest.scenarios) {
-        if (!summary.scenarios.contains(scenario.name) &&
-            std::ranges::count(summary.canaries, scenario.name, &Canary::scenario) == 0) {
-            names.push_back(scenario.name);
-        }
-    }
+    std::vector<std::string> const names = summary.without_seeds();
     return names.empty()
                ? ""
                : fmt::format("these results hold no seed of {} of the {} scenarios, such as {}\n",
@@ -112,6 +106,30 @@ std::string problems_markdown(std::span<const Problem> problems) {
     return text;
 }
 
+/// What the seeds say about further ones. They say nothing about a scenario that had none.
+std::string estimate_markdown(const Summary& summary, std::span<const Problem> problems) {
+    if (!summary.sampled_all()) {
+        return "";
+    }
+    if (summary.failed == 0 && summary.findings.empty() && summary.passed > 0 && problems.empty()) {
+        return fmt::format(
+            "Nothing failed: at 95 % the chance per seed is below {:.2g}, for this mix of "
+            "scenarios.\n\n",
+            1 - std::pow(0.05, 1 / static_cast<double>(summary.passed)));
+    }
+    if (summary.seeds == 0 || summary.findings.empty()) {
+        return "";
+    }
+    // Good-Turing estimate: the share of unseen signatures is about the share of those seen once.
+    auto const once = std::ranges::count_if(summary.findings, [](const SummaryFinding& one) {
+        return one.row.seeds == 1 && !one.row.shares_signature;
+    });
+    return fmt::format(
+        "Signatures seen once: {}; estimated share of seeds that would show an unseen one: "
+        "{:.2g}\n\n",
+        once, static_cast<double>(once) / static_cast<double>(summary.seeds));
+}
+
 /// file: empty if the error concerns none.
 std::string annotation(std::string_view file, std::string_view title, std::string_view text) {
     return fmt::format(
@@ -155,6 +173,9 @@ std::string unobserved_text(const Summary& summary) {
     for (const std::string& never : summary.never_reached) {
         text += "proves little: never reached " + never + "\n";
     }
+    if (summary.never_searched) {
+        broker::append_text(text, "proves little: {}\n", never_searched_text);
+    }
     return text;
 }
 
@@ -188,21 +209,10 @@ std::string summary_markdown(const Summary& summary) {
     if (!summary.manifest.note.empty()) {
         head += escape_markdown(summary.manifest.note) + "\n\n";
     }
-    if (summary.failed == 0 && summary.findings.empty() && summary.passed > 0 && problems.empty()) {
-        broker::append_text(head,
-                            "Nothing failed: at 95 % the chance per seed is below {:.2g}.\n\n",
-                            1 - std::pow(0.05, 1 / static_cast<double>(summary.passed)));
+    if (std::string const missing = without_seeds_text(summary); !missing.empty()) {
+        head += escape_markdown(missing) + "\n\n";
     }
-    // Good-Turing estimate: the share of unseen signatures is about the share of those seen once.
-    auto const once = std::count_if(
-        summary.findings.begin(), summary.findings.end(),
-        [](const SummaryFinding& one) { return one.row.seeds == 1 && !one.row.shares_signature; });
-    if (summary.seeds > 0 && !summary.findings.empty()) {
-        broker::append_text(head,
-                            "Signatures seen once: {}; estimated share of seeds that would show an "
-                            "unseen one: {:.2g}\n\n",
-                            once, static_cast<double>(once) / static_cast<double>(summary.seeds));
-    }
+    head += estimate_markdown(summary, problems);
     broker::append_text(head, "campaign seed `{:#x}`, source `{}`, commit `{}`{}\n\n",
                         summary.manifest.campaign_seed, summary.manifest.source,
                         summary.manifest.commit,
@@ -224,9 +234,6 @@ std::string summary_markdown(const Summary& summary) {
             clean_utf8(repro_command(summary.manifest, shortest))));
     }
     std::string tail = scenario_table(summary);
-    if (std::string const missing = without_seeds_text(summary); !missing.empty()) {
-        tail += escape_markdown(missing) + "\n\n";
-    }
     tail += "## Canaries\n\n";
     if (!summary.has_planted_bugs()) {
         tail += "none ran, so a pass proves little\n\n";

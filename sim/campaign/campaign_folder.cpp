@@ -134,36 +134,38 @@ bool add_results(const std::string& folder, reports::Merge& merge) {
     return !error;
 }
 
-std::vector<std::uint64_t> ends_of_shards(const reports::Merge& merge,
-                                          const reports::Manifest& manifest) {
-    std::uint32_t const shards = manifest.shards;
+std::vector<Reach> reach_of_shards(const reports::Merge& merge, const reports::Manifest& manifest) {
     SeedPlan const plan{manifest};
-    std::vector<std::uint64_t> ends(shards);
-    for (std::uint32_t shard = 0; shard < shards && !merge.chunks().empty(); ++shard) {
-        std::uint64_t first = shard;
-        while (first < plan.end().value_or(UINT64_MAX) && !plan.has(first)) {
-            first += shards;
-        }
-        ends[shard] = first + 1;
-    }
+    std::vector<Reach> reach(manifest.shards);
     for (std::uint64_t const chunk : merge.begun_chunks()) {
-        ends[chunk % shards] = chunk + 1;
+        if (plan.has(chunk)) {
+            reach[chunk % manifest.shards].add(plan.at(chunk));
+        }
     }
-    return ends;
+    for (std::uint32_t shard = 0; shard < manifest.shards && !merge.chunks().empty(); ++shard) {
+        if (reach[shard].end() > 0) {
+            continue;
+        }
+        if (std::optional<ChunkPlan> const first = ChunkOrder{plan, shard}.next()) {
+            reach[shard].add(*first);
+        }
+    }
+    return reach;
 }
 
 std::vector<reports::Hole> holes_of(const reports::Merge& merge, const reports::Manifest& manifest,
                                     bool whole) {
     std::vector<reports::Hole> holes;
     SeedPlan const plan{manifest};
-    std::vector<std::uint64_t> const ends = ends_of_shards(merge, manifest);
+    std::vector<Reach> const reach = reach_of_shards(merge, manifest);
     for (std::uint32_t shard = 0; shard < manifest.shards; ++shard) {
         if (!whole && shard != manifest.shard) {
             continue;
         }
-        std::uint64_t const end = plan.end().value_or(ends[shard]);
+        std::uint64_t const end = plan.end().value_or(reach[shard].end());
         for (std::uint64_t chunk = shard; chunk < end; chunk += manifest.shards) {
-            if (!plan.has(chunk) || merge.chunks().contains(chunk)) {
+            if (!plan.has(chunk) || merge.chunks().contains(chunk) ||
+                (!plan.end() && !reach[shard].covers(plan.at(chunk)))) {
                 continue;
             }
             bool const extends = !holes.empty() && holes.back().shard == shard &&

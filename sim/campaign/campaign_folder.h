@@ -4,6 +4,7 @@
 #include "reports/merge.h"
 #include "reports/results.h"
 #include "reports/summary.h"
+#include "sim/campaign/chunk_order.h"
 #include "sim/harness/exit_code.h"
 
 #include <tl/expected.hpp>
@@ -34,10 +35,9 @@ bool is_result_file(const std::string& name);
 /// Adds every result file of a folder. Returns false if one cannot be read.
 bool add_results(const std::string& folder, reports::Merge& merge);
 
-/// By shard: its chunks below this number need results, however little time it has. These are the
-/// chunks up to the last one that it began, and its first once any shard has a result.
-std::vector<std::uint64_t> ends_of_shards(const reports::Merge& merge,
-                                          const reports::Manifest& manifest);
+/// By shard: the chunks that need results, however little time it has. These are the chunks that
+/// its order puts before those that it began, and its first once any shard has a result.
+std::vector<Reach> reach_of_shards(const reports::Merge& merge, const reports::Manifest& manifest);
 
 /// The chunks of the manifest's plan that the results lack.
 std::vector<reports::Hole> holes_of(const reports::Merge& merge, const reports::Manifest& manifest,

@@ -38,7 +38,7 @@ Driver::Driver(const reports::Manifest& manifest, ResultFile& results, DriverOpt
       plan_{manifest},
       results_{results},
       options_{std::move(options)},
-      next_chunk_{manifest.shard},
+      order_{plan_, manifest.shard, options_.reach},
       state_{options_.before} {
     for (std::uint32_t i = 0; i < options_.jobs; ++i) {
         slots_.push_back(std::make_unique<Slot>());
@@ -50,11 +50,11 @@ Driver::Driver(const reports::Manifest& manifest, ResultFile& results, DriverOpt
             again_.push_back(Job{plan_.at(chunk), std::nullopt, 0});
         }
     }
-    std::uint64_t const owed_below =
-        std::min(options_.owed_below, plan_.end().value_or(UINT64_MAX));
-    for (; next_chunk_ < owed_below; next_chunk_ += manifest.shards) {
-        if (plan_.has(next_chunk_) && !options_.done.contains(next_chunk_)) {
-            again_.push_back(Job{plan_.at(next_chunk_), std::nullopt, 0});
+    for (std::uint64_t chunk = manifest.shard; chunk < options_.reach.end();
+         chunk += manifest.shards) {
+        if (plan_.has(chunk) && !options_.done.contains(chunk) &&
+            options_.reach.covers(plan_.at(chunk))) {
+            again_.push_back(Job{plan_.at(chunk), std::nullopt, 0});
         }
     }
 }
@@ -71,14 +71,8 @@ std::optional<Driver::Job> Driver::next_job() {
         again_.pop_front();
         return job;
     }
-    while (next_chunk_ < plan_.end().value_or(UINT64_MAX)) {
-        std::uint64_t const chunk = next_chunk_;
-        next_chunk_ += manifest_.shards;
-        if (plan_.has(chunk) && !options_.done.contains(chunk)) {
-            return Job{plan_.at(chunk), std::nullopt, 0};
-        }
-    }
-    return std::nullopt;
+    std::optional<ChunkPlan> const plan = order_.next();
+    return plan ? std::optional{Job{*plan, std::nullopt, 0}} : std::nullopt;
 }
 
 bool Driver::send(Slot& slot) {
@@ -308,7 +302,15 @@ void Driver::poll_workers() {
             whose.push_back(slot.get());
         }
     }
-    for (std::size_t const i : wait_for_output(workers)) {
+    std::vector<std::size_t> const ready = wait_for_output(workers);
+    std::int64_t const now_ns = wall_clock_ns();
+    for (const Slot* const slot : whose) {
+        if (slot->job) {
+            order_.charge(slot->job->plan, now_ns - charged_until_ns_);
+        }
+    }
+    charged_until_ns_ = now_ns;
+    for (std::size_t const i : ready) {
         Slot& slot = *whose[i];
         bool closed = false;
         for (const std::string& line : slot.process.lines(closed)) {
@@ -328,6 +330,7 @@ bool Driver::busy() const {
 DriverEnd Driver::run(const std::function<void(const DriverState&)>& tell) {
     std::signal(SIGPIPE, SIG_IGN);
     began_ns_ = wall_clock_ns();
+    charged_until_ns_ = began_ns_;
     std::optional<std::int64_t> stopping_since;
     bool budget_over = false;
     bool plan_over = false;

@@ -9,6 +9,7 @@
 #pragma once
 
 #include "reports/results.h"
+#include "sim/campaign/chunk_order.h"
 #include "sim/campaign/result_file.h"
 #include "sim/harness/seed_plan.h"
 #include "sim/harness/worker_count.h"
@@ -56,7 +57,7 @@ struct DriverOptions {
     DriverState before;                 // what earlier attempts did
     std::set<std::uint64_t> done;       // chunks that they finished
     std::set<std::uint64_t> rechecked;  // chunks that they also ran twice
-    std::uint64_t owed_below = 0;       // missing chunks below it run even without time
+    Reach reach;                        // theirs; chunks missing in it run even without time
     std::function<bool()> stop;         // polled a few times a second
 };
 
@@ -100,6 +101,7 @@ private:
     void on_lost_seed(Slot& slot, const std::string& violated, const std::string& what,
                       const std::string& summary);
     void check_time(Slot& slot);
+    /// Waits a moment, and charges that time to the chunks that ran in it.
     void poll_workers();
     [[nodiscard]] bool counts_seeds(const Slot& slot) const;
     /// An unfinished chunk is not recorded, so its seeds leave the counters.
@@ -115,12 +117,13 @@ private:
     DriverOptions options_;
     std::vector<std::unique_ptr<Slot>> slots_;
     std::deque<Job> again_;  // these run before new chunks
-    std::uint64_t next_chunk_ = 0;
+    ChunkOrder order_;
     DriverState state_;
     std::uint64_t new_failures_ = 0;  // of this attempt, without known findings
     bool disk_full_ = false;
     bool no_process_ = false;
     std::int64_t began_ns_ = 0;
+    std::int64_t charged_until_ns_ = 0;
 };
 
 }  // namespace brokersim

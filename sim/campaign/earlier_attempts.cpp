@@ -15,7 +15,7 @@ void continue_after(const reports::Merge& merge, const reports::Manifest& manife
         again.insert(chunk->chunk);
     }
     std::set<std::string> const canaries = reports::canary_hashes(manifest);
-    options.owed_below = ends_of_shards(merge, manifest)[manifest.shard];
+    options.reach = reach_of_shards(merge, manifest)[manifest.shard];
     DriverState& before = options.before;
     before.elapsed_ns = spent_ns;
     before.pins = merge.pins();

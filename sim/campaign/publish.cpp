@@ -324,6 +324,7 @@ reports::Summary summary_of(const reports::Merge& merge, const reports::Manifest
         summary.nothing_ran =
             summary.chunks == 0 &&
             SeedPlan{manifest}.chunks_of(manifest.shard, manifest.shards) != std::uint64_t{0};
+        summary.never_searched = false;  // the merge tells
     }
     for (const reports::CampaignScenario& one : manifest.scenarios) {
         summary.scenario_files[one.hash] = split_child(one.path).path;

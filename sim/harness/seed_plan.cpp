@@ -3,6 +3,7 @@
 
 #include "broker_core/base/hash.h"
 #include "reports/merge.h"
+#include "reports/swarms.h"
 
 #include <algorithm>
 
@@ -11,7 +12,7 @@ namespace {
 
 using reports::seeds_per_chunk;
 constexpr std::uint64_t twice_one_in = 20;    // 5 %
-constexpr std::uint64_t reserved_one_in = 3;  // a short campaign must still reach the swarms
+constexpr std::uint64_t reserved_one_in = 3;  // the others are drawn
 
 }  // namespace
 
@@ -24,7 +25,8 @@ std::uint64_t opening_chunks(const reports::CampaignScenario& one) {
     return std::max<std::uint64_t>((wanted_first(one) + seeds_per_chunk - 1) / seeds_per_chunk, 1);
 }
 
-SeedPlan::SeedPlan(const reports::Manifest& manifest) : manifest_{manifest} {
+SeedPlan::SeedPlan(const reports::Manifest& manifest)
+    : manifest_{manifest}, is_swarm_{reports::swarms_of(manifest)} {
     for (const reports::CampaignScenario& one : manifest.scenarios) {
         weights_ += one.drawn ? one.weight : 0;
         first_seeds_ += one.mutant.empty() ? wanted_first(one) : 0;
@@ -64,6 +66,10 @@ std::optional<std::size_t> SeedPlan::opened_by(std::uint64_t chunk) const {
         return std::nullopt;
     }
     return begun - 1;
+}
+
+bool SeedPlan::has_swarms() const {
+    return std::ranges::find(is_swarm_, true) != is_swarm_.end();
 }
 
 bool SeedPlan::has(std::uint64_t chunk) const {
@@ -134,10 +140,11 @@ ChunkPlan SeedPlan::at(std::uint64_t chunk) const {
         std::uint64_t const before = (chunk - first_chunks_[*scenario]) * seeds_per_chunk;
         plan.scenario = *scenario;
         plan.seeds = std::min(opening_seeds(*scenario) - before, seeds_per_chunk);
-        return plan;
+    } else {
+        plan.seeds = end_ && chunk + 1 == *end_ ? last_chunk_seeds_ : seeds_per_chunk;
+        plan.scenario = reserved_for(chunk).value_or(drawn_by_weight(drawn));
     }
-    plan.seeds = end_ && chunk + 1 == *end_ ? last_chunk_seeds_ : seeds_per_chunk;
-    plan.scenario = reserved_for(chunk).value_or(drawn_by_weight(drawn));
+    plan.of_swarm = is_swarm_[plan.scenario];
     return plan;
 }
 

@@ -12,6 +12,7 @@
 // A planted bug that is not built leaves the numbers of its chunks unused, so the other chunks do
 // not depend on what a machine has built.
 // Shard i of n, counted from 0, runs the chunks with c mod n = i, so the plan does not depend on n.
+// The order in which it runs them is not part of the plan: see campaign/chunk_order.h.
 #pragma once
 
 #include "reports/results.h"
@@ -28,6 +29,7 @@ struct ChunkPlan {
     std::uint64_t first_k = 0;
     std::uint64_t seeds = 0;
     bool twice = false;  // the chunk runs again in another process
+    bool of_swarm = false;
 };
 
 /// The seeds that a scenario opens with if the campaign has enough, and the chunks that they fill.
@@ -38,6 +40,8 @@ class SeedPlan {
 public:
     explicit SeedPlan(const reports::Manifest& manifest);
 
+    [[nodiscard]] const reports::Manifest& manifest() const { return manifest_; }
+    [[nodiscard]] bool has_swarms() const;
     /// All chunks have a number below this; nothing if only time limits the campaign.
     [[nodiscard]] std::optional<std::uint64_t> end() const { return end_; }
     /// Whether a chunk has this number.
@@ -70,6 +74,7 @@ private:
     [[nodiscard]] std::size_t drawn_by_weight(std::uint64_t drawn) const;
 
     const reports::Manifest& manifest_;
+    std::vector<bool> is_swarm_;               // by scenario
     std::vector<std::uint64_t> first_chunks_;  // by scenario
     std::uint64_t opening_end_ = 0;            // the first chunk behind the opening ones
     std::vector<std::size_t> by_reservation_;  // scenarios, the smallest reservation first

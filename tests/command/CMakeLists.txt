@@ -43,6 +43,7 @@ brokersim_command_test("campaign: every report is red if something failed" 5 cam
 brokersim_command_test("campaign: it plays its pins and listed seeds, and only its own runs count" 2
     campaign_inputs.py)
 brokersim_command_test("campaign: it fits its machine" 15 machines.py)
+brokersim_command_test("campaign: a short one searches first" 5 short_campaigns.py)
 brokersim_command_test("campaign: the ready files for CI and job schedulers" 55 ready_files.py)
 brokersim_command_test("campaign: it finds the planted bugs, and no others" 140
     campaign.py --planted)

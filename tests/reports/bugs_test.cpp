@@ -140,8 +140,11 @@ TEST_CASE("summary: one bug in two scenarios is one finding, unless a part is kn
     }
     Merge merge;
     merge.add_file("a", lines);
+    Manifest manifest = manifest_of(2);
+    manifest.scenarios[0].name = "one";
+    manifest.scenarios[1].name = "two";
 
-    Summary const summary = summarise(merge, manifest_of(), {}, "2026-01-01", {});
+    Summary const summary = summarise(merge, manifest, {}, "2026-01-01", {});
     std::string const xml = junit_xml(summary, merge);
     CHECK(summary.red() == 2);
     CHECK(summary.bugs() == 1);

@@ -183,6 +183,7 @@ TEST_CASE("summary: an expected probe that no seed reached proves too little", "
     seed.expected = true;
     seed.sometimes = {1};
     ChunkResult chunk;
+    chunk.scenario = "s";
     chunk.scenario_hash = "h";
     chunk.add(seed);
     Merge merge;
@@ -254,7 +255,7 @@ TEST_CASE("junit: a case fails if and only if the campaign is not green", "[summ
     CHECK(failures(chunk_lines(0), {}, {}) == 1);
     CHECK(failures(chunk_lines(0), {{"R16/x/none", "12", "2026-05-01", ""}}, {}) == 0);
     CHECK(failures(chunk_lines(0), {{"R16/x/none", "12", "2026-05-01", ""}}, {Hole{1, 2, 0}}) == 1);
-    ChunkResult const product{.chunk = 1, .seeds = 1, .passed = 1};
+    ChunkResult const product{.scenario = "s", .chunk = 1, .seeds = 1, .passed = 1};
     std::string const both = to_json(product) + "\n" + to_json(found) + "\n";
     CHECK(failures(both + to_json(canary) + "\n", {}, {}) == 1);
     CHECK(failures(both + to_json(sound) + "\n", {}, {}) == 0);
@@ -263,7 +264,8 @@ TEST_CASE("junit: a case fails if and only if the campaign is not green", "[summ
 }
 
 TEST_CASE("summary: a known finding looks fixed after enough seeds of its scenario", "[summary]") {
-    auto const after = [](std::uint64_t seeds, const std::string& scenario = "s") {
+    auto const after = [](std::uint64_t seeds, const std::string& scenario = "s",
+                          std::uint64_t scenarios = 1) {
         ChunkResult chunk;
         chunk.scenario = "s@acks=1";
         chunk.scenario_hash = "h";
@@ -271,7 +273,9 @@ TEST_CASE("summary: a known finding looks fixed after enough seeds of its scenar
         chunk.passed = seeds;
         Merge merge;
         merge.add_file("a", to_json(chunk));  // without a last line end
-        return summarise(merge, manifest_of(), {{"gone/a/b", "9", "2026-05-01", "", scenario}},
+        Manifest manifest = manifest_of(scenarios);
+        manifest.scenarios.front().name = chunk.scenario;
+        return summarise(merge, manifest, {{"gone/a/b", "9", "2026-05-01", "", scenario}},
                          "2026-01-01", {});
     };
 
@@ -283,6 +287,9 @@ TEST_CASE("summary: a known finding looks fixed after enough seeds of its scenar
     // Entries of earlier releases do not name theirs.
     CHECK(after(300, "").looks_fixed.size() == 1);
     CHECK(after(300, "").fixed_in_any);
+    // It may be of the second scenario, which had no seed.
+    CHECK(after(300, "", 2).looks_fixed.empty());
+    CHECK(after(300, "s", 2).looks_fixed.size() == 1);
 }
 
 TEST_CASE("summary: known is shown, and past its date is red", "[summary]") {

@@ -38,6 +38,7 @@ target_compile_definitions(test_sim PRIVATE
 # What runs around the runs: worker processes, and the order of their work.
 brokersim_test(test_workers SIM_HEADERS
     SOURCES harness/process_clock_test.cpp harness/worker_count_test.cpp
+            campaign/chunk_order_test.cpp
             ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp
     LINK brokersim::command)
 
