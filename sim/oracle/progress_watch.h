@@ -3,11 +3,14 @@
 //
 // The rule holds for a set of brokers that stayed healthy throughout a window. They were up and
 // serving, with machines, disks and clocks that nothing slowed or stopped. The links among them
-// delivered. They are a quorum of every current configuration, and no other broker led. Then
+// delivered. They were a quorum of each configuration in force, and no other broker led. Then
 // entries were committed in that window, or a leader had nothing left to commit. Otherwise the
 // cluster waits for a broker that it does not need (Raft paper, section 5.4: available as long as a
 // majority is). Faults elsewhere excuse nothing. A replica that stores a backlog or receives a
 // snapshot also counts as progress; snapshot_transfers.h reports transfers that restart.
+//
+// A configuration is in force from the moment it is in a log (Raft paper, section 6). One that is
+// never committed can therefore prevent an election until a new leader truncates it.
 //
 // The partition is sampled many times in a window. The time between two samples is too short to
 // keep a leader from leading.
@@ -114,6 +117,16 @@ public:
         state.caught_up = view.caught_up;
         state.snapshot_bytes = view.snapshot_bytes;
     }
+    /// Whether the partition made no progress before the last look.
+    [[nodiscard]] bool waits(std::uint32_t partition, Time now) const {
+        return partitions_[partition].waiting.lasted(Duration{}, now);
+    }
+    /// These hosts are no quorum at this look, so their window begins with the next one.
+    void note_no_quorum(std::uint32_t partition, std::uint32_t set) {
+        std::vector<Time>& since = partitions_[partition].quorum_since;
+        since.resize(std::size_t{1} << hosts_);
+        since[set] = next_look_;
+    }
     /// An administrator interferes with the partition: its window starts again.
     void disturb(std::uint32_t partition) { partitions_[partition].waiting = Lasting{}; }
 
@@ -151,6 +164,10 @@ public:
     [[nodiscard]] bool could_get_on(std::uint32_t partition, std::uint32_t set, Time now,
                                     Duration more = {}) const {
         Duration const whole = window(now, more);
+        const std::vector<Time>& quorum_since = partitions_[partition].quorum_since;
+        if (!quorum_since.empty() && now < quorum_since[set] + whole) {
+            return false;
+        }
         for (std::uint32_t host = 0; host < hosts_; ++host) {
             if (((set >> host) & 1U) == 0) {
                 if (!partitions_[partition].followed[host].lasted(whole, now)) {
@@ -187,7 +204,8 @@ private:
         std::uint64_t caught_up = 0;
         std::uint64_t snapshot_bytes = 0;
         Lasting waiting;
-        std::vector<Lasting> followed;  // by host: it did not lead
+        std::vector<Lasting> followed;   // by host: it did not lead
+        std::vector<Time> quorum_since;  // by set of hosts
         Time count_at;
     };
     struct Delay {

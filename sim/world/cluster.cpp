@@ -65,19 +65,6 @@ std::pair<broker::Term, LogIndex> place_of(const broker::raft::Raft& raft) {
     return {raft.log().last_term(), raft.log().last_index()};
 }
 
-/// The running replica with the most advanced log; nullptr if no replica serves.
-const broker::raft::Raft* furthest_replica(const Hosts& hosts, PartitionId partition) {
-    const broker::raft::Raft* newest = nullptr;
-    for (const Host& host : hosts) {
-        const broker::Replica* const replica = host.serving(partition);
-        if (replica != nullptr &&
-            (newest == nullptr || place_of(*newest) < place_of(replica->raft()))) {
-            newest = &replica->raft();
-        }
-    }
-    return newest;
-}
-
 /// That of the furthest replica, if any, or that of the committed log if it is newer: a replica
 /// that fell behind may still use a configuration that was replaced.
 const broker::raft::Configuration& newest_configuration(const broker::raft::Raft* furthest,
@@ -214,6 +201,19 @@ bool Cluster::withholds_vote(const Host& host) const {
     return std::any_of(
         setting_.topics.partitions().begin(), setting_.topics.partitions().end(),
         [&](const broker::PartitionInfo& info) { return withholds_vote(host, info.id); });
+}
+
+const broker::raft::Raft* furthest_replica(const Hosts& hosts, PartitionId partition,
+                                           std::uint32_t among) {
+    const broker::raft::Raft* newest = nullptr;
+    for (const Host& host : hosts) {
+        const broker::Replica* const replica = host.serving(partition);
+        if (replica != nullptr && ((among >> host.index()) & 1U) != 0 &&
+            (newest == nullptr || place_of(*newest) < place_of(replica->raft()))) {
+            newest = &replica->raft();
+        }
+    }
+    return newest;
 }
 
 std::string views_of(const Hosts& hosts, PartitionId partition) {

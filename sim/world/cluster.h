@@ -103,4 +103,10 @@ std::vector<NodeLife> lives_of(const Hosts& hosts);
 /// Gauges of the nodes that are up, and counters over all incarnations.
 broker::NodeMetrics metrics_of(const Hosts& hosts);
 
+/// The running replica with the most advanced log among these hosts, one bit each; nullptr if none
+/// of them serves the partition.
+[[nodiscard]] const broker::raft::Raft* furthest_replica(const Hosts& hosts,
+                                                         broker::PartitionId partition,
+                                                         std::uint32_t among = UINT32_MAX);
+
 }  // namespace brokersim

@@ -19,6 +19,8 @@ using broker::PartitionId;
 
 namespace {
 
+constexpr std::size_t quorum_hosts_max = 10;  // the rule looks at every subset of them
+
 /// What hardly any draw exceeds: the largest one of an exponential is far above the rest.
 Distribution usual(const Distribution& operation) {
     bool const has_tail = operation.kind() == Distribution::Kind::exponential;
@@ -110,30 +112,49 @@ void ProgressRule::look_at_full_disks() {
     }
 }
 
+bool ProgressRule::is_quorum(PartitionId partition, std::uint32_t set,
+                             const Configurations& of_cluster) const {
+    auto const takes_part = [&](const broker::Member& member) {
+        const Host& host = cluster_[member.id.value() - 1];
+        return ((set >> host.index()) & 1U) != 0 && host.disk_uuid == member.disk &&
+               host.replica(partition) != nullptr;
+    };
+    auto const is_enough_in = [&](const broker::raft::Configuration* configuration) {
+        auto const in_sync = std::ranges::count_if(configuration->voters, takes_part);
+        return has_quorum(*configuration, takes_part) &&
+               static_cast<std::uint64_t>(in_sync) >=
+                   setting_.topics.topic_of(partition).min_insync_replicas;
+    };
+    if (!std::ranges::all_of(of_cluster, is_enough_in)) {
+        return false;
+    }
+    // That replica refuses its vote to the others, and counts its own votes by its configuration.
+    const broker::raft::Raft* const furthest = furthest_replica(cluster_.hosts(), partition, set);
+    return furthest == nullptr || is_enough_in(&furthest->configuration());
+}
+
+void ProgressRule::look_at_quorums(PartitionId partition) {
+    if (cluster_.hosts().size() > quorum_hosts_max) {
+        return;
+    }
+    Configurations const of_cluster = cluster_.configurations_of(partition, false);
+    for (std::uint32_t set = 1; set < 1U << cluster_.hosts().size(); ++set) {
+        if (!is_quorum(partition, set, of_cluster)) {
+            watch_.note_no_quorum(partition.value(), set);
+        }
+    }
+}
+
 std::optional<Duration> ProgressRule::able_quorum(PartitionId partition) const {
-    constexpr std::size_t hosts_max = 10;  // every subset of them is looked at
-    if (cluster_.hosts().size() > hosts_max) {
+    if (cluster_.hosts().size() > quorum_hosts_max) {
         return std::nullopt;
     }
     Time const now = setting_.now();
     std::uint32_t const able = watch_.steady(now);
-    std::vector<const broker::raft::Configuration*> const members =
-        cluster_.configurations_of(partition, false);
+    Configurations const of_cluster = cluster_.configurations_of(partition, false);
     std::optional<Duration> least;
     for (std::uint32_t set = able; set != 0 && least != Duration{}; set = (set - 1) & able) {
-        auto const takes_part = [&](const broker::Member& member) {
-            const Host& host = cluster_[member.id.value() - 1];
-            return ((set >> host.index()) & 1U) != 0 && host.disk_uuid == member.disk &&
-                   host.replica(partition) != nullptr;
-        };
-        bool const enough =
-            std::all_of(members.begin(), members.end(), [&](const auto* configuration) {
-                auto const in_sync = std::ranges::count_if(configuration->voters, takes_part);
-                return has_quorum(*configuration, takes_part) &&
-                       static_cast<std::uint64_t>(in_sync) >=
-                           setting_.topics.topic_of(partition).min_insync_replicas;
-            });
-        if (!enough) {
+        if (!is_quorum(partition, set, of_cluster)) {
             continue;
         }
         Duration const more = extension_by(setting_, watch_.delay_among(set, now));
@@ -218,6 +239,9 @@ void ProgressRule::look() {
         catch_ups_.look(info.id);
         std::uint32_t const partition = info.id.value();
         watch_.look_at_partition(partition, view_of(info.id), now);
+        if (watch_.waits(partition, now)) {  // only a wait can become a violation
+            look_at_quorums(info.id);
+        }
         bool const counts = watch_.counts(partition, now);
         bool const stuck = watch_.is_stuck(partition, now);
         std::optional<Duration> const more = counts || stuck ? able_quorum(info.id) : std::nullopt;

@@ -16,6 +16,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <vector>
 
 namespace brokersim {
 
@@ -41,6 +42,13 @@ private:
     [[nodiscard]] bool is_free_of_faults(const Host& host) const;
     /// Requires that the watch has just looked at all links.
     void look_at_full_disks();
+    using Configurations = std::vector<const broker::raft::Configuration*>;
+    /// Whether the hosts in `set`, one bit each, are now enough to elect a leader and to commit: in
+    /// the configurations of the cluster, and in that of their own most advanced log.
+    [[nodiscard]] bool is_quorum(broker::PartitionId partition, std::uint32_t set,
+                                 const Configurations& of_cluster) const;
+    /// Tells the watch which sets of hosts are no quorum.
+    void look_at_quorums(broker::PartitionId partition);
     /// Whether some hosts had to make progress with the partition by themselves for a whole window.
     /// If so, returns the least by which delays between them extend that window.
     [[nodiscard]] std::optional<Duration> able_quorum(broker::PartitionId partition) const;

@@ -80,6 +80,23 @@ TEST_CASE("L6: what restarts the wait, and what does not", "[sim]") {
     CHECK_FALSE(alarms_after([](Watched& of) { of.watch.disturb(0); }));
 }
 
+TEST_CASE("L6: hosts must have been a quorum throughout the window", "[sim]") {
+    auto const lacks_quorum = [](std::uint32_t set) {
+        return [set](Watched& of) {
+            of.watch.begin_look(of.now());
+            of.watch.note_no_quorum(0, set);
+        };
+    };
+    CHECK_FALSE(alarms_after(lacks_quorum(3)));
+    CHECK(alarms_after(lacks_quorum(5)));
+
+    Watched later;
+    later.look(8);
+    lacks_quorum(3)(later);
+    later.look(12);
+    CHECK(later.alarms());
+}
+
 TEST_CASE("L6: lossy links double the time limit", "[sim]") {
     Watched watched;
     watched.between_first_two = LinkState::loses;
