@@ -6,6 +6,7 @@
 #include "broker_core/protocol/metadata.h"
 
 #include "broker_core/broker/group_service.h"
+#include "broker_core/broker/topic_name.h"
 
 #include <fmt/compile.h>
 
@@ -67,7 +68,8 @@ Bytes Node::metadata_frame(Time now, const Slot& slot) const {
         protocol::MetadataTopic& topic = response.topics.add();
         topic.name = name;
         if (known == nullptr) {
-            topic.error = KafkaError::unknown_topic_or_partition;
+            topic.error = is_invalid_topic(topics_, name) ? KafkaError::invalid_topic
+                                                          : KafkaError::unknown_topic_or_partition;
             return;
         }
         PartitionId const first = topics_.first_of(*known);

@@ -2,6 +2,7 @@
 // exist and how they are set, so clients can read settings and change none. Each refusal leaves at
 // once and says why: a client that gets no answer would hang until its own timeout.
 #include "broker_core/broker/node.h"
+#include "broker_core/broker/topic_name.h"
 #include "broker_core/groups/offset_table.h"
 #include "broker_core/protocol/describe_configs.h"
 #include "broker_core/protocol/topic_admin.h"
@@ -85,6 +86,8 @@ void Node::on_create_topics(Time now, ConnectionId connection,
         result.name = topic.name;
         if (existing_topic(topic.name, now) != nullptr) {
             result.error = KafkaError::topic_already_exists;
+        } else if (is_invalid_topic(topics_, topic.name)) {
+            result.error = KafkaError::invalid_topic;
         } else {
             result.error = KafkaError::policy_violation;
             result.error_message = operator_creates;
@@ -159,7 +162,9 @@ void Node::on_describe_configs(Time now, ConnectionId connection,
         if (resource.type == protocol::resource_topic) {
             const TopicConfig* const topic = existing_topic(resource.name, now);
             if (topic == nullptr) {
-                described.error = KafkaError::unknown_topic_or_partition;
+                described.error = is_invalid_topic(topics_, resource.name)
+                                      ? KafkaError::invalid_topic
+                                      : KafkaError::unknown_topic_or_partition;
                 continue;
             }
             texts.push_back(settings_of(*topic, config_.tuning.broker));

@@ -1,22 +1,13 @@
 // Clients, file names and log lines rely on the rule; earlier releases did not check it.
 #include "broker_core/posix/topic_names.h"
 
+#include "broker_core/broker/topic_name.h"
 #include "broker_core/groups/offset_table.h"
 #include "broker_core/posix/disk_label.h"
 
-#include <algorithm>
 #include <set>
 
 namespace broker::posix {
-
-bool is_topic_name(std::string_view name) {
-    constexpr std::size_t longest = 249;
-    bool const legal = std::all_of(name.begin(), name.end(), [](char c) {
-        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-               c == '.' || c == '_' || c == '-';
-    });
-    return legal && !name.empty() && name.size() <= longest && name != "." && name != "..";
-}
 
 std::optional<std::string> wrong_topic_name(const std::vector<TopicConfig>& topics,
                                             const std::string& directory) {

@@ -9,9 +9,6 @@
 
 namespace broker::posix {
 
-/// Kafka's rule: [a-zA-Z0-9._-], 1 to 249 characters, neither "." nor "..".
-bool is_topic_name(std::string_view name);
-
 /// Why the list is refused; nullopt: it is not. A topic that the data directory holds already keeps
 /// its name, whatever it is.
 std::optional<std::string> wrong_topic_name(const std::vector<TopicConfig>& topics,

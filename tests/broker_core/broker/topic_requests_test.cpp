@@ -1,4 +1,5 @@
 // Tests of administrators' clients: settings are shown, changes refused, each with its reason.
+#include "broker_core/broker/topic_name.h"
 #include "broker_core/protocol/describe_configs.h"
 #include "broker_core/protocol/topic_admin.h"
 #include "tests/broker_core/broker/cluster_bench.h"
@@ -53,6 +54,44 @@ TEST_CASE("topic requests: a creation is refused at once, with the reason", "[br
     CHECK(answered.response.topics[0].error == KafkaError::policy_violation);
     CHECK(answered.response.topics[0].error_message.has_value());
     CHECK(answered.response.topics[1].error == KafkaError::topic_already_exists);
+}
+
+TEST_CASE("topic requests: an illegal name is invalid where Kafka says so", "[broker]") {
+    std::string const name =
+        GENERATE(as<std::string>{}, "a b", "", ".", "..", "a/b", "bücher", std::string(250, 'a'));
+    std::string const legal(249, 'a');
+    ClusterBench bench{1};
+
+    protocol::MetadataRequest metadata;
+    metadata.topics.emplace().push_back(name);
+    metadata.topics->push_back(legal);
+    auto const listed = ask(bench, metadata, 4, protocol::decode_metadata_response);
+    CHECK(listed.response.topics[0].error == KafkaError::invalid_topic);
+    CHECK(listed.response.topics[1].error == KafkaError::unknown_topic_or_partition);
+
+    protocol::CreateTopicsRequest creation;
+    creation.topics.add().name = name;
+    CHECK(
+        ask(bench, creation, 4, protocol::decode_create_topics_response).response.topics[0].error ==
+        KafkaError::invalid_topic);
+
+    protocol::DescribeConfigsRequest settings;
+    settings.resources.push_back({.type = protocol::resource_topic, .name = name});
+    CHECK(ask(bench, settings, 1, protocol::decode_describe_configs_response)
+              .response.resources[0]
+              .error == KafkaError::invalid_topic);
+
+    protocol::DeleteTopicsRequest deletion;
+    deletion.names.push_back(name);
+    CHECK(
+        ask(bench, deletion, 3, protocol::decode_delete_topics_response).response.topics[0].error ==
+        KafkaError::unknown_topic_or_partition);
+}
+
+TEST_CASE("topic requests: a name that the cluster has is never invalid", "[broker]") {
+    Topics const topics{{{.name = "orders#2", .created_later = true}}, 1};
+    CHECK_FALSE(is_invalid_topic(topics, "orders#2"));
+    CHECK(is_invalid_topic(topics, "orders#3"));
 }
 
 TEST_CASE("topic requests: a deletion is refused with a code that the client knows", "[broker]") {
