@@ -33,7 +33,8 @@ struct DaemonConfig {
     std::string watch_file;  // see watch_file.h; empty: none
 };
 
-/// Serves until SIGTERM or SIGINT, then stops gracefully; a second signal ends the process at once.
+/// Serves until SIGTERM, SIGINT or SIGHUP, then stops gracefully; a second SIGTERM or SIGINT ends
+/// the process at once.
 /// Logs to stderr. Returns the exit code of the process: 0 after a clean stop, 75 if the
 /// environment prevented the start, 1 otherwise.
 int serve(const DaemonConfig& config);

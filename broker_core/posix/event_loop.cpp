@@ -11,6 +11,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <csignal>
 #include <cstdlib>
 #include <optional>
 #include <set>
@@ -91,13 +92,17 @@ public:
             return exit_machine;
         }
         bool stopping = false;
+        bool was_asked = false;  // by another signal than SIGHUP
         while (!node_.over()) {
             if (int const signal = signals_.take(); signal != 0) {
-                if (std::exchange(stopping, true)) {
+                // A closing terminal sends SIGHUP twice, and systemd sends it along with SIGTERM.
+                if (signal != SIGHUP && std::exchange(was_asked, true)) {
                     std::_Exit(exit_of_signals + signal);
                 }
-                log_.say("stops: answers what it has accepted, and hands its partitions over");
-                step(StopRequested{});
+                if (!std::exchange(stopping, true)) {
+                    log_.say("stops: answers what it has accepted, and hands its partitions over");
+                    step(StopRequested{});
+                }
             }
             bool const busy = handle_pending();
             if (!store_lists()) {

@@ -1,6 +1,7 @@
 // getaddrinfo for the own address, getaddrinfo_a for those of others.
 #include "broker_core/posix/host_lookup.h"
 
+#include <algorithm>
 #include <arpa/inet.h>
 #include <cstring>
 #include <netinet/in.h>
@@ -15,20 +16,23 @@ addrinfo hints_for(int flags) {
     return hints;
 }
 
-SocketAddress taken_from(addrinfo* found) {
-    SocketAddress address;
-    std::memcpy(&address.storage, found->ai_addr, found->ai_addrlen);
-    address.size_bytes = found->ai_addrlen;
+std::vector<SocketAddress> taken_from(addrinfo* found) {
+    std::vector<SocketAddress> addresses;
+    for (const addrinfo* one = found; one != nullptr; one = one->ai_next) {
+        SocketAddress& address = addresses.emplace_back();
+        std::memcpy(&address.storage, one->ai_addr, one->ai_addrlen);
+        address.size_bytes = one->ai_addrlen;
+    }
     ::freeaddrinfo(found);
-    return address;
+    return addresses;
 }
 
-std::optional<SocketAddress> ask(const Address& host, int flags) {
+std::vector<SocketAddress> ask(const Address& host, int flags) {
     addrinfo const hints = hints_for(flags);
     addrinfo* found = nullptr;
     std::string const port = std::to_string(host.port);
     if (::getaddrinfo(host.host.c_str(), port.c_str(), &hints, &found) != 0) {
-        return std::nullopt;
+        return {};
     }
     return taken_from(found);
 }
@@ -47,13 +51,18 @@ bool SocketAddress::is_loopback() const {
     return storage.ss_family == AF_INET6 && IN6_IS_ADDR_LOOPBACK(&v6.sin6_addr);
 }
 
-std::optional<SocketAddress> find_now(const Address& host) {
+bool SocketAddress::operator==(const SocketAddress& other) const {
+    return size_bytes == other.size_bytes &&
+           std::memcmp(generic(), other.generic(), size_bytes) == 0;
+}
+
+std::vector<SocketAddress> find_now(const Address& host) {
     return ask(host, 0);
 }
 
 HostLookup::HostLookup(const Address& host)
-    : request_{std::make_unique<Request>()}, found_{ask(host, AI_NUMERICHOST)} {
-    numeric_ = found_.has_value();
+    : request_{std::make_unique<Request>()}, untried_{ask(host, AI_NUMERICHOST)} {
+    numeric_ = !untried_.empty();
     request_->host = host.host;
     request_->port = std::to_string(host.port);
 }
@@ -65,7 +74,7 @@ HostLookup::~HostLookup() {
 }
 
 const SocketAddress* HostLookup::find() {
-    if (!found_ && !looking_) {
+    if (untried_.empty() && !looking_) {
         request_->hints = hints_for(0);
         request_->asked = gaicb{};
         request_->asked.ar_name = request_->host.c_str();
@@ -82,15 +91,21 @@ const SocketAddress* HostLookup::find() {
         looking_ = false;
         failed_ = state != 0;
         if (state == 0) {
-            found_ = taken_from(request_->asked.ar_result);
+            untried_ = taken_from(request_->asked.ar_result);
+            std::rotate(untried_.begin(), std::ranges::find(untried_, confirmed_), untried_.end());
         }
     }
-    return found_ ? &*found_ : nullptr;
+    return untried_.empty() ? nullptr : &untried_.front();
+}
+
+void HostLookup::confirm() {
+    confirmed_ = untried_.front();
+    untried_.resize(1);
 }
 
 void HostLookup::forget() {
-    if (!numeric_) {
-        found_.reset();
+    if (!numeric_ && !untried_.empty()) {
+        untried_.erase(untried_.begin());
     }
 }
 

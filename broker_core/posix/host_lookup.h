@@ -1,18 +1,21 @@
-// The network address of another broker, found without blocking the event loop.
+// The network addresses of another broker, found without blocking the event loop.
 //
 // A name may be unknown when a broker starts, because the machine or container behind it starts
 // later, and may get another address with every start. So it is looked up again after each broken
 // connection. A look-up can take seconds, in which heartbeats must go on: it runs in a thread of
 // the C library.
+//
+// A name may have several addresses, such as one of IPv6 and one of IPv4, and the broker listens on
+// only one of them. Each connection that fails moves on to the next.
 #pragma once
 
 #include "broker_core/broker/node.h"
 
 #include <memory>
 #include <netdb.h>
-#include <optional>
 #include <string>
 #include <sys/socket.h>
+#include <vector>
 
 namespace broker::posix {
 
@@ -24,10 +27,11 @@ struct SocketAddress {
         return reinterpret_cast<const sockaddr*>(&storage);
     }
     [[nodiscard]] bool is_loopback() const;
+    [[nodiscard]] bool operator==(const SocketAddress& other) const;
 };
 
-/// Blocks until the name is found; nullopt: it has no address.
-std::optional<SocketAddress> find_now(const Address& host);
+/// Blocks until the name is found, and returns all its addresses.
+std::vector<SocketAddress> find_now(const Address& host);
 
 class HostLookup {
 public:
@@ -38,9 +42,12 @@ public:
     HostLookup& operator=(const HostLookup&) = delete;
     ~HostLookup();
 
-    /// nullptr: not known yet; ask again later.
+    /// The address to try. nullptr: not known yet; ask again later.
     const SocketAddress* find();
-    /// The address did not answer: the next find() looks it up again. Numeric ones stay.
+    /// That address has accepted a connection, so it comes first after the next look-up.
+    void confirm();
+    /// The connection failed or broke: find() goes on to the next address, and after the last one
+    /// looks the name up again. Numeric ones stay.
     void forget();
     /// Whether the last look-up found no address.
     [[nodiscard]] bool failed() const { return failed_; }
@@ -54,7 +61,8 @@ private:
     };
 
     std::unique_ptr<Request> request_;  // the C library uses it while a look-up is in progress
-    std::optional<SocketAddress> found_;
+    std::vector<SocketAddress> untried_;
+    SocketAddress confirmed_;
     bool numeric_ = false;
     bool looking_ = false;
     bool failed_ = false;

@@ -32,20 +32,25 @@ Listener& Listener::operator=(Listener&& other) noexcept {
 }
 
 Result<Listener> Listener::bind(const Address& address) {
-    std::optional<SocketAddress> const found = find_now(address);
-    if (!found) {
+    std::vector<SocketAddress> const found = find_now(address);
+    if (found.empty()) {
         return fail(ErrorCode::not_found, "network: the host name to listen on has no address");
     }
-    Listener listener;
-    listener.on_loopback_ = found->is_loopback();
-    listener.descriptor_ =
-        ::socket(found->storage.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    int const on = 1;
-    ::setsockopt(listener.descriptor_, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
-    if (::bind(listener.descriptor_, found->generic(), found->size_bytes) != 0) {
-        return refused();
+    for (const SocketAddress& one : found) {  // the first one that this machine has
+        Listener listener;
+        listener.on_loopback_ = one.is_loopback();
+        listener.descriptor_ =
+            ::socket(one.storage.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+        int const on = 1;
+        ::setsockopt(listener.descriptor_, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+        if (::bind(listener.descriptor_, one.generic(), one.size_bytes) == 0) {
+            return listener;
+        }
+        if (errno == EADDRINUSE) {
+            return refused();
+        }
     }
-    return listener;
+    return refused();
 }
 
 Result<void> Listener::listen() {

@@ -199,6 +199,7 @@ void SocketNetwork::connect(Link& link) {
     int const descriptor =
         ::socket(address->storage.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     if (descriptor < 0) {
+        link.host.forget();  // the machine may lack IPv6
         return;
     }
     if (::connect(descriptor, address->generic(), address->size_bytes) != 0 &&
@@ -235,8 +236,9 @@ void SocketNetwork::send_to_peer(Link& link) {
     std::size_t const unsent = link.stream.unsent();
     if (link.stream.ended || !link.stream.flush()) {
         drop(link);
-    } else if (link.stream.unsent() < unsent) {
+    } else if (link.down_since && link.stream.unsent() < unsent) {
         link.down_since.reset();
+        link.host.confirm();
     }
 }
 

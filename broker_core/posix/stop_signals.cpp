@@ -11,12 +11,18 @@
 namespace broker::posix {
 
 StopSignals::StopSignals() {
-    sigset_t both;
-    sigemptyset(&both);
-    sigaddset(&both, SIGTERM);
-    sigaddset(&both, SIGINT);
-    ::sigprocmask(SIG_BLOCK, &both, nullptr);
-    descriptor_ = ::signalfd(-1, &both, SFD_NONBLOCK | SFD_CLOEXEC);
+    sigset_t stops;
+    sigemptyset(&stops);
+    sigaddset(&stops, SIGTERM);
+    sigaddset(&stops, SIGINT);
+    // Linux queues a blocked signal even if the process ignores it.
+    struct sigaction inherited{};
+    ::sigaction(SIGHUP, nullptr, &inherited);
+    if (inherited.sa_handler != SIG_IGN) {
+        sigaddset(&stops, SIGHUP);
+    }
+    ::sigprocmask(SIG_BLOCK, &stops, nullptr);
+    descriptor_ = ::signalfd(-1, &stops, SFD_NONBLOCK | SFD_CLOEXEC);
 }
 
 StopSignals::~StopSignals() {

@@ -1,4 +1,4 @@
-// SIGTERM and SIGINT: requests to stop.
+// SIGTERM, SIGINT and SIGHUP: requests to stop.
 #pragma once
 
 #include "broker_core/posix/log.h"
@@ -7,7 +7,8 @@
 
 namespace broker::posix {
 
-/// Both signals as a descriptor that an event loop can poll.
+/// The signals as a descriptor that an event loop can poll. SIGHUP stays ignored if the process
+/// began so, as under nohup.
 class StopSignals {
 public:
     StopSignals();

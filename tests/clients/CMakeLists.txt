@@ -5,7 +5,9 @@ if(RDKAFKA_INCLUDE_DIR AND RDKAFKA_LIBRARY)
     target_link_libraries(rdkafka_producer PRIVATE brokersim_flags ${RDKAFKA_LIBRARY})
     add_library(full_disk MODULE full_disk.cpp)
     target_link_libraries(full_disk PRIVATE brokersim_flags)
-    add_dependencies(rdkafka_producer full_disk)
+    add_library(many_addresses MODULE many_addresses.cpp)
+    target_link_libraries(many_addresses PRIVATE brokersim_flags)
+    add_dependencies(rdkafka_producer full_disk many_addresses)
     set(producer $<TARGET_FILE:rdkafka_producer>)
 else()
     set(producer missing)
@@ -25,6 +27,8 @@ brokersim_clients_test("they continue in order after brokerd has forgotten them"
     forgetting_test.py)
 brokersim_clients_test("they read every record of a restored log" 28 restore_test.py)
 brokersim_clients_test("brokerd reports wrong directories and flags" 10 mistakes_test.py)
+brokersim_clients_test("brokerd finds its peers by name, and stops when its terminal closes" 10
+    machine_test.py)
 add_test(NAME "clients: what the recorder writes of brokerd is judged"
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/recorder_test.py
             $<TARGET_FILE:brokerd> $<TARGET_FILE:brokersim> ${PROJECT_SOURCE_DIR})

@@ -28,12 +28,16 @@ def client(name):
     return found
 
 
+def preloading(library, *variables):
+    """A launcher that loads a library of this folder."""
+    shim = pathlib.Path(client("librdkafka")).resolve().with_name(f"lib{library}.so")
+    return ["env", f"LD_PRELOAD={shim}", *variables, "ASAN_OPTIONS=verify_asan_link_order=0"]
+
+
 def full_disk_launcher(folder):
     """Writes fail while the folder has a file full.write, and syncs while it has full.sync.
     Removals are slow while it has full.slow."""
-    shim = pathlib.Path(client("librdkafka")).resolve().with_name("libfull_disk.so")
-    return ["env", f"LD_PRELOAD={shim}", f"FULL_DISK={folder}/full",
-            "ASAN_OPTIONS=verify_asan_link_order=0"]
+    return preloading("full_disk", f"FULL_DISK={folder}/full")
 
 
 def numbers(count, first=0):
