@@ -8,7 +8,7 @@ brokersim_library(brokersim_judge brokersim::judge
             judge_compaction.cpp judge_counted.cpp matching.cpp trust.cpp doubt.cpp
             equal_payloads.cpp check_counts.cpp flat_json.cpp history_read.cpp loose_sends.cpp
             history_read_header.cpp history_read_plain.cpp history_read_world.cpp plain_op.cpp
-            equal_sends.cpp
+            equal_sends.cpp final_reads.cpp
     LINK broker::base brokersim::files fmt::fmt)
 # What a run needs to describe its failure. The builds that only compare trace hashes need no more.
 brokersim_library(brokersim_diagnosis brokersim::diagnosis NOT_IN_RUNS

@@ -2,6 +2,7 @@
 #include "reports/check.h"
 
 #include "reports/doubt.h"
+#include "reports/final_reads.h"
 #include "reports/history_json.h"
 #include "reports/judge.h"
 
@@ -104,7 +105,7 @@ int check(const std::string& path, TextInput& in, CheckOutput output, std::ostre
             << doubt_text(*history, *judgement);
     }
     out.flush();
-    err << closing_block(*judgement, path, history->ops().size());
+    err << closing_block(*judgement, path, history->ops().size(), final_read_gap(*history).text);
     return exit_code(judgement->verdict);
 }
 

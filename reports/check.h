@@ -23,8 +23,9 @@ namespace brokersim::reports {
 [[nodiscard]] std::string trust_text(const Judgement& judgement, const Trust& trust);
 
 /// The last lines on stderr: verdict, first finding, and the command that repeats the check.
+/// final_read: what it lacks (final_reads.h).
 [[nodiscard]] std::string closing_block(const Judgement& judgement, std::string_view path,
-                                        std::size_t ops);
+                                        std::size_t ops, std::string_view final_read = {});
 
 enum class CheckOutput : unsigned char { text, json };
 

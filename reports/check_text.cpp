@@ -125,6 +125,11 @@ std::string joined(const std::vector<std::string>& texts, std::string_view betwe
     return fmt::format("{}", fmt::join(texts, between));
 }
 
+/// The end of a headline.
+std::string remark(std::string_view text) {
+    return text.empty() ? "" : fmt::format("   ({})", text);
+}
+
 void append_bare_ids(std::string& out, const BareIds& bare) {
     broker::append_text(out, "by bare id  received {}, missing {}, duplicates {}", bare.received,
                         bare.missing, bare.duplicates);
@@ -183,7 +188,8 @@ std::string trust_text(const Judgement& judgement, const Trust& trust) {
 }
 
 std::string report_text(const Judgement& judgement, const Trust& trust) {
-    std::string out = fmt::format("{}\n", verdict_name(judgement.verdict));
+    std::string out =
+        fmt::format("{}{}\n", verdict_name(judgement.verdict), remark(trust.final_read));
     for (Code const code : all_codes) {
         append_findings(out, judgement, code, trust);
     }
@@ -211,7 +217,8 @@ std::string report_text(const Judgement& judgement, const Trust& trust) {
     return out;
 }
 
-std::string closing_block(const Judgement& judgement, std::string_view path, std::size_t ops) {
+std::string closing_block(const Judgement& judgement, std::string_view path, std::size_t ops,
+                          std::string_view final_read) {
     std::string_view what = "no anomaly";
     if (!judgement.anomalies.empty()) {
         what = code_name(judgement.anomalies.front().code);
@@ -220,8 +227,8 @@ std::string closing_block(const Judgement& judgement, std::string_view path, std
                : judgement.count(Code::vacuous) > 0 ? "VACUOUS"
                                                     : what;
     }
-    std::string out =
-        fmt::format("{}  {}   {}   ({} ops)\n", verdict_name(judgement.verdict), path, what, ops);
+    std::string out = fmt::format("{}  {}   {}   ({} ops){}\n", verdict_name(judgement.verdict),
+                                  path, what, ops, remark(final_read));
     if (judgement.verdict == Verdict::fail) {
         out += fmt::format("  {}\nto reproduce it:\n    {} check {}\n",
                            in_words(judgement.anomalies.front()), program_call(), path);

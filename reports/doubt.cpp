@@ -58,6 +58,7 @@ Evidence evidence_of(const History& history) {
             case OpKind::budget_exceeded:
             case OpKind::deleted:
             case OpKind::ignored:
+            case OpKind::failed_drain:
                 break;
         }
     }

@@ -159,6 +159,13 @@ History::Op& History::append_fact(OpKind kind, std::int64_t time, const Fact& fa
     return op;
 }
 
+void History::failed_drain(std::int64_t time, KeyId key, std::string_view error) {
+    Op& op = append_fact(OpKind::failed_drain, time, {.text = names.text(error)});
+    op.process = Names::drain;
+    op.type = OpType::fail;
+    op.key = key;
+}
+
 void History::crash(std::int64_t time, std::uint32_t node, Disk disk) {
     append_fact(OpKind::crash, time, {.node = node}).disk = disk;
 }

@@ -45,9 +45,10 @@ enum class OpKind : std::uint8_t {
     leo,
     replica,
     budget_exceeded,
-    deleted,  // of a key: its topic was deleted permanently
-    end,      // sampled end of a key: what a reader could have read; no rule uses it
-    ignored,  // any other observation of the simulator: counted only
+    deleted,       // of a key: its topic was deleted permanently
+    end,           // sampled end of a key: what a reader could have read; no rule uses it
+    ignored,       // any other observation of the simulator: counted only
+    failed_drain,  // of a key: the final read did not reach the end of the log
 };
 enum class Acks : std::uint8_t { zero, one, all, unset };
 enum class Choice : std::uint8_t { no, yes, unset };
@@ -59,7 +60,8 @@ constexpr std::array<std::string_view, 3> durability_words = {"fsync", "write_ca
 /// stored before they are synced, so never under `fsync`.
 constexpr std::string_view power_loss_reason = "power_loss";
 enum class Disk : std::uint8_t { kept, lost, wiped, damaged };
-enum class DrainSource : std::uint8_t { client, oracle };
+/// vanished: the brokers say that the partition no longer exists, so the drain is empty.
+enum class DrainSource : std::uint8_t { client, oracle, vanished };
 
 /// What the recorder could not know (yes: unknown; unset counts as known). The judge accepts what
 /// it may explain, names it in a note, and reports what it cannot explain.
@@ -221,8 +223,8 @@ public:
     };
     /// The numbers of an op of the simulator. leader: epoch. hw: first = hw, epoch. leo: first =
     /// log end, second = durable end. replica: first = start, second = hw. end: first = start,
-    /// second = end, epoch = control entries between them. ignored, budget_exceeded: text = name,
-    /// reason.
+    /// second = end, epoch = control entries between them. ignored, budget_exceeded,
+    /// failed_drain: text = name, reason, error.
     struct Fact {
         std::int64_t first = absent;
         std::int64_t second = absent;
@@ -257,6 +259,8 @@ public:
     void assign(std::int64_t time, ProcessId process, OpType type, std::span<const KeyId> keys,
                 Choice seek = Choice::no, OpKind kind = OpKind::assign);
     void drain(std::int64_t time, const Drain& drain);
+    /// The history cannot pass, unless another attempt drains the key. error: may be empty.
+    void failed_drain(std::int64_t time, KeyId key, std::string_view error);
 
     void crash(std::int64_t time, std::uint32_t node, Disk disk);
     void restart(std::int64_t time, std::uint32_t node, Disk disk);

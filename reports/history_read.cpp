@@ -380,10 +380,15 @@ void HistoryReader::read_assign(const Json& json, OpKind kind) {
 }
 
 void HistoryReader::read_drain(const Json& json, std::string_view f) {
-    if (f != "drain" || type_ != OpType::ok) {
-        refuse("process \"drain\" has only ops of f \"drain\" and type \"ok\"");
+    if (f != "drain" || type_ == OpType::invoke) {
+        refuse("process \"drain\" has only ops of f \"drain\", and no invocations");
     }
     KeyId const drained = key(required(json, "key"));
+    if (type_ != OpType::ok) {
+        const Json* const error = given(json, "error");
+        history_.failed_drain(time_, drained, error == nullptr ? "" : text(*error, "error"));
+        return;
+    }
     if (is_drained(drained)) {
         refuse("key {} is drained twice", history_.names.key_text(drained));
     }
@@ -392,7 +397,7 @@ void HistoryReader::read_drain(const Json& json, std::string_view f) {
     auto const control = offsets(json, "control");
     auto const corrupt = offsets(json, "corrupt");
     const Json* source = json.find("source");
-    bool const oracle = source != nullptr && text(*source, "source") == "oracle";
+    std::string_view const word = source == nullptr ? "" : text(*source, "source");
     history_.drain(time_, {.key = drained,
                            .start = offset_in(required(json, "start"), "start"),
                            .hw = offset_in(required(json, "hw"), "hw"),
@@ -400,7 +405,9 @@ void HistoryReader::read_drain(const Json& json, std::string_view f) {
                            .control = control,
                            .corrupt = corrupt,
                            .epoch = optional_integer(json, "epoch"),
-                           .source = oracle ? DrainSource::oracle : DrainSource::client});
+                           .source = word == "oracle"     ? DrainSource::oracle
+                                     : word == "vanished" ? DrainSource::vanished
+                                                          : DrainSource::client});
 }
 
 tl::expected<History, ReadError> read_history(std::istream& in, std::string_view file) {

@@ -100,6 +100,7 @@ void HistoryReader::read_sim_op(const Json& json, std::string_view f) {
         case OpKind::assign:
         case OpKind::subscribe:
         case OpKind::drain:
+        case OpKind::failed_drain:
             break;
     }
 }

@@ -64,6 +64,7 @@ std::string_view kind_text(OpKind kind) {
         case OpKind::subscribe:
             return "subscribe";
         case OpKind::drain:
+        case OpKind::failed_drain:
             return "drain";
         case OpKind::crash:
             return "crash";
@@ -252,6 +253,10 @@ private:
             case OpKind::drain:
                 drain(op);
                 break;
+            case OpKind::failed_drain:
+                append(R"(,"key":{},"error":{})", json_quoted(history_.names.key_text(op.key)),
+                       json_quoted(history_.names.free_text(history_.fact_of(op).text)));
+                break;
             case OpKind::crash:
             case OpKind::restart:
                 append(R"(,"node":{},"disk":"{}")", history_.fact_of(op).node, disk_text(op.disk));
@@ -378,6 +383,7 @@ private:
         named_offsets("corrupt", drain.corrupt);
         number("epoch", drain.epoch);
         line_ += drain.source == DrainSource::oracle ? R"(,"source":"oracle")" : "";
+        line_ += drain.source == DrainSource::vanished ? R"(,"source":"vanished")" : "";
     }
 
     void fact(const History::Op& op) {

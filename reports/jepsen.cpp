@@ -223,6 +223,7 @@ private:
             case OpKind::deleted:
             case OpKind::end:
             case OpKind::ignored:
+            case OpKind::failed_drain:
                 break;  // the format cannot express this
         }
     }

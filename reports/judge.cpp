@@ -1,6 +1,7 @@
 // The judge: builds the tables, applies every rule, balances the sums, and sets the verdict.
 #include "reports/judge.h"
 
+#include "reports/final_reads.h"
 #include "reports/judge_clean.h"
 #include "reports/judge_rules.h"
 
@@ -119,10 +120,16 @@ tl::expected<Judgement, JudgeError> judge_by_rules(const History& history) {
 }
 
 tl::expected<Judgement, JudgeError> judge_packed(const History& history) {
-    if (std::optional<Judgement> clean = judge_clean(history)) {
+    std::optional<Judgement> clean = judge_clean(history);
+    if (clean && clean->sums.drained == clean->sums.keys) {
         return std::move(*clean);
     }
-    return judge_by_rules(history);
+    tl::expected<Judgement, JudgeError> judgement =
+        clean ? tl::expected<Judgement, JudgeError>{std::move(*clean)} : judge_by_rules(history);
+    if (judgement && judgement->verdict == Verdict::pass && final_read_gap(history).has_failed) {
+        judgement->verdict = Verdict::inconclusive;
+    }
+    return judgement;
 }
 
 tl::expected<Judgement, JudgeError> judge(const History& history) {

@@ -90,6 +90,7 @@
 // client read that far: INCONCLUSIVE), VACUOUS (nothing acknowledged, nothing read: INCONCLUSIVE).
 // Notes that name what unknown things explain: REMOVED (J14), REWIND_ALLOWED (J13), GAP_ALLOWED
 // (offsets that may hold control entries), RECEIVED_AGAIN (only of two lists: csv_check.h).
+// A history without anomalies is also INCONCLUSIVE if a final read failed (final_reads.h).
 //
 // The exact condition of each anomaly is at its function. The judge is linear in ops and records.
 // It first tries to prove the history clean (judge_clean.h); else it builds Tables, then applies

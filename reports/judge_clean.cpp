@@ -236,7 +236,7 @@ private:
         const History::StoredDrain& drain = history_.drain_of(op);
         CleanKey& key = keys_[op.key];
         if (std::exchange(key.drain, &drain) != nullptr || drain.corrupt.count != 0 ||
-            drain.start == absent || drain.hw == absent) {
+            drain.start == absent || drain.hw == absent || drain.source == DrainSource::vanished) {
             return false;
         }
         for (const Record& record : history_.records(drain.records)) {
@@ -290,6 +290,7 @@ private:
             case OpKind::leader:
             case OpKind::partition:
             case OpKind::heal:
+            case OpKind::failed_drain:
                 return true;
             case OpKind::budget_exceeded:
                 return !history_.excuses(op);

@@ -172,6 +172,9 @@ void Tables::scan_poll(const History::Op& op) {
                 keys[op.key].named = true;
                 ++ignored;
                 break;
+            case OpKind::failed_drain:
+                keys[op.key].named = true;
+                break;
             case OpKind::ignored:
                 ++ignored;
                 break;

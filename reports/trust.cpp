@@ -1,6 +1,7 @@
 // Counts records by run, compares them with the sampled ends, and repeats the naive comparison.
 #include "reports/trust.h"
 
+#include "reports/final_reads.h"
 #include "reports/large_arrays.h"
 
 #include <fmt/format.h>
@@ -47,6 +48,7 @@ public:
         sample_ends();
         compare_bare_ids();
         give_reasons();
+        trust_.final_read = final_read_gap(history_).text;
         return std::move(trust_);
     }
 

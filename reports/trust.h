@@ -41,6 +41,7 @@ struct Trust {
     std::int64_t unknown = 0;  // other records that no client of this history sent
     std::int64_t corrupt = 0;
     BareIds bare;
+    std::string final_read;  // what it lacks, for the headline (final_reads.h); empty: nothing
 
     [[nodiscard]] bool trustworthy() const { return reasons.empty(); }
 };
