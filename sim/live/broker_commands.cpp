@@ -1,6 +1,7 @@
 // Reads the commands, and finds out which of them a plan needs.
 #include "sim/live/broker_commands.h"
 
+#include "sim/live/host_references.h"
 #include "sim/live/live_error.h"
 
 #include <fmt/core.h>
@@ -19,6 +20,12 @@ void replace_all(std::string& text, std::string_view what, const std::string& by
          at = text.find(what, at + by.size())) {
         text.replace(at, what.size(), by);
     }
+}
+
+std::string with_numbers(std::string pattern, const BrokerAddress& broker) {
+    replace_all(pattern, "{node}", std::to_string(broker.id));
+    replace_all(pattern, "{port}", std::to_string(broker.port));
+    return pattern;
 }
 
 /// Whether a fault of this kind may do that to brokers.
@@ -62,11 +69,14 @@ BrokerCommands parse_commands(const std::vector<std::string>& texts) {
     return commands;
 }
 
+ShellScript script_for(const std::string& pattern, const BrokerAddress& broker) {
+    return {with_host_references(with_numbers(pattern, broker), broker.host),
+            {{std::string{host_variable}, broker.host}}};
+}
+
 std::string command_for(const std::string& pattern, const BrokerAddress& broker) {
-    std::string command = pattern;
-    replace_all(command, "{node}", std::to_string(broker.id));
+    std::string command = with_numbers(pattern, broker);
     replace_all(command, "{host}", broker.host);
-    replace_all(command, "{port}", std::to_string(broker.port));
     return command;
 }
 

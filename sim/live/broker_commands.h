@@ -2,6 +2,7 @@
 #pragma once
 
 #include "faults/fault.h"
+#include "sim/live/shell_command.h"
 
 #include <cstdint>
 #include <functional>
@@ -25,6 +26,10 @@ using BrokerCommands = std::map<std::string, std::string, std::less<>>;
 
 /// Throws LiveError if one is not ACTION=COMMAND.
 BrokerCommands parse_commands(const std::vector<std::string>& texts);
+/// The host is the value of a variable. Node and port are digits in the text, where they may be
+/// part of a variable's name or of a sum.
+ShellScript script_for(const std::string& pattern, const BrokerAddress& broker);
+/// For people to read: with the host in its place.
 std::string command_for(const std::string& pattern, const BrokerAddress& broker);
 
 /// The commands that these faults may run, a line for each action and broker. Throws LiveError if

@@ -1,8 +1,10 @@
 // Finds the brokers of a cluster, and runs the commands that act on them.
 #include "sim/live/foreign_brokers.h"
 
+#include "files/alike.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/live/broker_socket.h"
+#include "sim/live/host_name.h"
 #include "sim/live/kafka.h"
 #include "sim/live/live_error.h"
 
@@ -40,6 +42,23 @@ std::string why_silent(const std::string& trouble) {
     std::size_t const name = trouble.find(before);
     std::size_t const begin = name == std::string::npos ? 0 : name + before.size();
     return trouble.substr(begin, trouble.find(" (after ", begin) - begin);
+}
+
+/// These values reach the user's commands, and the programs that those start.
+void check_address(const BrokerAddress& broker) {
+    if (!is_host(broker.host)) {
+        throw LiveError{
+            ExitCode::environment,
+            fmt::format(
+                "the cluster advertises broker {} at '{}', which is no DNS name or IP address",
+                broker.id, visible(broker.host))};
+    }
+    if (broker.id < 0 || !std::in_range<std::uint16_t>(broker.port)) {
+        throw LiveError{ExitCode::environment,
+                        fmt::format("the cluster advertises broker {} at port {}; ids begin at 0, "
+                                    "and ports range from 0 to 65535",
+                                    broker.id, broker.port)};
+    }
 }
 
 bool is_answering(const BrokerAddress& broker) {
@@ -92,6 +111,7 @@ std::vector<BrokerAddress> brokers_of(const std::string& cluster) {
         brokers.push_back(BrokerAddress{one.id, one.host, one.port});
     }
     rd_kafka_metadata_destroy(answer);
+    std::ranges::for_each(brokers, check_address);
     std::sort(brokers.begin(), brokers.end(),
               [](const BrokerAddress& a, const BrokerAddress& b) { return a.id < b.id; });
     return brokers;
@@ -126,9 +146,8 @@ void ForeignBrokers::act(std::string_view action, std::uint32_t broker,
                                     "how",
                                     action, brokers_[broker].id)};
     }
-    std::string const command = command_for(found->second, brokers_[broker]);
     trace_.line([&] { return fmt::format("n{} {} command begins", broker + 1, action); });
-    ShellCommand shell{command};
+    ShellCommand shell{script_for(found->second, brokers_[broker])};
     try {
         wait_for(shell);
     } catch (const LiveError&) {
@@ -141,7 +160,8 @@ void ForeignBrokers::act(std::string_view action, std::uint32_t broker,
     if (code != 0) {
         std::string const how = code ? fmt::format("exit code {}", *code) : "no end in time";
         throw LiveError{ExitCode::environment,
-                        fmt::format("{} of `{}`: {}", how, command, shell.output())};
+                        fmt::format("{} of `{}`: {}", how,
+                                    command_for(found->second, brokers_[broker]), shell.output())};
     }
     done();
 }

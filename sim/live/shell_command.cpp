@@ -16,10 +16,30 @@
 #include <sys/wait.h>
 #include <thread>
 #include <unistd.h>
+#include <vector>
 
 namespace brokersim {
+namespace {
 
-ShellCommand::ShellCommand(const std::string& command) : output_{std::tmpfile()} {
+/// NAME=VALUE of each variable.
+std::vector<std::string> environment_of(const ShellScript& script) {
+    std::vector<std::string> entries;
+    for (char** inherited = environ; *inherited != nullptr; ++inherited) {
+        std::string entry = *inherited;
+        if (!script.variables.contains(entry.substr(0, entry.find('=')))) {
+            entries.push_back(std::move(entry));
+        }
+    }
+    for (const auto& [name, value] : script.variables) {
+        entries.push_back(fmt::format("{}={}", name, value));
+    }
+    return entries;
+}
+
+}  // namespace
+
+ShellCommand::ShellCommand(const ShellScript& script) : output_{std::tmpfile()} {
+    const std::string& command = script.text;
     if (output_ == nullptr) {
         throw LiveError{ExitCode::environment,
                         fmt::format("no temporary file for the output of `{}`: {}", command,
@@ -35,8 +55,12 @@ ShellCommand::ShellCommand(const std::string& command) : output_{std::tmpfile()}
     ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSID);
     ::fcntl(::fileno(output_.get()), F_SETFD, FD_CLOEXEC);
     std::array<const char*, 4> const words = {"/bin/sh", "-c", command.c_str(), nullptr};
+    std::vector<std::string> entries = environment_of(script);
+    std::vector<char*> environment(entries.size() + 1);
+    std::ranges::transform(entries, environment.begin(),
+                           [](std::string& entry) { return entry.data(); });
     int const error = ::posix_spawn(&pid_, words[0], &actions, &attributes,
-                                    const_cast<char* const*>(words.data()), environ);
+                                    const_cast<char* const*>(words.data()), environment.data());
     ::posix_spawnattr_destroy(&attributes);
     ::posix_spawn_file_actions_destroy(&actions);
     if (error != 0) {

@@ -3,17 +3,23 @@
 
 #include <chrono>
 #include <cstdio>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
 
 namespace brokersim {
 
+struct ShellScript {
+    std::string text;
+    std::map<std::string, std::string> variables;  // added to the environment of this program
+};
+
 class ShellCommand {
 public:
-    /// Starts `/bin/sh -c command` in a session of its own, without input: a Ctrl-C at the terminal
+    /// Starts `/bin/sh -c text` in a session of its own, without input: a Ctrl-C at the terminal
     /// must not end it, nor a broker that it leaves running. Throws LiveError.
-    explicit ShellCommand(const std::string& command);
+    explicit ShellCommand(const ShellScript& script);
     ShellCommand(const ShellCommand&) = delete;
     ShellCommand& operator=(const ShellCommand&) = delete;
     /// Kills a shell that still runs, and the processes that it has started.
