@@ -2,6 +2,7 @@
 #include "sim/command/live_cli.h"
 
 #include "files/installation.h"
+#include "sim/campaign/campaign_command.h"
 #include "sim/command/out_option.h"
 #include "sim/command/run_command.h"
 #include "sim/harness/scenario_files.h"
@@ -10,6 +11,7 @@
 #include <CLI/CLI.hpp>
 #include <fmt/core.h>
 
+#include <cmath>
 #include <filesystem>
 #include <unistd.h>
 
@@ -34,6 +36,27 @@ struct LiveWords {
                         "play without this: the word of something that machines cannot do; "
                         "`simulated` stands for all")
             ->delimiter(',');
+        live_app.add_option_function<double>(
+            "--stretch",
+            [this](double factor) {
+                if (std::isnan(factor) || factor < 1 || factor > 1000) {
+                    throw CLI::ValidationError("--stretch", "takes a factor from 1 to 1000");
+                }
+                command.stretch = factor;
+            },
+            "multiply the times of the scenario by this factor, for brokers that notice a fault "
+            "later than simulated ones (default: 1)");
+        live_app.add_option_function<std::string>(
+            "--recovery-wait",
+            [this](const std::string& time) {
+                command.recovery_wait_ns = parse_budget(time);
+                if (!command.recovery_wait_ns) {
+                    throw CLI::ValidationError("--recovery-wait",
+                                               "takes a time such as 90s, 10m or 8h");
+                }
+            },
+            "how long brokers may take to recover after the faults: 90s, 10m (default: a minute "
+            "more than the producers' delivery timeout)");
         live_app.add_flag("--dry-run", command.dry_run, "only print what would be played");
         live_app
             .add_option("--out", command.out,

@@ -4,11 +4,19 @@
 #include "sim/live/live_clients.h"
 #include "sim/live/proxies.h"
 
+#include <fmt/core.h>
+
 #include <algorithm>
 #include <chrono>
+#include <thread>
 #include <utility>
 
 namespace brokersim {
+namespace {
+
+constexpr std::chrono::milliseconds retry_after{100};
+
+}  // namespace
 
 FinalRead::FinalRead(const Setting& setting, const std::string& brokers, std::uint32_t client,
                      const EarlierRounds& earlier)
@@ -22,21 +30,26 @@ FinalRead::FinalRead(const Setting& setting, const std::string& brokers, std::ui
                              {"fetch.error.backoff.ms", "20"}})},
       topics_{topics_of(client_.get(), setting.topics)},
       queue_{rd_kafka_queue_new(client_.get())},
-      partitions_(setting.topics.partitions().size()) {
-    for (std::uint32_t i = 0; i < partitions_.size(); ++i) {
-        ask(i);
-    }
-}
+      partitions_(setting.topics.partitions().size()) {}
 
 FinalRead::~FinalRead() {
     for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
         Partition& partition = partitions_[info.id.value()];
         if (partition.ends.valid()) {
             partition.ends.wait();  // at most its time-out
-        } else {
+        } else if (partition.is_consumed) {
             rd_kafka_consume_stop(topics_[info.topic].get(), info.index);
         }
     }
+}
+
+void FinalRead::leave_out(std::uint32_t partition, std::string why) {
+    partitions_[partition].progress = Progress::left_out;
+    partitions_[partition].error = std::move(why);
+}
+
+void FinalRead::on_vanished(std::uint32_t partition) {
+    partitions_[partition].progress = Progress::vanished;
 }
 
 void FinalRead::ask(std::uint32_t partition) {
@@ -47,63 +60,75 @@ void FinalRead::ask(std::uint32_t partition) {
     partitions_[partition].ends =
         std::async(std::launch::async, [client = client_.get(), topic, index = info.index,
                                         patience_ms = partitions_[partition].patience_ms] {
-            std::int64_t start = -1;
-            std::int64_t end = -1;
-            bool const known =
-                rd_kafka_query_watermark_offsets(client, topic.c_str(), index, &start, &end,
-                                                 patience_ms) == RD_KAFKA_RESP_ERR_NO_ERROR;
-            return known ? std::pair{start, end} : std::pair{std::int64_t{-1}, std::int64_t{-1}};
+            LogEnds const ends = ask_ends(client, topic, index, patience_ms);
+            if (ends.error != RD_KAFKA_RESP_ERR_NO_ERROR) {
+                std::this_thread::sleep_for(retry_after);
+            }
+            return ends;
         });
+}
+
+void FinalRead::start(std::uint32_t partition, const LogEnds& ends) {
+    Partition& read = partitions_[partition];
+    if (ends.error != RD_KAFKA_RESP_ERR_NO_ERROR) {
+        constexpr int patience_max_ms = 16'000;
+        read.patience_ms = std::min(2 * read.patience_ms, patience_max_ms);
+        read.error = fmt::format("no broker names its offsets ({})", rd_kafka_err2name(ends.error));
+        return;
+    }
+    read.start = ends.start;
+    read.end = ends.end;
+    read.error = fmt::format("the read did not reach offset {} in time", ends.end);
+    read.is_consumed = true;
+    const broker::PartitionInfo& info = setting_.topics.partition(broker::PartitionId{partition});
+    rd_kafka_consume_start_queue(topics_[info.topic].get(), info.index, read.start, queue_.get());
 }
 
 bool FinalRead::work() {
     for (std::uint32_t i = 0; i < partitions_.size(); ++i) {
         Partition& partition = partitions_[i];
-        if (!partition.ends.valid() ||
-            partition.ends.wait_for(std::chrono::seconds{0}) != std::future_status::ready) {
+        if (partition.progress != Progress::open || partition.is_consumed) {
             continue;
         }
-        std::tie(partition.start, partition.end) = partition.ends.get();
-        if (partition.end < 0) {
-            constexpr int patience_max_ms = 16'000;
-            partition.patience_ms = std::min(2 * partition.patience_ms, patience_max_ms);
+        if (!partition.ends.valid()) {
             ask(i);
-            continue;
+        } else if (partition.ends.wait_for(std::chrono::seconds{0}) == std::future_status::ready) {
+            start(i, partition.ends.get());
         }
-        const broker::PartitionInfo& info = setting_.topics.partition(broker::PartitionId{i});
-        rd_kafka_consume_start_queue(topics_[info.topic].get(), info.index, partition.start,
-                                     queue_.get());
     }
     while (KafkaMessage const message{rd_kafka_consume_queue(queue_.get(), 0)}) {
         if (message->rkt != nullptr) {
             take(*message);
         }
     }
-    return std::all_of(partitions_.begin(), partitions_.end(),
-                       [](const Partition& partition) { return partition.complete; });
+    return std::ranges::count(partitions_, Progress::open, &Partition::progress) == 0;
+}
+
+bool FinalRead::is_complete() const {
+    return std::ranges::count(partitions_, Progress::complete, &Partition::progress) ==
+           std::ssize(partitions_);
 }
 
 void FinalRead::take(const rd_kafka_message_t& message) {
     auto const id = setting_.topics.find(rd_kafka_topic_name(message.rkt), message.partition);
-    if (!id) {
+    if (!id || partitions_[id->value()].progress != Progress::open) {
         return;
     }
     Partition& partition = partitions_[id->value()];
     if (message.err == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
         // The last offsets may belong to control records, which no client receives.
         // A stale broker may have named too low an end, which must not make records look lost.
-        if (!partition.complete && message.offset >= partition.end) {
-            partition.complete = true;
+        if (message.offset >= partition.end) {
+            partition.progress = Progress::complete;
             partition.end = message.offset;
         }
-    } else if (message.err == RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET && !partition.complete) {
+    } else if (message.err == RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET && partition.is_consumed) {
         // Retention has overtaken the read, which begins again at the new log start.
         rd_kafka_consume_stop(message.rkt, message.partition);
         partition = {};
-        ask(id->value());
     } else if (message.err == RD_KAFKA_RESP_ERR__BAD_MSG) {
         partition.corrupt.push_back(message.offset);
-    } else if (message.err == RD_KAFKA_RESP_ERR_NO_ERROR && !partition.complete) {
+    } else if (message.err == RD_KAFKA_RESP_ERR_NO_ERROR) {
         const auto* const bytes = static_cast<const std::byte*>(message.payload);
         if (std::optional<MessageIdentity> const identity = read_payload({bytes, message.len})) {
             partition.messages.push_back({message.offset, *identity});
@@ -118,7 +143,15 @@ void FinalRead::take(const rd_kafka_message_t& message) {
 void FinalRead::record(Recorder& recorder) const {
     for (std::uint32_t i = 0; i < partitions_.size(); ++i) {
         const Partition& partition = partitions_[i];
-        if (!partition.complete) {
+        if (partition.progress == Progress::vanished) {
+            recorder.history().drain(setting_.now_ns(), {.key = recorder.key(i),
+                                                         .start = 0,
+                                                         .hw = 0,
+                                                         .source = reports::DrainSource::vanished});
+            continue;
+        }
+        if (partition.progress != Progress::complete) {
+            recorder.history().failed_drain(setting_.now_ns(), recorder.key(i), partition.error);
             continue;
         }
         std::vector<reports::Record> records;
@@ -134,7 +167,8 @@ void FinalRead::record(Recorder& recorder) const {
 FinalLogs FinalRead::logs() const {
     FinalLogs logs;
     for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
-        if (const Partition& partition = partitions_[info.id.value()]; partition.complete) {
+        if (const Partition& partition = partitions_[info.id.value()];
+            partition.progress == Progress::complete) {
             logs[setting_.topics.label(info.id)] = {partition.start, partition.messages};
         }
     }

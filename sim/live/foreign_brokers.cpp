@@ -92,14 +92,17 @@ bool is_ready(const std::future<T>& future) {
 
 }  // namespace
 
-std::vector<BrokerAddress> brokers_of(const std::string& cluster) {
+std::vector<BrokerAddress> brokers_of(const std::string& cluster, const std::string& topic) {
     constexpr int patience_ms = 5'000;
     LastTrouble trouble;
     KafkaClient const client =
         connect_kafka(RD_KAFKA_PRODUCER, cluster, "brokersim-look", {}, &trouble);
+    // Without a topic, librdkafka would ask for all. It need not exist.
+    KafkaTopic const handle{rd_kafka_topic_new(
+        client.get(), topic.empty() ? "brokersim-look" : topic.c_str(), nullptr)};
     const struct rd_kafka_metadata* answer = nullptr;
     rd_kafka_resp_err_t const error =
-        rd_kafka_metadata(client.get(), 0, nullptr, &answer, patience_ms);
+        rd_kafka_metadata(client.get(), 0, handle.get(), &answer, patience_ms);
     rd_kafka_poll(client.get(), 0);
     if (error != RD_KAFKA_RESP_ERR_NO_ERROR) {
         throw LiveError{ExitCode::environment, fmt::format("no Kafka broker answers at {}: {}",
@@ -123,7 +126,8 @@ void ForeignBrokers::wait_for(ShellCommand& shell) const {
         shell.exit_code_within(1min);
         return;
     }
-    auto const until = std::chrono::steady_clock::now() + 10min;
+    auto const until = std::chrono::steady_clock::now() +
+                       std::max<std::chrono::nanoseconds>(10min, recovery_wait_);
     while (!shell.exit_code() && std::chrono::steady_clock::now() < until) {
         work_();
     }
@@ -223,12 +227,14 @@ void ForeignBrokers::await_resumed(std::uint32_t broker) const {
         std::this_thread::sleep_for(50ms);  // a port forwarder closes the connection at once
         return true;
     };
-    auto const until = std::chrono::steady_clock::now() + 15s;
+    auto const patience = std::max(15s, std::chrono::ceil<std::chrono::seconds>(recovery_wait_));
+    auto const until = std::chrono::steady_clock::now() + patience;
     while (work_during(is_frozen)) {
         if (std::chrono::steady_clock::now() > until) {
             throw LiveError{ExitCode::environment,
-                            fmt::format("broker {} does not answer 15 s after its resume command",
-                                        brokers_[broker].id)};
+                            fmt::format("broker {} does not answer {} s after its resume command; "
+                                        "--recovery-wait allows more time",
+                                        brokers_[broker].id, patience.count())};
         }
     }
 }

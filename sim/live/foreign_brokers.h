@@ -7,6 +7,7 @@
 #include "sim/live/brokers.h"
 #include "sim/live/shell_command.h"
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <future>
@@ -16,16 +17,19 @@
 
 namespace brokersim {
 
-/// The brokers that this address names, by id. Throws LiveError if no Kafka broker answers.
-std::vector<BrokerAddress> brokers_of(const std::string& cluster);
+/// The brokers that this address names, by id. Throws LiveError if no Kafka broker answers, or
+/// if a broker has an impossible id or address. topic: of the user; may be empty.
+std::vector<BrokerAddress> brokers_of(const std::string& cluster, const std::string& topic);
 
 class ForeignBrokers final : public Brokers {
 public:
+    /// recovery_wait: extends the time that a command and a resumed broker may take.
     ForeignBrokers(std::string cluster, std::vector<BrokerAddress> brokers, BrokerCommands commands,
-                   Trace& trace)
+                   std::chrono::nanoseconds recovery_wait, Trace& trace)
         : cluster_{std::move(cluster)},
           brokers_{std::move(brokers)},
           commands_{std::move(commands)},
+          recovery_wait_{recovery_wait},
           trace_{trace},
           states_(brokers_.size()) {}
     ForeignBrokers(const ForeignBrokers&) = delete;
@@ -74,6 +78,7 @@ private:
     std::string cluster_;
     std::vector<BrokerAddress> brokers_;
     BrokerCommands commands_;
+    std::chrono::nanoseconds recovery_wait_;
     Trace& trace_;
     std::function<void()> work_;
     std::vector<State> states_;

@@ -6,6 +6,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <memory>
@@ -38,9 +39,11 @@ std::unique_ptr<rd_kafka_event_t, EventClose> answer_of(rd_kafka_queue_t* queue)
     return event;
 }
 
-void check(const rd_kafka_topic_result_t* const* results, std::size_t count, const char* what) {
+void check(const rd_kafka_topic_result_t* const* results, std::size_t count, const char* what,
+           rd_kafka_resp_err_t harmless = RD_KAFKA_RESP_ERR_NO_ERROR) {
     for (std::size_t i = 0; i < count; ++i) {
-        if (rd_kafka_topic_result_error(results[i]) != RD_KAFKA_RESP_ERR_NO_ERROR) {
+        rd_kafka_resp_err_t const error = rd_kafka_topic_result_error(results[i]);
+        if (error != RD_KAFKA_RESP_ERR_NO_ERROR && error != harmless) {
             const char* const why = rd_kafka_topic_result_error_string(results[i]);
             throw LiveError{
                 ExitCode::environment,
@@ -116,7 +119,40 @@ std::optional<std::int64_t> first_record(const std::string& cluster, const std::
 
 }  // namespace
 
-void create_topics(const std::string& cluster, const std::vector<broker::TopicConfig>& topics) {
+std::map<std::string, std::int64_t> kafka_settings(const broker::TopicConfig& topic,
+                                                   std::uint64_t segment_bytes) {
+    constexpr std::uint64_t segment_bytes_min = 1U << 20U;  // that Kafka 4 accepts
+    constexpr std::int64_t segment_ms_min = 1'000;
+    constexpr std::int64_t ns_per_ms = 1'000'000;
+    constexpr std::int64_t unlimited = -1;
+    std::map<std::string, std::int64_t> settings;
+    // Raft acknowledges what a majority stores. By default, Kafka is content with the leader alone.
+    settings["min.insync.replicas"] =
+        std::max(topic.min_insync_replicas, topic.replication_factor / 2 + 1);
+    // Kafka's retention deletes whole segments, which by default hold 1 GiB or a week.
+    if (topic.retention_bytes == broker::TopicConfig::unlimited_bytes) {
+        settings["retention.bytes"] = unlimited;
+    } else if (topic.retention_bytes > 0) {
+        settings["retention.bytes"] = static_cast<std::int64_t>(topic.retention_bytes);
+        segment_bytes = std::min(segment_bytes, topic.retention_bytes);
+    }
+    settings["segment.bytes"] =
+        static_cast<std::int64_t>(std::max(segment_bytes, segment_bytes_min));
+    if (topic.retention_time == broker::TopicConfig::unlimited_time) {
+        settings["retention.ms"] = unlimited;
+    } else if (topic.retention_time > broker::Duration{}) {
+        std::int64_t const ms = (topic.retention_time.nanoseconds() - 1) / ns_per_ms + 1;
+        settings["retention.ms"] = ms;
+        settings["segment.ms"] = std::max(ms, segment_ms_min);
+    }
+    if (topic.retention_bytes > 0 && topic.retention_bytes < segment_bytes_min) {
+        settings["segment.ms"] = segment_ms_min;  // no segment that is full would be small enough
+    }
+    return settings;
+}
+
+void create_topics(const std::string& cluster, const std::vector<broker::TopicConfig>& topics,
+                   std::uint64_t segment_bytes) {
     KafkaClient const client = connect_kafka(RD_KAFKA_PRODUCER, cluster, "brokersim-admin", {});
     KafkaQueue const queue{rd_kafka_queue_new(client.get())};
     std::vector<std::unique_ptr<rd_kafka_NewTopic_t, EventClose>> wanted;
@@ -129,16 +165,10 @@ void create_topics(const std::string& cluster, const std::vector<broker::TopicCo
         if (wanted.back() == nullptr) {
             throw LiveError{ExitCode::usage, why.data()};
         }
-        auto const set = [&](const char* name, std::int64_t value) {
-            if (value > 0) {
-                rd_kafka_NewTopic_set_config(wanted.back().get(), name,
-                                             std::to_string(value).c_str());
-            }
-        };
-        set("min.insync.replicas", topic.min_insync_replicas);
-        set("retention.bytes", static_cast<std::int64_t>(topic.retention_bytes));
-        constexpr std::int64_t ns_per_ms = 1'000'000;
-        set("retention.ms", (topic.retention_time.nanoseconds() + ns_per_ms - 1) / ns_per_ms);
+        for (const auto& [name, value] : kafka_settings(topic, segment_bytes)) {
+            rd_kafka_NewTopic_set_config(wanted.back().get(), name.c_str(),
+                                         std::to_string(value).c_str());
+        }
         pointers.push_back(wanted.back().get());
     }
     rd_kafka_CreateTopics(client.get(), pointers.data(), pointers.size(), nullptr, queue.get());
@@ -163,7 +193,7 @@ void delete_topics(const std::string& cluster, const std::vector<broker::TopicCo
     std::size_t count = 0;
     const rd_kafka_topic_result_t** const results = rd_kafka_DeleteTopics_result_topics(
         rd_kafka_event_DeleteTopics_result(event.get()), &count);
-    check(results, count, "deleted");
+    check(results, count, "deleted", RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART);
 }
 
 std::vector<std::int64_t> ends_of_empty(const std::string& cluster, const std::string& topic) {
@@ -171,11 +201,10 @@ std::vector<std::int64_t> ends_of_empty(const std::string& cluster, const std::s
     int const partitions = count_partitions(client.get(), topic);
     std::vector<std::int64_t> ends;
     for (std::int32_t partition = 0; partition < partitions; ++partition) {
-        std::int64_t start = 0;
-        std::int64_t end = 0;
+        LogEnds log;
         rd_kafka_resp_err_t const error = await_leader([&] {
-            return rd_kafka_query_watermark_offsets(client.get(), topic.c_str(), partition, &start,
-                                                    &end, patience_ms);
+            log = ask_ends(client.get(), topic, partition, patience_ms);
+            return log.error;
         });
         if (error != RD_KAFKA_RESP_ERR_NO_ERROR) {
             throw LiveError{ExitCode::environment,
@@ -183,14 +212,14 @@ std::vector<std::int64_t> ends_of_empty(const std::string& cluster, const std::s
                                         partition, rd_kafka_err2str(error))};
         }
         std::optional<std::int64_t> const record =
-            end > start ? first_record(cluster, topic, partition, start) : std::nullopt;
+            log.end > log.start ? first_record(cluster, topic, partition, log.start) : std::nullopt;
         if (record) {
             throw LiveError{ExitCode::usage,
                             fmt::format("topic {} is not empty: {}/{} holds a record at offset {}; "
                                         "nothing was written to it",
                                         topic, topic, partition, *record)};
         }
-        ends.push_back(end);
+        ends.push_back(log.end);
     }
     return ends;
 }

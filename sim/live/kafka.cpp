@@ -98,6 +98,38 @@ KafkaClient connect_kafka(rd_kafka_type_t type, const std::string& brokers, cons
     return client;
 }
 
+std::vector<KafkaTopic> topics_of(rd_kafka_t* client, const broker::Topics& topics) {
+    std::vector<KafkaTopic> handles;
+    for (const broker::TopicConfig& topic : topics.topics()) {
+        handles.emplace_back(rd_kafka_topic_new(client, topic.name.c_str(), nullptr));
+    }
+    return handles;
+}
+
+// rd_kafka_query_watermark_offsets() of librdkafka 2.0 ignores its timeout once a broker has closed
+// the connection. A look-up of these two special times sends the same requests.
+LogEnds ask_ends(rd_kafka_t* client, const std::string& topic, std::int32_t partition,
+                 int patience_ms) {
+    LogEnds ends;
+    auto const offset_at = [&](std::int64_t time) {
+        rd_kafka_topic_partition_list_t* const list = rd_kafka_topic_partition_list_new(1);
+        rd_kafka_topic_partition_list_add(list, topic.c_str(), partition)->offset = time;
+        rd_kafka_resp_err_t const error = rd_kafka_offsets_for_times(client, list, patience_ms);
+        ends.error = error != RD_KAFKA_RESP_ERR_NO_ERROR ? error : list->elems->err;
+        std::int64_t const offset = list->elems->offset;
+        rd_kafka_topic_partition_list_destroy(list);
+        if (ends.error == RD_KAFKA_RESP_ERR_NO_ERROR && offset < 0) {
+            ends.error = RD_KAFKA_RESP_ERR_OFFSET_NOT_AVAILABLE;
+        }
+        return offset;
+    };
+    ends.start = offset_at(RD_KAFKA_OFFSET_BEGINNING);
+    if (ends.error == RD_KAFKA_RESP_ERR_NO_ERROR) {
+        ends.end = offset_at(RD_KAFKA_OFFSET_END);
+    }
+    return ends;
+}
+
 std::string milliseconds(std::int64_t nanoseconds) {
     return std::to_string(std::max<std::int64_t>(nanoseconds / 1'000'000, 1));
 }

@@ -1,6 +1,7 @@
 // The parts of librdkafka that live runs use, with owners.
 #pragma once
 
+#include "broker_core/broker/topics.h"
 #include "sim/live/resend_bounds.h"
 
 #include <cstdint>
@@ -45,6 +46,18 @@ public:
 /// does not accept a setting.
 KafkaClient connect_kafka(rd_kafka_type_t type, const std::string& brokers, const std::string& name,
                           const KafkaSettings& settings, KafkaReports* reports = nullptr);
+
+/// One handle per topic of the run, in the order of their numbers.
+std::vector<KafkaTopic> topics_of(rd_kafka_t* client, const broker::Topics& topics);
+
+struct LogEnds {
+    rd_kafka_resp_err_t error = RD_KAFKA_RESP_ERR_NO_ERROR;  // else the offsets mean nothing
+    std::int64_t start = -1;
+    std::int64_t end = -1;
+};
+/// Asks the partition's leader for both. Blocks, for each of them at most so long.
+LogEnds ask_ends(rd_kafka_t* client, const std::string& topic, std::int32_t partition,
+                 int patience_ms);
 
 /// Milliseconds, at least 1.
 std::string milliseconds(std::int64_t nanoseconds);

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <string_view>
 #include <utility>
 
 namespace brokersim {
@@ -18,12 +17,8 @@ constexpr std::chrono::milliseconds look_every{40};
 
 LeaderWatch::LeaderWatch(const broker::Topics& topics, const std::string& addresses,
                          std::vector<std::int32_t> ids)
-    : topics_{topics},
-      ids_{std::move(ids)},
-      client_{connect_kafka(
-          RD_KAFKA_PRODUCER, addresses, "brokersim-watch",
-          // Else a broker that stays silent blinds the watch for a minute.
-          {{"socket.timeout.ms", "2000"}, {"api.version.request.timeout.ms", "2000"}})},
+    : ids_{std::move(ids)},
+      metadata_{topics, addresses},
       holders_(topics.partitions().size()),
       thread_{[this] { watch(); }} {}
 
@@ -43,14 +38,15 @@ std::optional<std::uint32_t> LeaderWatch::place_of(std::int32_t id) const {
                                : std::optional{static_cast<std::uint32_t>(found - ids_.begin())};
 }
 
-PartitionHolders LeaderWatch::holders_of(const rd_kafka_metadata_partition& partition) const {
+PartitionHolders LeaderWatch::holders_of(const PartitionMetadata& partition) const {
     PartitionHolders holders;
     holders.leader = place_of(partition.leader);
     if (!holders.leader && partition.leader >= 0) {
         holders.unknown_leader = partition.leader;
     }
-    for (int at = 0; at < partition.replica_cnt; ++at) {
-        if (auto const replica = place_of(partition.replicas[at])) {
+    holders.is_denied = partition.is_denied;
+    for (std::int32_t const id : partition.replicas) {
+        if (auto const replica = place_of(id)) {
             holders.replicas.push_back(*replica);
         }
     }
@@ -61,23 +57,11 @@ void LeaderWatch::watch() {
     int patience_ms = patience_min_ms;
     bool has_answered = false;
     while (!stops_) {
-        const struct rd_kafka_metadata* answer = nullptr;
-        if (rd_kafka_metadata(client_.get(), 1, nullptr, &answer, patience_ms) ==
-            RD_KAFKA_RESP_ERR_NO_ERROR) {
-            std::vector<PartitionHolders> found(topics_.partitions().size());
-            for (int i = 0; i < answer->topic_cnt; ++i) {
-                const rd_kafka_metadata_topic& topic = answer->topics[i];
-                for (int k = 0; k < topic.partition_cnt; ++k) {
-                    const rd_kafka_metadata_partition& one = topic.partitions[k];
-                    auto const id = topics_.find(std::string_view{topic.topic}, one.id);
-                    if (!id || (one.err != RD_KAFKA_RESP_ERR_NO_ERROR &&
-                                one.err != RD_KAFKA_RESP_ERR_REPLICA_NOT_AVAILABLE)) {
-                        continue;
-                    }
-                    found[id->value()] = holders_of(one);
-                }
+        if (auto const answer = metadata_.ask(patience_ms)) {
+            std::vector<PartitionHolders> found;
+            for (const PartitionMetadata& partition : *answer) {
+                found.push_back(holders_of(partition));
             }
-            rd_kafka_metadata_destroy(answer);
             std::scoped_lock const lock{mutex_};
             holders_ = std::move(found);
             has_answered = true;

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "broker_core/broker/topics.h"
-#include "sim/live/kafka.h"
+#include "sim/live/topic_metadata.h"
 
 #include <atomic>
 #include <cstdint>
@@ -18,6 +18,7 @@ struct PartitionHolders {
     std::optional<std::uint32_t> leader;  // nothing: none
     std::vector<std::uint32_t> replicas;
     std::optional<std::int32_t> unknown_leader;  // its id, which `ids` lacks
+    bool is_denied = false;                      // that broker knows no such partition
 };
 
 class LeaderWatch {
@@ -35,12 +36,11 @@ public:
 
 private:
     void watch();
-    [[nodiscard]] PartitionHolders holders_of(const rd_kafka_metadata_partition& partition) const;
+    [[nodiscard]] PartitionHolders holders_of(const PartitionMetadata& partition) const;
     [[nodiscard]] std::optional<std::uint32_t> place_of(std::int32_t id) const;
 
-    const broker::Topics& topics_;
     std::vector<std::int32_t> ids_;
-    KafkaClient client_;
+    TopicMetadata metadata_;
     mutable std::mutex mutex_;
     std::vector<PartitionHolders> holders_;
     std::atomic<bool> stops_ = false;

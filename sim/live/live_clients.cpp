@@ -42,6 +42,9 @@ KafkaSettings settings_of(const ProducerConfig& config) {
     // librdkafka wants the delivery timeout to exceed the linger.
     std::int64_t const delivery =
         std::max(config.delivery_timeout.nanoseconds(), config.linger.nanoseconds() + 1'000'000);
+    // The most that librdkafka accepts; --stretch may ask for more.
+    constexpr Duration broker_timeout_max{900'000'000'000};
+    constexpr std::int64_t delivery_max = std::int64_t{INT32_MAX} * 1'000'000;
     return {{"acks", acks[static_cast<std::size_t>(config.acks)]},
             {"enable.idempotence", config.idempotent ? "true" : "false"},
             {"compression.codec", codecs[static_cast<std::size_t>(config.compression)]},
@@ -49,8 +52,9 @@ KafkaSettings settings_of(const ProducerConfig& config) {
             {"linger.ms", std::to_string(config.linger.nanoseconds() / 1'000'000)},
             {"max.in.flight", std::to_string(std::max(in_flight, 1U))},
             socket_timeout(config.request_timeout),
-            {"request.timeout.ms", milliseconds(config.broker_timeout().nanoseconds())},
-            {"message.timeout.ms", milliseconds(delivery)},
+            {"request.timeout.ms",
+             milliseconds(std::min(config.broker_timeout(), broker_timeout_max).nanoseconds())},
+            {"message.timeout.ms", milliseconds(std::min(delivery, delivery_max))},
             {"retry.backoff.ms", milliseconds(config.retry_backoff.nanoseconds())},
             {"message.send.max.retries", std::to_string(config.retry_attempts)},
             {"statistics.interval.ms", "250"}};
@@ -103,14 +107,6 @@ Time wall_clock() {
 }
 
 }  // namespace
-
-std::vector<KafkaTopic> topics_of(rd_kafka_t* client, const broker::Topics& topics) {
-    std::vector<KafkaTopic> handles;
-    for (const broker::TopicConfig& topic : topics.topics()) {
-        handles.emplace_back(rd_kafka_topic_new(client, topic.name.c_str(), nullptr));
-    }
-    return handles;
-}
 
 // -------------------------------------------------------------------------------------------------
 // Producers
@@ -207,6 +203,15 @@ void LiveProducer::work() {
     }
 }
 
+void LiveProducer::give_up() {
+    for (std::uint32_t const partition : std::exchange(waiting_, {})) {
+        --open_[partition];
+    }
+    if (has_unanswered()) {
+        rd_kafka_purge(client_.get(), RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT);
+    }
+}
+
 void LiveProducer::delivered(const rd_kafka_message_t& message) {
     expired_ += message.err == RD_KAFKA_RESP_ERR__MSG_TIMED_OUT ? 1U : 0U;
     auto const mark = reinterpret_cast<std::uint64_t>(message._private);
@@ -219,7 +224,7 @@ void LiveProducer::delivered(const rd_kafka_message_t& message) {
         observations_.done(setting_.now_ns(), name, report);
         return;
     }
-    stored_[name.partition] = true;
+    ++stored_[name.partition];
     acknowledged_ += config_.acks != ProducerAcks::none ? 1U : 0U;
     auto const id = std::ranges::find(broker_ids_, rd_kafka_message_broker_id(&message));
     auto const node = static_cast<std::uint32_t>(id - broker_ids_.begin()) + 1;
@@ -357,17 +362,31 @@ std::string LiveClients::fatal_error() const {
     return "";
 }
 
-bool LiveClients::awaits(std::uint32_t partition) const {
-    return std::ranges::any_of(producers_, [=](const auto& one) { return one->awaits(partition); });
+bool LiveClients::has_unanswered() const {
+    return std::ranges::any_of(producers_, [](const auto& one) { return one->has_unanswered(); });
 }
 
-std::uint32_t LiveClients::first_unanswered() const {
+std::uint32_t LiveClients::first_awaiting(std::uint32_t partition) const {
     for (std::uint32_t i = 0; i < producers_.size(); ++i) {
-        if (producers_[i]->has_unanswered()) {
+        if (producers_[i]->awaits(partition)) {
             return i + 1;
         }
     }
     return 0;
+}
+
+std::uint64_t LiveClients::acknowledged_in(std::uint32_t partition) const {
+    std::uint64_t messages = 0;
+    for (const std::unique_ptr<LiveProducer>& producer : producers_) {
+        messages += producer->acknowledged_in(partition);
+    }
+    return messages;
+}
+
+void LiveClients::give_up() {
+    for (const std::unique_ptr<LiveProducer>& producer : producers_) {
+        producer->give_up();
+    }
 }
 
 std::uint32_t LiveClients::count() const {

@@ -38,9 +38,14 @@ public:
 
     void send(std::uint32_t partition);
     void work();
+    /// Ends all unanswered messages without an acknowledgement; their reports follow in work().
+    void give_up();
     [[nodiscard]] bool has_unanswered() const;
     [[nodiscard]] bool awaits(std::uint32_t partition) const { return open_[partition] > 0; }
-    [[nodiscard]] bool has_stored(std::uint32_t partition) const { return stored_[partition]; }
+    [[nodiscard]] bool has_stored(std::uint32_t partition) const { return stored_[partition] > 0; }
+    [[nodiscard]] std::uint64_t acknowledged_in(std::uint32_t partition) const {
+        return config_.acks == ProducerAcks::none ? 0 : stored_[partition];
+    }
     /// Messages given up after their delivery timeout, since the last call.
     std::uint64_t take_expired() { return std::exchange(expired_, 0); }
     /// Messages that a broker has acknowledged since the last call; with acks=0 none does.
@@ -76,7 +81,7 @@ private:
     std::vector<KafkaTopic> topics_;
     std::deque<std::uint32_t> waiting_;  // partitions
     std::vector<std::uint64_t> open_;    // unanswered messages, by partition
-    std::vector<bool> stored_;           // whether a message was acknowledged, by partition
+    std::vector<std::uint64_t> stored_;  // messages that succeeded, by partition
     std::uint32_t next_sequence_ = 0;
     std::uint64_t expired_ = 0;
     std::uint64_t acknowledged_ = 0;
@@ -117,11 +122,16 @@ public:
                 Announcements& announcements, Observations& observations);
 
     void work();
-    [[nodiscard]] bool has_unanswered() const { return first_unanswered() != 0; }
+    [[nodiscard]] bool has_unanswered() const;
     /// Whether a message to this partition has no answer yet.
-    [[nodiscard]] bool awaits(std::uint32_t partition) const;
-    /// The first producer with unanswered messages, from 1; 0: there is none.
-    [[nodiscard]] std::uint32_t first_unanswered() const;
+    [[nodiscard]] bool awaits(std::uint32_t partition) const {
+        return first_awaiting(partition) != 0;
+    }
+    /// The first producer with such a message, from 1; 0: there is none.
+    [[nodiscard]] std::uint32_t first_awaiting(std::uint32_t partition) const;
+    [[nodiscard]] std::uint64_t acknowledged_in(std::uint32_t partition) const;
+    /// As LiveProducer::give_up(), of all.
+    void give_up();
     /// The harness's own producer, with the number after the last one of the workload.
     [[nodiscard]] LiveProducer& settler() { return *producers_.back(); }
     /// Of the producers of the workload.
@@ -153,8 +163,5 @@ private:
     std::vector<std::unique_ptr<LiveProducer>> producers_;  // the last one is the settler
     std::vector<std::unique_ptr<LiveConsumer>> consumers_;
 };
-
-/// One handle per topic of the run, in the order of their numbers.
-std::vector<KafkaTopic> topics_of(rd_kafka_t* client, const broker::Topics& topics);
 
 }  // namespace brokersim

@@ -23,7 +23,25 @@ LiveCluster::LiveCluster(const Setting& setting, const LiveHosts& hosts,
       events_{events},
       faults_{faults},
       has_requests_{std::move(has_requests)},
-      holders_(setting.topics.partitions().size()) {}
+      holders_(setting.topics.partitions().size()),
+      last_leaders_(holders_.size()),
+      vanished_(holders_.size()) {}
+
+void LiveCluster::look(const VanishWatch& watch) {
+    std::vector<bool> const now = watch.vanished();
+    for (std::uint32_t partition = 0; partition < now.size(); ++partition) {
+        if (now[partition] && !vanished_[partition]) {
+            setting_.trace.line([&] {
+                return setting_.topics.label(broker::PartitionId{partition}) + " has vanished";
+            });
+        }
+    }
+    vanished_ = now;
+}
+
+bool LiveCluster::has_any_vanished() const {
+    return std::find(vanished_.begin(), vanished_.end(), true) != vanished_.end();
+}
 
 void LiveCluster::look(const LeaderWatch& watch) {
     std::vector<PartitionHolders> now = watch.holders();
@@ -44,6 +62,9 @@ void LiveCluster::look(const LeaderWatch& watch) {
                                    setting_.topics.label(broker::PartitionId{partition}));
             });
             faults_.on_leader(*leader, partition);
+            std::optional<std::uint32_t> const last =
+                std::exchange(last_leaders_[partition], leader);
+            leader_changes_ += last && last != leader ? 1U : 0U;
         }
         holders_[partition].leader = leader;
         if (!now[partition].replicas.empty()) {  // a partition without a leader names none
@@ -59,7 +80,7 @@ std::optional<std::uint32_t> LiveCluster::leader_of(std::uint32_t partition) con
 
 std::optional<broker::PartitionId> LiveCluster::leaderless() const {
     for (std::uint32_t partition = 0; partition < holders_.size(); ++partition) {
-        if (!leader_of(partition)) {
+        if (!leader_of(partition) && !vanished_[partition]) {
             return broker::PartitionId{partition};
         }
     }

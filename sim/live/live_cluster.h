@@ -4,6 +4,7 @@
 #include "sim/faults/cluster_view.h"
 #include "sim/live/leader_watch.h"
 #include "sim/live/live_hosts.h"
+#include "sim/live/vanish_watch.h"
 #include "sim/world/setting.h"
 
 #include <cstdint>
@@ -23,7 +24,12 @@ public:
 
     /// Takes over which broker leads which partition.
     void look(const LeaderWatch& leaders);
-    /// A partition without a leader, if there is one.
+    void look(const VanishWatch& watch);
+    [[nodiscard]] bool has_vanished(std::uint32_t partition) const { return vanished_[partition]; }
+    [[nodiscard]] bool has_any_vanished() const;
+    /// How often another broker has taken a partition over.
+    [[nodiscard]] std::uint64_t leader_changes() const { return leader_changes_; }
+    /// A partition that exists and has no leader, if there is one.
     [[nodiscard]] std::optional<broker::PartitionId> leaderless() const;
     [[nodiscard]] bool all_serve() const;
     [[nodiscard]] bool all_down() const;
@@ -78,7 +84,11 @@ private:
     std::vector<LiveEvent>& events_;
     FaultEngine& faults_;
     std::function<bool()> has_requests_;
-    std::vector<PartitionHolders> holders_;  // by partition
+    // By partition.
+    std::vector<PartitionHolders> holders_;
+    std::vector<std::optional<std::uint32_t>> last_leaders_;  // also while there is none
+    std::vector<bool> vanished_;
+    std::uint64_t leader_changes_ = 0;
 };
 
 }  // namespace brokersim

@@ -9,6 +9,7 @@
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/scenario_runs.h"
 #include "sim/harness/stop_signal.h"
+#include "sim/live/cluster_fit.h"
 #include "sim/live/foreign_brokers.h"
 #include "sim/live/foreign_topics.h"
 #include "sim/live/live_error.h"
@@ -16,6 +17,7 @@
 #include "sim/live/live_text.h"
 #include "sim/live/local_brokers.h"
 #include "sim/live/probe_gaps.h"
+#include "sim/live/stretch.h"
 
 #include <fmt/format.h>
 
@@ -38,7 +40,7 @@ struct Source {
     BrokerCommands commands;
     std::uint32_t topic_partitions = 0;  // of a given topic
     EarlierRounds earlier;               // that wrote to it
-    bool is_unusable = false;  // a round on the cluster broke off, and left it in an unknown state
+    bool is_unusable = false;  // a round has left the cluster in a state that is unknown or unfit
 };
 
 Source source_of(const LiveCommand& command) {
@@ -46,7 +48,7 @@ Source source_of(const LiveCommand& command) {
     if (!command.cluster.empty()) {
         source.place = LivePlace::cluster;
         source.commands = parse_commands(command.commands);
-        source.brokers = brokers_of(command.cluster);
+        source.brokers = brokers_of(command.cluster, command.topic);
         if (!command.topic.empty()) {
             for (std::int64_t const end : ends_of_empty(command.cluster, command.topic)) {
                 source.earlier.begin_at(
@@ -58,51 +60,11 @@ Source source_of(const LiveCommand& command) {
     return source;
 }
 
-/// The run on one topic of the user. Roles of partitions that it lacks wrap around.
-void fit_to_topic(RunConfig& config, const std::string& name, std::uint32_t partitions) {
-    config.topics.resize(1);
-    config.topics.front().name = name;
-    config.topics.front().partitions = partitions;
-    config.topics.front().min_insync_replicas = 0;  // unknown, so it excuses no refusal
-    auto const fit = [partitions](std::optional<Target>& target) {
-        if (target) {
-            target->partition %= partitions;
-        }
-    };
-    for (Element& element : config.plan) {
-        element.target.partition %= partitions;
-        fit(element.trigger.target);
-    }
-    for (StepConfig& step : config.steps) {
-        fit(step.trigger.target);
-        fit(step.via);
-    }
-}
-
-/// The run on a cluster of this size, with topics of its own.
-void fit_to_cluster(RunConfig& config, const LiveCommand& command, const Source& source) {
-    auto const brokers = static_cast<std::uint32_t>(source.brokers.size());
-    config.brokers = brokers;
-    // Topics of an earlier run with this seed may still exist.
-    auto const now = std::chrono::system_clock::now().time_since_epoch().count();
-    config.run_id = broker::fold64(config.run_id, static_cast<std::uint64_t>(now));
-    config.starts.clear();
-    for (std::uint32_t broker = 1; broker <= brokers; ++broker) {
-        config.starts.push_back(NodeStart{broker, Duration{}});
-    }
-    for (broker::TopicConfig& topic : config.topics) {
-        topic.replication_factor = std::min(topic.replication_factor, brokers);
-        topic.min_insync_replicas = std::min(topic.min_insync_replicas, topic.replication_factor);
-        topic.name = fmt::format("brokersim-{:016x}-{}", config.run_id, topic.name);
-    }
-    if (!command.topic.empty()) {
-        fit_to_topic(config, command.topic, source.topic_partitions);
-    }
-    constexpr std::int64_t second = 1'000'000'000;
-    Duration const shortest{second / static_cast<std::int64_t>(command.rate)};
-    for (StepConfig& step : config.steps) {
-        step.interval = std::max(step.interval, shortest);
-    }
+/// HOST:PORT, as librdkafka reads it.
+std::string address_text(const BrokerAddress& broker) {
+    bool const needs_brackets = broker.host.find(':') != std::string::npos && broker.host[0] != '[';
+    return needs_brackets ? fmt::format("[{}]:{}", broker.host, broker.port)
+                          : fmt::format("{}:{}", broker.host, broker.port);
 }
 
 class Rounds {
@@ -124,7 +86,8 @@ public:
         std::uint64_t const jobs = source_.place == LivePlace::cluster ? 1 : command_.jobs;
         for (std::uint64_t i = 0; i < std::min<std::uint64_t>(jobs, all.size()); ++i) {
             threads.emplace_back([this, &all] {
-                for (std::size_t at = next_++; at < all.size() && !failed_; at = next_++) {
+                for (std::size_t at = next_++; at < all.size() && !failed_ && !source_.is_unusable;
+                     at = next_++) {
                     play_one(at + 1, all[at]);
                 }
             });
@@ -154,6 +117,8 @@ public:
         text += outcome_.never_sent > 0 ? fmt::format("  {} of {} messages never sent",
                                                       outcome_.never_sent, outcome_.asked)
                                         : "";
+        text +=
+            without_failover_ > 0 ? fmt::format("  {} without failover", without_failover_) : "";
         return text + fmt::format("  {}  {}\n", sums_text(sums_),
                                   code == ExitCode::ok ? "ok" : "NOT AS EXPECTED");
     }
@@ -169,8 +134,12 @@ private:
 
     [[nodiscard]] Adapted adapted(std::uint64_t seed) const {
         RunConfig config = draw_run(scenario_, seed);
+        stretch(config, command_.stretch);
         if (source_.place == LivePlace::cluster) {
-            fit_to_cluster(config, command_, source_);
+            fit_to_cluster(config, {.brokers = static_cast<std::uint32_t>(source_.brokers.size()),
+                                    .topic = command_.topic,
+                                    .topic_partitions = source_.topic_partitions,
+                                    .rate = command_.rate});
         }
         return adapt_to_machines(scenario_, std::move(config), source_.place, command_.without);
     }
@@ -179,13 +148,15 @@ private:
                     std::function<void(std::uint32_t)> on_arrival) const {
         LiveStage stage;
         if (source_.place == LivePlace::cluster) {
-            stage.brokers = std::make_unique<ForeignBrokers>(command_.cluster, source_.brokers,
-                                                             source_.commands, setting.trace);
+            stage.brokers = std::make_unique<ForeignBrokers>(
+                command_.cluster, source_.brokers, source_.commands,
+                std::chrono::nanoseconds{command_.recovery_wait_ns.value_or(0)}, setting.trace);
             stage.watch_addresses = command_.cluster;
             stage.is_own = false;
             stage.limit = SendLimit{command_.rate};
             for (const BrokerAddress& broker : source_.brokers) {
                 stage.ids.push_back(broker.id);
+                stage.each_address.push_back(address_text(broker));
             }
             return stage;
         }
@@ -210,6 +181,7 @@ private:
             LiveOutcome played =
                 plan.obstacles.empty() ? play_on_stage(plan, seed, folder) : refused(plan, seed);
             finish(number, folder, played);
+            end_if_unfit(played);
             return;
         } catch (const LiveError& error) {
             fail(error.code, error.what());
@@ -227,7 +199,8 @@ private:
     LiveOutcome play_on_stage(const Adapted& plan, std::uint64_t seed, const std::string& folder) {
         bool const makes_topics = source_.place == LivePlace::cluster && command_.topic.empty();
         if (makes_topics) {
-            create_topics(command_.cluster, plan.config.topics);
+            create_topics(command_.cluster, plan.config.topics,
+                          plan.config.tuning.wal.segment_bytes);
         }
         LiveRound const round{
             scenario_,
@@ -237,22 +210,22 @@ private:
             [&](const Setting& setting, std::function<void(std::uint32_t)> on_arrival) {
                 return build(plan, folder, setting, std::move(on_arrival));
             },
-            [this] { return signal_.asked() || failed_; }};
+            [this] { return signal_.asked() || failed_; },
+            command_.recovery_wait_ns ? std::optional{Duration{*command_.recovery_wait_ns}}
+                                      : std::nullopt};
         LiveOutcome played;
         try {
             played = play_live(round);
         } catch (const LiveError&) {
-            for (const broker::TopicConfig& topic : plan.config.topics) {
-                say(makes_topics
-                        ? fmt::format("brokersim: topic {} stays on the cluster\n", topic.name)
-                        : "");
-            }
+            say(makes_topics ? staying_text(plan) : "");
             throw;
         }
         if (!command_.topic.empty()) {
             source_.earlier.add(plan.config, std::move(played.logs));
         }
-        if (makes_topics && !command_.keep) {
+        if (makes_topics && !played.has_recovered) {
+            say(staying_text(plan));
+        } else if (makes_topics && !command_.keep) {
             try {
                 delete_topics(command_.cluster, plan.config.topics);
             } catch (const LiveError& error) {
@@ -260,6 +233,25 @@ private:
             }
         }
         return played;
+    }
+
+    static std::string staying_text(const Adapted& plan) {
+        std::string text;
+        for (const broker::TopicConfig& topic : plan.config.topics) {
+            text += fmt::format("brokersim: topic {} stays on the cluster\n", topic.name);
+        }
+        return text;
+    }
+
+    /// A further fault could take the majority from a cluster that still lacks a broker.
+    void end_if_unfit(const LiveOutcome& played) {
+        bool const lacks_topic = played.has_vanished && !command_.topic.empty();
+        if (source_.place == LivePlace::cluster && (lacks_topic || !played.has_recovered)) {
+            source_.is_unusable = true;
+            say(fmt::format(
+                "brokersim: no further round begins, because {}\n",
+                lacks_topic ? "the topic has vanished" : "the cluster has not recovered"));
+        }
     }
 
     /// The result of a round that machines cannot play.
@@ -280,7 +272,7 @@ private:
         const RunResult& result = played.result;
         bool const expected = is_expected(scenario_, RunOptions{}, result);
         bool const kept = command_.keep || !expected || result.verdict == RunVerdict::fail;
-        std::string const report = live_report(result);
+        std::string const report = live_report(played);
         if (kept && !(write_file(folder + "/history.jsonl", played.history) &&
                       write_file(folder + "/timeline.txt", played.timeline) &&
                       write_file(folder + "/report.txt", report))) {
@@ -293,14 +285,16 @@ private:
         }
         std::scoped_lock const lock{mutex_};
         count(result, expected);
+        without_failover_ += played.had_failover == false ? 1U : 0U;
         if (command_.json) {
-            print_line(seed_line(result, scenario_.hash));
+            print_line(round_line(played, scenario_.hash));
         }
         LiveSums sums;
         sums.add(result.judgement);
         if (!command_.quiet || !expected) {
-            say(fmt::format("round {:<3} {:<12} {}  {:.1f} s{}\n", number, name_of(result.verdict),
-                            sums_text(sums), static_cast<double>(result.wall_ns) / 1e9,
+            say(fmt::format("round {:<3} {:<12} {}  {:.1f} s{}{}\n", number,
+                            name_of(result.verdict), sums_text(sums),
+                            static_cast<double>(result.wall_ns) / 1e9, remarks_text(played),
                             kept ? "  " + folder : ""));
         }
         if (command_.verbose || (!expected && !command_.quiet)) {
@@ -348,7 +342,9 @@ private:
     void fail(ExitCode code, const std::string& text) {
         std::scoped_lock const lock{mutex_};
         if (!failed_.exchange(true)) {
-            source_.is_unusable = source_.place == LivePlace::cluster;
+            if (source_.place == LivePlace::cluster) {  // else other threads read it
+                source_.is_unusable = true;
+            }
             code_ = signal_.asked() ? signal_.exit_code() : code;
             say(fmt::format("brokersim: {}\n", text));
         }
@@ -365,6 +361,7 @@ private:
     ExitCode code_ = ExitCode::ok;
     ScenarioOutcome outcome_;
     LiveSums sums_;
+    std::uint64_t without_failover_ = 0;  // rounds
     broker::Probes probes_;
 };
 

@@ -25,6 +25,8 @@ struct LiveCommand {
     bool dry_run = false;
     /// SCENARIO[:SEEDS]: names the probes that only real brokers reached, and none of these runs.
     std::string against;
+    double stretch = 1;  // factor on the times of the scenarios
+    std::optional<std::int64_t> recovery_wait_ns;
 
     // Brokers that already run.
     std::string cluster;                // HOST:PORT[,..]; empty: brokers of this program

@@ -32,6 +32,17 @@ void LiveLoop::watch_leaders() {
     leaders_.emplace(parts_.topics, parts_.stage.watch_addresses, parts_.stage.ids);
 }
 
+void LiveLoop::watch_for_vanishing() {
+    if (leaders_ && !parts_.stage.each_address.empty()) {
+        vanishing_.emplace(parts_.topics, *leaders_, parts_.stage.each_address);
+    }
+}
+
+void LiveLoop::stop_watching() {
+    vanishing_.reset();
+    leaders_.reset();
+}
+
 void LiveLoop::wait_to_send() {
     while (parts_.scheduler.now() < parts_.stage.limit.next()) {
         turn();
@@ -127,6 +138,9 @@ void LiveLoop::play_step(const Work& work) {
 void LiveLoop::poll_clients() {
     if (leaders_) {
         parts_.cluster.look(*leaders_);
+    }
+    if (vanishing_) {
+        parts_.cluster.look(*vanishing_);
     }
     if (parts_.stage.proxies == nullptr) {
         note_paused_replicas();

@@ -7,6 +7,7 @@
 
 #include "sim/live/leader_watch.h"
 #include "sim/live/live_parts.h"
+#include "sim/live/vanish_watch.h"
 
 #include <chrono>
 #include <optional>
@@ -37,7 +38,9 @@ public:
     void wait_to_send();
 
     void watch_leaders();
-    void stop_watching_leaders() { leaders_.reset(); }
+    /// Requires: watch_leaders(), and every partition has had a leader.
+    void watch_for_vanishing();
+    void stop_watching();
 
 private:
     using Clock = std::chrono::steady_clock;
@@ -57,6 +60,7 @@ private:
     const LiveRound& round_;
     LiveParts& parts_;
     std::optional<LeaderWatch> leaders_;
+    std::optional<VanishWatch> vanishing_;
     Clock::time_point began_ = Clock::now();
     Duration in_commands_;
 };

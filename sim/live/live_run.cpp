@@ -2,13 +2,16 @@
 #include "sim/live/live_run.h"
 
 #include "broker_core/base/append_text.h"
+#include "broker_core/posix/amount.h"
 #include "reports/history_json.h"
+#include "sim/live/failover.h"
 #include "sim/live/final_read.h"
 #include "sim/live/live_error.h"
 #include "sim/live/live_loop.h"
+#include "sim/live/settling.h"
 #include "sim/run/verdict.h"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <optional>
@@ -17,11 +20,11 @@
 namespace brokersim {
 namespace {
 
+using broker::posix::duration_text;
+
 constexpr Duration second{1'000'000'000};
-constexpr Duration start_patience = second * 60;
-constexpr Duration settle_patience = second * 60;  // beyond the longest delivery timeout
 constexpr Duration stop_patience = second * 30;
-constexpr Duration read_patience = second * 120;
+constexpr std::string_view wait_hint = "; --recovery-wait allows more time";
 
 class Timeline final : public TraceSink {
 public:
@@ -45,7 +48,10 @@ bool is_scripted_roll(const ElementState& state) {
 class LiveRun {
 public:
     explicit LiveRun(const LiveRound& round)
-        : round_{round}, parts_{round, phase_, timeline_}, loop_{round, parts_} {}
+        : round_{round},
+          parts_{round, phase_, timeline_},
+          loop_{round, parts_},
+          settling_{round, parts_, loop_} {}
 
     LiveOutcome play() {
         warm_up();
@@ -69,6 +75,7 @@ private:
 
     void warm_up() {
         enter(Phase::warm_up, "start");
+        Duration const start_patience = std::max(round_.patience(), LiveRound::usual_patience);
         for (std::size_t i = 0; i < parts_.stage.ids.size(); ++i) {
             if (std::int32_t const id = parts_.stage.ids[i]; std::cmp_not_equal(id, i + 1)) {
                 parts_.trace.line([&] { return fmt::format("n{} is broker {}", i + 1, id); });
@@ -83,7 +90,8 @@ private:
             })) {
             throw LiveError{
                 ExitCode::environment,
-                "the brokers did not accept clients within a minute; their logs say why"};
+                fmt::format("the brokers did not accept clients within {}; their logs say why",
+                            duration_text(start_patience))};
         }
         if (const std::vector<Violation>& ended = parts_.processes.violations().list();
             !ended.empty()) {
@@ -92,9 +100,12 @@ private:
         loop_.watch_leaders();
         if (!loop_.wait_for(start_patience, [this] { return !parts_.cluster.leaderless(); })) {
             throw LiveError{ExitCode::environment,
-                            fmt::format("{} has no leader a minute after the start",
-                                        parts_.topics.label(*parts_.cluster.leaderless()))};
+                            fmt::format("{} has no leader {} after the start",
+                                        parts_.topics.label(*parts_.cluster.leaderless()),
+                                        duration_text(start_patience))};
         }
+        loop_.watch_for_vanishing();
+        changes_in_warm_up_ = parts_.cluster.leader_changes();
     }
 
     void run() {
@@ -103,13 +114,20 @@ private:
         parts_.workload.begin();
         // Once everything was played, more time would show nothing new.
         loop_.wait_for(parts_.config.virtual_time, [this] {
-            return parts_.workload.is_done() && parts_.faults.is_done() &&
-                   !parts_.clients.has_unanswered();
+            return parts_.cluster.has_any_vanished() ||
+                   (parts_.workload.is_done() && parts_.faults.is_done() &&
+                    !parts_.clients.has_unanswered());
         });
         // Real brokers take longer to start than simulated ones.
-        loop_.wait_for(start_patience * parts_.config.brokers, [this] {
-            return std::ranges::none_of(parts_.faults.elements(), is_scripted_roll);
+        Duration const patience = round_.patience() * parts_.config.brokers;
+        bool const has_rolled = loop_.wait_for(patience, [this] {
+            return parts_.cluster.has_any_vanished() ||
+                   std::ranges::none_of(parts_.faults.elements(), is_scripted_roll);
         });
+        if (!has_rolled) {
+            doubts_.push_back(fmt::format("the rolling restart did not end within {}{}",
+                                          duration_text(patience), wait_hint));
+        }
     }
 
     void settle() {
@@ -119,69 +137,14 @@ private:
         if (parts_.stage.proxies != nullptr) {
             parts_.stage.proxies->end_delays();
         }
-        Duration longest;
-        for (const ProducerConfig& producer : parts_.config.producers) {
-            longest = std::max(longest, producer.delivery_timeout);
-        }
-        Duration const patience = settle_patience + longest;
         parts_.processes.forgive();
-        bool const settled = loop_.wait_for(patience, [this] {
-            parts_.processes.start_all();  // also those that were still stopping
-            return parts_.cluster.all_serve() && !parts_.cluster.leaderless() &&
-                   !parts_.clients.has_unanswered();
-        });
-        if (!settled) {
-            stuck_ = why_unsettled(patience);
-            return;
+        std::optional<Stuck> const stuck = settling_.settle();
+        has_recovered_ = !stuck;
+        if (parts_.stage.is_own) {
+            stuck_ = stuck;
+        } else if (stuck) {  // nothing says how long another cluster may take
+            doubts_.push_back(stuck->text + std::string{wait_hint});
         }
-        write_everywhere();
-    }
-
-    /// Each partition must acknowledge a fresh message. One that was refused is followed by
-    /// another.
-    void write_everywhere() {
-        LiveProducer& settler = parts_.clients.settler();
-        auto const is_done = [&](const broker::PartitionInfo& info) {
-            return settler.has_stored(info.id.value()) || lacks_voters(info.id);
-        };
-        auto const are_done = [&] {
-            return std::ranges::all_of(parts_.topics.partitions(), is_done);
-        };
-        for (Duration waited; waited < settle_patience; waited = waited + second) {
-            for (const broker::PartitionInfo& info : parts_.topics.partitions()) {
-                if (!is_done(info) && !settler.awaits(info.id.value())) {
-                    loop_.wait_to_send();
-                    settler.send(info.id.value());
-                }
-            }
-            if (loop_.wait_for(second, are_done)) {
-                return;
-            }
-        }
-        stuck_ = Stuck{"L2", "a fresh acks=all message was not acknowledged within a minute"};
-    }
-
-    /// Whether faults have removed so many that the leader has to refuse acks=all.
-    [[nodiscard]] bool lacks_voters(broker::PartitionId partition) const {
-        std::optional<PartitionView> const view = parts_.cluster.partition_view(partition.value());
-        return view &&
-               view->members.voters.size() < parts_.topics.topic_of(partition).min_insync_replicas;
-    }
-
-    [[nodiscard]] Stuck why_unsettled(Duration patience) const {
-        std::int64_t const seconds = patience.nanoseconds() / second.nanoseconds();
-        if (std::uint32_t const producer = parts_.clients.first_unanswered(); producer != 0) {
-            return {"L4", fmt::format("producer p{} still has unanswered messages {} s after the "
-                                      "faults",
-                                      producer, seconds)};
-        }
-        if (std::optional<broker::PartitionId> const partition = parts_.cluster.leaderless()) {
-            return {"L1", fmt::format("{} has no leader {} s after the faults",
-                                      parts_.topics.label(*partition), seconds)};
-        }
-        auto const silent = std::ranges::find_if_not(parts_.hosts, &LiveHost::serves);
-        return {"L1", fmt::format("n{} accepts no clients {} s after the faults",
-                                  silent - parts_.hosts.begin() + 1, seconds)};
     }
 
     void read() {
@@ -189,15 +152,33 @@ private:
         parts_.clients.stop_consumers();
         FinalRead last{parts_.setting, parts_.stage.brokers->addresses(),
                        clients_of(parts_.config) - 1, round_.earlier};
-        drained_ = loop_.wait_for(read_patience, [&last] { return last.work(); });
-        if (!loop_.wait_for(read_patience,
-                            [this] { return stuck_ || parts_.observations.is_current(); })) {
+        // A round that is stuck fails anyway, and its logs help to see why.
+        for (std::uint32_t i = 0; i < parts_.cluster.partitions() && !stuck_; ++i) {
+            if (!settling_.is_settled(i)) {
+                last.leave_out(i, "it acknowledged no fresh message after the faults");
+            }
+        }
+        Duration const patience = round_.patience() * 2;
+        if (!loop_.wait_for(patience, [&] {
+                for (std::uint32_t i = 0; i < parts_.cluster.partitions(); ++i) {
+                    if (parts_.cluster.has_vanished(i)) {
+                        last.on_vanished(i);
+                    }
+                }
+                return last.work();
+            })) {
+            doubts_.push_back(fmt::format("the final read did not end within {}{}",
+                                          duration_text(patience), wait_hint));
+        }
+        loop_.stop_watching();
+        if (!loop_.wait_for(LiveRound::usual_patience,
+                            [this] { return parts_.observations.is_current(); })) {
             throw LiveError{ExitCode::environment, "librdkafka reports no statistics"};
         }
         parts_.observations.record();
         last.record(parts_.recorder);
+        drained_ = last.is_complete();
         logs_ = last.logs();
-        loop_.stop_watching_leaders();
     }
 
     LiveOutcome judge() {
@@ -232,9 +213,11 @@ private:
         if (!deleted.empty() && parts_.stage.is_own) {
             of_logs.add("B11", 0, [&] { return std::string{deleted}; });
         }
+        if (parts_.cluster.has_any_vanished()) {
+            of_logs.add("B2", 0, [this] { return vanished_text(); });
+        }
         round_.earlier.compare(logs_, of_logs);
-        if (!parts_.clients.has_unanswered() && parts_.observations.is_current() &&
-            result.judgement.sums.extra_legal > 0) {
+        if (!parts_.clients.has_unanswered() && result.judgement.sums.extra_legal > 0) {
             parts_.observations.check_totals(parts_.config.run_id, logs_, of_logs);
         }
         result.violations.insert(result.violations.end(), of_logs.list().begin(),
@@ -247,18 +230,60 @@ private:
             collect_probes(round_.scenario, false, result);
         }
         decide(result, Ending{drained_, balanced, false, false});
-        std::string const doubt =
-            deleted.empty()
-                ? why_workload_failed(result, history)
-                : deleted + "; they are lost, unless the cluster's own retention explains it";
-        if (!doubt.empty() &&
-            (result.verdict == RunVerdict::pass || result.verdict == RunVerdict::inconclusive)) {
-            result.verdict = RunVerdict::inconclusive;
-            result.inconclusive_reasons.push_back(doubt);
+        if (!deleted.empty()) {
+            doubts_.push_back(deleted +
+                              "; they are lost, unless the cluster's own retention explains it");
+        } else if (std::string why = why_workload_failed(result, history); !why.empty()) {
+            doubts_.push_back(std::move(why));
         }
+        judge_failover(outcome);
+        if (!doubts_.empty() && result.verdict != RunVerdict::fail) {
+            result.verdict =
+                result.verdict == RunVerdict::pass ? RunVerdict::inconclusive : result.verdict;
+            result.inconclusive_reasons.insert(result.inconclusive_reasons.begin(), doubts_.begin(),
+                                               doubts_.end());
+        }
+        outcome.has_recovered = has_recovered_;
+        outcome.has_vanished = parts_.cluster.has_any_vanished();
         outcome.timeline = timeline_.take();
         outcome.logs = std::move(logs_);
         return outcome;
+    }
+
+    [[nodiscard]] std::string vanished_text() const {
+        std::uint64_t messages = 0;
+        std::vector<std::string> names;
+        for (const broker::TopicConfig& topic : parts_.topics.topics()) {
+            std::vector<std::string> labels;
+            for (std::uint32_t i = 0; i < topic.partitions; ++i) {
+                broker::PartitionId const id = parts_.topics.first_of(topic) + i;
+                if (parts_.cluster.has_vanished(id.value())) {
+                    messages += parts_.clients.acknowledged_in(id.value());
+                    labels.push_back(parts_.topics.label(id));
+                }
+            }
+            if (labels.size() == topic.partitions) {
+                labels = {"topic " + topic.name};
+            }
+            names.insert(names.end(), labels.begin(), labels.end());
+        }
+        return fmt::format(
+            "{} acknowledged messages are gone with {}, which no broker has known for {} s",
+            messages, fmt::join(names, ", "), VanishWatch::denied_for.count());
+    }
+
+    void judge_failover(LiveOutcome& outcome) {
+        Failover const failover =
+            failover_of(round_.scenario.expect, draw_run(round_.scenario, round_.seed).topics,
+                        parts_.config.plan);
+        if (failover == Failover::none) {
+            return;
+        }
+        outcome.had_failover = parts_.cluster.leader_changes() > changes_in_warm_up_;
+        // Brokers of this program count their probes, which the scenario's expectation is about.
+        if (!*outcome.had_failover && failover == Failover::expected && !parts_.stage.is_own) {
+            doubts_.emplace_back("the scenario expects a failover, and none happened");
+        }
     }
 
     /// Empty: the workload was played well enough for a verdict.
@@ -295,7 +320,11 @@ private:
     Timeline timeline_;
     LiveParts parts_;
     LiveLoop loop_;
+    Settling settling_;
     std::optional<Stuck> stuck_;
+    std::vector<std::string> doubts_;       // each makes the round inconclusive, unless it fails
+    std::uint64_t changes_in_warm_up_ = 0;  // of leaders
+    bool has_recovered_ = true;
     bool drained_ = false;
     FinalLogs logs_;
 };

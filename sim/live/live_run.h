@@ -13,6 +13,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -25,9 +26,10 @@ class Proxies;
 struct LiveStage {
     std::unique_ptr<Proxies> proxies;  // nullptr: clients reach the brokers directly
     std::unique_ptr<Brokers> brokers;
-    std::string watch_addresses;       // where the round itself asks for leaders
-    std::vector<std::int32_t> ids;     // that the cluster gives to the brokers
-    std::vector<std::uint16_t> ports;  // of brokers on this machine, past the proxies
+    std::string watch_addresses;            // where the round itself asks for leaders
+    std::vector<std::int32_t> ids;          // that the cluster gives to the brokers
+    std::vector<std::uint16_t> ports;       // of brokers on this machine, past the proxies
+    std::vector<std::string> each_address;  // of the brokers of a cluster, which may lose topics
     /// This program has configured and started the brokers, and stops them at the end.
     bool is_own = true;
     SendLimit limit{UINT64_MAX};
@@ -41,6 +43,11 @@ struct LiveRound {
     /// Makes the stage once the parts that it needs exist. on_arrival: for its proxies.
     std::function<LiveStage(const Setting&, std::function<void(std::uint32_t)> on_arrival)> build;
     std::function<bool()> interrupted;
+    std::optional<Duration> recovery_wait;  // of the user
+
+    /// How long a step of the cluster's recovery may take.
+    [[nodiscard]] Duration patience() const { return recovery_wait.value_or(usual_patience); }
+    static constexpr Duration usual_patience{60'000'000'000};
 };
 
 struct LiveOutcome {
@@ -48,6 +55,10 @@ struct LiveOutcome {
     std::string history;   // brokersim-history/1
     std::string timeline;  // a line per event
     FinalLogs logs;
+    /// Of a scenario about a failover: whether a leader changed.
+    std::optional<bool> had_failover;
+    bool has_recovered = true;  // in time after the faults
+    bool has_vanished = false;  // a partition
 };
 
 /// Plays the round and judges it. Throws LiveError if it cannot be played.

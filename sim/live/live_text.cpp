@@ -31,13 +31,33 @@ std::string sums_text(const LiveSums& sums) {
     return text;
 }
 
-std::string live_report(const RunResult& result) {
+std::string remarks_text(const LiveOutcome& outcome) {
+    const std::string& final_read = outcome.result.trust.final_read;
+    return (final_read.empty() ? "" : fmt::format("  ({})", final_read)) +
+           (outcome.had_failover == false ? "  (no failover: no leader changed)" : "");
+}
+
+std::string round_line(const LiveOutcome& outcome, std::uint64_t scenario_hash) {
+    std::string line = seed_line(outcome.result, scenario_hash);
+    if (outcome.had_failover) {
+        line.insert(line.rfind('}'), fmt::format(R"(,"failover":{})", *outcome.had_failover));
+    }
+    return line;
+}
+
+std::string live_report(const LiveOutcome& outcome) {
+    const RunResult& result = outcome.result;
     std::string text;
     for (const std::string& reason : result.void_reasons) {
         broker::append_text(text, "  void: {}\n", reason);
     }
     for (const std::string& reason : result.inconclusive_reasons) {
         broker::append_text(text, "  inconclusive: {}\n", reason);
+    }
+    if (outcome.had_failover == false) {
+        text +=
+            "  no failover: no leader changed. A partition needs a second replica, and the "
+            "cluster must notice the fault; --stretch makes faults last longer\n";
     }
     for (const Violation& violation : result.violations) {
         broker::append_text(text, "  {}: {}\n", violation.id, violation.text);
@@ -46,6 +66,9 @@ std::string live_report(const RunResult& result) {
         broker::append_text(text, "  STUCK {}: {}\n", result.stuck->id, result.stuck->text);
     }
     if (result.judged) {
+        bool const differs = result.judgement.verdict == reports::Verdict::pass &&
+                             result.verdict != RunVerdict::pass;
+        text += differs ? "the history alone: " : "";
         text += reports::report_text(result.judgement, result.trust);
     }
     return text + fate_table(result);

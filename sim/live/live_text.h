@@ -1,8 +1,9 @@
 // A live round in words.
 #pragma once
 
-#include "sim/run/run.h"
+#include "sim/live/live_run.h"
 
+#include <cstdint>
 #include <string>
 
 namespace brokersim {
@@ -22,6 +23,10 @@ struct LiveSums {
 std::string sums_text(const LiveSums& sums);
 
 /// What was violated, what the judge counted, and which faults took effect.
-std::string live_report(const RunResult& result);
+std::string live_report(const LiveOutcome& outcome);
+/// What the round did not test, for the end of its line; may be empty.
+std::string remarks_text(const LiveOutcome& outcome);
+/// The object of a seed; that of a scenario about a failover also has the field `failover`.
+std::string round_line(const LiveOutcome& outcome, std::uint64_t scenario_hash);
 
 }  // namespace brokersim

@@ -19,3 +19,4 @@ endfunction()
 brokersim_live_test("live: real brokers and clients get the verdicts of simulated ones"
     live_test.py)
 brokersim_live_test("live: a user's cluster and commands" foreign_test.py)
+brokersim_live_test("live: a round on a user's cluster says what it proved" proof_test.py)

@@ -22,38 +22,9 @@ UNKNOWN_SERVER_ERROR, NOT_LEADER, NOT_ENOUGH_REPLICAS, OUT_OF_ORDER = -1, 6, 19,
 
 
 class OtherClusters(Live):
-    def hand_made(self, *flags, before_stop="true", **replaced):
-        """Starts brokers as a user would, and returns the options that hand them to `live`.
-
-        The start command leaves its broker in the background, with the output of its shell.
-        """
-        cluster = Cluster(BROKERD, flags=("--topic", "orders:2:3", *flags))
-        self.addCleanup(cluster.__exit__)
-        cluster.form()
-        lines = []
-        for broker, process in cluster.processes.items():
-            (self.folder / f"{broker}.pid").write_text(str(process.pid))
-            lines.append(f"if [ $1 = {broker} ]; then {' '.join(cluster.command(broker))} & fi")
-        start = self.folder / "start.sh"
-        start.write_text("\n".join([*lines, f"echo $! > {self.folder}/$1.pid"]) + "\n")
-        pid = f"$(cat {self.folder}/{{node}}.pid)"
-        for node in cluster.processes:
-            self.addCleanup(subprocess.run, ["sh", "-c", f"kill -9 {pid}".format(node=node)],
-                            check=False)
-        ended = f"while grep -qs '^State:.[^Z]' /proc/{pid}/status; do sleep 0.05; done"
-        commands = {"kill": f"kill -9 {pid}; {ended}", "start": f"sh {start} {{node}}",
-                    "stop": f"{before_stop}; kill {pid}; {ended}",
-                    "pause": f"kill -STOP {pid}", "resume": f"kill -CONT {pid}", **replaced}
-        return ["--cluster", cluster.brokers, "--topic", "orders",
-                *(word for pair in commands.items() for word in ("--on", "=".join(pair)))]
-
     def send_times(self):
         ops = map(json.loads, self.kept("history.jsonl").splitlines()[1:])
         return [op["time"] / 1e9 for op in ops if (op["type"], op["f"]) == ("invoke", "send")]
-
-    def time_of(self, words):
-        return next(float(line.split()[0]) for line in self.kept("timeline.txt").splitlines()
-                    if words in line)
 
     def test_hand_made_cluster(self):
         """The user's commands play the faults, and each of them counts as effective."""

@@ -4,7 +4,7 @@ import socket
 import struct
 import threading
 
-PRODUCE, LIST_OFFSETS = 0, 2
+PRODUCE, LIST_OFFSETS, METADATA, CREATE_TOPICS = 0, 2, 3, 19
 TWICE = "twice"  # instead of an error code: the broker gets it twice
 UNANSWERED = "unanswered"  # instead of an error code: the broker gets it, then the line is silent
 
@@ -61,12 +61,14 @@ class Request:
 
 
 class LyingProxy:
-    def __init__(self, port, target, error_for, lag=0):
+    def __init__(self, port, target, error_for=lambda number: None, lag=0,
+                 relay=lambda request, ask: ask(request.frame)):
         """error_for(N): the error code that the Nth produce request gets; None: it passes.
 
         lag: by how much the offsets in answers to ListOffsets (versions 1 to 3) are too low.
+        relay(REQUEST, ASK): the answer to a request that passes; ASK(FRAME) gets the broker's.
         """
-        self.lag = lag
+        self.lag, self.relay = lag, relay
         self.target, self.error_for, self.produced, self.dropped = target, error_for, 0, 0
         self.timeouts_ms = []  # of the produce requests
         self.listener = socket.create_server(("127.0.0.1", port))
@@ -87,6 +89,11 @@ class LyingProxy:
     def serve(self, near):
         """One request at a time, so that answers keep their order."""
         far = socket.create_connection(("127.0.0.1", self.target))
+
+        def ask(frame):
+            far.sendall(struct.pack(">i", len(frame)) + frame)
+            return read_frame(far)
+
         try:
             while True:
                 frame = read_frame(near)
@@ -108,8 +115,7 @@ class LyingProxy:
                     self.dropped += 1
                     answer = request.answer(error, 1_000_000 + self.produced)
                 else:
-                    far.sendall(struct.pack(">i", len(frame)) + frame)
-                    answer = read_frame(far)
+                    answer = self.relay(request, ask)
                 if request.api == LIST_OFFSETS and self.lag:
                     (offset,) = struct.unpack(">q", answer[-8:])
                     if offset > self.lag:

@@ -1,0 +1,63 @@
+// Brokers, topics, roles and rates of a run, as the cluster allows them.
+#include "sim/live/cluster_fit.h"
+
+#include "broker_core/base/hash.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <chrono>
+#include <optional>
+
+namespace brokersim {
+namespace {
+
+/// The run on one topic of the user. Roles of partitions that it lacks wrap around.
+void fit_to_topic(RunConfig& config, const std::string& name, std::uint32_t partitions) {
+    config.topics.resize(1);
+    config.topics.front().name = name;
+    config.topics.front().partitions = partitions;
+    config.topics.front().min_insync_replicas = 0;  // unknown, so it excuses no refusal
+    auto const fit = [partitions](std::optional<Target>& target) {
+        if (target) {
+            target->partition %= partitions;
+        }
+    };
+    for (Element& element : config.plan) {
+        element.target.partition %= partitions;
+        fit(element.trigger.target);
+    }
+    for (StepConfig& step : config.steps) {
+        fit(step.trigger.target);
+        fit(step.via);
+    }
+}
+
+}  // namespace
+
+void fit_to_cluster(RunConfig& config, const ClusterShape& cluster) {
+    std::uint32_t const brokers = cluster.brokers;
+    config.brokers = brokers;
+    // Topics of an earlier run with this seed may still exist.
+    auto const now = std::chrono::system_clock::now().time_since_epoch().count();
+    config.run_id = broker::fold64(config.run_id, static_cast<std::uint64_t>(now));
+    config.starts.clear();
+    for (std::uint32_t broker = 1; broker <= brokers; ++broker) {
+        config.starts.push_back(NodeStart{broker, Duration{}});
+    }
+    for (broker::TopicConfig& topic : config.topics) {
+        topic.replication_factor = std::min(topic.replication_factor, brokers);
+        topic.min_insync_replicas = std::min(topic.min_insync_replicas, topic.replication_factor);
+        topic.name = fmt::format("brokersim-{:016x}-{}", config.run_id, topic.name);
+    }
+    if (!cluster.topic.empty()) {
+        fit_to_topic(config, cluster.topic, cluster.topic_partitions);
+    }
+    constexpr std::int64_t second = 1'000'000'000;
+    Duration const shortest{second / static_cast<std::int64_t>(cluster.rate)};
+    for (StepConfig& step : config.steps) {
+        step.interval = std::max(step.interval, shortest);
+    }
+}
+
+}  // namespace brokersim

@@ -1,0 +1,39 @@
+// Settling: waits after the faults until the cluster has recovered, and stops the producers.
+#pragma once
+
+#include "sim/live/live_loop.h"
+#include "sim/world/outcome.h"
+
+#include <cstdint>
+#include <optional>
+
+namespace brokersim {
+
+/// Partitions that have vanished are left out of every wait.
+class Settling {
+public:
+    Settling(const LiveRound& round, LiveParts& parts, LiveLoop& loop)
+        : round_{round}, parts_{parts}, loop_{loop} {}
+
+    /// Returns the first wait that ran out. No message is acknowledged afterwards, which the final
+    /// read could miss. Throws LiveError.
+    std::optional<Stuck> settle();
+    /// Whether the partition has acknowledged a fresh acks=all message, or has to refuse it. Else
+    /// its high watermark may still be below acknowledged messages.
+    [[nodiscard]] bool is_settled(std::uint32_t partition) const;
+
+private:
+    std::optional<Stuck> await_recovery();
+    std::optional<Stuck> write_everywhere(Duration patience);
+    void give_up();
+    [[nodiscard]] bool has_recovered() const;
+    /// From 1; 0: no producer waits for an answer.
+    [[nodiscard]] std::uint32_t waiting_producer() const;
+    [[nodiscard]] bool lacks_voters(std::uint32_t partition) const;
+
+    const LiveRound& round_;
+    LiveParts& parts_;
+    LiveLoop& loop_;
+};
+
+}  // namespace brokersim

@@ -1,0 +1,57 @@
+// Visits the times of a run.
+#include "sim/live/stretch.h"
+
+#include <algorithm>
+#include <optional>
+
+namespace brokersim {
+namespace {
+
+/// Ten years, so that sums of times cannot overflow.
+constexpr Duration stretched_max{3650LL * 24 * 3600 * 1'000'000'000};
+
+struct Stretcher {
+    double factor;
+
+    /// Times that stand for "not given" or "unlimited" stay.
+    void operator()(Duration& time) const {
+        if (time > Duration{} && time < stretched_max) {
+            time = Duration{static_cast<std::int64_t>(
+                std::min(static_cast<double>(time.nanoseconds()) * factor,
+                         static_cast<double>(stretched_max.nanoseconds())))};
+        }
+    }
+    void operator()(std::optional<Duration>& time) const {
+        if (time) {
+            (*this)(*time);
+        }
+    }
+    void operator()(Trigger& trigger) const {
+        all(trigger.at, trigger.after, trigger.not_before, trigger.not_after);
+    }
+    template <class... Times>
+    void all(Times&... times) const {
+        ((*this)(times), ...);
+    }
+};
+
+}  // namespace
+
+void stretch(RunConfig& config, double factor) {
+    Stretcher const multiply{factor};
+    for (Element& element : config.plan) {
+        multiply.all(element.trigger, element.lasts, element.grace, element.by);
+    }
+    for (StepConfig& step : config.steps) {
+        multiply.all(step.trigger, step.interval);
+    }
+    for (ProducerConfig& producer : config.producers) {
+        multiply.all(producer.request_timeout, producer.ack_timeout, producer.delivery_timeout);
+    }
+    for (broker::TopicConfig& topic : config.topics) {
+        multiply(topic.retention_time);
+    }
+    multiply.all(config.tuning.broker.retention_time, config.virtual_time);
+}
+
+}  // namespace brokersim
