@@ -2,6 +2,7 @@
 #include "files/alike.h"
 
 #include "files/encoding.h"
+#include "files/json_text.h"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -307,8 +308,8 @@ private:
     /// Programs write the members of an object in any order and with any blanks.
     void add_json(std::string_view text) {
         if (text.starts_with('{') || text.starts_with('[')) {
-            auto const json = nlohmann::json::parse(text, nullptr, false);
-            if (!json.is_discarded()) {
+            if (auto const read = parse_json(text)) {
+                nlohmann::json const json = *read;  // sorts the members
                 add("json " + json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
             }
         }
@@ -370,6 +371,17 @@ std::string visible(std::string_view text) {
         at += one.size;
     }
     return shown;
+}
+
+std::string visible_excerpt(std::string_view text) {
+    std::size_t size = 200;
+    if (text.size() <= size) {
+        return visible(text);
+    }
+    while (size > 0 && (static_cast<unsigned char>(text[size]) & 0xc0U) == 0x80U) {
+        --size;  // to the first byte of a character
+    }
+    return fmt::format("{}... ({} bytes)", visible(text.substr(0, size)), text.size());
 }
 
 bool is_utf8(std::string_view text) {

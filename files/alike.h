@@ -17,6 +17,8 @@ std::string folded(std::string_view text);
 
 /// The text with a name for each character that cannot be seen, such as <U+00A0>.
 std::string visible(std::string_view text);
+/// The same for the beginning of a text that may be long.
+std::string visible_excerpt(std::string_view text);
 
 bool is_utf8(std::string_view text);
 

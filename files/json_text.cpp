@@ -239,6 +239,40 @@ JsonMistake character_mistake(std::string_view text, std::size_t at) {
     return {.at = at, .message = {}};
 }
 
+/// Counts brackets and colons outside of strings and comments.
+std::optional<JsonMistake> exceeded_limit(std::string_view text) {
+    std::vector<std::size_t> members;  // of each open array and object
+    for (std::size_t at = 0; at < text.size(); ++at) {
+        char const c = text[at];
+        if (c == '"') {
+            for (++at; at < text.size() && text[at] != '"'; ++at) {
+                at += text[at] == '\\' ? 1U : 0U;
+            }
+        } else if (c == '/') {
+            at = std::min(text.substr(at, 2) == "/*" ? text.find("*/", at + 2)
+                                                     : text.find_first_of("\r\n", at),
+                          text.size());
+            at += text.substr(at).starts_with('*') ? 1U : 0U;
+        } else if (c == '[' || c == '{') {
+            members.push_back(0);
+        } else if ((c == ']' || c == '}') && !members.empty()) {
+            members.pop_back();
+        } else if (c == ':' && !members.empty() && ++members.back() > json_members_max) {
+            return JsonMistake{
+                .at = at,
+                .message = fmt::format("an object has more than {} members", json_members_max),
+                .is_limit = true};
+        }
+        if (members.size() > json_depth_max) {
+            return JsonMistake{
+                .at = at,
+                .message = fmt::format("values are nested deeper than {} levels", json_depth_max),
+                .is_limit = true};
+        }
+    }
+    return std::nullopt;
+}
+
 }  // namespace
 
 std::string blank_comments(std::string_view text) {
@@ -352,6 +386,9 @@ std::string in_words(const JsonMistake& mistake, std::string_view text) {
 }
 
 tl::expected<nlohmann::ordered_json, JsonMistake> parse_json(std::string_view text) {
+    if (auto const exceeded = exceeded_limit(text)) {
+        return tl::unexpected(*exceeded);
+    }
     try {
         auto json = nlohmann::ordered_json::parse(text, nullptr, true, true);
         // The library takes a NUL for the end of the text.

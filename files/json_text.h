@@ -22,6 +22,7 @@ struct JsonMistake {
     std::string help = {};
     std::string replacement = {};  // the right text, if that is certain
     bool is_cut = false;           // the text ends too early
+    bool is_limit = false;         // the text may be JSON, but exceeds a limit
 };
 
 /// Explains why a parser stopped. at: the byte that it did not accept. says: its own words.
@@ -37,7 +38,11 @@ std::string blank_comments(std::string_view text);
 /// "LINE:COLUMN: message: help", counted in characters from 1.
 std::string in_words(const JsonMistake& mistake, std::string_view text);
 
-/// Reads one JSON value; comments are allowed, as people write them.
+/// Libraries copy and print values by recursion, and look members up one by one.
+inline constexpr unsigned json_depth_max = 2000;
+inline constexpr std::size_t json_members_max = 20'000;  // of one object
+
+/// Reads one JSON value within these limits; comments are allowed, as people write them.
 tl::expected<nlohmann::ordered_json, JsonMistake> parse_json(std::string_view text);
 
 // For sources that do without nlohmann/json.hpp, which takes long to compile.

@@ -1,11 +1,14 @@
 // Keeps the first error of standard output until the end.
 #include "files/output.h"
 
+#include "files/console.h"
+
 #include <cerrno>
 #include <csignal>
 #include <cstdio>
 #include <cstring>
 #include <fcntl.h>
+#include <iostream>
 #include <unistd.h>
 
 namespace brokersim {
@@ -20,9 +23,38 @@ void note_error(bool good) {
     }
 }
 
+void add_bytes(std::string_view bytes) {
+    errno = 0;
+    note_error(std::fwrite(bytes.data(), 1, bytes.size(), stdout) == bytes.size());
+}
+
+/// Writes whole lines, since a command to a CI runner may arrive in pieces.
+class ErrorBuffer final : public std::stringbuf {
+public:
+    ErrorBuffer() : std::stringbuf{std::ios::out | std::ios::ate} {}
+
+    void write(std::size_t size) {
+        std::fputs(console_safe(view().substr(0, size)).c_str(), stderr);
+        str(std::string{view().substr(size)});
+    }
+
+private:
+    int sync() override {
+        write(view().rfind('\n') + 1);
+        return 0;
+    }
+};
+
+/// Never destroyed, as std::cerr is not.
+ErrorBuffer& error_buffer() {
+    static auto* const buffer = new ErrorBuffer;
+    return *buffer;
+}
+
 }  // namespace
 
 void begin_output() {
+    std::cerr.rdbuf(&error_buffer());
     std::signal(SIGXFSZ, SIG_IGN);
     for (int const stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
         if (fcntl(stream, F_GETFD) < 0) {
@@ -34,8 +66,7 @@ void begin_output() {
 }
 
 void add_text(std::string_view text) {
-    errno = 0;
-    note_error(std::fwrite(text.data(), 1, text.size(), stdout) == text.size());
+    add_bytes(console_safe(text));
 }
 
 void flush_text() {
@@ -48,8 +79,17 @@ void print_text(std::string_view text) {
     flush_text();
 }
 
+void print_json(std::string_view json) {
+    print_bytes(console_safe(json, Notation::json));
+}
+
+void print_bytes(std::string_view bytes) {
+    add_bytes(bytes);
+    flush_text();
+}
+
 int OutputStream::sync() {
-    print_text(view());
+    print_(view());
     str("");
     return is_output_lost() ? -1 : 0;
 }
@@ -59,6 +99,7 @@ bool is_output_lost() {
 }
 
 std::string end_output() {
+    error_buffer().write(error_buffer().view().size());
     flush_text();
     note_error(std::ferror(stdout) == 0);
     // A network file system may report a full disk only when a descriptor is closed.

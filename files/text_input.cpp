@@ -9,6 +9,7 @@
 #include <cstdio>
 #include <cstring>
 #include <fcntl.h>
+#include <filesystem>
 #include <iostream>
 #include <unistd.h>
 
@@ -71,6 +72,32 @@ ReadBytes reader_of(const std::string& path) {
         } while (got < 0 && errno == EINTR);
         return got;
     };
+}
+
+tl::expected<Text, std::string> read_up_to(TextInput& input, std::size_t most) {
+    Text read;
+    auto const block = std::make_unique_for_overwrite<char[]>(block_bytes);
+    while (read.text.size() < most) {
+        input.read(block.get(), static_cast<std::streamsize>(
+                                    std::min<std::size_t>(block_bytes, most - read.text.size())));
+        if (input.gcount() == 0) {
+            break;
+        }
+        read.text.append(block.get(), static_cast<std::size_t>(input.gcount()));
+    }
+    if (!input.error().empty()) {
+        return tl::unexpected(input.error());
+    }
+    read.form = input.form();
+    return read;
+}
+
+tl::expected<Text, std::string> read_all(TextInput& input, SizeLimit limit) {
+    auto read = read_up_to(input, limit.bytes);
+    if (read && input.peek() != TextInput::traits_type::eof()) {
+        return tl::unexpected(too_large(limit));
+    }
+    return read;
 }
 
 }  // namespace
@@ -200,7 +227,8 @@ void TextBuffer::add_lines(std::string_view text) {
     }
     after_return_ = text.empty() ? after_return_ : text.ends_with('\r');
     while (!text.empty()) {
-        std::size_t const end = line_ended_ ? text.find('\r') : text.find_first_of("\r\n");
+        std::size_t const end =
+            std::min(text.find('\r'), line_ended_ ? text.npos : text.find('\n'));
         text_.append(text.substr(0, end));
         if (end == std::string_view::npos) {
             return;
@@ -237,23 +265,29 @@ TextInput::TextInput(std::istream& in)
     exceptions(badbit);
 }
 
+std::string too_large(SizeLimit limit) {
+    return fmt::format("it is larger than {} MiB", limit.bytes >> 20U);
+}
+
+tl::expected<Text, std::string> read_text(const std::string& path, SizeLimit limit) {
+    TextInput input{path};
+    input.peek();  // finds the form
+    std::size_t const bytes_for_one = input.form().encoding == Encoding::utf8 ? 1 : 4;
+    std::error_code is_no_file;
+    if (std::filesystem::file_size(path, is_no_file) / bytes_for_one > limit.bytes && !is_no_file) {
+        return tl::unexpected(too_large(limit));
+    }
+    return read_all(input, limit);
+}
+
+tl::expected<Text, std::string> read_text(std::istream& in, SizeLimit limit) {
+    TextInput input{in};
+    return read_all(input, limit);
+}
+
 tl::expected<Text, std::string> read_text(const std::string& path, std::size_t most) {
     TextInput input{path};
-    Text read;
-    auto const block = std::make_unique_for_overwrite<char[]>(block_bytes);
-    while (read.text.size() < most) {
-        input.read(block.get(), static_cast<std::streamsize>(
-                                    std::min<std::size_t>(block_bytes, most - read.text.size())));
-        if (input.gcount() == 0) {
-            break;
-        }
-        read.text.append(block.get(), static_cast<std::size_t>(input.gcount()));
-    }
-    if (!input.error().empty()) {
-        return tl::unexpected(input.error());
-    }
-    read.form = input.form();
-    return read;
+    return read_up_to(input, most);
 }
 
 tl::expected<std::string, std::string> read_bytes(const std::string& path) {
@@ -267,6 +301,9 @@ tl::expected<std::string, std::string> read_bytes(const std::string& path) {
         }
         if (got == 0) {
             return bytes;
+        }
+        if (bytes.size() >= large_text.bytes) {
+            return tl::unexpected(too_large(large_text));
         }
         bytes.append(block.data(), static_cast<std::size_t>(got));
     }

@@ -13,7 +13,6 @@
 #include <cstddef>
 #include <functional>
 #include <istream>
-#include <limits>
 #include <memory>
 #include <streambuf>
 #include <string>
@@ -53,6 +52,9 @@ public:
     /// end. UTF-8 with line feeds goes there from the file without a copy.
     std::size_t read_some(char* to, std::size_t most);
 
+    /// Ends the text with an error.
+    void fail(std::string why);
+
     /// Why the text ended before its end; empty: it did not.
     [[nodiscard]] const std::string& error() const { return error_; }
     /// Whether the text that was read is right, and only its end is missing.
@@ -70,7 +72,6 @@ private:
     void read_block();
     void begin();
     bool unpack(std::string_view packed);
-    void fail(std::string why);
     void add_lines(std::string_view text);
 
     ReadBytes read_;
@@ -96,6 +97,7 @@ public:
     explicit TextInput(std::istream& in);
 
     std::size_t read_some(char* to, std::size_t most) { return buffer_.read_some(to, most); }
+    void fail(std::string why) { buffer_.fail(std::move(why)); }
     [[nodiscard]] const std::string& error() const { return buffer_.error(); }
     [[nodiscard]] bool is_cut() const { return buffer_.is_cut(); }
     [[nodiscard]] const TextForm& form() const { return buffer_.form(); }
@@ -110,11 +112,23 @@ struct Text {
     TextForm form;
 };
 
-/// Reads a file; at most `most` bytes of its text. Errors: why it cannot be read, without its path.
-tl::expected<Text, std::string> read_text(
-    const std::string& path, std::size_t most = std::numeric_limits<std::size_t>::max());
+/// A reader refuses a longer text, so that a compressed file or a device cannot fill the memory.
+struct SizeLimit {
+    std::size_t bytes;
+};
+/// For files that programs write, and for one line of a history.
+inline constexpr SizeLimit large_text{std::size_t{1} << 30U};
 
-/// Reads a file that is no text, such as trace.hash.
+/// "it is larger than 16 MiB"
+std::string too_large(SizeLimit limit);
+
+/// Reads a whole file or stream. Errors: why it cannot be read, without its path.
+tl::expected<Text, std::string> read_text(const std::string& path, SizeLimit limit = large_text);
+tl::expected<Text, std::string> read_text(std::istream& in, SizeLimit limit = large_text);
+/// Reads the first `most` bytes of a file's text.
+tl::expected<Text, std::string> read_text(const std::string& path, std::size_t most);
+
+/// Reads a file that is no text, such as trace.hash, up to the limit large_text.
 tl::expected<std::string, std::string> read_bytes(const std::string& path);
 
 }  // namespace brokersim

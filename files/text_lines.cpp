@@ -1,6 +1,8 @@
 // Fills the buffer block by block, and moves only the unfinished line at its end.
 #include "files/text_lines.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 namespace brokersim {
@@ -15,6 +17,10 @@ bool TextLines::read_lines() {
     next_ = 0;
     whole_ = 0;
     while (whole_ == 0) {
+        if (size_ > large_text.bytes) {
+            in_.fail(fmt::format("it has a line of more than {} MiB", large_text.bytes >> 20U));
+            return false;
+        }
         make_room();
         char* const block = buffer_.get() + size_;
         std::size_t got = in_.read_some(block, TextBuffer::block_bytes);

@@ -187,7 +187,7 @@ Written replace(const std::string& path, const struct stat* old, std::string_vie
 
 tl::expected<void, std::string> write_file(const std::string& path, std::string_view content) {
     if (path == standard_output) {
-        print_text(content);
+        print_bytes(content);
         return is_output_lost() ? tl::unexpected(std::string{"standard output is lost"})
                                 : Written{};
     }

@@ -2,6 +2,7 @@
 #include "reports/escape.h"
 
 #include "broker_core/base/append_text.h"
+#include "files/console.h"
 
 #include <fmt/core.h>
 #include <fmt/format.h>
@@ -88,8 +89,8 @@ std::string escape_markdown(std::string_view text) {
 
 std::string escape_annotation(std::string_view text, bool property) {
     std::string out;
-    for (char const c : clean_utf8(text)) {
-        if (c == '%' || c == '\r' || c == '\n' || (property && (c == ':' || c == ','))) {
+    for (char const c : console_safe(text)) {
+        if (c == '%' || c == '\n' || (property && (c == ':' || c == ','))) {
             broker::append_text(out, "%{:02X}", static_cast<unsigned char>(c));
         } else {
             out += c;

@@ -131,7 +131,7 @@ const char* FlatJson::parse_other_scalar(const char* at, JsonValue& value) {
     if (*at != '[' && *at != '{') {
         return parse_integer(at, value);
     }
-    if (depth == depth_max) {
+    if (depth == json_depth_max) {
         return nullptr;
     }
     value.type_ = *at == '[' ? JsonValue::Type::array : JsonValue::Type::object;
@@ -168,10 +168,10 @@ const char* FlatJson::parse_object(const char* at, unsigned depth) {
         values_[self].span_ = static_cast<std::uint32_t>(used_ - self);
         return values_[self];
     };
-    for (;; ++at) {
+    for (std::size_t members = 1;; ++members, ++at) {
         std::string_view text;
         at = is_next(at, '"') ? parse_string(at, text) : nullptr;
-        if (at == nullptr || !is_next(at, ':')) {
+        if (at == nullptr || !is_next(at, ':') || members > json_members_max) {
             return nullptr;
         }
         std::size_t const bits = 8 * std::min(text.size(), JsonKey::prefix_bytes);

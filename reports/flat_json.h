@@ -1,7 +1,7 @@
 // A JSON document as one flat array of values, for files with millions of short lines.
 //
 // The parser reuses its memory from line to line, and strings are views into the line. It accepts
-// the same texts as parse_json() up to a limit of depth, and leaves to it escapes, fractions and
+// the same texts as parse_json(), and leaves to it escapes, fractions and
 // error messages.
 #pragma once
 
@@ -132,10 +132,8 @@ private:
 
 class FlatJson {
 public:
-    static constexpr unsigned depth_max = 2000;
-
-    /// The root of the document, valid until the next call; nullptr if the text is not JSON or is
-    /// nested deeper than depth_max.
+    /// The root of the document, valid until the next call; nullptr if the text is not JSON or
+    /// exceeds the limits of parse_json().
     [[nodiscard]] const JsonValue* parse(std::string_view text);
     /// The first key that occurs twice in one object of that document.
     [[nodiscard]] std::optional<std::string_view> duplicate_key() const { return duplicate_key_; }

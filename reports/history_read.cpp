@@ -136,18 +136,25 @@ std::optional<ReadError> HistoryReader::read_line(std::string_view line, Place p
         return malformed(line_, error.text).value();
     }
     if (transactional_) {
-        return ReadError{ReadError::Kind::transactional,
-                         fmt::format("{}:{}: transactions are not judged", file_, line_)};
+        return ReadError{
+            ReadError::Kind::transactional,
+            fmt::format(
+                "{}:{}: the atomicity of transactions is not judged. To judge their messages, read "
+                "with isolation.level=read_committed, record each send as \"ok\" once its "
+                "transaction "
+                "has committed, as \"fail\" if it was aborted and as \"info\" if that is unknown, "
+                "and "
+                "write \"contiguous\":false in place of \"transactional\":true",
+                file_, line_)};
     }
     return std::nullopt;
 }
 
 void HistoryReader::on_syntax_error(std::string_view line, Place place) {
-    std::optional<JsonMistake> const mistake = json_mistake_in(line);
-    if (!mistake) {
-        refuse("values are nested deeper than {} levels", FlatJson::depth_max);
+    JsonMistake const wrong = json_mistake_in(line).value();
+    if (wrong.is_limit) {
+        refuse("{}", wrong.message);
     }
-    const JsonMistake& wrong = *mistake;
     if (!wrong.is_cut || place != Place::last_line || !has_header_) {
         refuse("not JSON: {}{}{}", wrong.message, wrong.help.empty() ? "" : ": ", wrong.help);
     }

@@ -2,6 +2,7 @@
 #include "reports/results.h"
 
 #include "broker_core/base/hash.h"
+#include "files/json_text.h"
 
 #include <fmt/core.h>
 #include <nlohmann/json.hpp>
@@ -195,8 +196,12 @@ std::string to_json(const Manifest& manifest) {
 }
 
 tl::expected<Manifest, std::string> parse_manifest(std::string_view json) {
+    auto const read = parse_json(json);
+    if (!read) {
+        return tl::unexpected(in_words(read.error(), json));
+    }
     try {
-        Json const object = Json::parse(json);
+        const Json& object = *read;
         Manifest manifest;
         if (object.at("v").get<int>() != 1) {
             return tl::unexpected(
@@ -447,7 +452,7 @@ std::string end_line(std::string_view reason, std::uint64_t seeds) {
 ResultLine parse_result_line(std::string_view line) {
     ResultLine result;
     try {
-        Json const json = Json::parse(line);
+        Json const json = parse_json(line).value_or(nullptr);
         if (json.at("v").get<int>() != 1) {
             return result;
         }

@@ -270,7 +270,7 @@ ExitCode status_command(const std::string& folder, bool json) {
         return ExitCode::cannot_judge;
     }
     if (json) {
-        print_line(status->json);
+        print_json_line(status->json);
     } else {
         print_text(status->text);
     }

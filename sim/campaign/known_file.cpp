@@ -195,7 +195,7 @@ tl::expected<std::vector<reports::KnownFinding>, ExitCode> read_known(const std:
         return std::vector<reports::KnownFinding>{};
     }
     std::string const from = path.empty() ? usual_path : path;
-    auto read = read_text(from);
+    auto read = read_text(from, SizeLimit{max_document_bytes});
     if (!read) {
         say(fmt::format("brokersim: {} cannot be read: {}\n", from, read.error()));
         return tl::unexpected(ExitCode::usage);

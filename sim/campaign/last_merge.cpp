@@ -1,6 +1,7 @@
 // Writes and reads last-merge.json.
 #include "sim/campaign/last_merge.h"
 
+#include "files/json_text.h"
 #include "files/text_input.h"
 
 #include <fmt/core.h>
@@ -41,7 +42,7 @@ tl::expected<MergeInputs, std::string> inputs_of_reports(const std::string& fold
     }
     MergeInputs inputs;
     try {
-        auto const all = nlohmann::ordered_json::parse(read->text);
+        auto const all = parse_json(read->text).value_or(nullptr);
         all.at("known").get_to(inputs.known);
         all.at("folders").get_to(inputs.folders);
     } catch (const nlohmann::ordered_json::exception&) {

@@ -10,11 +10,13 @@
 
 #include <algorithm>
 #include <csignal>
+#include <cstdio>
 #include <unistd.h>
 
 namespace brokersim {
 namespace {
 
+constexpr const char* erase_line = "\r\x1b[K";
 double seconds(std::int64_t nanoseconds) {
     return static_cast<double>(nanoseconds) / 1e9;
 }
@@ -85,14 +87,16 @@ void Progress::tell(const DriverState& state, std::string_view phase) {
     bool const due = style_ != ProgressStyle::none && state.elapsed_ns - line_at_ns_ >= every;
     if (asked || due) {
         line_at_ns_ = state.elapsed_ns;
-        say(bar ? "\r\x1b[K" + line(state) : line(state) + "\n");
+        std::fputs(bar ? erase_line : "", stderr);
+        say(line(state) + (bar ? "" : "\n"));
     }
 }
 
 void Progress::last(const DriverState& state, std::string_view phase, std::string_view end) {
     write_status(folder_, manifest_, state, phase, end);
     if (style_ != ProgressStyle::none && phase == "publish") {
-        say((style_ == ProgressStyle::bar ? "\r\x1b[K" : "") + line(state) + "\n");
+        std::fputs(style_ == ProgressStyle::bar ? erase_line : "", stderr);
+        say(line(state) + "\n");
     }
 }
 

@@ -406,7 +406,7 @@ ExitCode publish(const std::string& folder, const reports::Merge& merge,
                             : " --known " + reports::shell_quoted(options.known_path)));
     }
     if (options.ci == "github") {
-        print_text(reports::annotations(summary));
+        print_bytes(reports::annotations(summary));
     }
     if (!wrong.empty()) {
         say(fmt::format("brokersim: cannot write the reports to {}: {}\n", folder, wrong));

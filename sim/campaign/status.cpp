@@ -273,7 +273,7 @@ namespace {
 /// The result in the reports of a folder, worded as that of a merge. Nothing: it has no reports.
 std::optional<StatusTexts> published_status(const std::string& folder) {
     auto const read = read_text(folder + "/summary.json");
-    Json const all = read ? Json::parse(read->text, nullptr, false) : Json{};
+    Json const all = read ? parse_json(read->text).value_or(nullptr) : Json{};
     std::string text = "merged:";
     Json counts = {{"phase", "merged"}};
     for (const char* const key : {"seeds", "passed", "failed", "void", "inconclusive"}) {

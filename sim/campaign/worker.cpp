@@ -5,6 +5,7 @@
 #include "scenarios/parser.h"
 #include "sim/harness/mutant.h"
 #include "sim/harness/run_text.h"
+#include "sim/harness/scenario_files.h"
 #include "sim/harness/scenario_runs.h"
 #include "sim/harness/seed_plan.h"
 #include "sim/harness/source_id.h"
@@ -155,7 +156,7 @@ ExitCode worker_command(const WorkerCommand& command) {
         if (scenario == loaded.end()) {
             ParseOutcome outcome = parse_scenario(path);
             if (!outcome.scenario) {
-                std::fputs(render_text(outcome.diagnostics, 1).c_str(), stderr);
+                say(render_text(outcome.diagnostics, 1));
                 return ExitCode::scenario;
             }
             scenario = loaded.emplace(path, std::move(*outcome.scenario)).first;

@@ -82,7 +82,7 @@ ExitCode replay_branches(const Subject& subject, std::uint64_t event, std::uint6
     StopSignal const stop;
     BranchCounts const counts = count_branches(subject, event, branches, stop);
     if (subject.json) {
-        print_line(branches_json(counts, event));
+        print_json_line(branches_json(counts, event));
     } else {
         print_line(fmt::format("fails in {} of {} suffixes after event {}", counts.failed,
                                counts.runs, event));

@@ -88,7 +88,7 @@ std::string about_judge_code(std::string_view word) {
 
 ExitCode doc_command(const DocCommand& command) {
     if (command.schema) {
-        print_text(editor_schema());
+        print_json(editor_schema());
         return ExitCode::ok;
     }
     if (command.coverage) {

@@ -55,7 +55,7 @@ void print_json(const Scenario& scenario, const EnumerateCommand& command,
     line["cpu_ns"] = took_ns;
     line["states_per_second"] = rate(report.states, took_ns);
     line["played_per_second"] = rate(report.played, took_ns);
-    print_line(line.dump());
+    print_json_line(line.dump());
 }
 
 void say_report(const Scenario& scenario, const EnumerateCommand& command,

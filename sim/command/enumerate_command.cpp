@@ -74,7 +74,7 @@ void print_json(const Scenario& scenario, const LogRecording& recording,
     line["cpu_ns"] = took_ns;
     line["states_per_second"] = rate(report.visited, took_ns);
     line["distinct_per_second"] = rate(report.distinct, took_ns);
-    print_line(line.dump());
+    print_json_line(line.dump());
 }
 
 void say_report(const Scenario& scenario, const LogRecording& recording,

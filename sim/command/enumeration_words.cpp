@@ -44,7 +44,7 @@ ExitCode tell_state(const EnumerateCommand& command, std::string_view type,
         line["finding"] = played.finding;
         line["text"] = played.text;
         line["story"] = played.story;
-        print_line(line.dump());
+        print_json_line(line.dump());
     } else {
         for (const std::string& text : played.story) {
             say(text + "\n");

@@ -106,7 +106,7 @@ ExitCode export_history(const std::string& path, const std::string& format) {
     } else {
         reports::write_history(*history, text);
     }
-    print_text(text.str());
+    print_bytes(text.str());
     return ExitCode::ok;
 }
 
@@ -161,7 +161,7 @@ ExitCode export_command(const ExportCommand& command, const std::vector<std::str
         }
         text = reports::jepsen_edn(*history);
     }
-    print_text(text);
+    print_bytes(text);
     return ExitCode::ok;
 }
 

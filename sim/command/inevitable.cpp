@@ -148,7 +148,7 @@ ExitCode replay_inevitable(const Subject& subject, std::uint64_t runs) {
     StopSignal const stop;
     reports::FutureCurve const curve = find_decision(subject, result, runs, stop);
     if (subject.json) {
-        print_line(reports::futures_json(curve));
+        print_json_line(reports::futures_json(curve));
     } else {
         print_text(fmt::format(
             "{}\nhow often does that happen if everything after an event is drawn "

@@ -126,7 +126,7 @@ ExitCode locate_command(const LocateCommand& command, const std::vector<std::str
         }
     }
     if (command.json) {
-        print_line(json_of(*located, command.shown));
+        print_json_line(json_of(*located, command.shown));
     } else {
         print_text(text_of(*located, command.shown));
     }

@@ -32,10 +32,10 @@ int run_program(const std::function<int()>& work) {
         std::fputs("brokersim: out of memory\n", stderr);
         code = ExitCode::environment;
     } catch (const std::system_error& error) {
-        std::fprintf(stderr, "brokersim: %s\n", error.what());
+        std::cerr << "brokersim: " << error.what() << '\n';
         code = ExitCode::environment;
     } catch (const std::exception& error) {
-        std::fprintf(stderr, "brokersim: internal error: %s\n", error.what());
+        std::cerr << "brokersim: internal error: " << error.what() << '\n';
         code = ExitCode::internal;
     }
     std::string const lost = end_output();

@@ -206,7 +206,7 @@ bool run_loudly(const Subject& subject, const ReplayCommand& command, const Even
             "stopped after event {}{}\n", left.event,
             command.log == LogKind::none ? "; --log full prints the events up to it" : ""));
         if (command.json) {
-            print_line(fmt::format(R"({{"v":1,"type":"stopped","event":{}}})", left.event));
+            print_json_line(fmt::format(R"({{"v":1,"type":"stopped","event":{}}})", left.event));
         }
         return false;
     }
@@ -438,7 +438,7 @@ ExitCode replay_command(const ReplayCommand& given, const std::vector<std::strin
     Comparison const compared =
         subject->repro ? compare_with_record(*subject, now) : compare_with_itself(*subject, now);
     if (command.json) {
-        print_line(seed_line(result, subject->scenario.hash));
+        print_json_line(seed_line(result, subject->scenario.hash));
     } else if (command.verbose && !command.bisect) {
         say(report_text(result));
     }

@@ -33,7 +33,7 @@ ExitCode compare_ends(const Subject& subject, reports::SeedResult now,
     now.scenario_hash = fmt::format("{:016x}", subject.scenario.hash);
     now.seed = subject.seed;
     if (command.json) {
-        print_line(reports::to_json(now));
+        print_json_line(reports::to_json(now));
     }
     if (now.verdict == "fail") {
         bool const same = now.signature == then.signature;

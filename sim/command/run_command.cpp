@@ -337,7 +337,7 @@ ExitCode show_runs(const RunCommand& command, const std::vector<LoadedScenario>&
             continue;
         }
         std::uint64_t const seeds = seeds_for(command, scenario, alone).asked;
-        print_line(
+        (command.json ? print_json_line : print_line)(
             command.json
                 ? fmt::format(R"({{"v":1,"type":"planned","scenario":{},"seeds":{},"path":{}}})",
                               quote_json(scenario.name), seeds, quote_json(path))

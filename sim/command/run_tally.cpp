@@ -79,7 +79,7 @@ std::string Unexpected::text() const {
 bool Tally::add(const RunResult& result) {
     const Scenario& scenario = loaded_.scenario;
     if (command_.json) {
-        print_line(seed_line(result, scenario.hash));
+        print_json_line(seed_line(result, scenario.hash));
     }
     for (const FaultCount& count : result.fault_counts) {
         faults_[std::string{name_of(count.kind)}].add(tally_of(count));
@@ -140,9 +140,9 @@ bool Tally::is_one_too_many(const RunResult& result) const {
 void Tally::print_counters(const ScenarioOutcome& outcome) const {
     if (command_.json) {
         const std::string& name = loaded_.scenario.name;
-        print_line(fault_line(name, outcome.runs, faults_));
-        print_line(check_line(name, outcome.runs, checks_));
-        print_line(probe_line(name, outcome.runs, probe_counts(probes_)));
+        print_json_line(fault_line(name, outcome.runs, faults_));
+        print_json_line(check_line(name, outcome.runs, checks_));
+        print_json_line(probe_line(name, outcome.runs, probe_counts(probes_)));
     } else if (!command_.counters) {
         for (const auto& [kind, sums] : faults_) {
             std::string const weak = reports::weakness_of(kind, sums);

@@ -66,10 +66,11 @@ void say_unwritten(const std::string& path, const std::string& why) {
 
 /// A GitHub workflow command, which shows the message beside the line.
 std::string github_line(const Diagnostic& d) {
-    return fmt::format("::{} file={},line={},col={},endColumn={}::{}: {}{}\n",
-                       d.severity == Severity::error ? "error" : "warning", d.file, d.line,
-                       d.column, d.end_column, d.code, d.message,
-                       d.help.empty() ? "" : " (" + d.help + ")");
+    return fmt::format(
+        "::{} file={},line={},col={},endColumn={}::{}: {}\n",
+        d.severity == Severity::error ? "error" : "warning",
+        reports::escape_annotation(d.file, true), d.line, d.column, d.end_column, d.code,
+        reports::escape_annotation(d.message + (d.help.empty() ? "" : " (" + d.help + ")"), false));
 }
 
 /// All mistakes in these files. code: set to `scenario` if one of them cannot run.
@@ -165,11 +166,11 @@ ExitCode check_scenarios(const std::vector<std::string>& names, CheckOutput outp
     std::vector<Diagnostic> const all = read_all(*paths, code);
     switch (output) {
         case CheckOutput::json:
-            print_text(render_json(all));
+            print_json(render_json(all));
             break;
         case CheckOutput::github:
             for (const Diagnostic& d : all) {
-                print_text(github_line(d));
+                print_bytes(github_line(d));
             }
             break;
         case CheckOutput::text:
@@ -211,7 +212,7 @@ ExitCode list_scenarios_command(const ListScenarios& command) {
                 for (const std::string& tag : scenario->tags) {
                     tags += (tags.empty() ? "" : ",") + quote_json(tag);
                 }
-                print_line(fmt::format(
+                print_json_line(fmt::format(
                     R"({{"v":1,"name":{},"path":{},"hash":"{:016x}","tags":[{}],"why":{}}})",
                     quote_json(scenario->name), quote_json(child), scenario->hash, tags,
                     quote_json(scenario->why)));
@@ -246,9 +247,10 @@ ExitCode print_diff(const std::vector<OriginRow>& own, const std::vector<OriginR
             continue;
         }
         if (json) {
-            print_line(fmt::format(R"({{"v":1,"pointer":{},"value":{},"other":{}}})",
-                                   quote_json(pointer), pair.first.empty() ? "null" : pair.first,
-                                   pair.second.empty() ? "null" : pair.second));
+            print_json_line(fmt::format(R"({{"v":1,"pointer":{},"value":{},"other":{}}})",
+                                        quote_json(pointer),
+                                        pair.first.empty() ? "null" : pair.first,
+                                        pair.second.empty() ? "null" : pair.second));
         } else {
             print_line(fmt::format("{}: {} | {}", pointer, pair.first.empty() ? "-" : pair.first,
                                    pair.second.empty() ? "-" : pair.second));
@@ -260,8 +262,9 @@ ExitCode print_diff(const std::vector<OriginRow>& own, const std::vector<OriginR
 void print_rows(const std::vector<OriginRow>& rows, bool origin, bool json) {
     for (const OriginRow& row : rows) {
         if (json) {
-            print_line(fmt::format(R"({{"v":1,"pointer":{},"value":{},"origin":{}}})",
-                                   quote_json(row.pointer), row.value, quote_json(row.origin)));
+            print_json_line(fmt::format(R"({{"v":1,"pointer":{},"value":{},"origin":{}}})",
+                                        quote_json(row.pointer), row.value,
+                                        quote_json(row.origin)));
         } else if (origin) {
             print_line(fmt::format("{:<44} {:<40} {}", row.pointer, row.value, row.origin));
         }
@@ -292,7 +295,7 @@ ExitCode show_scenario(const ShowScenario& command) {
     } else if (command.origin || command.json) {
         print_rows(origins_of(*path, *scenario), command.origin, command.json);
     } else if (command.resolved) {
-        print_text(resolved_text(*scenario));
+        print_json(resolved_text(*scenario));
     } else if (auto const read = read_text(split_child(*path).path)) {
         print_text(read->text);
     } else {
@@ -420,7 +423,11 @@ ExitCode preview_command(const std::string& name, std::uint64_t seeds, bool json
             return ExitCode::scenario;
         }
         Preview const preview = preview_scenario(*child, seeds_of(*child, std::nullopt, seeds));
-        print_text(json ? preview_json(*child, preview) + "\n" : preview_text(*child, preview));
+        if (json) {
+            print_json_line(preview_json(*child, preview));
+        } else {
+            print_text(preview_text(*child, preview));
+        }
         code = preview.warnings.empty() ? code : ExitCode::inconclusive;
     }
     return code;

@@ -249,7 +249,7 @@ ExitCode shrink_command(const ShrinkCommand& command, const std::vector<std::str
     save_others(*subject, result);
     std::int64_t const ms = static_cast<std::int64_t>(progress.seconds() * 1000);
     if (command.json) {
-        print_line(fmt::format(
+        print_json_line(fmt::format(
             "{{\"v\":1,\"type\":\"shrunk\",\"file\":{},\"signature\":{},\"seed\":\"{}\","
             "\"events_before\":{},\"events\":{},\"faults_before\":{},\"faults\":{},\"brokers\":{},"
             "\"messages\":{},\"virtual_ns\":{},\"tries\":{},\"wall_ms\":{},\"finished\":{}}}",

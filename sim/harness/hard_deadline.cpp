@@ -3,6 +3,7 @@
 #include "sim/harness/hard_deadline.h"
 
 #include "broker_core/base/check.h"
+#include "files/console.h"
 #include "files/text_input.h"
 #include "sim/harness/process_clock.h"
 #include "sim/harness/wall_clock.h"
@@ -62,8 +63,8 @@ pid_t process_at_work(pid_t parent) {
 
 }  // namespace
 
-HardDeadline::HardDeadline(Allowance allowance, std::string message, ExitCode code)
-    : message_{std::move(message)}, code_{code} {
+HardDeadline::HardDeadline(Allowance allowance, const std::string& message, ExitCode code)
+    : message_{console_safe(message)}, code_{code} {
     CHECK(pending == nullptr);
     pending = this;
     std::signal(SIGALRM, &HardDeadline::on_signal);

@@ -22,7 +22,7 @@ public:
     };
 
     /// Forks a watchdog. If the machine refuses another process, there is no deadline.
-    HardDeadline(Allowance allowance, std::string message, ExitCode code);
+    HardDeadline(Allowance allowance, const std::string& message, ExitCode code);
     HardDeadline(const HardDeadline&) = delete;
     HardDeadline& operator=(const HardDeadline&) = delete;
     ~HardDeadline();

@@ -2,6 +2,7 @@
 #include "sim/harness/scenario_files.h"
 
 #include "files/alike.h"
+#include "files/console.h"
 #include "files/installation.h"
 #include "files/output.h"
 #include "scenarios/parser.h"
@@ -21,18 +22,23 @@ namespace brokersim {
 
 void say(const std::string& text) {
     static bool const colour = wants_colour(environment, isatty(STDERR_FILENO) == 1);
-    std::fputs(colour ? coloured(text).c_str() : text.c_str(), stderr);
+    std::string const safe = console_safe(text);
+    std::fputs(colour ? coloured(safe).c_str() : safe.c_str(), stderr);
 }
 
 void print_line(const std::string& line) {
     print_text(line + "\n");
 }
 
+void print_json_line(const std::string& json) {
+    print_json(json + "\n");
+}
+
 std::optional<Scenario> load_scenario(const std::string& path, bool json) {
     ParseOutcome outcome = parse_scenario(path);
     if (!outcome.diagnostics.empty()) {
         if (json) {
-            print_text(render_json(outcome.diagnostics));
+            print_json(render_json(outcome.diagnostics));
         } else {
             say(render_text(outcome.diagnostics, 1));
         }

@@ -14,6 +14,7 @@ namespace brokersim {
 void say(const std::string& text);
 /// Prints one line to stdout, for programs.
 void print_line(const std::string& line);
+void print_json_line(const std::string& json);
 
 /// Loads a scenario; prints its mistakes to stderr (or as JSON to stdout).
 std::optional<Scenario> load_scenario(const std::string& path, bool json);

@@ -287,7 +287,7 @@ private:
         count(result, expected);
         without_failover_ += played.had_failover == false ? 1U : 0U;
         if (command_.json) {
-            print_line(round_line(played, scenario_.hash));
+            print_json_line(round_line(played, scenario_.hash));
         }
         LiveSums sums;
         sums.add(result.judgement);
@@ -437,7 +437,7 @@ ExitCode play_scenario(const LiveCommand& command, Scenario scenario, Source& so
     say(rounds.summary(code));
     probes.add(rounds.probes());
     if (command.json) {
-        print_line(probe_line(scenario.name, command.rounds, probe_counts(rounds.probes())));
+        print_json_line(probe_line(scenario.name, command.rounds, probe_counts(rounds.probes())));
     }
     return code;
 }

@@ -204,7 +204,7 @@ ExitCode tell_unready(const std::vector<Prepared>& unready, const MutantsCommand
     bool any_not_built = false;
     for (const Prepared& one : unready) {
         if (command.json) {
-            print_line(unmeasured_json(one.patch, word_of(one.readiness), one.why));
+            print_json_line(unmeasured_json(one.patch, word_of(one.readiness), one.why));
         }
         std::string const id = one.patch.id.empty() ? "" : one.patch.id + " ";
         say(fmt::format("{}: {}{}: {}\n", word_of(one.readiness), id, one.patch.name, one.why));
@@ -286,7 +286,7 @@ ExitCode judge(const MutantScore& score, const Scoreboard& board, MutantsSummary
 void tell(const MutantScore& score, const Scoreboard& board, const MutantsCommand& command) {
     const AcceptedScore* const accepted = accepted_of(board, score.patch);
     if (command.json) {
-        print_line(score_json(score, accepted));
+        print_json_line(score_json(score, accepted));
         return;
     }
     std::string const line = score_line(score, accepted);
@@ -378,16 +378,17 @@ ExitCode list_mutants(const MutantsCommand& command) {
     for (const PatchFile& patch : *catalogue) {
         bool const built = !mutant_executable(patch.name).empty();
         if (command.json) {
-            print_line(list_line(patch, scenario_of(patch), built));
+            print_json_line(list_line(patch, scenario_of(patch), built));
             continue;
         }
         print_line(fmt::format("{:<6}{:<34}{:<10}{:<10}{}", patch.id, patch.name,
                                name_of(patch.tier), built ? "" : "not built", patch.title));
     }
     for (const ImpossibleBug& bug : read_impossible()) {
-        print_line(command.json ? impossible_line(bug.id, bug.name, bug.why)
-                                : fmt::format("{:<6}{:<34}{:<20}{}", bug.id, bug.name,
-                                              "cannot exist", bug.why));
+        (command.json ? print_json_line : print_line)(
+            command.json
+                ? impossible_line(bug.id, bug.name, bug.why)
+                : fmt::format("{:<6}{:<34}{:<20}{}", bug.id, bug.name, "cannot exist", bug.why));
     }
     return ExitCode::ok;
 }
@@ -446,7 +447,7 @@ ExitCode run_mutants(const MutantsCommand& command) {
     }
     summary.exit_code = static_cast<int>(code);
     if (command.json) {
-        print_line(to_json(summary));
+        print_json_line(to_json(summary));
     }
     say(closing(summary, command));
     for (const MutantScore& score : scores) {

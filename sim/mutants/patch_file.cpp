@@ -196,7 +196,8 @@ tl::expected<PatchFile, std::string> parse_patch(const std::string& path, std::s
 }
 
 tl::expected<PatchFile, std::string> read_patch(const std::string& path, Origin origin) {
-    auto const read = read_text(path);
+    constexpr SizeLimit patch_limit{std::size_t{1} << 24U};
+    auto const read = read_text(path, patch_limit);
     if (!read) {
         return tl::unexpected("it cannot be read: " + read.error());
     }

@@ -1,6 +1,8 @@
 // Reads and writes the JSON of mutants. Besides pins.cpp, only this file here uses a JSON library.
 #include "sim/mutants/scoreboard.h"
 
+#include "files/json_text.h"
+
 #include <fmt/core.h>
 #include <nlohmann/json.hpp>
 
@@ -93,8 +95,12 @@ AcceptedScore accepted_of(const std::string& name, const Json& object) {
 }  // namespace
 
 tl::expected<Scoreboard, std::string> parse_scoreboard(const std::string& text) {
+    auto const read = parse_json(text);
+    if (!read) {
+        return tl::unexpected(in_words(read.error(), text));
+    }
     try {
-        Json const file = Json::parse(text);
+        const Json& file = *read;
         if (file.at("v").get<int>() != 1) {
             return tl::unexpected(
                 std::string{"this build does not know the version of the format"});

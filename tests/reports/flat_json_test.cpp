@@ -99,7 +99,7 @@ TEST_CASE("flat JSON: deep nesting is refused before the stack overflows", "[rep
     };
     FlatJson document;
 
-    CHECK(document.parse(nested(FlatJson::depth_max)) != nullptr);
+    CHECK(document.parse(nested(json_depth_max)) != nullptr);
     CHECK(document.parse(nested(1'000'000)) == nullptr);
 }
 
