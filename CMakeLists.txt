@@ -55,6 +55,7 @@ find_package(tl-expected REQUIRED)
 find_package(CLI11 2 REQUIRED)
 find_package(SQLite3 3.40 REQUIRED)
 find_path(PCG_INCLUDE_DIR pcg_random.hpp REQUIRED)
+find_library(CSV_LIBRARY csv REQUIRED)
 # The codecs of Kafka's record batches. Not every system has CMake packages for them.
 find_package(ZLIB REQUIRED)
 find_library(SNAPPY_LIBRARY snappy REQUIRED)

@@ -16,13 +16,12 @@ brokersim_library(brokersim_diagnosis brokersim::diagnosis NOT_IN_RUNS
             history_write.cpp ladder.cpp lanes.cpp timeline.cpp
     LINK brokersim::judge)
 brokersim_library(brokersim_reports brokersim::reports NOT_IN_RUNS
-    SOURCES bugs.cpp bundle.cpp campaign_page.cpp check.cpp csv_answers.cpp csv_cells.cpp
-            csv_check.cpp csv_columns.cpp csv_doubts.cpp csv_forms.cpp csv_headings.cpp
-            csv_history.cpp csv_lists.cpp csv_matcher.cpp csv_places.cpp csv_readings.cpp
-            csv_rival_columns.cpp csv_table.cpp escape.cpp groups.cpp headline.cpp jepsen.cpp
-            junit.cpp merge.cpp page.cpp perfetto.cpp results.cpp run_chart.cpp run_page.cpp
-            run_picture.cpp shiviz.cpp store.cpp summary.cpp summary_json.cpp surfaces.cpp
+    SOURCES bugs.cpp bundle.cpp campaign_page.cpp check.cpp escape.cpp groups.cpp headline.cpp
+            jepsen.cpp junit.cpp merge.cpp page.cpp perfetto.cpp results.cpp run_chart.cpp
+            run_page.cpp run_picture.cpp shiviz.cpp store.cpp summary.cpp summary_json.cpp
+            surfaces.cpp
     LINK brokersim::diagnosis nlohmann_json::nlohmann_json SQLite::SQLite3)
+add_subdirectory(lists)
 
 # The script and the style sheet of run pictures, as text for the C++ source that writes them.
 set(picture_script "")

@@ -1,6 +1,7 @@
 // Reads, judges and prints a history, and turns every kind of failure into an exit code.
 #include "reports/check.h"
 
+#include "reports/check_exit.h"
 #include "reports/doubt.h"
 #include "reports/final_reads.h"
 #include "reports/history_json.h"
@@ -19,20 +20,6 @@ namespace {
 
 constexpr int exit_internal = 70;
 constexpr int exit_environment = 75;
-constexpr int exit_unsupported = 77;
-constexpr int exit_cannot_judge = 125;
-
-int exit_code(Verdict verdict) {
-    switch (verdict) {
-        case Verdict::pass:
-            return 0;
-        case Verdict::fail:
-            return 1;
-        case Verdict::inconclusive:
-            break;
-    }
-    return 6;
-}
 
 std::string equal_text(const EqualPayloads& equal) {
     return equal.messages == 0
@@ -111,15 +98,21 @@ int check(const std::string& path, TextInput& in, CheckOutput output, std::ostre
 
 }  // namespace
 
-int run_check(const std::string& path, std::istream& in, CheckOutput output, std::ostream& out,
-              std::ostream& err) noexcept {
+int exit_code(Verdict verdict) {
+    switch (verdict) {
+        case Verdict::pass:
+            return 0;
+        case Verdict::fail:
+            return 1;
+        case Verdict::inconclusive:
+            break;
+    }
+    return 6;
+}
+
+int exit_code_of(const std::string& path, const std::function<int()>& check) noexcept {
     try {
-        if (path == "-") {
-            TextInput text{in};
-            return check(path, text, output, out, err);
-        }
-        TextInput text{path};
-        return check(path, text, output, out, err);
+        return check();
     } catch (const std::bad_alloc&) {
         std::fputs("brokersim: out of memory\n", stderr);
         return exit_environment;
@@ -128,6 +121,14 @@ int run_check(const std::string& path, std::istream& in, CheckOutput output, std
         std::cerr << path << ": " << error.what() << '\n';
         return exit_internal;
     }
+}
+
+int run_check(const std::string& path, std::istream& in, CheckOutput output, std::ostream& out,
+              std::ostream& err) noexcept {
+    return exit_code_of(path, [&] {
+        TextInput text = path == "-" ? TextInput{in} : TextInput{path};
+        return check(path, text, output, out, err);
+    });
 }
 
 int run_check(const std::string& path, CheckOutput output, std::ostream& out,

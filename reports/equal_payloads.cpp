@@ -97,16 +97,29 @@ private:
         }
     }
 
+    /// Leaves out the payloads that were sent only once, which most are.
     void collect_sends() {
-        for (const SendOps& send : pair_equal_sends(history_)) {
-            const History::Op& op =
-                history_.ops()[send.completed != none ? send.completed : send.invoked];
-            std::uint32_t number = 0;
-            for (const SendMop& mop : history_.sends(op)) {
+        std::vector<SendOps> const sends = pair_equal_sends(history_);
+        auto const last_op = [this](const SendOps& send) -> const History::Op& {
+            return history_.ops()[send.completed != none ? send.completed : send.invoked];
+        };
+        std::vector<std::uint32_t> times_sent(history_.names.value_count());
+        for (const SendOps& send : sends) {
+            for (const SendMop& mop : history_.sends(last_op(send))) {
+                ++times_sent[mop.value];
+            }
+        }
+        for (const SendOps& send : sends) {
+            const History::Op& op = last_op(send);
+            for (std::uint32_t number = 0; number < op.count; ++number) {
+                const SendMop& mop = history_.sends(op)[number];
+                if (times_sent[mop.value] == 1) {
+                    continue;
+                }
                 groups_[{mop.key, mop.value}].sent.push_back(
                     {.invoked = send.invoked,
                      .completed = send.completed,
-                     .mop = number++,
+                     .mop = number,
                      .offset = op.type == OpType::ok ? mop.offset : absent,
                      .failed = op.type == OpType::fail,
                      .has_order = send.has_order});

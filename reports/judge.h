@@ -89,7 +89,7 @@
 // (an INDETERMINATE message was stored), LOST_EXCUSED (a legal loss), UNSEEN (acknowledged, but no
 // client read that far: INCONCLUSIVE), VACUOUS (nothing acknowledged, nothing read: INCONCLUSIVE).
 // Notes that name what unknown things explain: REMOVED (J14), REWIND_ALLOWED (J13), GAP_ALLOWED
-// (offsets that may hold control entries), RECEIVED_AGAIN (only of two lists: csv_check.h).
+// (offsets that may hold control entries), RECEIVED_AGAIN (only of two lists: lists/verdict.h).
 // A history without anomalies is also INCONCLUSIVE if a final read failed (final_reads.h).
 //
 // The exact condition of each anomaly is at its function. The judge is linear in ops and records.

@@ -4,7 +4,7 @@
 #include "files/installation.h"
 #include "files/output.h"
 #include "reports/check.h"
-#include "reports/csv_check.h"
+#include "reports/lists/check_lists.h"
 
 #include <CLI/CLI.hpp>
 
@@ -15,7 +15,7 @@
 namespace brokersim {
 namespace {
 
-/// tests/command/histories.py checks the example.
+/// tests/command/recorded.py checks the example.
 constexpr const char* format_help =
     R"(A history has a header, then one JSON object per line, in the order of events:
 
@@ -28,25 +28,34 @@ constexpr const char* format_help =
   key    topic and partition          type   invoke, then ok, fail (certainly not stored) or info
   value  the message, best unique     drain  the final read of one partition, [start, hw)
 
-Two lists do as well, one message per line, with any separator and heading:
+Two lists do as well: what was sent, with its answers, and what was received.
 
-  brokersim check --csv sent.csv received.csv
+  brokersim check --csv sent.csv received.txt
 
-Exit codes: 0 pass, 1 fail, 6 inconclusive, 75 out of memory, 77 transactions, 125 not readable.)";
+`check` chooses among these formats, and asks if two fit with different verdicts:
 
-std::vector<reports::CsvRole> roles_or_throw(const std::string& option, const std::string& words) {
-    std::vector<reports::CsvRole> roles;
-    if (!words.empty()) {
-        roles = reports::csv_roles(words);
-        if (roles.empty()) {
-            throw CLI::ValidationError(
-                option, "\"" + words +
-                            "\": name each column value, partition, offset, answer or -, and value "
-                            "exactly once");
-        }
+)";
+constexpr const char* exit_help =
+    "Exit codes: 0 pass, 1 fail, 6 inconclusive, 75 out of memory, 77 transactions, 125 not "
+    "readable.";
+
+/// The options about one of the two lists.
+struct ListWords {
+    std::string option;  // "--sent" or "--received"
+    std::string format = {};
+    std::string columns = {};
+
+    [[nodiscard]] reports::lists::ListArgument parse(const std::string& path) const {
+        auto const or_throw = [this](auto parsed, const char* suffix) {
+            if (!parsed) {
+                throw CLI::ValidationError(option + suffix, parsed.error());
+            }
+            return std::move(*parsed);
+        };
+        return {path, or_throw(reports::lists::parse_format(format), "-format"),
+                or_throw(reports::lists::parse_columns(columns), "-columns")};
     }
-    return roles;
-}
+};
 
 }  // namespace
 
@@ -65,33 +74,42 @@ struct CheckWords {
                 ->expected(2)
                 ->excludes(file);
         check_app
-            .add_flag("--complete", lists_check.is_complete,
+            .add_flag("--complete", known.is_complete,
                       "the second list has all that was ever written to the topic: what is missing "
                       "there is lost")
             ->needs(csv);
         check_app
-            .add_flag("--idempotent", lists_check.is_idempotent,
+            .add_flag("--idempotent", known.is_idempotent,
                       "the producer was idempotent: no retry explains a copy")
             ->needs(csv);
         check_app
-            .add_flag("--compacted", lists_check.is_compacted,
+            .add_flag("--compacted", known.is_compacted,
                       "the topic is compacted: replaced records are not lost")
             ->needs(csv);
         check_app
-            .add_flag("--as-written", lists_check.is_as_written,
+            .add_flag("--as-written", known.is_as_written,
                       "no program changed the lists: messages that differ in letter case, accents "
                       "or blanks are different messages")
             ->needs(csv);
         check_app
-            .add_option(
-                "--sent-columns", sent_columns,
-                "what the columns are, if that is not found: value,partition,offset,answer; "
-                "- for others; answer=WORD names the answer that means stored")
+            .add_flag("--read-committed", known.is_read_committed,
+                      "the consumer had isolation.level=read_committed: it must not get aborted "
+                      "messages")
             ->needs(csv);
         check_app
-            .add_option("--received-columns", received_columns, "the same for the second list")
+            .add_option("--sent-format", sent.format,
+                        "the format of the first list, as named below")
             ->needs(csv);
-        check_app.footer(std::string{format_help} +
+        check_app
+            .add_option("--sent-columns", sent.columns,
+                        "its columns: value,topic,partition,offset,answer in their order, with - "
+                        "for others, or each as ROLE:NAME; answer=WORD names the answer that means "
+                        "stored")
+            ->needs(csv);
+        check_app.add_option("--received-format", received.format, "the format of the second list")
+            ->needs(csv);
+        check_app.add_option("--received-columns", received.columns, "its columns")->needs(csv);
+        check_app.footer(format_help + reports::lists::formats_help() + "\n\n" + exit_help +
                          "\n\nEvery field of a history: " + shipped_path("reports/RECORDING.md") +
                          "\nA recorder for kafka-python: " + shipped_path("reports/recorder.py"));
     }
@@ -99,9 +117,9 @@ struct CheckWords {
     CLI::App& check_app;
     std::string history;
     std::vector<std::string> lists;
-    reports::CsvCheck lists_check;
-    std::string sent_columns;
-    std::string received_columns;
+    reports::lists::Assumptions known;
+    ListWords sent{"--sent"};
+    ListWords received{"--received"};
     bool json = false;
 };
 
@@ -109,7 +127,7 @@ CheckCli::CheckCli(CLI::App& app) : words_{std::make_unique<CheckWords>(app)} {}
 CheckCli::~CheckCli() = default;
 
 int CheckCli::run() const {
-    OutputStream out;
+    OutputStream out{words_->json ? print_json : print_text};
     auto const output = words_->json ? reports::CheckOutput::json : reports::CheckOutput::text;
     if (words_->lists.empty()) {
         if (words_->history.empty()) {
@@ -117,12 +135,9 @@ int CheckCli::run() const {
         }
         return reports::run_check(words_->history, output, out, std::cerr);
     }
-    reports::CsvCheck& check = words_->lists_check;
-    check.sent = words_->lists[0];
-    check.received = words_->lists[1];
-    check.columns.sent = roles_or_throw("--sent-columns", words_->sent_columns);
-    check.columns.received = roles_or_throw("--received-columns", words_->received_columns);
-    return reports::run_csv_check(check, output, out, std::cerr);
+    reports::lists::ListCheck const check{words_->sent.parse(words_->lists[0]),
+                                          words_->received.parse(words_->lists[1]), words_->known};
+    return reports::lists::run_list_check(check, output, out, std::cerr);
 }
 
 }  // namespace brokersim

@@ -170,12 +170,12 @@ class SavedLists(unittest.TestCase):
         """Offsets of an incident agree with the messages better than the messages do."""
         sent = [f"{i},ok" for i in range(100)]
         received = [f"0 {i} {min(2 * i, i + 50)}" for i in range(100)]
-        self.expect_refused("columns unknown", ["--received-columns partition,offset,value"],
-                            sent, received)
-        done = self.check(sent, received, ("--json", "--complete", "--received-columns",
-                                           "partition,offset,value"))
-        self.assertEqual(done.returncode, 1)
-        self.assertEqual(json.loads(done.stdout)["accounting"]["lost"], 50)
+        for columns in (), ("--received-columns", "partition,offset,value"):
+            done = self.check(sent, received, ("--json", "--complete", *columns))
+            self.assertEqual(done.returncode, 1)
+            self.assertEqual(json.loads(done.stdout)["accounting"]["lost"], 50)
+        self.expect_refused("either column may have them", ["several formats"], sent,
+                            [line[2:] for line in received])
         clean = self.check(sent, [f"0 {i} {i}" for i in range(100)])
         self.assertEqual(clean.returncode, 0, clean.stderr)
 
@@ -237,7 +237,7 @@ class SavedLists(unittest.TestCase):
             with self.subTest(good=good, bad=bad):
                 self.assertEqual((done.returncode, done.stdout), (125, b""))
                 for word in (f'"{unknown}" in column "{heading}"',
-                             f"--sent-columns 'value,answer={unknown}'"):
+                             f"value,answer={unknown}"):
                     self.assertIn(word, done.stderr.decode())
                 told = self.answered(heading, good, bad, (
                     "--complete", "--sent-columns", f"value,answer={good}"))
@@ -259,7 +259,7 @@ class SavedLists(unittest.TestCase):
     def test_answers_that_options_cannot_have(self):
         done = self.answered("status", '"it\'s in, n=1"', "timeout")
         option = "value,answer=its in n1"
-        self.assertIn(f"--sent-columns '{option}'", done.stderr.decode())
+        self.assertIn(f"--sent-columns='{option}'", done.stderr.decode())
         told = self.answered("status", '"it\'s in, n=1"', "timeout",
                              ("--complete", "--sent-columns", option))
         self.assertEqual(told.returncode, 1, told.stderr)
@@ -332,7 +332,7 @@ class SavedLists(unittest.TestCase):
         table = [HEADING, *self.sent]
         twice = [*self.received[:20], self.received[0], *self.received[20:]]
         self.expect_alike("two files joined", [*table[:9], HEADING, *table[9:]], twice)
-        self.expect_refused("two files with other columns", ["offset, value, partition", "joined"],
+        self.expect_refused("two files with other columns", ["line 60", '"value"', "no offset"],
                             table, [*self.received, "offset,value,partition", "70,x,0"])
         french = ["Message envoy\u00e9,Partition,Offset,R\u00e9ponse", *self.sent]
         self.expect_alike("French", french, ["Partition,Offset,Message re\u00e7u",
@@ -360,7 +360,7 @@ class SavedLists(unittest.TestCase):
         values = [f"m{i}" for i in range(6)]
         for word, received in (
                 ("dtype", [*values, "dtype: object"]), ("done", [*values, "done"]),
-                ("one message per line", [",".join(values)]),
+                ("no message in common", [",".join(values)]),
                 ("each message in one line",
                  [f"- offset: {i}\n  message: m{i}" for i in range(6)])):
             self.expect_refused(word, [word], sent, received)
@@ -368,7 +368,7 @@ class SavedLists(unittest.TestCase):
     def test_columns_that_may_be_answers(self):
         """A list without headings whose second column has a few words, or 0 and 1."""
         received = [f"m{i}" for i in range(5)]
-        for good, bad in (("fine", "bad"), ("0", "1"), ("x", ""), ("204", "500")):
+        for good, bad in (("fine", "bad"), ("0", "1"), ("x", "")):
             sent = [f"m{i},{bad if i == 5 else good}" for i in range(6)]
             done = self.check(sent, received, ("--complete",))
             with self.subTest(good=good, bad=bad):
@@ -377,6 +377,9 @@ class SavedLists(unittest.TestCase):
                 told = ("--complete", "--sent-columns", f"value,answer={good}")
                 self.assertEqual(self.check(sent, received, told).returncode, 0)
                 self.assertEqual(self.check(sent, received[1:], told).returncode, 1)
+        statuses = [f"m{i},{500 if i == 5 else 204}" for i in range(6)]
+        self.assertEqual(self.check(statuses, received, ("--complete",)).returncode, 0)
+        self.assertEqual(self.check(statuses, received[1:], ("--complete",)).returncode, 1)
         parts = [f"m{i},{i % 2}" for i in range(6)]
         self.assertEqual(self.check(parts, [f"{i % 2},m{i}" for i in range(6)]).returncode, 0)
 
@@ -396,7 +399,8 @@ class SavedLists(unittest.TestCase):
         self.expect_refused("no offset", ['"12a"', "column 3", "first list"],
                             self.changed(1, ",0,0,", ",0,12a,"))
         split = [line.replace(",0,order 0", ",1,000,order 0") for line in self.received]
-        self.expect_refused("a comma that separates", ["thousands"], [HEADING, *self.sent], split)
+        self.expect_refused("a comma that separates", ['"000,order 0"'], [HEADING, *self.sent],
+                            split)
 
     def test_order_of_the_lists(self):
         self.expect_refused("swapped", ["only the second list has answers", "comes first"],

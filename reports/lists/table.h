@@ -1,0 +1,86 @@
+// The rows and columns that the reader of a format makes of a list, and the lines that it reads.
+#pragma once
+
+#include <tl/expected.hpp>
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <memory_resource>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace brokersim::reports::lists {
+
+inline constexpr std::size_t list_lines_max = 50'000'000;
+inline constexpr std::size_t columns_max = 256;
+
+/// Why a list does not fit a format.
+struct Misfit {
+    std::uint32_t line = 0;  // from 1; 0: the list as a whole
+    std::string text;
+};
+template <class T>
+using OrMisfit = tl::expected<T, Misfit>;
+[[nodiscard]] tl::unexpected<Misfit> misfit(std::uint32_t line, std::string text);
+
+[[nodiscard]] std::string_view trimmed(std::string_view text);
+[[nodiscard]] bool has_digit(std::string_view text);
+[[nodiscard]] bool is_digits(std::string_view text);
+/// The text in quotes, shortened and safe for a console.
+[[nodiscard]] std::string cited(std::string_view text);
+
+/// Iterates over the lines of a list.
+class Lines {
+public:
+    explicit Lines(std::string_view text);
+
+    /// Moves to the next line that may hold a record: skips blank lines, the status lines of kcat
+    /// and of the console consumer, Excel's `sep=`, and a Markdown fence around the list.
+    bool next();
+    /// Moves to the very next line.
+    bool next_raw();
+    /// Continues with the line behind the one that contains `place`.
+    void skip_through(const char* place);
+
+    [[nodiscard]] std::string_view text() const { return line_; }
+    /// The current line and all text behind it.
+    [[nodiscard]] std::string_view rest() const { return {line_.begin(), rest_.end()}; }
+    [[nodiscard]] std::uint32_t number() const { return number_; }
+
+private:
+    std::string_view rest_;
+    std::string_view line_;
+    std::uint32_t number_ = 0;
+};
+
+struct Column {
+    std::string name;                     // empty: it has none
+    std::vector<std::string_view> cells;  // by row; a missing cell has no data()
+};
+
+/// Cells are views into the list, or into the table's own memory if the reader decoded them.
+class Table {
+public:
+    std::vector<Column> columns;
+    std::vector<std::uint32_t> lines;  // by row
+    bool has_names = false;
+    bool is_unfinished = false;           // the producer ended before it had logged all its sends
+    std::unique_ptr<std::string> source;  // if the cells are views into another text than the list
+
+    void add_row(std::uint32_t line);
+    /// Sets a cell of the last row. Returns false beyond columns_max, or if the cell is set.
+    bool set(std::size_t column, std::string_view cell);
+    bool set(std::string_view name, std::string_view cell);
+    void erase_rows(const std::function<bool(std::size_t row)>& is_erased);
+    /// A copy that lives as long as the table.
+    std::string_view keep(std::string_view text);
+
+private:
+    std::unique_ptr<std::pmr::monotonic_buffer_resource> memory_ =
+        std::make_unique<std::pmr::monotonic_buffer_resource>();
+};
+
+}  // namespace brokersim::reports::lists
