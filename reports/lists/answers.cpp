@@ -42,6 +42,9 @@ std::vector<bool (*)(std::int64_t)> numberings_of(const Column& column, const st
     numbers.erase(std::ranges::unique(numbers).begin(), numbers.end());
     bool const all_differ = numbers.size() == count && count > 2;
     constexpr std::size_t error_codes_max = 10;
+    if (contains_any(name, "timeout") && !numbers.empty() && numbers.back() > 1) {
+        return {error_codes, offsets};  // they may be durations
+    }
     if (names_errors || numbers.empty() || (numbers.back() == 0 && !names_success)) {
         return {error_codes};
     }
@@ -99,9 +102,10 @@ public:
     [[nodiscard]] bool is_empty(std::size_t row) const {
         return empty_cells_.contains(column_.cells[row]);
     }
-    /// Such as the word "sent" in each line of a log.
+    /// Such as the word "sent" in each line of a log, but not "ok" under a heading.
     [[nodiscard]] bool says_nothing() const {
-        return answers_.size() == 1 && answer(0) != Answer::aborted;
+        return answers_.size() == 1 && answer(0) != Answer::aborted &&
+               !(has_strong_words_ && !name_.empty());
     }
 
 private:

@@ -16,8 +16,9 @@ namespace {
 
 constexpr std::string_view stored_words =
     "ok okay ack acks acked acknowledged success succeeded successful successfully delivered done "
-    "stored persisted committed written completed complete published confirmed appended saved "
-    "produced replicated gespeichert bestatigt erfolg erfolgreich succes reussi exito ✓ ✔ ✅ ☑";
+    "stored persisted commit committed written completed complete published confirmed appended "
+    "saved produced replicated gespeichert bestatigt erfolg erfolgreich succes reussi exito "
+    "✓ ✔ ✅ ☑";
 constexpr std::string_view yes_words =
     "true t yes y on ja oui si sim tak vrai wahr vero waar verdadero да истина 是 はい ✓ ✔ ✅ ☑ √ "
     "👍";

@@ -2,6 +2,7 @@
 // and known words are answers.
 #include "reports/lists/columns.h"
 
+#include "files/alike.h"
 #include "reports/escape.h"
 #include "reports/lists/cells.h"
 
@@ -60,6 +61,14 @@ struct Profile {
                                 text.find_first_not_of("0123456789-/:.,+ TZ") == text.npos;
                      });
     }
+    [[nodiscard]] bool may_have_topics() const {
+        return numbers == 0 && !has_times() && texts.size() < texts_max &&
+               (repeats() || std::ranges::none_of(texts, has_digit));
+    }
+    /// How many different cells it has at most, or texts_max.
+    [[nodiscard]] std::size_t variety() const {
+        return std::min(texts.size() + std::min(numbers, range()), texts_max);
+    }
     [[nodiscard]] bool has_answers() const {
         return has(Word::stored) || has(Word::sent) || has(Word::failed) || has(Word::aborted) ||
                ((has(Word::yes) || has(Word::no)) && !has(Word::unknown));
@@ -104,10 +113,25 @@ private:
         return std::ranges::any_of(named_, &std::optional<Role>::has_value);
     }
 
-    /// Numbers are messages only if no other column can be, and not between two other numbers.
+    /// Whether a key or an id tells messages apart that the column named "value" does not.
+    [[nodiscard]] bool may_be_id(std::size_t column) const {
+        const Profile& id = profiles_[column];
+        const Profile& value = profiles_[static_cast<std::size_t>(
+            std::ranges::find(named_, Role::value) - named_.begin())];
+        return named_[column].value_or(Role::other) == Role::other && id.numbers == 0 &&
+               !id.has_times() && value.variety() < std::min(value.rows, Profile::texts_max) &&
+               id.variety() >= value.variety() + (side_ == Side::sent ? 1 : 0);
+    }
+
+    /// Numbers are messages only at the end of a consumer's line, or if no other column can be and
+    /// they do not stand between two other numbers.
     [[nodiscard]] bool may_hold_messages(std::size_t column) const {
-        if (names(Role::value) || has_known_names() || !profiles_[column].is_numeric()) {
-            return names(Role::value) ? named_[column] == Role::value : !named_[column];
+        if (names(Role::value)) {
+            return named_[column] == Role::value || may_be_id(column);
+        }
+        if (has_known_names() || !profiles_[column].is_numeric() ||
+            (side_ == Side::received && column + 1 == named_.size())) {
+            return !named_[column];
         }
         auto const is_place = [](const Profile& one) {
             return one.is_numeric() && !one.has_times();
@@ -184,17 +208,21 @@ private:
                                                                            : Role::offset;
             found.skips_text = !is_answer;
         } else if (numeric.size() > 1) {
-            std::size_t partition = numeric[0];
-            std::size_t offset = numeric[1];
+            // Keys and sizes are numbers too, but none has a smaller range than the partitions.
+            auto const first = std::min_element(
+                numeric.begin(), numeric.end() - 1,
+                [&](auto a, auto b) { return profiles_[a].range() < profiles_[b].range(); });
+            std::size_t partition = first[0];
+            std::size_t offset = first[1];
             if (profiles_[partition].range() >
                 (offset == partition + 1 ? 4 : 1) * profiles_[offset].range()) {
                 std::swap(partition, offset);
             }
             found.columns[partition].role = Role::partition;
             found.columns[offset].role = Role::offset;
-            if (partition > 0 && found.columns[partition - 1].role == Role::other &&
-                profiles_[partition - 1].numbers == 0 && profiles_[partition - 1].repeats() &&
-                !profiles_[partition - 1].has_times()) {
+            Role const before = partition > 0 ? found.columns[partition - 1].role : Role::value;
+            if ((before == Role::other || (before == Role::answer && side_ == Side::received)) &&
+                profiles_[partition - 1].may_have_topics()) {
                 found.columns[partition - 1].role = Role::topic;
             }
         }
@@ -203,8 +231,7 @@ private:
     void find_possible_answers(Reading& found) const {
         for (std::size_t i = 0; i < named_.size(); ++i) {
             const Profile& profile = profiles_[i];
-            std::size_t const kinds =
-                profile.texts.size() + (profile.numbers > 0 ? profile.range() : 0);
+            std::size_t const kinds = profile.variety();
             bool const is_free =
                 found.columns[i].role == Role::other || found.columns[i].role == Role::partition;
             if (!named_[i] && is_free && !found.has(Role::answer) && !found.has(Role::offset) &&
@@ -287,9 +314,12 @@ void Reading::ignore(Role role) {
 }
 
 std::string Reading::in_words() const {
-    std::vector<std::string_view> names;
+    std::vector<std::string> names;
     for (const ColumnRole& column : columns) {
-        names.push_back(role_names[static_cast<std::size_t>(column.role)]);
+        std::string& role = names.emplace_back(role_names[static_cast<std::size_t>(column.role)]);
+        if (column.role != Role::other && !column.name.empty() && column.name != role) {
+            role += ':' + visible_excerpt(column.name);
+        }
     }
     return fmt::format("{} (format {})", fmt::join(names, ", "), shell_quoted(format.name()));
 }

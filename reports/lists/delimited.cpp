@@ -25,6 +25,7 @@ public:
     ~CsvReader() { csv_free(&parser_); }
 
     OrMisfit<Table> read(std::string_view text) {
+        table_.expect_lines_of(text);
         for (Lines lines{text}; is_in_row_ ? lines.next_raw() : lines.next();) {
             if (!std::exchange(is_in_row_, true)) {
                 table_.add_row(lines.number());
@@ -122,11 +123,12 @@ void split_line(std::string_view line, std::string_view separator, std::size_t m
 
 OrMisfit<Table> read_lines(std::string_view text, const Layout& /*layout*/) {
     Table table;
-    table.columns.resize(1);
+    table.expect_lines_of(text);
     for (Lines lines{text}; lines.next();) {
         table.add_row(lines.number());
         table.set(0, lines.text());
     }
+    table.columns.resize(1);
     return table;
 }
 
@@ -136,10 +138,19 @@ OrMisfit<Table> read_csv(std::string_view text, const Layout& layout) {
 
 OrMisfit<Table> read_split(std::string_view text, const Layout& layout) {
     Table table;
+    table.expect_lines_of(text);
     std::vector<std::string_view> cells;
     for (Lines lines{text}; lines.next();) {
         if (!add_split_row(table, lines.text(), lines.number(), layout, cells)) {
             return misfit(lines.number(), fmt::format("fewer than {} cells", cells.size()));
+        }
+    }
+    if (table.columns.size() == 1 && layout.argument != " " &&
+        !has_digit(table.columns[0].cells[0])) {
+        split_line(table.columns[0].cells[0], layout.argument, columns_max, cells);
+        if (cells.size() > 1 && count_sure_names(cells) > 0) {
+            table.columns[0].cells[0] =
+                "value";  // the heading of a file whose rows are the payloads
         }
     }
     return take_heading(std::move(table));
@@ -147,6 +158,7 @@ OrMisfit<Table> read_split(std::string_view text, const Layout& layout) {
 
 OrMisfit<Table> read_words(std::string_view text, const Layout& layout) {
     Table table;
+    table.expect_lines_of(text);
     std::vector<std::string_view> cells;
     for (Lines lines{text}; lines.next();) {
         split_line(lines.text(), layout.argument, layout.before + 1 + layout.after, cells);

@@ -113,7 +113,15 @@ std::string for_each_candidate(const Source& source, Side side,
         }
     });
     // Most formats fail in the first line, which says nothing.
-    return latest && (latest->line > 1 || digests.empty()) ? latest->text : "";
+    if (latest && (latest->line > 1 || (digests.empty() && (!source.format.name.empty() ||
+                                                            source.format.is_counted)))) {
+        return latest->text;
+    }
+    return digests.empty() ? fmt::format(
+                                 "no usual format gives the {} list these columns: name its format "
+                                 "too, such as split:SEP",
+                                 side == Side::sent ? "first" : "second")
+                           : "";
 }
 
 struct Fit {

@@ -250,7 +250,7 @@ std::string warning_about(const Lists& lists) {
             return not_utf8(*wrong);
         }
     }
-    return "";
+    return lists.warning;
 }
 
 std::string why_nothing_is_common(std::string_view sent, std::string_view received) {

@@ -83,6 +83,10 @@ Layouts split_layouts(const Sample& sample, const FormatOption& option) {
             layouts.push_back({sample.separator, i, sample.heading.size() - 1 - i});
         }
     }
+    // Whole lines below a heading: the rows of a file may be the payloads.
+    if (count_sure_names(sample.first) > 0 && std::ranges::count(sample.first, "offset") == 0) {
+        layouts.push_back({sample.separator, 0, 0});
+    }
     // Numbers and answers follow a payload, unlike the last word of a sentence.
     std::set<std::string_view> words(sample.last_cells.begin(), sample.last_cells.end());
     bool const ends_in_column =
@@ -90,10 +94,8 @@ Layouts split_layouts(const Sample& sample, const FormatOption& option) {
         std::ranges::any_of(words, [](auto cell) { return word_of(cell) == Word::stored; });
     for (std::size_t before = 0; sample.heading.empty() && before <= before_max; ++before) {
         for (std::size_t after = 0; after <= (ends_in_column ? after_max : 0); ++after) {
-            // A single column differs from `lines` by its heading.
-            bool const is_useful = before + after > 0 || !option.name.empty() ||
-                                   (sample.separator == "," && count_sure_names(sample.first) == 1);
-            if (is_useful && before + after < sample.usual_cells()) {
+            if ((before + after > 0 || !option.name.empty()) &&
+                before + after < sample.usual_cells()) {
                 layouts.push_back({sample.separator, before, after});
             }
         }
@@ -109,7 +111,13 @@ Layouts words_layouts(const Sample& sample, const FormatOption& option) {
     Layouts layouts;
     for (std::size_t const cells :
          std::set{sample.usual_cells(), sample.rows.empty() ? 1 : sample.rows.front().size()}) {
-        if (cells > 1 && cells <= Sample::cells_max) {
+        // After nothing but numbers, only the last cell can be a text, and `split` reads that.
+        bool const has_early_text = std::ranges::any_of(sample.rows, [&](const auto& row) {
+            return row.size() < cells ||
+                   !std::all_of(row.begin(), row.begin() + static_cast<std::ptrdiff_t>(cells - 1),
+                                is_digits);
+        });
+        if (cells > 1 && cells <= Sample::cells_max && (has_early_text || !option.name.empty())) {
             layouts.push_back({sample.separator, cells - 1});
         }
     }
@@ -127,9 +135,11 @@ Layouts pairs_layouts(const Sample& sample, const FormatOption& option) {
     }
     std::set<std::string_view> names;
     for (const auto& row : sample.rows) {
-        for (std::string_view const word : row) {
-            std::string_view const name = word.substr(0, word.find('='));
-            if (name.size() < word.size() && role_of_name(name) == Role::value) {
+        for (std::size_t i = 0; i < row.size(); ++i) {
+            std::string_view const name = row[i].substr(0, row[i].find('='));
+            bool const is_pair =
+                name.size() < row[i].size() || (i + 1 < row.size() && row[i + 1] == "=");
+            if (is_pair && role_of_name(name) == Role::value) {
                 names.insert(name);
                 break;
             }

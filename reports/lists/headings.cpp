@@ -38,7 +38,8 @@ Row row_of(const Table& table, std::size_t row) {
 }
 
 bool has_number(const Row& row) {
-    return std::ranges::any_of(row, [](auto cell) { return plain_number(cell).has_value(); });
+    return std::ranges::any_of(
+        row, [](auto cell) { return plain_number(cell.substr(0, cell.find(','))).has_value(); });
 }
 
 /// Whether a column has a word in the first row, and numbers below it.

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <span>
 
 namespace brokersim::reports::lists {
@@ -38,6 +39,13 @@ public:
                 }
                 pattern.fields_ += format[++at];
                 pattern.texts_.emplace_back();
+            } else if (format.substr(at).starts_with("\\x")) {
+                unsigned code = 0;
+                std::string_view const hex = format.substr(at + 2, 2);
+                at = static_cast<std::size_t>(
+                         std::from_chars(hex.begin(), hex.end(), code, 16).ptr - format.begin()) -
+                     1;
+                pattern.texts_.back() += static_cast<char>(code);
             } else if (format[at] == '%' || (format[at] == '\\' && next != '\0')) {
                 ++at;
                 pattern.texts_.back() += next == 't' ? '\t' : next == 'n' ? '\n' : next;
@@ -139,8 +147,8 @@ OrMisfit<Table> read_kcat(std::string_view text, const Layout& layout) {
                 if (end == nullptr) {
                     return misfit(
                         lines.number(),
-                        "the line does not match the format string. Payloads with line ends "
-                        "need %S before %s, or `kcat -J`");
+                        "the line does not match the format string. Each record must end a line, "
+                        "and payloads with line ends need %S before %s, or `kcat -J`");
                 }
                 lines.skip_through(end - 1);
             }
@@ -170,7 +178,8 @@ OrMisfit<Table> read_console(std::string_view text, const Layout& layout) {
     // The first record says which labels were asked for: a later payload may look like one.
     std::vector<std::string_view> cells;
     std::vector<std::string_view> columns;
-    auto const label_of = [&](std::string_view cell) {
+    auto const label_of = [&](std::string_view& cell) {
+        cell = trimmed(cell);
         auto const found =
             std::ranges::find_if(labels, [&](auto label) { return cell.starts_with(label); });
         return static_cast<std::size_t>(found - labels.begin());

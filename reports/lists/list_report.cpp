@@ -135,8 +135,7 @@ std::vector<std::string> conclusions(const ListCheck& check, const ListVerdict& 
 /// Lines about how the lists were read.
 std::string reading_hints(const ListCheck& check, const ListVerdict& verdict) {
     std::string text;
-    if (verdict.judgement.verdict == Verdict::inconclusive &&
-        verdict.sent.reading.columns.size() == 1 && verdict.received.reading.columns.size() == 1) {
+    if (verdict.judgement.verdict == Verdict::inconclusive && verdict.may_hide_places) {
         text +=
             "\nWhole lines were compared. If numbers in them are places, name the columns, as in"
             "\n--sent-columns=partition,offset,value --received-columns=partition,offset,value";

@@ -58,37 +58,57 @@ OrMisfit<List> list_of(const Table& table, const Reading& reading, Side side, Li
     auto const values = reading.column_of(Role::value);
     auto const topics = reading.column_of(Role::topic);
     auto const partitions = reading.column_of(Role::partition);
+    // As GROUP BY prints it. A second copy is enough to keep the lists from passing.
+    bool const has_counts = side == Side::received && table.columns.size() == 2 &&
+                            is_in("count cnt times", table.columns[1 - *values].name);
     list.messages.reserve(table.lines.size());
     for (std::size_t row = 0; row < table.lines.size(); ++row) {
         auto const place = partitions ? partition_cell(cell(partitions, row)) : PartitionCell{};
         if (!place) {
             return misfit(table.lines[row], cited(cell(partitions, row)) + " is no partition");
         }
-        std::string_view const value = cell(values, row);
+        std::string_view value = cell(values, row);
+        // A row that ends before its message, or lacks that field, is a record only by its offset.
+        if (value.empty() &&
+            ((!offsets->empty() && (*offsets)[row] != absent) ||
+             (value.data() != nullptr && std::ranges::any_of(table.columns, [&](const Column& one) {
+                  return !one.cells[row].empty();
+              })))) {
+            value = empty_payload;
+        }
         std::string_view const topic = topics ? cell(topics, row) : place->topic;
         list.messages.push_back({value.empty() ? no_value : lists.names.value(value),
                                  topic.empty() ? 0 : lists.topics.intern(topic), place->number,
                                  answers.empty() ? Answer::stored : answers[row],
                                  offsets->empty() ? absent : (*offsets)[row]});
+        if (has_counts && plain_number(cell(1 - *values, row)) > 1) {
+            list.messages.push_back(list.messages.back());
+        }
     }
     return list;
 }
 
-/// A row with an offset and no message is a tombstone or an empty payload, if both lists have
-/// offsets and the first one has such rows. Else nothing tells it from an empty line.
+/// A row with other cells and no message is a tombstone or an empty payload, if the first list has
+/// such rows and the second one can show them. Else nothing tells it from an empty line.
 void settle_empty_rows(Lists& lists) {
-    auto const is_record = [](const Message& one) {
-        return one.value == no_value && one.offset != absent;
+    ValueId const empty = lists.names.value(empty_payload);
+    auto const was_sent = [&](ValueId value) {
+        return std::ranges::count(lists.sent.messages, value, &Message::value) > 0;
     };
-    bool const keeps =
-        lists.received.has_offsets && std::ranges::any_of(lists.sent.messages, is_record);
-    for (List* const list : {&lists.sent, &lists.received}) {
-        for (Message& message : list->messages) {
-            message.value =
-                keeps && is_record(message) ? lists.names.value(empty_payload) : message.value;
+    bool const has_empty = was_sent(empty) || was_sent(no_value);
+    for (std::string_view const word : {"null", "NULL", "None"}) {  // as tools print a tombstone
+        ValueId const tombstone = lists.names.value(word);
+        if (has_empty && !was_sent(tombstone)) {
+            for (Message& message : lists.received.messages) {
+                message.value = message.value == tombstone ? empty : message.value;
+            }
         }
-        list->empty_rows =
-            std::erase_if(list->messages, [](const Message& one) { return one.value == no_value; });
+    }
+    bool const keeps = lists.received.reading.columns.size() > 1 && was_sent(empty);
+    for (List* const list : {&lists.sent, &lists.received}) {
+        list->empty_rows = std::erase_if(list->messages, [&](const Message& one) {
+            return one.value == no_value || (one.value == empty && !keeps);
+        });
     }
 }
 
@@ -271,6 +291,12 @@ void share_topics(Lists& lists) {
     bool const is_single = topics[0].size() < 2 && topics[1].size() < 2;
     bool const is_shared =
         std::ranges::any_of(topics[0], [&](TextId one) { return topics[1].contains(one); });
+    if (is_single && !is_shared && !topics[0].empty() && !topics[1].empty()) {
+        lists.warning =
+            fmt::format("the first list names the topic {}, the second {}; they are judged as one",
+                        cited(lists.topics.text(*topics[0].begin())),
+                        cited(lists.topics.text(*topics[1].begin())));
+    }
     const List& poorer = topics[1].size() > topics[0].size() ? lists.sent : lists.received;
     for (List* const list : {&lists.sent, &lists.received}) {
         for (Message& message : list->messages) {

@@ -31,6 +31,7 @@ struct Lists {
     List sent;
     List received;
     Answers answers;  // without by_row
+    std::string warning;
 };
 
 /// Why `check` gives no verdict.

@@ -139,7 +139,7 @@ OrMisfit<Table> read_records(std::string_view text, Dialect dialect) {
         std::string_view const records = is_alone ? records_in(document) : document;
         std::size_t const rows_before = table.lines.size();
         bool const fits = end != npos && for_each_item(records, [&](std::string_view record) {
-                              place.skip_through(record.data());
+                              place.skip_through(record.begin());
                               return add_record(table, record, place.number(), dialect);
                           });
         if (!fits || (records.size() == document.size() && table.lines.size() > rows_before + 1)) {
@@ -156,11 +156,14 @@ std::size_t add_pairs(Table& table, std::string_view line, std::string_view last
     for (line = trimmed(line); !line.empty(); line = trimmed(line)) {
         std::string_view name = line.substr(0, name_size(line));
         std::string_view rest = line.substr(name.size());
+        // The examples of Kafka's Java client print "offset = 0, ".
+        bool const is_spaced = rest.starts_with(" = ") || rest == " =";
+        rest.remove_prefix(is_spaced ? 1 : 0);
         // The padding of Base64 makes no pair.
         bool const is_pair = !name.empty() && rest.starts_with('=') &&
                              ((rest.size() > 1 && !is_one_of(rest[1], " =")) || role_of_name(name));
         name = is_pair ? name : "";
-        rest = is_pair ? rest.substr(1) : line;
+        rest = !is_pair ? line : is_spaced ? trimmed(rest.substr(1)) : rest.substr(1);
         pairs += is_pair ? 1U : 0U;
         if (is_pair && name == last_name) {
             return table.set(name, rest) ? pairs : npos;
@@ -180,9 +183,9 @@ std::size_t add_pairs(Table& table, std::string_view line, std::string_view last
 /// Takes the given number of hexadecimal digits from the text.
 char32_t take_hex(std::string_view& text, std::size_t digits) {
     std::uint32_t code = 0;
-    digits = std::min(digits, text.size());
-    std::from_chars(text.data(), text.data() + digits, code, 16);
-    text.remove_prefix(digits);
+    std::string_view const hex = text.substr(0, digits);
+    std::from_chars(hex.begin(), hex.end(), code, 16);
+    text.remove_prefix(hex.size());
     return code;
 }
 

@@ -13,6 +13,9 @@ bool is_status_line(std::string_view line) {
         line.size() > 12 && line[0] == '%' && line[2] == '|' && is_digits(line.substr(3, 10));
     return is_librdkafka_log || line.starts_with("% Reached end of topic ") ||
            line.starts_with("% Auto-selecting ") ||
+           line == "org.apache.kafka.common.errors.TimeoutException" ||
+           (line.starts_with('[') &&
+            line.find("] ERROR Error processing message, terminating") != line.npos) ||
            (line.starts_with("Processed a total of ") && line.ends_with(" messages"));
 }
 
@@ -78,6 +81,11 @@ void Lines::skip_through(const char* place) {
     }
 }
 
+void Table::expect_lines_of(std::string_view text) {
+    constexpr std::ptrdiff_t rows_max = 1 << 22;  // most lines may be blank
+    lines.reserve(static_cast<std::size_t>(std::min(std::ranges::count(text, '\n') + 1, rows_max)));
+}
+
 void Table::add_row(std::uint32_t line) {
     lines.push_back(line);
     for (Column& column : columns) {
@@ -90,7 +98,8 @@ bool Table::set(std::size_t column, std::string_view cell) {
         return false;
     }
     while (columns.size() <= column) {
-        columns.emplace_back().cells.resize(lines.size());
+        columns.emplace_back().cells.reserve(lines.capacity());
+        columns.back().cells.resize(lines.size());
     }
     std::string_view& place = columns[column].cells.back();
     bool const was_missing = place.data() == nullptr;

@@ -70,6 +70,8 @@ public:
     bool is_unfinished = false;           // the producer ended before it had logged all its sends
     std::unique_ptr<std::string> source;  // if the cells are views into another text than the list
 
+    /// Reserves a row for each line of the text, in all columns to come.
+    void expect_lines_of(std::string_view text);
     void add_row(std::uint32_t line);
     /// Sets a cell of the last row. Returns false beyond columns_max, or if the cell is set.
     bool set(std::size_t column, std::string_view cell);

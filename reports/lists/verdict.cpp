@@ -104,8 +104,14 @@ private:
     /// All lines with one payload and topic.
     void add_message(std::span<const Message> sends, std::span<const Message> reads,
                      std::vector<Finding>& again) {
-        bool const reads_have_places =
-            lists_.received.has_offsets && std::ranges::count(reads, absent, &Message::offset) == 0;
+        // A lone column of numbers that nothing names or confirms may hold keys, so an equal number
+        // does not prove a second delivery.
+        bool const may_have_keys = reads.size() > sends.size() && reads.size() > 1 &&
+                                   !lists_.sent.has_offsets && !lists_.received.has_partitions &&
+                                   lists_.received.reading.origin == Reading::Origin::cells &&
+                                   reads.front().offset == reads.back().offset;
+        bool const reads_have_places = lists_.received.has_offsets && !may_have_keys &&
+                                       std::ranges::count(reads, absent, &Message::offset) == 0;
         std::vector<std::pair<KeyId, std::int64_t>> acked_places;
         for (const Message& send : sends) {
             bool const is_placed = send.answer == Answer::stored && send.offset != absent &&
@@ -189,6 +195,14 @@ std::size_t count_distinct(const Lists& lists) {
     return static_cast<std::size_t>(std::ranges::count(is_read, true));
 }
 
+/// Whether whole lines were compared that begin with a number and a separator.
+bool may_hide_places(const Lists& lists) {
+    std::string const line = lists.names.value_text(lists.sent.messages.front().value);
+    std::size_t const end = line.find_first_of(" \t,;|");
+    return lists.sent.reading.columns.size() == 1 && lists.received.reading.columns.size() == 1 &&
+           end != line.npos && is_digits(line.substr(0, end));
+}
+
 /// What must be known before any verdict.
 std::optional<Question> question_before(const Lists& lists, const Assumptions& known) {
     if (lists.sent.messages.empty()) {
@@ -260,6 +274,7 @@ tl::expected<ListVerdict, Question> judge_lists(Lists lists, const Assumptions& 
                        .received_count = lists.received.messages.size(),
                        .distinct = count_distinct(lists),
                        .names_topics = lists.topics.size() > 1,
+                       .may_hide_places = may_hide_places(lists),
                        .question = lists.answers.question,
                        .warning = warning_about(lists)};
     auto const aborted = std::ranges::count(lists.sent.messages, Answer::aborted, &Message::answer);

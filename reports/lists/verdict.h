@@ -33,7 +33,8 @@ struct ListVerdict {
     std::size_t redelivered = 0;  // lines that repeat a record at its offset
     std::size_t open = 0;         // missing messages whose answer may be a success or none
     bool names_topics = false;
-    std::string question = {};  // about an unknown answer, if the list has no other
+    bool may_hide_places = false;  // whole lines were compared, and they begin with numbers
+    std::string question = {};     // about an unknown answer, if the list has no other
     std::string warning = {};
 };
 

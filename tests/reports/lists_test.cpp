@@ -209,6 +209,47 @@ TEST_CASE("lists: an unknown answer beside successes may be an abort", "[check]"
     CHECK(judged("value,error~a,~b,Connection aborted~c,", "a~c", complete) == "PASS");
 }
 
+TEST_CASE("lists: keys and counts hide no copy", "[check]") {
+    ListCheck const exact{.known = {.is_complete = true, .is_idempotent = true}};
+
+    CHECK(judged("a~b~c", "7 0 0 a~8 0 1 b~9 0 2 c~8 0 3 b", exact) == "DUPLICATE");
+    CHECK(judged("a~b~c", "11\ta~12\tb~13\tc~12\tb", exact) == "INCONCLUSIVE");
+    CHECK(judged("a~b", "value,count~a,1~b,2", exact) == "INCONCLUSIVE");
+    CHECK_THAT(judged(R"({"order": "o1", "value": 10}~{"order": "o2", "value": 10})",
+                      R"({"order":"o1","value":10}~{"order":"o1","value":10})", exact),
+               Catch::Contains("several formats"));
+}
+
+TEST_CASE("lists: no number beside an answer overrules it", "[check]") {
+    CHECK_THAT(judged("value,status,errors~a,ok,0~b,ok,1", "a", complete),
+               Catch::Contains("did the broker store"));
+    CHECK_THAT(judged("value,timeout~a,30~b,30~c,0", "a~c", complete),
+               Catch::Contains("did the broker store"));
+}
+
+TEST_CASE("lists: tombstones count as the tools print them", "[check]") {
+    CHECK(judged("value,offset~a,0~,1", "Offset:0\ta~Offset:1\tnull", complete) == "PASS");
+    CHECK(judged("key,value~k1,a~k2,", "0 0 a~0 1 NULL", complete) == "PASS");
+    CHECK(judged("key,value~k1,a~k2,", "0 0 a", complete) == "LOST_ACKED");
+    CHECK(judged("key,value~k1,a~k2,", "a~null", complete) == "PASS");
+}
+
+TEST_CASE("lists: what consumers commonly print is detected", "[check]") {
+    for (auto const& [sent, first, second] :
+         {std::tuple{"a~b", "offset = 0, key = null, value = a~", "offset = 1, key = k, value = b"},
+          {"a~b", "t 0 0 a~", "u 0 0 b"},
+          {"1~2", "null\t1~", "null\t2"},
+          {"id,name~1,al~2,bo", "1,al~", "2,bo"},
+          {"a~b", "Partition:0 | Offset:0 | a~", "Partition:0 | Offset:1 | b"},
+          {"a~b", "a~",
+           "b~[2027-01-04 10:00:00,123] ERROR Error processing message, terminating consumer "
+           "process:~org.apache.kafka.common.errors.TimeoutException"}}) {
+        INFO(first);
+        CHECK(judged(sent, std::string{first} + second, complete) == "PASS");
+        CHECK(judged(sent, first, complete) == "LOST_ACKED");
+    }
+}
+
 TEST_CASE("lists: a named format refuses the first line that does not fit", "[check]") {
     for (auto const& [format, received, words] :
          {std::tuple{"kcat:%p %o %s\\n", "0 0 a~0 x b", "line 2: the line does not match"},
