@@ -35,7 +35,8 @@ struct Profile {
                 low = *number < 0 ? low : std::min(low, *number);
                 high = std::max(high, *number);
                 has_negative = has_negative || *number < 0;
-                rises_by_one = rises_by_one && *number - low == static_cast<std::int64_t>(row);
+                rises_by_one = rises_by_one && !has_negative &&
+                               *number - low == static_cast<std::int64_t>(row);
             } else if (texts.size() < texts_max && std::ranges::count(texts, cell) == 0) {
                 texts.push_back(cell);
                 words.push_back(cell.find_first_of("{[") == 0 ? Word::unknown : word_of(cell));

@@ -116,8 +116,9 @@ std::string_view records_in(std::string_view document) {
     std::string_view array = document;
     if (document.starts_with('{') && document.ends_with('}')) {
         for_each_item(document.substr(1, document.size() - 2), [&](std::string_view member) {
-            std::size_t const mark = std::min(find_outside(member, ':'), member.size() - 1);
-            std::string_view const value = trimmed(member.substr(mark + 1));
+            std::size_t const mark = find_outside(member, ':');
+            std::string_view const value =
+                mark < member.size() ? trimmed(member.substr(mark + 1)) : "";
             bool const has_records =
                 value.starts_with('[') && trimmed(value.substr(1)).starts_with('{');
             array = has_records ? value : array;

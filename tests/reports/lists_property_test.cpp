@@ -169,4 +169,20 @@ TEST_CASE("lists: detection never passes a loss or a copy, and never fails a sou
     CHECK(questions * 50 < runs);
 }
 
+TEST_CASE("lists: damaged lists get a verdict or a question", "[check]") {
+    ListDice dice{1};
+    for_each_run([&](const ListWriter& /*first*/, const ListWriter& /*second*/, Planted /*planted*/,
+                     const std::string& sent, const std::string& received) {
+        constexpr std::string_view marks = "\"',\n\t |{}[]()=:\\-0";
+        std::array lists{sent.substr(0, dice.below(200)), received.substr(0, dice.below(200))};
+        for (std::string& list : lists) {
+            list.insert(dice.below(list.size() + 1), dice.below(3),
+                        marks[dice.below(marks.size())]);
+        }
+
+        CHECK_NOTHROW(check_texts({}, lists[0], lists[1]));
+    });
+    CHECK(!check_texts({}, R"({,"value":"a"})", "b"));
+}
+
 }  // namespace brokersim::reports::lists
