@@ -1,4 +1,4 @@
-// What the final read of a history lacks. Without it, the judge cannot see a loss that follows the
+// Gaps in the final read of a history. Without it, the judge cannot see a loss that follows the
 // last poll.
 #pragma once
 

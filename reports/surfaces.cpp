@@ -106,7 +106,7 @@ std::string problems_markdown(std::span<const Problem> problems) {
     return text;
 }
 
-/// What the seeds say about further ones. They say nothing about a scenario that had none.
+/// Estimates for further seeds. There are none if a scenario had no seed.
 std::string estimate_markdown(const Summary& summary, std::span<const Problem> problems) {
     if (!summary.sampled_all()) {
         return "";

@@ -1,4 +1,4 @@
-// What the answers of a list say about each sent message.
+// The outcome of each sent message, by the answers of its list.
 #pragma once
 
 #include "reports/lists/columns.h"

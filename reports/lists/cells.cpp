@@ -48,7 +48,7 @@ constexpr std::string_view error_parts =
     "illegal transport queuefull purge brokersdown unauthorized loadinprogress inconsistent "
     "interrupted lost fehler zeituberschreitung abgelehnt erreur echec echou fallo rechaz ошибк";
 
-/// What several words say together, or one that no vocabulary has as a whole.
+/// Classifies a phrase, or a word that no vocabulary has as a whole.
 Word word_of_phrase(const std::vector<std::string>& words) {
     std::string joined;
     std::size_t successes = 0;

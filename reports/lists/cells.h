@@ -1,4 +1,4 @@
-// What one cell beside a payload says: a number, a partition, or a word of an answer.
+// Parses one cell beside a payload: a number, a partition, or a word of an answer.
 #pragma once
 
 #include <cstdint>

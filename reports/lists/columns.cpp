@@ -23,7 +23,7 @@ std::vector<std::string_view> parts_of(std::string_view text, std::string_view s
     return parts;
 }
 
-/// What the cells of one column look like.
+/// Statistics of the cells of one column.
 struct Profile {
     static constexpr std::size_t texts_max = 32;
 

@@ -15,7 +15,7 @@ struct ColumnRole {
     friend bool operator==(const ColumnRole&, const ColumnRole&) = default;
 };
 
-/// What --sent-columns or --received-columns says.
+/// The value of --sent-columns or --received-columns.
 struct ColumnsOption {
     std::vector<ColumnRole> columns;         // empty: nothing
     std::vector<std::string> success_words;  // answers that mean that the message was stored

@@ -13,20 +13,20 @@
 namespace brokersim::reports::lists {
 namespace {
 
-struct Print {
+struct Fingerprint {
     std::size_t hash;
     std::size_t size;  // without quotes
 
-    friend bool operator==(const Print&, const Print&) = default;
+    friend bool operator==(const Fingerprint&, const Fingerprint&) = default;
 };
 
 struct Candidate {
     Reading reading;
     std::size_t messages = 0;
     std::size_t distinct = 0;
-    std::vector<Print> prints = {};  // of each different message, by hash
-    bool lacks_offsets = false;      // some rows have none, as failed sends have
-    bool may_be_offsets = false;     // numbers before another column are taken for the messages
+    std::vector<Fingerprint> prints = {};  // of each different message, by hash
+    bool lacks_offsets = false;            // some rows have none, as failed sends have
+    bool may_be_offsets = false;  // numbers before another column are taken for the messages
 
     std::vector<std::string> last_messages = {};  // without quotes and escapes
 
@@ -85,7 +85,7 @@ Candidate candidate_of(const Table& table, Reading reading) {
         candidate.lacks_offsets = !std::ranges::all_of(table.columns[*column].cells, is_digits);
     }
     candidate.messages = candidate.prints.size();
-    std::ranges::sort(candidate.prints, {}, &Print::hash);
+    std::ranges::sort(candidate.prints, {}, &Fingerprint::hash);
     candidate.prints.erase(std::ranges::unique(candidate.prints).begin(), candidate.prints.end());
     candidate.distinct = candidate.prints.size();
     return candidate;

@@ -13,7 +13,7 @@ namespace brokersim::reports::lists {
 /// list in another spelling. Returns what to do; nothing if the lists can be judged.
 [[nodiscard]] std::optional<std::string> doubt_messages(const Lists& lists);
 
-/// What may be wrong with lists that are judged all the same; empty: nothing.
+/// A warning about lists that are judged all the same; empty if there is none.
 [[nodiscard]] std::string warning_about(const Lists& lists);
 
 /// Why two lists have no message in common, as far as their lines tell.

@@ -13,7 +13,7 @@
 
 namespace brokersim::reports::lists {
 
-/// What the first lines of a list look like when they are split at one separator.
+/// The first lines of a list, split at one separator.
 struct Sample {
     static constexpr std::size_t rows_max = 200;
     static constexpr std::size_t cells_max = 12;  // more need a heading, or an option
@@ -55,7 +55,7 @@ struct FormatRow {
     OrMisfit<Table> (*read)(std::string_view, const Layout&);
     /// records: if it fits, separators mean nothing. cells: the argument is a separator.
     Kind kind;
-    /// What detection tries; nullptr: the format has one layout.
+    /// The layouts that detection tries; nullptr: the format has one layout.
     Layouts (*layouts)(const Sample&, const FormatOption&) = nullptr;
 };
 

@@ -25,7 +25,7 @@ struct Format {
     [[nodiscard]] OrMisfit<Table> read(std::string_view text) const;
 };
 
-/// What the user says about the format of a list. Detection chooses what stays open.
+/// The user's choice of a format. Detection chooses the parts that stay open.
 struct FormatOption {
     std::string name = {};      // empty: any
     std::string argument = {};  // empty: any

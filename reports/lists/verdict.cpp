@@ -203,7 +203,7 @@ bool may_hide_places(const Lists& lists) {
            end != line.npos && is_digits(line.substr(0, end));
 }
 
-/// What must be known before any verdict.
+/// A question that prevents any verdict.
 std::optional<Question> question_before(const Lists& lists, const Assumptions& known) {
     if (lists.sent.messages.empty()) {
         return Question{"the first list has no messages"};
@@ -225,7 +225,7 @@ std::optional<Question> question_before(const Lists& lists, const Assumptions& k
     return std::nullopt;
 }
 
-/// What this verdict would take for granted.
+/// A question about an assumption on which this verdict would rest.
 std::optional<Question> question_after(const Lists& lists, const Judgement& judgement,
                                        std::ptrdiff_t aborted) {
     const Reading& sent = lists.sent.reading;

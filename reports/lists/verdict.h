@@ -13,7 +13,7 @@
 
 namespace brokersim::reports::lists {
 
-/// What the user knows about the run.
+/// Facts about the run that only the user knows.
 struct Assumptions {
     bool is_complete = false;        // all that was written was read
     bool is_idempotent = false;      // the producer

@@ -55,7 +55,7 @@ struct LiveOutcome {
     std::string history;   // brokersim-history/1
     std::string timeline;  // a line per event
     FinalLogs logs;
-    /// Of a scenario about a failover: whether a leader changed.
+    /// Whether a leader changed, if the scenario is about a failover.
     std::optional<bool> had_failover;
     bool has_recovered = true;  // in time after the faults
     bool has_vanished = false;  // a partition

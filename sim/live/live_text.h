@@ -24,7 +24,7 @@ std::string sums_text(const LiveSums& sums);
 
 /// What was violated, what the judge counted, and which faults took effect.
 std::string live_report(const LiveOutcome& outcome);
-/// What the round did not test, for the end of its line; may be empty.
+/// The things that the round did not test, for the end of its line; may be empty.
 std::string remarks_text(const LiveOutcome& outcome);
 /// The object of a seed; that of a scenario about a failover also has the field `failover`.
 std::string round_line(const LiveOutcome& outcome, std::uint64_t scenario_hash);

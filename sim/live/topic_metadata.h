@@ -11,7 +11,7 @@
 
 namespace brokersim {
 
-/// What one broker says of a partition. Brokers are named by the cluster's ids.
+/// One broker's view of a partition. Brokers are named by the cluster's ids.
 struct PartitionMetadata {
     std::int32_t leader = -1;  // none
     std::vector<std::int32_t> replicas;
