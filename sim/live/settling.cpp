@@ -106,7 +106,7 @@ std::uint32_t Settling::waiting_producer() const {
     return 0;
 }
 
-/// Whether faults have removed so many that the leader has to refuse acks=all.
+/// Whether the partition has too few voters left for its leader to accept acks=all.
 bool Settling::lacks_voters(std::uint32_t partition) const {
     std::optional<PartitionView> const view = parts_.cluster.partition_view(partition);
     return view && view->members.voters.size() <
