@@ -134,7 +134,7 @@ set(BROKERSIM_HEADERS <algorithm> <array> <charconv> <cstdint> <deque> <filesyst
     <fmt/format.h>)
 # The same for the upper layers of the simulator and their tests: each unit would parse these for
 # five seconds.
-set(BROKERSIM_SIM_HEADERS "\"broker_core/broker/node.h\"" "\"reports/results.h\""
+set(BROKERSIM_SIM_HEADERS "\"broker_core/broker/node.h\"" "\"reports/results/results.h\""
     "\"sim/run/run.h\"")
 
 # Optimises little, which takes g++ about half the time. Backtraces name only the functions.
@@ -231,7 +231,7 @@ add_subdirectory(broker_core)
 add_subdirectory(files)
 add_subdirectory(reports)
 add_subdirectory(faults)
-add_subdirectory(scenarios)
+add_subdirectory(scenarios/src)
 add_subdirectory(sim)
 if(PROJECT_IS_TOP_LEVEL)
     add_subdirectory(packaging)

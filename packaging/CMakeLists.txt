@@ -17,6 +17,8 @@ foreach(folder . broker_core faults packaging reports scenarios sim sim/campaign
     file(GLOB pages ${PROJECT_SOURCE_DIR}/${folder}/*.md)
     install(FILES ${pages} DESTINATION share/brokersim/${folder})
 endforeach()
+install(FILES ${PROJECT_SOURCE_DIR}/reports/import/recorder.py
+    DESTINATION share/brokersim/reports/import)
 install(FILES ${PROJECT_SOURCE_DIR}/reports/recorder.py DESTINATION share/brokersim/reports)
 
 # The programs themselves describe their options.
@@ -61,8 +63,10 @@ set(development COMPONENT development EXCLUDE_FROM_ALL)
 set(config lib/cmake/brokersim)
 set_target_properties(brokersim_sim PROPERTIES EXPORT_NAME brokersim::sim)
 set_target_properties(brokersim_command PROPERTIES EXPORT_NAME brokersim::command)
+set_target_properties(brokersim_reports PROPERTIES EXPORT_NAME brokersim::reports)
 set_target_properties(broker_env PROPERTIES EXPORT_NAME broker::env)
-install(TARGETS ${libraries} broker_env brokersim_flags brokersim_sim brokersim_command
+install(TARGETS ${libraries} broker_env brokersim_flags brokersim_reports brokersim_sim
+    brokersim_command
     EXPORT brokersim DESTINATION lib ${development})
 install(EXPORT brokersim DESTINATION ${config} FILE brokersimTargets.cmake ${development})
 foreach(folder broker_core faults files reports scenarios sim)

@@ -17,7 +17,7 @@ import subprocess
 import sys
 
 FUNCTION_END = re.compile(r"( *)\}")
-LINKED_NAME = """#include "sim/harness/planted_name.h"
+LINKED_NAME = """#include "sim/planted/planted_name.h"
 #include <string_view>
 static bool is_planted(std::string_view name) {
     return name == brokersim::planted_name();

@@ -12,9 +12,9 @@
 #include "sim/campaign/publish.h"
 #include "sim/campaign/status.h"
 #include "sim/harness/scenario_files.h"
-#include "sim/harness/stop_signal.h"
-#include "sim/harness/wall_clock.h"
-#include "sim/harness/worker_count.h"
+#include "sim/process/stop_signal.h"
+#include "sim/process/wall_clock.h"
+#include "sim/process/worker_count.h"
 
 #include <fmt/core.h>
 

@@ -3,7 +3,7 @@
 
 #include "sim/campaign/progress.h"
 #include "sim/campaign/shard.h"
-#include "sim/harness/exit_code.h"
+#include "sim/process/exit_code.h"
 
 #include <cstdint>
 #include <optional>

@@ -6,7 +6,7 @@
 #include "files/write_file.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/seed_plan.h"
-#include "sim/harness/wall_clock.h"
+#include "sim/process/wall_clock.h"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>

@@ -1,11 +1,11 @@
 // The folder of a campaign: its manifest, its result files, and what they lack.
 #pragma once
 
-#include "reports/merge.h"
-#include "reports/results.h"
-#include "reports/summary.h"
+#include "reports/results/merge.h"
+#include "reports/results/results.h"
+#include "reports/results/summary.h"
 #include "sim/campaign/chunk_order.h"
-#include "sim/harness/exit_code.h"
+#include "sim/process/exit_code.h"
 
 #include <tl/expected.hpp>
 

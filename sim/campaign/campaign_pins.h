@@ -4,9 +4,9 @@
 // results is incomplete, wherever it is resumed or merged.
 #pragma once
 
-#include "reports/merge.h"
-#include "reports/results.h"
-#include "sim/harness/stop_signal.h"
+#include "reports/results/merge.h"
+#include "reports/results/results.h"
+#include "sim/process/stop_signal.h"
 
 #include <string>
 #include <vector>

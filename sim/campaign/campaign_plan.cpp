@@ -2,14 +2,14 @@
 #include "sim/campaign/campaign_plan.h"
 
 #include "broker_core/base/hash.h"
-#include "reports/merge.h"
-#include "scenarios/library.h"
-#include "sim/harness/mutant.h"
-#include "sim/harness/mutant_build.h"
+#include "reports/results/merge.h"
+#include "scenarios/src/format/library.h"
 #include "sim/harness/regress.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/seed_plan.h"
-#include "sim/harness/source_id.h"
+#include "sim/planted/mutant.h"
+#include "sim/planted/mutant_build.h"
+#include "sim/planted/source_id.h"
 
 #include <fmt/format.h>
 

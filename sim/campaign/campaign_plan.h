@@ -1,9 +1,9 @@
 // What a campaign runs: its scenarios, and the planted bugs that show that a pass proves something.
 #pragma once
 
-#include "reports/results.h"
+#include "reports/results/results.h"
 #include "sim/campaign/campaign_command.h"
-#include "sim/harness/exit_code.h"
+#include "sim/process/exit_code.h"
 
 namespace brokersim {
 

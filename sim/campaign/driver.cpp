@@ -1,13 +1,14 @@
 // One loop that reads the workers' pipes.
 #include "sim/campaign/driver.h"
 
-#include "reports/diagnosis.h"
-#include "reports/merge.h"
-#include "scenarios/properties.h"
-#include "sim/harness/cpu_limit.h"
-#include "sim/harness/exit_code.h"
-#include "sim/harness/mutant.h"
-#include "sim/harness/wall_clock.h"
+#include "reports/diagnosis/diagnosis.h"
+#include "reports/results/merge.h"
+#include "scenarios/src/format/properties.h"
+#include "sim/planted/mutant.h"
+#include "sim/process/cpu_limit.h"
+#include "sim/process/exit_code.h"
+#include "sim/process/own_executable.h"
+#include "sim/process/wall_clock.h"
 
 #include <fmt/core.h>
 

@@ -8,12 +8,12 @@
 // written results stay intact); a signal (running chunks get half a second, then they are dropped).
 #pragma once
 
-#include "reports/results.h"
+#include "reports/results/results.h"
 #include "sim/campaign/chunk_order.h"
 #include "sim/campaign/result_file.h"
 #include "sim/harness/seed_plan.h"
-#include "sim/harness/worker_count.h"
-#include "sim/harness/worker_process.h"
+#include "sim/process/worker_count.h"
+#include "sim/process/worker_process.h"
 
 #include <cstdint>
 #include <deque>

@@ -1,8 +1,8 @@
 // What earlier attempts at a part of a campaign did, so that the next one goes on behind them.
 #pragma once
 
-#include "reports/merge.h"
-#include "reports/results.h"
+#include "reports/results/merge.h"
+#include "reports/results/results.h"
 #include "sim/campaign/driver.h"
 
 #include <cstdint>

@@ -2,7 +2,7 @@
 // meanwhile.
 #pragma once
 
-#include "reports/results.h"
+#include "reports/results/results.h"
 
 #include <tl/expected.hpp>
 

@@ -3,8 +3,8 @@
 
 #include "files/file_kind.h"
 #include "files/text_input.h"
-#include "scenarios/json_reader.h"
-#include "scenarios/suggest.h"
+#include "scenarios/src/syntax/json_reader.h"
+#include "scenarios/src/syntax/suggest.h"
 #include "sim/campaign/signature_form.h"
 #include "sim/harness/scenario_files.h"
 

@@ -1,9 +1,9 @@
 // The file of known findings: what a campaign tolerates, until when.
 #pragma once
 
-#include "reports/known.h"
-#include "reports/results.h"
-#include "sim/harness/exit_code.h"
+#include "reports/results/known.h"
+#include "reports/results/results.h"
+#include "sim/process/exit_code.h"
 
 #include <tl/expected.hpp>
 

@@ -7,12 +7,12 @@
 #include "sim/campaign/kept_scenarios.h"
 #include "sim/campaign/known_file.h"
 #include "sim/campaign/status.h"
-#include "sim/harness/mutant.h"
-#include "sim/harness/mutant_build.h"
 #include "sim/harness/regress.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/seed_plan.h"
-#include "sim/harness/source_id.h"
+#include "sim/planted/mutant.h"
+#include "sim/planted/mutant_build.h"
+#include "sim/planted/source_id.h"
 
 #include <fmt/chrono.h>
 #include <fmt/core.h>

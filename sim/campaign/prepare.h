@@ -1,11 +1,11 @@
 // Prepares a campaign: reads and checks all inputs, then creates the folder, before the first seed.
 #pragma once
 
-#include "reports/known.h"
-#include "reports/merge.h"
-#include "reports/results.h"
+#include "reports/results/known.h"
+#include "reports/results/merge.h"
+#include "reports/results/results.h"
 #include "sim/campaign/campaign_command.h"
-#include "sim/harness/exit_code.h"
+#include "sim/process/exit_code.h"
 
 #include <cstdint>
 #include <string>

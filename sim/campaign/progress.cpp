@@ -4,7 +4,7 @@
 #include "broker_core/base/probes.h"
 #include "sim/campaign/status.h"
 #include "sim/harness/scenario_files.h"
-#include "sim/harness/wall_clock.h"
+#include "sim/process/wall_clock.h"
 
 #include <fmt/core.h>
 

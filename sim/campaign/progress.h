@@ -1,7 +1,7 @@
 // Progress of a campaign: a line now and then for people, status.json for programs.
 #pragma once
 
-#include "reports/results.h"
+#include "reports/results/results.h"
 #include "sim/campaign/driver.h"
 
 #include <cstdint>

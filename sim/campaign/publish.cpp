@@ -2,29 +2,31 @@
 #include "sim/campaign/publish.h"
 
 #include "faults/not_simulated.h"
+#include "files/escape.h"
 #include "files/installation.h"
 #include "files/output.h"
 #include "files/reserved_space.h"
 #include "files/text_input.h"
 #include "files/write_file.h"
-#include "reports/campaign_page.h"
-#include "reports/diagnosis.h"
-#include "reports/escape.h"
-#include "reports/store.h"
-#include "scenarios/parser.h"
-#include "scenarios/writer.h"
+#include "reports/diagnosis/diagnosis.h"
+#include "reports/pages/campaign_page.h"
+#include "reports/results/store.h"
+#include "scenarios/src/format/writer.h"
+#include "scenarios/src/load/parser.h"
 #include "sim/campaign/campaign_folder.h"
 #include "sim/campaign/campaign_pins.h"
 #include "sim/campaign/kept_scenarios.h"
 #include "sim/harness/bundle.h"
-#include "sim/harness/mutant.h"
 #include "sim/harness/regress.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/seed_plan.h"
-#include "sim/harness/source_id.h"
 #include "sim/harness/subject.h"
-#include "sim/harness/wall_clock.h"
-#include "sim/harness/worker_process.h"
+#include "sim/planted/mutant.h"
+#include "sim/planted/source_id.h"
+#include "sim/process/own_executable.h"
+#include "sim/process/run_program.h"
+#include "sim/process/wall_clock.h"
+#include "sim/process/worker_process.h"
 
 #include <fmt/chrono.h>
 #include <fmt/core.h>
@@ -399,11 +401,10 @@ ExitCode publish(const std::string& folder, const reports::Merge& merge,
     }
     say(reports::closing_text(summary, folder));
     if (missing > 0) {
-        say(fmt::format("{} bundles are not written yet; to write them:\n    {} merge {}{}\n",
-                        missing, program_call(), reports::shell_quoted(folder),
-                        options.known_path.empty()
-                            ? ""
-                            : " --known " + reports::shell_quoted(options.known_path)));
+        say(fmt::format(
+            "{} bundles are not written yet; to write them:\n    {} merge {}{}\n", missing,
+            program_call(), shell_quoted(folder),
+            options.known_path.empty() ? "" : " --known " + shell_quoted(options.known_path)));
     }
     if (options.ci == "github") {
         print_bytes(reports::annotations(summary));
@@ -412,7 +413,7 @@ ExitCode publish(const std::string& folder, const reports::Merge& merge,
         say(fmt::format("brokersim: cannot write the reports to {}: {}\n", folder, wrong));
         return worse(code_of(summary), ExitCode::environment);
     }
-    std::string const readable = reports::shell_quoted(folder);
+    std::string const readable = shell_quoted(folder);
     say(fmt::format("all of it: {0}/summary.md, or in a browser {0}/report.html\n", readable));
     return code_of(summary);
 }

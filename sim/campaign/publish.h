@@ -1,12 +1,12 @@
 // Publishing: turns result files into the reports that people and CI systems read.
 #pragma once
 
-#include "reports/merge.h"
-#include "reports/results.h"
-#include "reports/summary.h"
+#include "reports/results/merge.h"
+#include "reports/results/results.h"
+#include "reports/results/summary.h"
 #include "sim/campaign/last_merge.h"
-#include "sim/harness/exit_code.h"
-#include "sim/harness/stop_signal.h"
+#include "sim/process/exit_code.h"
+#include "sim/process/stop_signal.h"
 
 #include <cstdint>
 #include <limits>

@@ -4,9 +4,9 @@
 #include "faults/fault.h"
 #include "files/alike.h"
 #include "files/encoding.h"
-#include "reports/timeline.h"
-#include "scenarios/properties.h"
-#include "scenarios/suggest.h"
+#include "reports/diagnosis/timeline.h"
+#include "scenarios/src/format/properties.h"
+#include "scenarios/src/syntax/suggest.h"
 
 #include <fmt/core.h>
 

@@ -2,14 +2,14 @@
 #include "sim/campaign/status.h"
 
 #include "broker_core/base/probes.h"
+#include "files/escape.h"
 #include "files/installation.h"
 #include "files/json_text.h"
 #include "files/text_input.h"
 #include "files/write_file.h"
-#include "reports/escape.h"
-#include "reports/summary.h"
+#include "reports/results/summary.h"
 #include "sim/campaign/last_merge.h"
-#include "sim/harness/wall_clock.h"
+#include "sim/process/wall_clock.h"
 
 #include <fmt/core.h>
 #include <nlohmann/json.hpp>
@@ -263,8 +263,7 @@ std::int64_t time_spent_ns(const std::string& folder, const reports::Manifest& m
 }
 
 std::string resume_command(const std::string& folder, std::uint32_t shard, std::uint32_t shards) {
-    return fmt::format("{} campaign --resume --out {}{}", program_call(),
-                       reports::shell_quoted(folder),
+    return fmt::format("{} campaign --resume --out {}{}", program_call(), shell_quoted(folder),
                        shards > 1 ? fmt::format(" --shard {}/{}", shard + 1, shards) : "");
 }
 

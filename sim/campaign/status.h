@@ -1,7 +1,7 @@
 // The status files of a campaign: each process writes its own, and `status` reads them all.
 #pragma once
 
-#include "reports/results.h"
+#include "reports/results/results.h"
 #include "sim/campaign/driver.h"
 
 #include <tl/expected.hpp>

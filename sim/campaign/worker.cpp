@@ -1,15 +1,15 @@
 // The worker's loop: reads a command, runs it, answers.
 #include "sim/campaign/worker.h"
 
-#include "reports/results.h"
-#include "scenarios/parser.h"
-#include "sim/harness/mutant.h"
+#include "reports/results/results.h"
+#include "scenarios/src/load/parser.h"
 #include "sim/harness/run_text.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/scenario_runs.h"
 #include "sim/harness/seed_plan.h"
-#include "sim/harness/source_id.h"
 #include "sim/harness/subject.h"
+#include "sim/planted/mutant.h"
+#include "sim/planted/source_id.h"
 #include "sim/run/run.h"
 
 #include <fmt/core.h>

@@ -12,8 +12,8 @@
 // one.
 #pragma once
 
-#include "sim/harness/exit_code.h"
-#include "sim/harness/worker_count.h"
+#include "sim/process/exit_code.h"
+#include "sim/process/worker_count.h"
 
 #include <cstdint>
 

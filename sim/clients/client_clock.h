@@ -2,7 +2,7 @@
 #pragma once
 
 #include "broker_core/base/time.h"
-#include "scenarios/scenario.h"
+#include "scenarios/src/format/scenario.h"
 
 #include <cstdint>
 

@@ -10,7 +10,7 @@
 #pragma once
 
 #include "broker_core/base/bytes.h"
-#include "scenarios/scenario.h"
+#include "scenarios/src/format/scenario.h"
 
 #include <cstdint>
 #include <optional>

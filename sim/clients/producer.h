@@ -36,8 +36,8 @@
 #pragma once
 
 #include "broker_core/protocol/produce.h"
-#include "reports/history.h"
-#include "scenarios/run_config.h"
+#include "reports/history/history.h"
+#include "scenarios/src/draw/run_config.h"
 #include "sim/clients/client.h"
 #include "sim/clients/producer_pauses.h"
 #include "sim/clients/recorder.h"

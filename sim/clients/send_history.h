@@ -7,8 +7,8 @@
 #include "broker_core/base/bytes.h"
 #include "broker_core/base/fifo.h"
 #include "broker_core/base/time.h"
-#include "reports/history.h"
-#include "scenarios/run_config.h"
+#include "reports/history/history.h"
+#include "scenarios/src/draw/run_config.h"
 #include "sim/clients/recorder.h"
 
 #include <cstdint>

@@ -12,7 +12,7 @@ add_library(brokersim_main OBJECT
             live_cli.cpp main.cpp mutants_cli.cpp options.cpp out_option.cpp program.cpp
             scenario_cli.cpp seed_option.cpp)
 target_link_libraries(brokersim_main
-    PUBLIC brokersim::commands brokersim::gzip brokersim::lists CLI11::CLI11)
+    PUBLIC brokersim::commands brokersim::gzip brokersim::import CLI11::CLI11)
 brokersim_compile_fast(brokersim_main)
 target_precompile_headers(brokersim_main REUSE_FROM brokersim_oracle)
 if(NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")

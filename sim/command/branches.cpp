@@ -1,13 +1,13 @@
 // Counts the branches by the rule that they break first.
 #include "sim/command/branches.h"
 
+#include "files/escape.h"
 #include "files/installation.h"
 #include "files/output.h"
-#include "reports/escape.h"
 #include "sim/command/hang_report.h"
-#include "sim/harness/answers_apart.h"
 #include "sim/harness/event_log.h"
 #include "sim/harness/scenario_files.h"
+#include "sim/process/answers_apart.h"
 #include "sim/run/run.h"
 
 #include <fmt/format.h>
@@ -65,7 +65,7 @@ BranchCounts count_branches(const Subject& subject, std::uint64_t event, std::ui
 std::string branches_json(const BranchCounts& counts, std::uint64_t event) {
     std::vector<std::string> rules;
     for (const auto& [rule, runs] : counts.first_broken) {
-        rules.push_back(fmt::format("{}:{}", reports::json_quoted(rule), runs));
+        rules.push_back(fmt::format("{}:{}", json_quoted(rule), runs));
     }
     return fmt::format(
         R"({{"v":1,"type":"branches","event":{},"runs":{},"failed":{},"first_broken":{{{}}}}})",

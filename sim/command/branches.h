@@ -1,8 +1,8 @@
 // `replay --branch-at`: how often a run fails if chance decides otherwise after an event.
 #pragma once
 
-#include "sim/harness/exit_code.h"
 #include "sim/harness/subject.h"
+#include "sim/process/exit_code.h"
 
 #include <cstdint>
 

@@ -8,10 +8,10 @@
 #include "sim/command/out_option.h"
 #include "sim/command/run_command.h"
 #include "sim/harness/bundle.h"
-#include "sim/harness/environment.h"
 #include "sim/harness/regress.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/subject.h"
+#include "sim/process/environment.h"
 
 #include <CLI/CLI.hpp>
 #include <fmt/core.h>

@@ -1,7 +1,7 @@
 // The command line of campaign, merge, status, regress, and of the workers' hidden commands.
 #pragma once
 
-#include "sim/harness/exit_code.h"
+#include "sim/process/exit_code.h"
 
 #include <memory>
 #include <string>

@@ -3,8 +3,8 @@
 
 #include "files/installation.h"
 #include "files/output.h"
-#include "reports/check.h"
-#include "reports/lists/check_lists.h"
+#include "reports/import/check_lists.h"
+#include "reports/judge/check.h"
 
 #include <CLI/CLI.hpp>
 
@@ -109,9 +109,10 @@ struct CheckWords {
         check_app.add_option("--received-format", received.format, "the format of the second list")
             ->needs(csv);
         check_app.add_option("--received-columns", received.columns, "its columns")->needs(csv);
-        check_app.footer(format_help + reports::lists::formats_help() + "\n\n" + exit_help +
-                         "\n\nEvery field of a history: " + shipped_path("reports/RECORDING.md") +
-                         "\nA recorder for kafka-python: " + shipped_path("reports/recorder.py"));
+        check_app.footer(
+            format_help + reports::lists::formats_help() + "\n\n" + exit_help +
+            "\n\nEvery field of a history: " + shipped_path("reports/RECORDING.md") +
+            "\nA recorder for kafka-python: " + shipped_path("reports/import/recorder.py"));
     }
 
     CLI::App& check_app;

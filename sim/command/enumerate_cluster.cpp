@@ -1,13 +1,13 @@
 // Output of `enumerate --cluster`, in words and as JSON.
 #include "sim/command/enumerate_cluster.h"
 
+#include "files/escape.h"
 #include "files/installation.h"
-#include "reports/escape.h"
 #include "sim/command/enumeration_words.h"
 #include "sim/enumerate/cluster_enumeration.h"
 #include "sim/harness/run_text.h"
 #include "sim/harness/scenario_files.h"
-#include "sim/harness/wall_clock.h"
+#include "sim/process/wall_clock.h"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -26,12 +26,11 @@ std::vector<ToldFinding> tell_findings(const ClusterEnumeration& enumeration,
     for (const ClusterReport::Row& row : report.findings) {
         ClusterState const smallest = enumeration.shrink(row.first, row.code);
         std::string const state = enumeration::text_of(smallest);
-        told.push_back(ToldFinding{row.code, row.states, state,
-                                   failure_sentence(enumeration.play(smallest)),
-                                   fmt::format("{} enumerate {} --cluster --seed {} "
-                                               "--state {}",
-                                               program_call(), reports::shell_quoted(path),
-                                               seed_text(command.seed), state)});
+        told.push_back(ToldFinding{
+            row.code, row.states, state, failure_sentence(enumeration.play(smallest)),
+            fmt::format("{} enumerate {} --cluster --seed {} "
+                        "--state {}",
+                        program_call(), shell_quoted(path), seed_text(command.seed), state)});
     }
     return told;
 }

@@ -1,7 +1,7 @@
 // `brokersim enumerate --cluster`: what it prints and which exit code it is.
 #pragma once
 
-#include "scenarios/scenario.h"
+#include "scenarios/src/format/scenario.h"
 #include "sim/command/enumerate_command.h"
 #include "sim/engine/run_watch.h"
 

@@ -1,9 +1,9 @@
 // `enumerate`: records one log, recovers from its crash states, and prints the findings.
 #include "sim/command/enumerate_command.h"
 
+#include "files/escape.h"
 #include "files/installation.h"
-#include "reports/escape.h"
-#include "scenarios/library.h"
+#include "scenarios/src/format/library.h"
 #include "sim/command/enumerate_cluster.h"
 #include "sim/command/enumeration_watch.h"
 #include "sim/command/enumeration_words.h"
@@ -11,7 +11,7 @@
 #include "sim/enumerate/log_recording.h"
 #include "sim/harness/run_text.h"
 #include "sim/harness/scenario_files.h"
-#include "sim/harness/wall_clock.h"
+#include "sim/process/wall_clock.h"
 
 #include <fmt/core.h>
 #include <nlohmann/json.hpp>
@@ -26,8 +26,8 @@ using enumeration::Judgement;
 using enumeration::LogRecording;
 
 std::string command_of(const std::string& path, std::uint64_t seed, const CrashState& state) {
-    return fmt::format("{} enumerate {} --seed {} --state {}", program_call(),
-                       reports::shell_quoted(path), seed_text(seed), enumeration::text_of(state));
+    return fmt::format("{} enumerate {} --seed {} --state {}", program_call(), shell_quoted(path),
+                       seed_text(seed), enumeration::text_of(state));
 }
 
 std::vector<ToldFinding> tell_findings(LogRecording& recording, const EnumerationReport& report,

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "sim/enumerate/enumeration.h"
-#include "sim/harness/exit_code.h"
+#include "sim/process/exit_code.h"
 
 #include <cstdint>
 #include <string>

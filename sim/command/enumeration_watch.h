@@ -1,9 +1,9 @@
 // EnumerationWatch: ends the process with a finding if the broker hangs in one of the states.
 #pragma once
 
-#include "scenarios/scenario.h"
+#include "scenarios/src/format/scenario.h"
 #include "sim/command/enumerate_command.h"
-#include "sim/harness/cpu_limit.h"
+#include "sim/process/cpu_limit.h"
 
 #include <cstdint>
 

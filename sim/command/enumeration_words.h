@@ -1,7 +1,7 @@
 // What both forms of `enumerate` print: findings, rates, and the replay of a single state.
 #pragma once
 
-#include "scenarios/scenario.h"
+#include "scenarios/src/format/scenario.h"
 #include "sim/command/enumerate_command.h"
 
 #include <nlohmann/json_fwd.hpp>

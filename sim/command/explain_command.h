@@ -1,7 +1,7 @@
 // `brokersim explain` and `export`: a run described in words, or in the formats of other tools.
 #pragma once
 
-#include "sim/harness/exit_code.h"
+#include "sim/process/exit_code.h"
 
 #include <cstdint>
 #include <optional>

@@ -8,8 +8,8 @@
 #include "sim/command/report_command.h"
 #include "sim/command/run_command.h"
 #include "sim/command/shrink_command.h"
-#include "sim/harness/next_build.h"
 #include "sim/harness/scenario_files.h"
+#include "sim/process/next_build.h"
 
 #include <CLI/CLI.hpp>
 #include <fmt/core.h>

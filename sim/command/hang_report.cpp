@@ -1,7 +1,8 @@
 // Keeps an argument list ready for execv().
 #include "sim/command/hang_report.h"
 
-#include "sim/harness/worker_process.h"
+#include "sim/process/own_executable.h"
+#include "sim/process/worker_process.h"
 
 #include <fmt/format.h>
 

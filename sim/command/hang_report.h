@@ -4,8 +4,8 @@
 // by a new process, whose option --hung says where the run hung.
 #pragma once
 
-#include "sim/harness/cpu_limit.h"
 #include "sim/harness/subject.h"
+#include "sim/process/cpu_limit.h"
 #include "sim/run/run.h"
 
 #include <cstdint>

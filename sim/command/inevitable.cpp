@@ -3,12 +3,12 @@
 
 #include "files/installation.h"
 #include "files/output.h"
-#include "reports/headline.h"
+#include "reports/diagnosis/headline.h"
 #include "sim/command/hang_report.h"
-#include "sim/harness/answers_apart.h"
 #include "sim/harness/event_log.h"
 #include "sim/harness/run_text.h"
 #include "sim/harness/scenario_files.h"
+#include "sim/process/answers_apart.h"
 #include "sim/run/futures.h"
 
 #include <fmt/format.h>

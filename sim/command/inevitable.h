@@ -1,10 +1,10 @@
 // `replay --inevitable`: the event after which a run fails, whatever follows.
 #pragma once
 
-#include "reports/futures.h"
-#include "sim/harness/exit_code.h"
-#include "sim/harness/stop_signal.h"
+#include "reports/diagnosis/futures.h"
 #include "sim/harness/subject.h"
+#include "sim/process/exit_code.h"
+#include "sim/process/stop_signal.h"
 #include "sim/run/run.h"
 
 #include <cstdint>

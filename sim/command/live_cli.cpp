@@ -6,7 +6,8 @@
 #include "sim/command/out_option.h"
 #include "sim/command/run_command.h"
 #include "sim/harness/scenario_files.h"
-#include "sim/harness/worker_process.h"
+#include "sim/process/own_executable.h"
+#include "sim/process/worker_process.h"
 
 #include <CLI/CLI.hpp>
 #include <fmt/core.h>

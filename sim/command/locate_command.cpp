@@ -2,19 +2,19 @@
 #include "sim/command/locate_command.h"
 
 #include "broker_core/base/append_text.h"
+#include "files/escape.h"
 #include "files/installation.h"
 #include "files/output.h"
 #include "files/write_file.h"
-#include "reports/escape.h"
-#include "reports/groups.h"
+#include "reports/results/groups.h"
 #include "sim/command/hang_report.h"
 #include "sim/harness/bundle.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/scenario_runs.h"
-#include "sim/harness/stop_signal.h"
 #include "sim/harness/subject.h"
 #include "sim/locate/coverage.h"
 #include "sim/locate/locate.h"
+#include "sim/process/stop_signal.h"
 
 #include <fmt/format.h>
 
@@ -44,14 +44,13 @@ std::string json_of(const Located& located, std::uint64_t shown) {
     for (std::size_t i = 0; i < std::min<std::size_t>(located.functions.size(), shown); ++i) {
         const SuspectFunction& each = located.functions[i];
         broker::append_text(functions, R"({}{{"function":{},"file":{},"line":{},"bits":{:.2f}}})",
-                            i == 0 ? "" : ",", reports::json_quoted(each.place.function),
-                            reports::json_quoted(each.place.file), each.place.line, each.bits);
+                            i == 0 ? "" : ",", json_quoted(each.place.function),
+                            json_quoted(each.place.file), each.place.line, each.bits);
     }
     return fmt::format(
         R"({{"v":1,"type":"located","group":{},"seed":"{:#018x}","failures":{},"runs":{},)"
         R"("functions":[{}]}})",
-        reports::json_quoted(located.group), located.seed, located.failures, located.runs,
-        functions);
+        json_quoted(located.group), located.seed, located.failures, located.runs, functions);
 }
 
 /// The run that the command names comes first, then others of its scenario.
@@ -72,7 +71,7 @@ ExitCode locate_command(const LocateCommand& command, const std::vector<std::str
         say(
             fmt::format("brokersim: this build does not report which code runs; in a checkout:\n"
                         "    ./dev locate {}\n",
-                        reports::shell_quoted(command.subject)));
+                        shell_quoted(command.subject)));
         return ExitCode::unsupported;
     }
     // Of a scenario, any seed will do to find it.

@@ -1,7 +1,7 @@
 // `brokersim locate`: ranks the functions of the broker by suspicion.
 #pragma once
 
-#include "sim/harness/exit_code.h"
+#include "sim/process/exit_code.h"
 
 #include <cstdint>
 #include <optional>

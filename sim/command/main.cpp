@@ -1,8 +1,8 @@
 // The brokersim command line.
+#include "files/escape.h"
 #include "files/installation.h"
 #include "files/output.h"
-#include "reports/escape.h"
-#include "scenarios/library.h"
+#include "scenarios/src/format/library.h"
 #include "sim/command/campaign_cli.h"
 #include "sim/command/check_cli.h"
 #include "sim/command/completion.h"
@@ -15,8 +15,8 @@
 #include "sim/command/program.h"
 #include "sim/command/run_command.h"
 #include "sim/command/scenario_cli.h"
-#include "sim/harness/mutant.h"
 #include "sim/harness/scenario_files.h"
+#include "sim/planted/mutant.h"
 
 #include <CLI/CLI.hpp>
 #include <fmt/core.h>
@@ -62,7 +62,7 @@ void tell_scenario(const CLI::App& app, const std::vector<std::string>& argument
 
 int run_main(int argc, char** argv) {
     // An executable with a planted bug is started by the clean one, in the name of that.
-    name_program(planted_mutant().empty() ? reports::shell_quoted(argv[0]) : argv[0]);
+    name_program(planted_mutant().empty() ? shell_quoted(argv[0]) : argv[0]);
     CLI::App app{"brokersim: deterministic simulation of a replicated broker, with a verdict"};
     app.require_subcommand(1);
     app.set_version_flag("--version", "brokersim 0.1.0");

@@ -1,7 +1,7 @@
 // The command line of `mutants list` and `mutants run`.
 #pragma once
 
-#include "sim/harness/exit_code.h"
+#include "sim/process/exit_code.h"
 
 #include <memory>
 

@@ -1,6 +1,6 @@
 // The name of the bug planted in this executable. It has a section of its own, so that the build
 // can write another name into a copy of the executable (faults/mutants/CMakeLists.txt).
-#include "sim/harness/planted_name.h"
+#include "sim/planted/planted_name.h"
 
 #ifndef BROKERSIM_MUTANT
 #define BROKERSIM_MUTANT ""

@@ -3,9 +3,9 @@
 
 #include "files/gzip.h"
 #include "files/output.h"
-#include "scenarios/suggest.h"
-#include "sim/harness/exit_code.h"
-#include "sim/harness/temporary_file.h"
+#include "scenarios/src/syntax/suggest.h"
+#include "sim/process/exit_code.h"
+#include "sim/process/temporary_file.h"
 #include "sim/run/run.h"
 
 #include <csignal>

@@ -1,11 +1,11 @@
 // The first pass finds the event of the failure, the second one prints the events around it.
 #include "sim/command/replay_command.h"
 
+#include "files/escape.h"
 #include "files/installation.h"
 #include "files/output.h"
-#include "reports/escape.h"
-#include "reports/explain.h"
-#include "reports/lanes.h"
+#include "reports/diagnosis/explain.h"
+#include "reports/diagnosis/lanes.h"
 #include "sim/command/branches.h"
 #include "sim/command/hang_report.h"
 #include "sim/command/inevitable.h"
@@ -13,12 +13,14 @@
 #include "sim/command/replay_unseen.h"
 #include "sim/command/run_command.h"
 #include "sim/harness/event_log.h"
-#include "sim/harness/mutant.h"
-#include "sim/harness/mutant_build.h"
 #include "sim/harness/run_text.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/subject.h"
-#include "sim/harness/worker_process.h"
+#include "sim/planted/mutant.h"
+#include "sim/planted/mutant_build.h"
+#include "sim/process/own_executable.h"
+#include "sim/process/run_program.h"
+#include "sim/process/worker_process.h"
 #include "sim/run/run.h"
 
 #include <fmt/core.h>
@@ -153,9 +155,8 @@ private:
 
 /// The command line for gdb, and one with which `back` replays the run to the event before.
 std::string debugger_text(const Subject& subject, std::uint64_t event) {
-    std::string const replay =
-        fmt::format("replay {} --seed {} --break-at ", reports::shell_quoted(subject.name),
-                    seed_text(subject.seed));
+    std::string const replay = fmt::format("replay {} --seed {} --break-at ",
+                                           shell_quoted(subject.name), seed_text(subject.seed));
     std::string format;  // for the command eval of gdb
     for (char const c : replay) {
         format += c == '%' ? "%" : c == '"' || c == '\\' ? "\\" : "";
@@ -166,7 +167,7 @@ std::string debugger_text(const Subject& subject, std::uint64_t event) {
         "to look around: gdb --args {0} {1}{2}, then run\n"
         "to step back (`back` replays to the previous event):\n"
         "    gdb -ex 'set confirm off' -ex 'set $event = {2}' -ex {3} -ex run --args {0} {1}{2}\n",
-        reports::shell_quoted(own_executable()), replay, event, reports::shell_quoted(alias));
+        shell_quoted(own_executable()), replay, event, shell_quoted(alias));
 }
 
 /// Runs with --log full, --break-at or --until. Returns false if --until stopped the run early.

@@ -1,8 +1,8 @@
 // `brokersim replay`: repeats a run and compares it with the recorded one.
 #pragma once
 
-#include "sim/harness/cpu_limit.h"
-#include "sim/harness/exit_code.h"
+#include "sim/process/cpu_limit.h"
+#include "sim/process/exit_code.h"
 
 #include <cstdint>
 #include <optional>

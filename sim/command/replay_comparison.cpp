@@ -6,7 +6,7 @@
 #include "sim/engine/work_text.h"
 #include "sim/harness/event_log.h"
 #include "sim/harness/run_text.h"
-#include "sim/harness/source_id.h"
+#include "sim/planted/source_id.h"
 
 #include <fmt/format.h>
 

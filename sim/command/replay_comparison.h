@@ -1,9 +1,9 @@
 // Whether a run repeats itself, or what was recorded of it.
 #pragma once
 
-#include "reports/bundle.h"
-#include "sim/harness/exit_code.h"
+#include "reports/results/bundle.h"
 #include "sim/harness/subject.h"
+#include "sim/process/exit_code.h"
 #include "sim/run/run.h"
 
 #include <string>

@@ -2,12 +2,13 @@
 #include "sim/command/replay_unseen.h"
 
 #include "files/output.h"
-#include "reports/merge.h"
+#include "reports/results/merge.h"
 #include "sim/command/run_command.h"
 #include "sim/harness/run_alone.h"
 #include "sim/harness/scenario_files.h"
-#include "sim/harness/source_id.h"
-#include "sim/harness/worker_process.h"
+#include "sim/planted/source_id.h"
+#include "sim/process/own_executable.h"
+#include "sim/process/worker_process.h"
 
 #include <fmt/core.h>
 

@@ -3,8 +3,8 @@
 
 #include "files/text_input.h"
 #include "files/write_file.h"
-#include "reports/campaign_page.h"
-#include "reports/summary.h"
+#include "reports/pages/campaign_page.h"
+#include "reports/results/summary.h"
 #include "sim/campaign/merge_command.h"
 #include "sim/command/hang_report.h"
 #include "sim/command/inevitable.h"

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "sim/harness/bundle.h"
-#include "sim/harness/exit_code.h"
+#include "sim/process/exit_code.h"
 #include "sim/run/run.h"
 
 #include <cstdint>

@@ -3,17 +3,17 @@
 
 #include "files/output.h"
 #include "files/write_file.h"
-#include "scenarios/diagnostic.h"
-#include "scenarios/library.h"
+#include "scenarios/src/format/library.h"
+#include "scenarios/src/syntax/diagnostic.h"
 #include "sim/command/hang_report.h"
 #include "sim/command/run_tally.h"
-#include "sim/harness/mutant.h"
-#include "sim/harness/mutant_build.h"
 #include "sim/harness/run_text.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/scenario_runs.h"
-#include "sim/harness/stop_signal.h"
-#include "sim/harness/wall_clock.h"
+#include "sim/planted/mutant.h"
+#include "sim/planted/mutant_build.h"
+#include "sim/process/stop_signal.h"
+#include "sim/process/wall_clock.h"
 
 #include <fmt/format.h>
 

@@ -1,8 +1,8 @@
 // `brokersim run`: runs scenarios over their seeds.
 #pragma once
 
-#include "sim/harness/cpu_limit.h"
-#include "sim/harness/exit_code.h"
+#include "sim/process/cpu_limit.h"
+#include "sim/process/exit_code.h"
 
 #include <cstdint>
 #include <optional>

@@ -1,7 +1,7 @@
 // The results of one scenario in `run`, as they are printed in the end.
 #pragma once
 
-#include "reports/check_counts.h"
+#include "reports/judge/check_counts.h"
 #include "sim/command/run_command.h"
 #include "sim/harness/run_text.h"
 #include "sim/harness/scenario_runs.h"

@@ -1,7 +1,7 @@
 // Options of the subcommands of `scenario`.
 #include "sim/command/scenario_cli.h"
 
-#include "scenarios/library.h"
+#include "scenarios/src/format/library.h"
 #include "sim/command/out_option.h"
 #include "sim/command/run_command.h"
 #include "sim/command/scenario_command.h"

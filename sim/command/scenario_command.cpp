@@ -1,19 +1,19 @@
 // The subcommands of `scenario`: they print what scenarios/ knows, and write scenario files.
 #include "sim/command/scenario_command.h"
 
+#include "files/escape.h"
 #include "files/installation.h"
 #include "files/output.h"
 #include "files/text_input.h"
 #include "files/write_file.h"
-#include "reports/escape.h"
-#include "scenarios/layout.h"
-#include "scenarios/library.h"
-#include "scenarios/origin.h"
-#include "scenarios/parser.h"
-#include "scenarios/run_config.h"
-#include "scenarios/schema.h"
-#include "scenarios/suggest.h"
-#include "scenarios/template.h"
+#include "scenarios/src/doc/schema.h"
+#include "scenarios/src/draw/run_config.h"
+#include "scenarios/src/format/layout.h"
+#include "scenarios/src/format/library.h"
+#include "scenarios/src/load/origin.h"
+#include "scenarios/src/load/parser.h"
+#include "scenarios/src/load/template.h"
+#include "scenarios/src/syntax/suggest.h"
 #include "sim/harness/preview.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/scenario_runs.h"
@@ -68,9 +68,9 @@ void say_unwritten(const std::string& path, const std::string& why) {
 std::string github_line(const Diagnostic& d) {
     return fmt::format(
         "::{} file={},line={},col={},endColumn={}::{}: {}\n",
-        d.severity == Severity::error ? "error" : "warning",
-        reports::escape_annotation(d.file, true), d.line, d.column, d.end_column, d.code,
-        reports::escape_annotation(d.message + (d.help.empty() ? "" : " (" + d.help + ")"), false));
+        d.severity == Severity::error ? "error" : "warning", escape_annotation(d.file, true),
+        d.line, d.column, d.end_column, d.code,
+        escape_annotation(d.message + (d.help.empty() ? "" : " (" + d.help + ")"), false));
 }
 
 /// All mistakes in these files. code: set to `scenario` if one of them cannot run.
@@ -341,11 +341,9 @@ ExitCode new_scenario_command(const std::string& asked, const std::string& base,
     std::string const source = split_child(*from).path;
     bool const by_name = fs::path{source}.is_absolute() && !fs::exists(base);
     std::string const schema = schema_path();
-    NewScenario const what{name,
-                           fs::path{schema}.is_absolute()
-                               ? "file://" + reports::escape_url_path(schema)
-                               : beside(schema),
-                           by_name ? fs::path{source}.stem().string() : beside(source)};
+    NewScenario const what{
+        name, fs::path{schema}.is_absolute() ? "file://" + escape_url_path(schema) : beside(schema),
+        by_name ? fs::path{source}.stem().string() : beside(source)};
     std::string const text = new_scenario(what, *extended);
     ParseOutcome const outcome = parse_scenario_text(path, text);
     if (!outcome.scenario) {

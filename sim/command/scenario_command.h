@@ -1,7 +1,7 @@
 // `brokersim scenario ...`: creates, checks, prints and explains scenarios.
 #pragma once
 
-#include "sim/harness/exit_code.h"
+#include "sim/process/exit_code.h"
 
 #include <cstdint>
 #include <optional>

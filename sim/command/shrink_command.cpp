@@ -1,23 +1,23 @@
 // `shrink`: time budget, progress, Ctrl-C, and the resulting file.
 #include "sim/command/shrink_command.h"
 
+#include "files/escape.h"
 #include "files/installation.h"
 #include "files/write_file.h"
-#include "reports/diagnosis.h"
-#include "reports/escape.h"
-#include "reports/finding.h"
-#include "scenarios/parser.h"
-#include "scenarios/writer.h"
+#include "reports/diagnosis/diagnosis.h"
+#include "reports/judge/finding.h"
+#include "scenarios/src/format/writer.h"
+#include "scenarios/src/load/parser.h"
 #include "sim/command/hang_report.h"
 #include "sim/command/run_command.h"
 #include "sim/harness/bundle.h"
-#include "sim/harness/hard_deadline.h"
-#include "sim/harness/on_all_cores.h"
 #include "sim/harness/run_text.h"
 #include "sim/harness/scenario_files.h"
-#include "sim/harness/stop_signal.h"
 #include "sim/harness/subject.h"
-#include "sim/harness/wall_clock.h"
+#include "sim/process/hard_deadline.h"
+#include "sim/process/on_all_cores.h"
+#include "sim/process/stop_signal.h"
+#include "sim/process/wall_clock.h"
 #include "sim/run/run.h"
 #include "sim/run/shrink.h"
 
@@ -117,7 +117,7 @@ void save_others(const Subject& subject, const ShrinkResult& result) {
         if (folder) {
             ++saved;
             say(fmt::format("found another failure while shrinking: {}\n    {} replay {}\n",
-                            signature, program_call(), reports::shell_quoted(*folder)));
+                            signature, program_call(), shell_quoted(*folder)));
         }
     }
 }
@@ -253,10 +253,10 @@ ExitCode shrink_command(const ShrinkCommand& command, const std::vector<std::str
             "{{\"v\":1,\"type\":\"shrunk\",\"file\":{},\"signature\":{},\"seed\":\"{}\","
             "\"events_before\":{},\"events\":{},\"faults_before\":{},\"faults\":{},\"brokers\":{},"
             "\"messages\":{},\"virtual_ns\":{},\"tries\":{},\"wall_ms\":{},\"finished\":{}}}",
-            reports::json_quoted(out), reports::json_quoted(original.signature),
-            seed_text(result.seed), original.events, result.after.events, original.plan.size(),
-            result.after.faults, result.after.brokers, result.after.messages,
-            result.after.virtual_ns, result.tries, ms, result.finished));
+            json_quoted(out), json_quoted(original.signature), seed_text(result.seed),
+            original.events, result.after.events, original.plan.size(), result.after.faults,
+            result.after.brokers, result.after.messages, result.after.virtual_ns, result.tries, ms,
+            result.finished));
     }
     say(faults_text(result));
     if (!original.judgement.anomalies.empty() && written->judgement.anomalies.empty()) {
@@ -272,7 +272,7 @@ ExitCode shrink_command(const ShrinkCommand& command, const std::vector<std::str
                     fmt::format("{} faults, {} events", original.plan.size(), original.events),
                     size_text(result.after), failure_text(*written)));
     if (out != standard_output) {
-        say(fmt::format("to run it:\n    {} run {}\n", program_call(), reports::shell_quoted(out)));
+        say(fmt::format("to run it:\n    {} run {}\n", program_call(), shell_quoted(out)));
     }
     return stop.asked() ? stop.exit_code() : ExitCode::ok;
 }

@@ -1,7 +1,7 @@
 // `brokersim shrink`: the smallest scenario with the same failure, written as a file.
 #pragma once
 
-#include "sim/harness/exit_code.h"
+#include "sim/process/exit_code.h"
 
 #include <cstdint>
 #include <optional>

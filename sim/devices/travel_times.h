@@ -5,7 +5,7 @@
 #pragma once
 
 #include "broker_core/base/random.h"
-#include "scenarios/value.h"
+#include "scenarios/src/format/value.h"
 #include "sim/devices/links.h"
 #include "sim/engine/scheduler.h"
 

@@ -6,7 +6,7 @@
 //   Connections  between clients and brokers: ordered, until they break
 #pragma once
 
-#include "scenarios/value.h"
+#include "scenarios/src/format/value.h"
 #include "sim/devices/connections.h"
 #include "sim/devices/datagrams.h"
 #include "sim/devices/links.h"

@@ -10,7 +10,7 @@
 // alone.
 #pragma once
 
-#include "scenarios/scenario.h"
+#include "scenarios/src/format/scenario.h"
 #include "sim/run/run.h"
 #include "sim/world/power_cut.h"
 

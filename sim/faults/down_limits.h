@@ -1,7 +1,7 @@
 // The limits keep_quorum and max_down: whether a fault may take its hosts down now.
 #pragma once
 
-#include "scenarios/scenario.h"
+#include "scenarios/src/format/scenario.h"
 #include "sim/faults/downtimes.h"
 #include "sim/faults/reach.h"
 

@@ -10,7 +10,7 @@
 #include "broker_core/base/hash.h"
 #include "broker_core/base/random.h"
 #include "faults/fault.h"
-#include "scenarios/scenario.h"
+#include "scenarios/src/format/scenario.h"
 #include "sim/engine/index_set.h"
 #include "sim/engine/trace.h"
 #include "sim/faults/active_fault.h"

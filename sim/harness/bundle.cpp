@@ -2,19 +2,19 @@
 #include "sim/harness/bundle.h"
 
 #include "broker_core/base/hash.h"
+#include "files/escape.h"
 #include "files/text_input.h"
 #include "files/write_file.h"
-#include "reports/escape.h"
-#include "reports/explain.h"
-#include "reports/lanes.h"
-#include "reports/run_page.h"
-#include "scenarios/writer.h"
+#include "reports/diagnosis/explain.h"
+#include "reports/diagnosis/lanes.h"
+#include "reports/pages/run_page.h"
+#include "scenarios/src/format/writer.h"
 #include "sim/engine/work_text.h"
 #include "sim/harness/event_log.h"
-#include "sim/harness/mutant.h"
 #include "sim/harness/run_text.h"
-#include "sim/harness/source_id.h"
 #include "sim/harness/subject.h"
+#include "sim/planted/mutant.h"
+#include "sim/planted/source_id.h"
 #include "sim/run/scripted_plan.h"
 
 #include <fmt/core.h>
@@ -73,7 +73,7 @@ private:
 /// every folder. Only the bundle has a scenario that was made while shrinking.
 std::string subject_of(const BundleOf& of, const files::path& root, const files::path& folder) {
     return of.path.empty()
-               ? reports::shell_quoted((root.filename() / folder.lexically_relative(root)).string())
+               ? shell_quoted((root.filename() / folder.lexically_relative(root)).string())
                : typed_run(of.path, of.seed);
 }
 

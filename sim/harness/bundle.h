@@ -1,9 +1,9 @@
 // Writing the bundle of a finding.
 #pragma once
 
-#include "reports/bundle.h"
-#include "reports/futures.h"
-#include "scenarios/scenario.h"
+#include "reports/diagnosis/futures.h"
+#include "reports/results/bundle.h"
+#include "scenarios/src/format/scenario.h"
 #include "sim/run/run.h"
 
 #include <tl/expected.hpp>

@@ -2,7 +2,7 @@
 #include "sim/harness/event_log.h"
 
 #include "files/output.h"
-#include "reports/timeline.h"
+#include "reports/diagnosis/timeline.h"
 #include "sim/engine/work_text.h"
 
 #include <fmt/core.h>

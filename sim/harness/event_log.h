@@ -1,7 +1,7 @@
 // Observers for repeating a run: they record its events, and can stop before or after one.
 #pragma once
 
-#include "reports/bundle.h"
+#include "reports/results/bundle.h"
 #include "sim/oracle/observer.h"
 
 #include <cstdint>

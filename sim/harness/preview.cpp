@@ -2,8 +2,8 @@
 #include "sim/harness/preview.h"
 
 #include "faults/kinds.h"
-#include "scenarios/diagnostic.h"
-#include "scenarios/properties.h"
+#include "scenarios/src/format/properties.h"
+#include "scenarios/src/syntax/diagnostic.h"
 #include "sim/harness/scenario_runs.h"
 
 #include <fmt/format.h>

@@ -1,7 +1,7 @@
 // `scenario preview`: counts what a scenario does over some seeds, before it is trusted.
 #pragma once
 
-#include "scenarios/scenario.h"
+#include "scenarios/src/format/scenario.h"
 #include "sim/run/run.h"
 
 #include <cstdint>

@@ -1,19 +1,21 @@
 // Replays each pinned failure in a process of its own, with the replay command.
 #include "sim/harness/regress.h"
 
+#include "files/escape.h"
 #include "files/folder_walk.h"
 #include "files/installation.h"
 #include "files/json_text.h"
 #include "files/text_input.h"
 #include "files/write_file.h"
-#include "reports/bundle.h"
-#include "reports/escape.h"
-#include "scenarios/parser.h"
-#include "sim/harness/mutant.h"
-#include "sim/harness/mutant_build.h"
+#include "reports/results/bundle.h"
+#include "scenarios/src/load/parser.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/subject.h"
-#include "sim/harness/worker_process.h"
+#include "sim/planted/mutant.h"
+#include "sim/planted/mutant_build.h"
+#include "sim/process/own_executable.h"
+#include "sim/process/run_program.h"
+#include "sim/process/worker_process.h"
 
 #include <fmt/core.h>
 
@@ -234,7 +236,7 @@ std::vector<reports::PinResult> replay_pins(const std::vector<std::string>& path
         Outcome const outcome = outcome_of(*subject, status);
         say(fmt::format("{:<60} {}\n", path, outcome.words));
         if (outcome.kind != Kind::ok) {
-            say(fmt::format("    {} replay {}\n", program_call(), reports::shell_quoted(path)));
+            say(fmt::format("    {} replay {}\n", program_call(), shell_quoted(path)));
         }
         results.push_back({path, outcome.kind, outcome.words});
     }

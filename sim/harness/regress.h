@@ -1,9 +1,9 @@
 // `brokersim regress`: replays the pinned failures.
 #pragma once
 
-#include "reports/results.h"
-#include "sim/harness/exit_code.h"
-#include "sim/harness/stop_signal.h"
+#include "reports/results/results.h"
+#include "sim/process/exit_code.h"
+#include "sim/process/stop_signal.h"
 
 #include <string>
 #include <vector>

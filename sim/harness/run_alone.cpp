@@ -1,12 +1,12 @@
 // Starts one worker and reads one line.
 #include "sim/harness/run_alone.h"
 
-#include "reports/diagnosis.h"
-#include "sim/harness/cpu_limit.h"
-#include "sim/harness/mutant.h"
-#include "sim/harness/wall_clock.h"
-#include "sim/harness/worker_count.h"
-#include "sim/harness/worker_process.h"
+#include "reports/diagnosis/diagnosis.h"
+#include "sim/planted/mutant.h"
+#include "sim/process/cpu_limit.h"
+#include "sim/process/wall_clock.h"
+#include "sim/process/worker_count.h"
+#include "sim/process/worker_process.h"
 
 #include <fmt/core.h>
 

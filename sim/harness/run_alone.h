@@ -1,8 +1,8 @@
 // Repeats a recorded run in a process of its own, for runs that crash their process or hang.
 #pragma once
 
-#include "reports/results.h"
-#include "sim/harness/cpu_limit.h"
+#include "reports/results/results.h"
+#include "sim/process/cpu_limit.h"
 
 #include <tl/expected.hpp>
 

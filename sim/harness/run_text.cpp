@@ -3,14 +3,14 @@
 
 #include "broker_core/base/append_text.h"
 #include "faults/not_simulated.h"
+#include "files/escape.h"
 #include "files/installation.h"
-#include "reports/check.h"
-#include "reports/escape.h"
-#include "reports/explain.h"
-#include "reports/groups.h"
-#include "reports/headline.h"
-#include "sim/harness/mutant.h"
-#include "sim/harness/source_id.h"
+#include "reports/diagnosis/explain.h"
+#include "reports/diagnosis/headline.h"
+#include "reports/judge/check.h"
+#include "reports/results/groups.h"
+#include "sim/planted/mutant.h"
+#include "sim/planted/source_id.h"
 
 #include <fmt/core.h>
 #include <fmt/format.h>
@@ -24,7 +24,7 @@ std::string quoted_list(const std::vector<std::string>& items) {
     std::string text = "[";
     for (const std::string& item : items) {
         text += text.size() > 1 ? "," : "";
-        text += reports::json_quoted(item);
+        text += json_quoted(item);
     }
     return text + "]";
 }
@@ -145,7 +145,7 @@ std::string seed_text(std::uint64_t seed) {
 }
 
 std::string typed_run(const std::string& path, std::uint64_t seed) {
-    return reports::shell_quoted(path) + " --seed " + seed_text(seed);
+    return shell_quoted(path) + " --seed " + seed_text(seed);
 }
 
 std::string seed_line(const RunResult& result, std::uint64_t scenario_hash) {
@@ -173,10 +173,10 @@ std::string seed_line(const RunResult& result, std::uint64_t scenario_hash) {
         "\"lost\":{},\"duplicated\":{},\"phantom\":{},\"asked\":{},\"never_sent\":{},\"budget_"
         "exceeded\":{},\"faults\":{{{}}},"
         "\"probes\":[{}],\"checks\":{},\"metrics\":{},\"symptoms\":{},\"resembles\":{}}}",
-        reports::json_quoted(result.scenario), scenario_hash, source_id().source,
-        reports::json_quoted(planted_mutant()), seed_text(result.seed), name_of(result.verdict),
-        quoted_list(result.violated), reports::json_quoted(result.signature),
-        reports::json_quoted(reports::group_of(result.signature)), result.trace_hash, result.events,
+        json_quoted(result.scenario), scenario_hash, source_id().source,
+        json_quoted(planted_mutant()), seed_text(result.seed), name_of(result.verdict),
+        quoted_list(result.violated), json_quoted(result.signature),
+        json_quoted(reports::group_of(result.signature)), result.trace_hash, result.events,
         result.virtual_ns, result.wall_ns, sums.attempts, sums.acked, sums.failed,
         sums.indeterminate + sums.handed, sums.unique, sums.lost, sums.extra_illegal, sums.phantom,
         result.asked, result.never_sent, quoted_list(excesses), faults, probes,
@@ -266,13 +266,13 @@ std::string fault_line(const std::string& scenario, std::uint64_t seeds,
     }
     return fmt::format(
         "{{\"v\":1,\"type\":\"faults\",\"scenario\":{},\"seeds\":{},\"faults\":{{{}}}}}",
-        reports::json_quoted(scenario), seeds, rows);
+        json_quoted(scenario), seeds, rows);
 }
 
 std::string check_line(const std::string& scenario, std::uint64_t seeds,
                        const reports::CheckCounts& checks) {
     return fmt::format("{{\"v\":1,\"type\":\"checks\",\"scenario\":{},\"seeds\":{},\"checks\":{}}}",
-                       reports::json_quoted(scenario), seeds, checks_json(checks));
+                       json_quoted(scenario), seeds, checks_json(checks));
 }
 
 reports::CheckCounts probe_counts(const broker::Probes& probes) {
@@ -287,7 +287,7 @@ reports::CheckCounts probe_counts(const broker::Probes& probes) {
 std::string probe_line(const std::string& scenario, std::uint64_t seeds,
                        const reports::CheckCounts& probes) {
     return fmt::format("{{\"v\":1,\"type\":\"probes\",\"scenario\":{},\"seeds\":{},\"probes\":{}}}",
-                       reports::json_quoted(scenario), seeds, checks_json(probes));
+                       json_quoted(scenario), seeds, checks_json(probes));
 }
 
 std::string failure_sentence(const RunResult& result) {
@@ -344,7 +344,7 @@ namespace {
 
 /// The run as words of a command line. An empty path: only the bundle describes it.
 std::string run_or_bundle(const std::string& bundle, const std::string& path, std::uint64_t seed) {
-    return path.empty() ? reports::shell_quoted(bundle) : typed_run(path, seed);
+    return path.empty() ? shell_quoted(bundle) : typed_run(path, seed);
 }
 
 }  // namespace
@@ -353,7 +353,7 @@ std::string command_block(const std::string& bundle, const std::string& path, st
     std::string text;
     const std::string& call = program_call();
     std::string const run = run_or_bundle(bundle, path, seed);
-    std::string const what = bundle.empty() ? run : reports::shell_quoted(bundle);
+    std::string const what = bundle.empty() ? run : shell_quoted(bundle);
     broker::append_text(text, "to see what happened:\n    {} replay {} --log short\n", call, what);
     broker::append_text(text, "to explain it:\n    {} explain {}\n", call, what);
     broker::append_text(text, "to see it in a browser:\n    {} report {}\n", call, what);
@@ -387,7 +387,7 @@ std::string void_commands(const std::string& bundle, const std::string& path, st
         "to see what happened:\n    {0} replay {1} --log short\n"
         "to see it in a browser:\n    {0} report {1}\n"
         "to reproduce it:\n    {0} replay {2}\n",
-        program_call(), bundle.empty() ? run : reports::shell_quoted(bundle), run);
+        program_call(), bundle.empty() ? run : shell_quoted(bundle), run);
 }
 
 std::string headline_of(const RunResult& result) {

@@ -2,37 +2,19 @@
 #include "sim/harness/scenario_files.h"
 
 #include "files/alike.h"
-#include "files/console.h"
 #include "files/installation.h"
 #include "files/output.h"
-#include "scenarios/parser.h"
-#include "sim/harness/colour.h"
-#include "sim/harness/environment.h"
-#include "sim/harness/mutant.h"
-#include "sim/harness/mutant_build.h"
+#include "scenarios/src/load/parser.h"
+#include "sim/planted/mutant.h"
+#include "sim/planted/mutant_build.h"
+#include "sim/process/run_program.h"
 
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <cstdio>
-#include <unistd.h>
 #include <utility>
 
 namespace brokersim {
-
-void say(const std::string& text) {
-    static bool const colour = wants_colour(environment, isatty(STDERR_FILENO) == 1);
-    std::string const safe = console_safe(text);
-    std::fputs(colour ? coloured(safe).c_str() : safe.c_str(), stderr);
-}
-
-void print_line(const std::string& line) {
-    print_text(line + "\n");
-}
-
-void print_json_line(const std::string& json) {
-    print_json(json + "\n");
-}
 
 std::optional<Scenario> load_scenario(const std::string& path, bool json) {
     ParseOutcome outcome = parse_scenario(path);

@@ -1,20 +1,15 @@
 // What all commands share: finding and reading scenarios, and choosing their executable.
 #pragma once
 
-#include "scenarios/scenario.h"
-#include "sim/harness/exit_code.h"
+#include "scenarios/src/format/scenario.h"
+#include "sim/process/exit_code.h"
+#include "sim/process/print.h"
 
 #include <optional>
 #include <string>
 #include <vector>
 
 namespace brokersim {
-
-/// Prints to stderr, for people.
-void say(const std::string& text);
-/// Prints one line to stdout, for programs.
-void print_line(const std::string& line);
-void print_json_line(const std::string& json);
 
 /// Loads a scenario; prints its mistakes to stderr (or as JSON to stdout).
 std::optional<Scenario> load_scenario(const std::string& path, bool json);

@@ -2,11 +2,11 @@
 #include "sim/harness/scenario_runs.h"
 
 #include "broker_core/base/hash.h"
-#include "reports/diagnosis.h"
-#include "scenarios/properties.h"
+#include "reports/diagnosis/diagnosis.h"
+#include "scenarios/src/format/properties.h"
 #include "sim/engine/check_tripped.h"
-#include "sim/harness/mutant.h"
-#include "sim/harness/wall_clock.h"
+#include "sim/planted/mutant.h"
+#include "sim/process/wall_clock.h"
 
 #include <fmt/core.h>
 

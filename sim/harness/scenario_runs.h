@@ -1,9 +1,9 @@
 // Runs a scenario over its seeds and compares the results with what the file expects.
 #pragma once
 
-#include "sim/harness/cpu_limit.h"
-#include "sim/harness/exit_code.h"
-#include "sim/harness/stop_signal.h"
+#include "sim/process/cpu_limit.h"
+#include "sim/process/exit_code.h"
+#include "sim/process/stop_signal.h"
 #include "sim/run/run.h"
 
 #include <cstdint>

@@ -2,8 +2,8 @@
 #include "sim/harness/seed_plan.h"
 
 #include "broker_core/base/hash.h"
-#include "reports/merge.h"
-#include "reports/swarms.h"
+#include "reports/results/merge.h"
+#include "reports/results/swarms.h"
 
 #include <algorithm>
 

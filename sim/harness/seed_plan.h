@@ -15,7 +15,7 @@
 // The order in which it runs them is not part of the plan: see campaign/chunk_order.h.
 #pragma once
 
-#include "reports/results.h"
+#include "reports/results/results.h"
 
 #include <cstdint>
 #include <optional>

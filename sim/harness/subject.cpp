@@ -2,17 +2,17 @@
 #include "sim/harness/subject.h"
 
 #include "broker_core/base/hash.h"
+#include "files/escape.h"
 #include "files/file_kind.h"
 #include "files/text_input.h"
-#include "reports/escape.h"
-#include "scenarios/draw_streams.h"
-#include "scenarios/library.h"
-#include "scenarios/parser.h"
-#include "scenarios/run_config.h"
-#include "scenarios/writer.h"
-#include "sim/harness/mutant.h"
+#include "scenarios/src/draw/draw_streams.h"
+#include "scenarios/src/draw/run_config.h"
+#include "scenarios/src/format/library.h"
+#include "scenarios/src/format/writer.h"
+#include "scenarios/src/load/parser.h"
 #include "sim/harness/run_text.h"
 #include "sim/harness/scenario_files.h"
+#include "sim/planted/mutant.h"
 
 #include <fmt/format.h>
 
@@ -209,7 +209,7 @@ std::string Subject::reproducing_path() const {
 }
 
 std::string Subject::as_typed() const {
-    return folder.empty() ? typed_run(name, seed) : reports::shell_quoted(name);
+    return folder.empty() ? typed_run(name, seed) : shell_quoted(name);
 }
 
 std::string Subject::message_id(const std::string& recorded) const {

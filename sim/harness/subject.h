@@ -1,9 +1,9 @@
 // The subject of a command: one run, named by a bundle or by a scenario and a seed.
 #pragma once
 
-#include "reports/bundle.h"
-#include "scenarios/scenario.h"
-#include "sim/harness/exit_code.h"
+#include "reports/results/bundle.h"
+#include "scenarios/src/format/scenario.h"
+#include "sim/process/exit_code.h"
 
 #include <tl/expected.hpp>
 

@@ -1,9 +1,10 @@
 // Starts, signals and reaps a broker process.
 #include "sim/live/broker_process.h"
 
-#include "sim/harness/mutant.h"
-#include "sim/harness/worker_process.h"
 #include "sim/live/live_error.h"
+#include "sim/planted/mutant.h"
+#include "sim/process/own_executable.h"
+#include "sim/process/worker_process.h"
 
 #include <fmt/core.h>
 

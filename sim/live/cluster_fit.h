@@ -1,7 +1,7 @@
 // Fits a run to a cluster that runs already.
 #pragma once
 
-#include "scenarios/run_config.h"
+#include "scenarios/src/draw/run_config.h"
 
 #include <cstdint>
 #include <string>

@@ -4,7 +4,7 @@
 // record is still a PHANTOM. Instead, each final read is compared with the one before it.
 #pragma once
 
-#include "scenarios/run_config.h"
+#include "scenarios/src/draw/run_config.h"
 #include "sim/clients/payload.h"
 #include "sim/oracle/invariants/violation.h"
 

@@ -1,7 +1,7 @@
 // Opens and closes clients of librdkafka.
 #include "sim/live/kafka.h"
 
-#include "reports/flat_json.h"
+#include "reports/history/flat_json.h"
 #include "sim/live/live_error.h"
 
 #include <fmt/core.h>

@@ -3,12 +3,11 @@
 
 #include "broker_core/base/hash.h"
 #include "files/write_file.h"
-#include "scenarios/library.h"
+#include "scenarios/src/format/library.h"
 #include "sim/harness/bundle.h"
 #include "sim/harness/run_text.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/scenario_runs.h"
-#include "sim/harness/stop_signal.h"
 #include "sim/live/cluster_fit.h"
 #include "sim/live/foreign_brokers.h"
 #include "sim/live/foreign_topics.h"
@@ -18,6 +17,7 @@
 #include "sim/live/local_brokers.h"
 #include "sim/live/probe_gaps.h"
 #include "sim/live/stretch.h"
+#include "sim/process/stop_signal.h"
 
 #include <fmt/format.h>
 

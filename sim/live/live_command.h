@@ -1,7 +1,7 @@
 // `brokersim live`: plays scenarios on real brokers, round by round.
 #pragma once
 
-#include "sim/harness/exit_code.h"
+#include "sim/process/exit_code.h"
 
 #include <cstdint>
 #include <optional>

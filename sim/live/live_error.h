@@ -1,7 +1,7 @@
 // LiveError: why a live run cannot go on, in words for its user.
 #pragma once
 
-#include "sim/harness/exit_code.h"
+#include "sim/process/exit_code.h"
 
 #include <stdexcept>
 #include <string>

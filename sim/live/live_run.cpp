@@ -3,7 +3,7 @@
 
 #include "broker_core/base/append_text.h"
 #include "broker_core/posix/amount.h"
-#include "reports/history_json.h"
+#include "reports/history/history_json.h"
 #include "sim/live/failover.h"
 #include "sim/live/final_read.h"
 #include "sim/live/live_error.h"

@@ -2,7 +2,7 @@
 #include "sim/live/live_text.h"
 
 #include "broker_core/base/append_text.h"
-#include "reports/check.h"
+#include "reports/judge/check.h"
 #include "sim/harness/run_text.h"
 
 #include <fmt/format.h>

@@ -3,7 +3,7 @@
 
 #include "broker_core/base/probes.h"
 #include "faults/kinds.h"
-#include "scenarios/properties.h"
+#include "scenarios/src/format/properties.h"
 
 #include <fmt/core.h>
 

@@ -1,8 +1,8 @@
 // What of a scenario real machines can play, and what only a simulation can.
 #pragma once
 
-#include "scenarios/run_config.h"
-#include "scenarios/scenario.h"
+#include "scenarios/src/draw/run_config.h"
+#include "scenarios/src/format/scenario.h"
 
 #include <string>
 #include <vector>

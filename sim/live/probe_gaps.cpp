@@ -1,7 +1,7 @@
 // Simulates a scenario, and compares the probes.
 #include "sim/live/probe_gaps.h"
 
-#include "scenarios/library.h"
+#include "scenarios/src/format/library.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/scenario_runs.h"
 #include "sim/live/live_error.h"

@@ -1,9 +1,10 @@
 // Runs seeds, and each one of interest once more to see which code its steps run.
 #include "sim/locate/locate.h"
 
-#include "reports/groups.h"
-#include "sim/harness/worker_process.h"
+#include "reports/results/groups.h"
 #include "sim/locate/symbols.h"
+#include "sim/process/own_executable.h"
+#include "sim/process/worker_process.h"
 
 #include <utility>
 

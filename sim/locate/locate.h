@@ -24,7 +24,7 @@ struct LocateOptions {
 };
 
 struct Located {
-    std::string group;       // of the failures: reports/groups.h
+    std::string group;       // of the failures: reports/results/groups.h
     std::uint64_t seed = 0;  // of the first failure
     std::uint64_t runs = 0;
     std::uint64_t failures = 0;

@@ -2,7 +2,8 @@
 // innermost inlined function first.
 #include "sim/locate/symbols.h"
 
-#include "sim/harness/mutant.h"
+#include "sim/planted/mutant.h"
+#include "sim/process/run_program.h"
 
 #include <fmt/format.h>
 

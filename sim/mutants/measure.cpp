@@ -2,9 +2,9 @@
 #include "sim/mutants/measure.h"
 
 #include "broker_core/base/hash.h"
-#include "sim/harness/cpu_limit.h"
 #include "sim/harness/seed_plan.h"
-#include "sim/harness/wall_clock.h"
+#include "sim/process/cpu_limit.h"
+#include "sim/process/wall_clock.h"
 
 #include <fmt/core.h>
 

@@ -7,9 +7,9 @@
 // the seed, a worker that dies counts as a detection (CRASH), and so does one that hangs (HANG).
 #pragma once
 
-#include "reports/results.h"
-#include "sim/harness/worker_count.h"
-#include "sim/harness/worker_process.h"
+#include "reports/results/results.h"
+#include "sim/process/worker_count.h"
+#include "sim/process/worker_process.h"
 
 #include <cstdint>
 #include <deque>

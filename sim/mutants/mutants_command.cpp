@@ -1,20 +1,22 @@
 // Selects and prepares mutants, measures and shrinks them, and compares them with the scoreboard.
 #include "sim/mutants/mutants_command.h"
 
+#include "files/escape.h"
 #include "files/installation.h"
 #include "files/output.h"
 #include "files/text_input.h"
 #include "files/write_file.h"
-#include "reports/escape.h"
-#include "reports/merge.h"
-#include "sim/harness/mutant.h"
-#include "sim/harness/mutant_build.h"
+#include "reports/results/merge.h"
 #include "sim/harness/scenario_files.h"
-#include "sim/harness/stop_signal.h"
-#include "sim/harness/worker_count.h"
-#include "sim/harness/worker_process.h"
 #include "sim/mutants/scoreboard.h"
 #include "sim/mutants/selection.h"
+#include "sim/planted/mutant.h"
+#include "sim/planted/mutant_build.h"
+#include "sim/process/own_executable.h"
+#include "sim/process/run_program.h"
+#include "sim/process/stop_signal.h"
+#include "sim/process/worker_count.h"
+#include "sim/process/worker_process.h"
 
 #include <fmt/core.h>
 
@@ -60,9 +62,9 @@ std::uint64_t campaigns_for(const PatchFile& patch, const MutantsCommand& comman
 std::string repro_of(const Prepared& prepared, std::uint64_t seed) {
     return prepared.patch.is_catalogued()
                ? fmt::format("{} replay {} --seed {:#x}", program_call(),
-                             reports::shell_quoted(prepared.path), seed)
+                             shell_quoted(prepared.path), seed)
                : fmt::format("{} mutants run --patch {} --campaigns 1", program_call(),
-                             reports::shell_quoted(prepared.patch.path));
+                             shell_quoted(prepared.patch.path));
 }
 
 /// The only folder inside `folder`; empty if there is none.

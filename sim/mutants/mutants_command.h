@@ -5,7 +5,7 @@
 // below `out` and extends the library's file; the library itself is neither copied nor changed.
 #pragma once
 
-#include "sim/harness/exit_code.h"
+#include "sim/process/exit_code.h"
 
 #include <cstdint>
 #include <optional>

@@ -3,7 +3,8 @@
 
 #include "files/text_input.h"
 #include "files/write_file.h"
-#include "sim/harness/mutant.h"
+#include "sim/planted/mutant.h"
+#include "sim/process/run_program.h"
 
 #include <fmt/core.h>
 

@@ -1,11 +1,12 @@
 // Runs patch, the compiler and the linker.
 #include "sim/mutants/patched_build.h"
 
+#include "files/escape.h"
 #include "files/text_input.h"
 #include "files/write_file.h"
-#include "reports/escape.h"
-#include "sim/harness/mutant.h"
-#include "sim/harness/mutant_build.h"
+#include "sim/planted/mutant.h"
+#include "sim/planted/mutant_build.h"
+#include "sim/process/run_program.h"
 
 #include <fmt/core.h>
 
@@ -187,7 +188,7 @@ tl::expected<std::string, BuildError> build_patched(const PatchFile& patch, cons
     std::string link = with_option(commands.link, "-o", executable);
     link.replace(link.find(name_object), name_object.size(), own_name_object + " " + object);
     std::string const script =
-        fmt::format("cd {} && {} && {} && {}", reports::shell_quoted(tree.folder),
+        fmt::format("cd {} && {} && {} && {}", shell_quoted(tree.folder),
                     compile(commands.compile_target, source, object, ""),
                     compile(commands.compile_name, word_after(commands.compile_name, "-c"),
                             own_name_object, defines),

@@ -5,8 +5,8 @@
 // come from the build tree itself (ninja -t commands). Nothing is written outside that tree.
 #pragma once
 
-#include "sim/harness/exit_code.h"
 #include "sim/mutants/patch_file.h"
+#include "sim/process/exit_code.h"
 
 #include <tl/expected.hpp>
 

@@ -2,7 +2,7 @@
 // to the swarm.
 #pragma once
 
-#include "scenarios/scenario.h"
+#include "scenarios/src/format/scenario.h"
 #include "sim/mutants/patch_file.h"
 
 #include <tl/expected.hpp>

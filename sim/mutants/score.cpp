@@ -1,7 +1,7 @@
 // Percentiles, the most frequent detector, and one line of text.
 #include "sim/mutants/score.h"
 
-#include "scenarios/properties.h"
+#include "scenarios/src/format/properties.h"
 
 #include <fmt/core.h>
 

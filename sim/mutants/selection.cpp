@@ -3,17 +3,17 @@
 
 #include "files/text_input.h"
 #include "files/write_file.h"
-#include "scenarios/library.h"
-#include "scenarios/parser.h"
-#include "scenarios/properties.h"
-#include "scenarios/writer.h"
-#include "sim/harness/mutant.h"
-#include "sim/harness/mutant_build.h"
+#include "scenarios/src/format/library.h"
+#include "scenarios/src/format/properties.h"
+#include "scenarios/src/format/writer.h"
+#include "scenarios/src/load/parser.h"
 #include "sim/harness/scenario_files.h"
-#include "sim/harness/source_id.h"
-#include "sim/harness/worker_process.h"
 #include "sim/mutants/patched_build.h"
 #include "sim/mutants/pins.h"
+#include "sim/planted/mutant.h"
+#include "sim/planted/mutant_build.h"
+#include "sim/planted/source_id.h"
+#include "sim/process/worker_process.h"
 
 #include <fmt/core.h>
 

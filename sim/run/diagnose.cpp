@@ -2,9 +2,9 @@
 #include "sim/run/diagnose.h"
 
 #include "faults/mutant_table.h"
-#include "reports/check.h"
-#include "reports/explain.h"
-#include "reports/lanes.h"
+#include "reports/diagnosis/explain.h"
+#include "reports/diagnosis/lanes.h"
+#include "reports/judge/check.h"
 #include "sim/run/play.h"
 
 #include <fmt/core.h>

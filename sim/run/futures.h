@@ -2,7 +2,7 @@
 // which that share jumps made the failure inevitable.
 #pragma once
 
-#include "reports/futures.h"
+#include "reports/diagnosis/futures.h"
 #include "sim/run/run.h"
 
 #include <cstdint>

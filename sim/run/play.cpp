@@ -1,8 +1,8 @@
 // Runs a world to its end, and collects what its verdict needs.
 #include "sim/run/play.h"
 
-#include "reports/history_json.h"
-#include "reports/large_arrays.h"
+#include "reports/history/history_json.h"
+#include "reports/history/large_arrays.h"
 #include "sim/run/verdict.h"
 #include "sim/world/world.h"
 

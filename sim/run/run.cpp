@@ -1,8 +1,8 @@
 // Runs a scenario, and diagnoses the run if it failed.
 #include "sim/run/run.h"
 
-#include "reports/judge.h"
-#include "scenarios/properties.h"
+#include "reports/judge/judge.h"
+#include "scenarios/src/format/properties.h"
 #include "sim/run/diagnose.h"
 #include "sim/run/play.h"
 #include "sim/run/stages.h"

@@ -1,9 +1,9 @@
 // States explicitly what a drawn fault leaves open until it fires.
 #include "sim/run/scripted_plan.h"
 
-#include "scenarios/parser.h"
-#include "scenarios/run_config.h"
-#include "scenarios/writer.h"
+#include "scenarios/src/draw/run_config.h"
+#include "scenarios/src/format/writer.h"
+#include "scenarios/src/load/parser.h"
 
 #include <fmt/core.h>
 

@@ -1,7 +1,7 @@
 // Turns the random plan of one seed into a scenario with explicit faults.
 #pragma once
 
-#include "scenarios/scenario.h"
+#include "scenarios/src/format/scenario.h"
 
 #include <cstdint>
 #include <vector>

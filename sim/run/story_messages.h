@@ -2,7 +2,7 @@
 #pragma once
 
 #include "broker_core/base/bytes.h"
-#include "reports/timeline.h"
+#include "reports/diagnosis/timeline.h"
 
 #include <array>
 #include <cstdint>

@@ -5,7 +5,7 @@
 #pragma once
 
 #include "broker_core/base/probes.h"
-#include "reports/timeline.h"
+#include "reports/diagnosis/timeline.h"
 #include "sim/engine/spilling_list.h"
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // Traffic: every message between brokers, and every produce request and response, as Flights.
 #pragma once
 
-#include "reports/timeline.h"
+#include "reports/diagnosis/timeline.h"
 #include "sim/engine/spilling_list.h"
 #include "sim/oracle/observer.h"
 

@@ -3,7 +3,7 @@
 // Simulated and live runs fill a RunResult with these functions, in this order.
 #pragma once
 
-#include "reports/history.h"
+#include "reports/history/history.h"
 #include "sim/faults/fault_engine.h"
 #include "sim/run/run.h"
 #include "sim/world/outcome.h"

@@ -10,7 +10,8 @@
 namespace brokersim {
 namespace {
 
-/// The name that scripts use for a fact about a partition (scenarios/properties.cpp); empty: none.
+/// The name that scripts use for a fact about a partition (scenarios/src/format/properties.cpp);
+/// empty: none.
 std::string_view event_of(broker::FactKind kind) {
     using Named = std::pair<broker::FactKind, std::string_view>;
     constexpr std::array names = {Named{broker::FactKind::became_leader, "leader_elected"},

@@ -1,7 +1,7 @@
 // What the history says about legal loss.
 #include "sim/world/setting.h"
 
-#include "reports/history.h"
+#include "reports/history/history.h"
 
 namespace brokersim {
 

@@ -1,7 +1,7 @@
 // Memory grows with what brokers write to their disks, and with what returns from the file.
 #include "sim/world/spiller.h"
 
-#include "reports/large_arrays.h"
+#include "reports/history/large_arrays.h"
 
 #include <algorithm>
 

@@ -6,10 +6,10 @@
 // CPU time, not wall time, because the machine is shared; compare ratios of one run, not absolutes
 // of two days.
 #include "broker_core/base/hash.h"
-#include "reports/history_json.h"
-#include "reports/judge.h"
-#include "scenarios/library.h"
-#include "scenarios/parser.h"
+#include "reports/history/history_json.h"
+#include "reports/judge/judge.h"
+#include "scenarios/src/format/library.h"
+#include "scenarios/src/load/parser.h"
 #include "sim/enumerate/enumeration.h"
 #include "sim/run/run.h"
 #include "tests/support/manual_disk.h"

@@ -3,8 +3,8 @@
 //
 // Reads a failure per line from standard input: PLANTED_BUG SIGNATURE SYMPTOM.. ~RESEMBLED..
 // Prints a JSON line for each way to list findings.
-#include "reports/bugs.h"
-#include "reports/groups.h"
+#include "reports/results/bugs.h"
+#include "reports/results/groups.h"
 
 #include <fmt/core.h>
 

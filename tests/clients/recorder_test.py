@@ -37,7 +37,7 @@ class Recorder(unittest.TestCase):
         buffered = {**os.environ, "PYTHONUNBUFFERED": ""}  # as in an ordinary shell
         with open(self.history, "wb") as history:
             return subprocess.run(
-                [KAFKA_PYTHON.words[0], str(pathlib.Path(SOURCE, "reports/recorder.py")),
+                [KAFKA_PYTHON.words[0], str(pathlib.Path(SOURCE, "reports/import/recorder.py")),
                  self.cluster.brokers, "orders", str(count)],
                 stdout=history, stderr=subprocess.PIPE, timeout=120, check=False, env=buffered)
 

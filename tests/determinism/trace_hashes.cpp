@@ -4,7 +4,7 @@
 // usage: trace_hashes run SCENARIO FIRST_SEED SEEDS
 //        trace_hashes enumerate SCENARIO SEED none|shaped
 #include "broker_core/base/hash.h"
-#include "scenarios/parser.h"
+#include "scenarios/src/load/parser.h"
 #include "sim/enumerate/enumeration.h"
 #include "sim/run/run.h"
 

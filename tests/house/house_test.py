@@ -80,6 +80,10 @@ class IncludeRules(unittest.TestCase):
                              ("sim/campaign/a.h", "sim/mutants/score.h"),
                              ("sim/attic/a.h", "sim/engine/scheduler.h"),
                              ("broker_core/wal/a.h", "sim/engine/trace.h"),
+                             ("reports/judge/a.h", "reports/pages/page.h"),
+                             ("reports/a.cpp", "files/output.h"),
+                             ("scenarios/src/syntax/a.h", "scenarios/src/format/keys.h"),
+                             ("scenarios/a.cpp", "files/output.h"),
                              ("sim/command/a.cpp", "sim/run.h")):
             self.assertIsNotNone(includes.breach_of(path, target), f"{path} {target}")
         for path, target in (("sim/world/a.cpp", "sim/engine/trace.h"),
@@ -193,9 +197,11 @@ class MutantRules(unittest.TestCase):
         self.assertTrue(self.check_diff(diff("sim/world/world.cpp", first)))
 
     def test_what_a_defect_of_a_checker_may_change(self):
-        for path in ("sim/world/world.cpp", "reports/judge.cpp", "broker_core/base/check.h"):
+        for path in ("sim/world/world.cpp", "reports/judge/judge.cpp",
+                     "broker_core/base/check.h"):
             self.assertTrue(mutants.is_checker_source(path), path)
-        for path in ("reports/judge.h", "broker_core/wal/wal.cpp", "tests/sim/run/run_test.cpp"):
+        for path in ("reports/judge/judge.h", "broker_core/wal/wal.cpp",
+                     "tests/sim/run/run_test.cpp"):
             self.assertFalse(mutants.is_checker_source(path), path)
 
 

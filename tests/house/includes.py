@@ -19,10 +19,27 @@ ALLOWED = {
     "broker_core/posix": {CORE + name for name in LOGIC},
     "faults": {"broker_core/base"},
     "files": set(),
-    "scenarios": {"faults", "files", "broker_core/base"},
-    "reports": {"files", "broker_core/base"},
+    }
+
+# Folder of reports/, and of scenarios/src/ -> the folders beside it that it may include from.
+REPORTS = {
+    "history": set(),
+    "judge": {"history"},
+    "import": {"history", "judge"},
+    "diagnosis": {"history", "judge"},
+    "results": {"history", "judge", "diagnosis"},
+    "pages": {"history", "judge", "diagnosis", "results"},
+}
+SCENARIOS = {
+    "syntax": set(),
+    "format": {"syntax"},
+    "draw": {"syntax", "format"},
+    "check": {"syntax", "format", "draw"},
+    "load": {"syntax", "format", "check"},
+    "doc": {"syntax", "format"},
 }
 
+HARNESS = {"process", "planted", "harness"}
 # The simulator, from the bottom up: which of its rooms a room may include from.
 ROOMS = {
     "engine": set(),
@@ -33,31 +50,44 @@ ROOMS = {
     "world": {"engine", "devices", "clients", "oracle", "faults"},
     "run": {"engine", "devices", "clients", "oracle", "faults", "world"},
     "enumerate": {"engine", "devices", "clients", "world", "run"},
-    "harness": {"engine", "oracle", "run"},
-    "locate": {"engine", "oracle", "run", "harness"},
-    "campaign": {"run", "harness"},
-    "mutants": {"run", "harness"},
-    "live": {"engine", "devices", "clients", "oracle", "faults", "world", "run", "harness"},
-    "command": {"engine", "run", "enumerate", "harness", "locate", "campaign", "mutants", "live"},
+    "process": {"engine"},
+    "planted": {"process"},
+    "harness": {"engine", "oracle", "run", "process", "planted"},
+    "locate": {"engine", "oracle", "run"} | HARNESS,
+    "campaign": {"run"} | HARNESS,
+    "mutants": {"run"} | HARNESS,
+    "live": {"engine", "devices", "clients", "oracle", "faults", "world", "run"} | HARNESS,
+    "command": {"engine", "run", "enumerate", "locate", "campaign", "mutants", "live"} | HARNESS,
 }
-OUTSIDE = {CORE + name for name in LOGIC} | {"faults", "files", "scenarios", "reports"}
-for room, below in ROOMS.items():
-    ALLOWED["sim/" + room] = OUTSIDE | {"sim/" + name for name in below}
+
+
+def allow(parent, table, outside):
+    for folder, beside in table.items():
+        ALLOWED[parent + folder] = outside | {parent + name for name in beside}
+
+
+allow("reports/", REPORTS, {"files", "broker_core/base"})
+allow("scenarios/src/", SCENARIOS, {"faults", "files", "broker_core/base"})
+allow("sim/", ROOMS, set(ALLOWED) - {"broker_core/posix"})
 ALLOWED["sim/live"].add("broker_core/posix")  # it starts and watches real processes
 
 # Headers that programs outside include by these names. They forward to where the code is now, and
 # nothing in the project but the test of them uses them.
-FORWARDING = {"sim/run.h", "sim/observer.h", "sim/trace.h", "sim/world.h"}
+FORWARDING = {
+    "reports/check.h", "reports/finding.h", "reports/history.h", "reports/judge.h",
+    "scenarios/parser.h", "scenarios/writer.h", "sim/harness/temporary_file.h",
+    "sim/observer.h", "sim/run.h", "sim/trace.h", "sim/world.h"}
 FORWARDING_TEST = "tests/sim/run/released_headers_test.cpp"
 
 # A scenario describes its topics with the type that the broker takes: plain data over base/ids.h.
-ALLOWED_FILES = {("scenarios", "broker_core/broker/topics.h")}
+ALLOWED_FILES = {(f"scenarios/src/{folder}", "broker_core/broker/topics.h")
+                 for folder in ("format", "draw")}
 
 
 def folder_of(path):
     parts = path.split("/")
-    deep = parts[0] in ("broker_core", "sim") and len(parts) > 2
-    return "/".join(parts[:2]) if deep else parts[0]
+    depth = {"broker_core": 2, "reports": 2, "scenarios": 3, "sim": 2}.get(parts[0], 1)
+    return "/".join(parts[:-1][:depth])
 
 
 def breach_of(path, target):

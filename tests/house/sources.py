@@ -13,8 +13,8 @@ RELEASED = re.compile(r"/tests/released/[0-9a-f]{7}/")
 # What runs inside a run is deterministic. These files act around runs, not in them.
 DETERMINISTIC = ("broker_core/", "sim/", "faults/", "scenarios/")
 AROUND_RUNS = re.compile(
-    r"broker_core/posix/|sim/(harness|locate|campaign|mutants|live|command)/|"
-    r"scenarios/(extends|library|parser|writer)\.(h|cpp)$")  # load and store files
+    r"broker_core/posix/|sim/(process|planted|harness|locate|campaign|mutants|live|command)/|"
+    r"scenarios/src/\w+/(extends|library|parser|writer)\.(h|cpp)$")  # load and store files
 BANNED_HEADERS = {
     "thread", "mutex", "shared_mutex", "condition_variable", "atomic", "future", "random",
     "chrono", "ctime", "time.h", "sys/time.h", "filesystem", "fstream", "unordered_map",
@@ -33,7 +33,7 @@ BANNED_NAMES = (
     (re.compile(r"%p\b|fmt::ptr\b"), "a printed address"),
 )
 # nlohmann's reader demands the parameter; the value is read from the text instead.
-FLOATS_ALLOWED = {"scenarios/json_reader.cpp"}
+FLOATS_ALLOWED = {"scenarios/src/syntax/json_reader.cpp"}
 FLOAT = re.compile(r"\b(?:float|double)\b")
 INCLUDE = re.compile(r"#\s*include\s*<([^>]+)>")
 STREAM = re.compile(r"std::[io]?fstream\b|\bfopen\b")

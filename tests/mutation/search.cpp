@@ -5,7 +5,7 @@
 // Prints a line for each trial: ID killed|changed|same SCENARIO SEED CAUSE
 // Of a sound run that does not pass, only: 0 sound SCENARIO SEED VERDICT
 #include "broker_core/base/hash.h"
-#include "scenarios/parser.h"
+#include "scenarios/src/load/parser.h"
 #include "sim/run/run.h"
 #include "tests/mutation/mutations.h"
 

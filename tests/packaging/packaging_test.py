@@ -34,8 +34,8 @@ target_link_libraries(finding PRIVATE brokersim::sim)
 target_compile_definitions(finding PRIVATE SHARED="${brokersim_SHARED_FILES}")
 """
 PLAYING = r"""#include "files/installation.h"
-#include "scenarios/parser.h"
-#include "sim/harness/temporary_file.h"
+#include "scenarios/src/load/parser.h"
+#include "sim/process/temporary_file.h"
 #include "sim/run.h"
 
 #include <cstdio>

@@ -15,7 +15,7 @@ brokersim_test(test_reports
             lists_test.cpp lists_property_test.cpp
             check_test.cpp campaign_results_test.cpp jepsen_test.cpp ladder_test.cpp page_test.cpp
             flat_json_test.cpp history_test.cpp names_test.cpp pairing_test.cpp plain_op_test.cpp
-    LINK reference_judge brokersim::lists)
+    LINK reference_judge brokersim::import)
 target_compile_definitions(test_reports PRIVATE
     BROKERSIM_JUDGE_CASES="tests/datadriven/judge")
 

@@ -1,7 +1,7 @@
 // Judges a history with the fast path and without, so that a test of the judge tests both.
 #pragma once
 
-#include "reports/judge_clean.h"
+#include "reports/judge/judge_clean.h"
 
 namespace brokersim::tests {
 

@@ -1,10 +1,10 @@
 // Which failures a campaign lists as one bug, in its summary and in JUnit.
-#include "reports/bugs.h"
+#include "reports/results/bugs.h"
 
-#include "reports/campaign_page.h"
-#include "reports/groups.h"
-#include "reports/merge.h"
-#include "reports/summary.h"
+#include "reports/pages/campaign_page.h"
+#include "reports/results/groups.h"
+#include "reports/results/merge.h"
+#include "reports/results/summary.h"
 #include "tests/reports/campaign_samples.h"
 
 #include <catch2/catch.hpp>

@@ -1,7 +1,7 @@
 // Merging results: any order, any repetition, any cut; and how CI output treats hostile names.
-#include "reports/escape.h"
-#include "reports/merge.h"
-#include "reports/summary.h"
+#include "files/escape.h"
+#include "reports/results/merge.h"
+#include "reports/results/summary.h"
 #include "tests/reports/campaign_samples.h"
 
 #include <catch2/catch.hpp>

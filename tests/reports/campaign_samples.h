@@ -1,7 +1,7 @@
 // Results of a campaign for the tests of merges, summaries and groups.
 #pragma once
 
-#include "reports/results.h"
+#include "reports/results/results.h"
 
 #include <cstdint>
 #include <string>

@@ -1,8 +1,8 @@
 // `check`: exit codes, malformed lines with their positions, and the foreign log of the incident.
-#include "reports/check.h"
+#include "reports/judge/check.h"
 
-#include "reports/history_json.h"
-#include "reports/judge.h"
+#include "reports/history/history_json.h"
+#include "reports/judge/judge.h"
 
 #include <catch2/catch.hpp>
 

@@ -1,5 +1,5 @@
 // The flat parser against the JSON library: both accept the same texts, with the same values.
-#include "reports/flat_json.h"
+#include "reports/history/flat_json.h"
 
 #include "broker_core/base/random.h"
 #include "files/json_text.h"

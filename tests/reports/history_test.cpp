@@ -1,10 +1,10 @@
 // A history returns what was recorded, although it stores fields once for many sends and moves its
 // arrays piece by piece.
-#include "reports/history.h"
+#include "reports/history/history.h"
 
 #include "broker_core/base/random.h"
-#include "reports/history_json.h"
-#include "reports/large_arrays.h"
+#include "reports/history/history_json.h"
+#include "reports/history/large_arrays.h"
 
 #include <catch2/catch.hpp>
 

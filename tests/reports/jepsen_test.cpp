@@ -1,9 +1,9 @@
 // The EDN that is exported, read back by a reader of its own and compared with the history.
-#include "reports/jepsen.h"
+#include "reports/pages/jepsen.h"
 
 #include "history_generator.h"
-#include "reports/history_json.h"
-#include "reports/pairing.h"
+#include "reports/history/history_json.h"
+#include "reports/history/pairing.h"
 
 #include <catch2/catch.hpp>
 

@@ -1,8 +1,8 @@
 // The boundary of the judge's fast path: for each condition of a clean history, one that meets it
 // and the nearest that do not. The other tests of the judge compare both paths on many more.
 #include "broker_core/base/random.h"
-#include "reports/history_json.h"
-#include "reports/taken_offsets.h"
+#include "reports/history/history_json.h"
+#include "reports/judge/taken_offsets.h"
 #include "tests/reports/both_ways.h"
 #include "tests/reports/history_generator.h"
 

@@ -5,7 +5,7 @@
 // `----`, the verdict, and one line per anomaly, note and wanted sum (`sums name=N ...`).
 // With REWRITE=1 in the environment the expected parts are written anew (sums are kept as asked).
 #include "reference_judge.h"
-#include "reports/history_json.h"
+#include "reports/history/history_json.h"
 #include "tests/reports/both_ways.h"
 
 #include <catch2/catch.hpp>

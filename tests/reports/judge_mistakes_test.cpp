@@ -1,5 +1,5 @@
 // The mistakes Y1 to Y12 that a judge can make; each test turns red if ours makes it.
-#include "reports/history_json.h"
+#include "reports/history/history_json.h"
 #include "tests/reports/both_ways.h"
 
 #include <catch2/catch.hpp>

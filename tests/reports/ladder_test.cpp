@@ -1,11 +1,11 @@
 // Ladders, causes and signatures of small hand-made timelines; bundles read back as written.
-#include "reports/ladder.h"
+#include "reports/diagnosis/ladder.h"
 
 #include "broker_core/base/probes.h"
-#include "reports/bundle.h"
-#include "reports/diagnosis.h"
-#include "reports/explain.h"
-#include "reports/lanes.h"
+#include "reports/diagnosis/diagnosis.h"
+#include "reports/diagnosis/explain.h"
+#include "reports/diagnosis/lanes.h"
+#include "reports/results/bundle.h"
 
 #include <catch2/catch.hpp>
 

@@ -1,7 +1,7 @@
 // `check --csv` in every pair of formats, with payloads that look like columns, answers and quotes:
 // one loss or copy never passes, and a sound log never fails.
 #include "list_writers.h"
-#include "reports/lists/check_lists.h"
+#include "reports/import/check_lists.h"
 
 #include <catch2/catch.hpp>
 

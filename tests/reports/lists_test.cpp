@@ -1,6 +1,6 @@
 // `check --csv` finds out which cells of two lists are messages, places and answers.
-#include "reports/lists/cells.h"
-#include "reports/lists/check_lists.h"
+#include "reports/import/cells.h"
+#include "reports/import/check_lists.h"
 
 #include <catch2/catch.hpp>
 #include <fmt/format.h>

@@ -1,5 +1,5 @@
 // Matching against Hall's theorem.
-#include "reports/matching.h"
+#include "reports/judge/matching.h"
 
 #include <catch2/catch.hpp>
 

@@ -1,5 +1,5 @@
 // Names against an ordered map: one name has one id, and ids count up in the order of appearance.
-#include "reports/names.h"
+#include "reports/history/names.h"
 
 #include "broker_core/base/random.h"
 

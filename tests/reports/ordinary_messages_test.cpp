@@ -1,6 +1,6 @@
 // The rules count ordinary messages without visiting them, and must count as if they had.
-#include "reports/history_json.h"
-#include "reports/judge_clean.h"
+#include "reports/history/history_json.h"
+#include "reports/judge/judge_clean.h"
 #include "tests/reports/history_generator.h"
 
 #include <catch2/catch.hpp>

@@ -1,5 +1,5 @@
 // Packed findings are the same findings in the same order.
-#include "reports/packed_findings.h"
+#include "reports/judge/packed_findings.h"
 
 #include <catch2/catch.hpp>
 

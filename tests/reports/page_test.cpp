@@ -1,10 +1,10 @@
 // Tests of the HTML reports: they are valid and self-contained, whatever text they contain.
-#include "reports/campaign_page.h"
-#include "reports/futures.h"
-#include "reports/headline.h"
-#include "reports/run_chart.h"
-#include "reports/run_page.h"
-#include "reports/run_picture.h"
+#include "reports/diagnosis/futures.h"
+#include "reports/diagnosis/headline.h"
+#include "reports/pages/campaign_page.h"
+#include "reports/pages/run_chart.h"
+#include "reports/pages/run_page.h"
+#include "reports/pages/run_picture.h"
 
 #include <catch2/catch.hpp>
 
@@ -71,7 +71,7 @@ std::string picture_of(const Timeline& timeline, const PictureFocus& focus) {
     return run_picture(timeline, focus, "<svg></svg>");
 }
 
-/// The word for a change in reports/picture/data.js.
+/// The word for a change in reports/pages/picture/data.js.
 std::string_view word_for(Change change) {
     switch (change) {
         case Change::phase:

@@ -1,5 +1,5 @@
 // The quick search for a message that is sent twice, against the whole pairing.
-#include "reports/pairing.h"
+#include "reports/history/pairing.h"
 
 #include "broker_core/base/random.h"
 

@@ -1,10 +1,10 @@
 // The fast path of the reader against the general one: the same history, the same ids, or the same
 // error, however a line is spelled.
-#include "reports/plain_op.h"
+#include "reports/history/plain_op.h"
 
 #include "broker_core/base/random.h"
 #include "files/text_lines.h"
-#include "reports/history_reader.h"
+#include "reports/history/history_reader.h"
 #include "tests/reports/history_generator.h"
 
 #include <catch2/catch.hpp>

@@ -1,8 +1,8 @@
 // Draws: the same everywhere, and unmoved by keys that have nothing to do with them.
 #include "broker_core/base/hash.h"
-#include "scenarios/knobs.h"
-#include "scenarios/run_config.h"
-#include "scenarios/writer.h"
+#include "scenarios/src/draw/run_config.h"
+#include "scenarios/src/format/knobs.h"
+#include "scenarios/src/format/writer.h"
 #include "tests/scenarios/document.h"
 
 #include <catch2/catch.hpp>

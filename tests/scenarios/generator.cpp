@@ -1,9 +1,9 @@
 // Walking the table of keys and writing a value for some of them.
 #include "tests/scenarios/generator.h"
 
-#include "scenarios/diagnostic.h"
-#include "scenarios/keys.h"
-#include "scenarios/scalar.h"
+#include "scenarios/src/format/keys.h"
+#include "scenarios/src/format/scalar.h"
+#include "scenarios/src/syntax/diagnostic.h"
 
 #include <fmt/format.h>
 

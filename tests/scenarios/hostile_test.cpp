@@ -1,7 +1,7 @@
 // Hostile input: random bytes and broken documents end in errors, quickly.
 #include "broker_core/base/random.h"
-#include "scenarios/keys.h"
-#include "scenarios/layout.h"
+#include "scenarios/src/format/keys.h"
+#include "scenarios/src/format/layout.h"
 #include "tests/scenarios/document.h"
 
 #include <catch2/catch.hpp>

@@ -1,5 +1,5 @@
 // Positions of tokens, and the refusals of the reader.
-#include "scenarios/json_reader.h"
+#include "scenarios/src/syntax/json_reader.h"
 
 #include <catch2/catch.hpp>
 

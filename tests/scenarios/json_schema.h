@@ -1,7 +1,7 @@
 // As much of JSON Schema draft-07 as the editor schema uses, for comparing it with the parser.
 #pragma once
 
-#include "scenarios/json_reader.h"
+#include "scenarios/src/syntax/json_reader.h"
 
 #include <string>
 

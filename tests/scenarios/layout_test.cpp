@@ -1,7 +1,7 @@
 // Layout and key order of scenario files.
-#include "scenarios/layout.h"
+#include "scenarios/src/format/layout.h"
 
-#include "scenarios/library.h"
+#include "scenarios/src/format/library.h"
 #include "tests/scenarios/document.h"
 
 #include <catch2/catch.hpp>

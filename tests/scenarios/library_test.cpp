@@ -1,9 +1,9 @@
 // The library: every file is right, small, and says the same when written again.
-#include "scenarios/library.h"
+#include "scenarios/src/format/library.h"
 
-#include "scenarios/catalogue.h"
-#include "scenarios/run_config.h"
-#include "scenarios/writer.h"
+#include "scenarios/src/draw/run_config.h"
+#include "scenarios/src/format/catalogue.h"
+#include "scenarios/src/format/writer.h"
 #include "tests/scenarios/document.h"
 
 #include <catch2/catch.hpp>

@@ -3,9 +3,9 @@
 //
 // What the schema rejects the parser rejects. What the parser rejects for its form (SCN0xx) the
 // schema rejects, but for what a schema cannot say; those cases are listed in `beyond_schema`.
-#include "scenarios/schema.h"
+#include "scenarios/src/doc/schema.h"
 
-#include "scenarios/library.h"
+#include "scenarios/src/format/library.h"
 #include "tests/scenarios/document.h"
 #include "tests/scenarios/generator.h"
 #include "tests/scenarios/json_schema.h"

@@ -1,7 +1,7 @@
 // Did-you-mean: distances, ties, and the share of one-edit typos that are understood.
-#include "scenarios/suggest.h"
+#include "scenarios/src/syntax/suggest.h"
 
-#include "scenarios/keys.h"
+#include "scenarios/src/format/keys.h"
 #include "tests/scenarios/document.h"
 
 #include <catch2/catch.hpp>

@@ -131,7 +131,7 @@
 //     old epoch. Only the marks that leaders write into the log expire a producer, never the
 //     timestamp of a record. With permissive brokers an unknown or expired producer may begin
 //     anywhere (KIP-98; Kafka ProducerStateManager; KAFKA-4393, KAFKA-9144).
-// B4  NoPhantom: the judge, reports/judge.h
+// B4  NoPhantom: the judge, reports/judge/judge.h
 //     No message stands in the log that no client sent there, nor more often than it was sent.
 // B5  OffsetBijection: send_invariants.h
 //     An offset names one batch: in acks, fetches and committed logs.
@@ -144,7 +144,7 @@
 // B7  FetchContiguous: send_invariants.h
 //     A fetch is given the batch that holds its offset, and the ones right behind it, without a
 //     gap. fetch_limits.h: only the first batch of a response may exceed the size limits.
-// B8  ProducerOrder: the judge, reports/judge.h; in the committed log it is part of B3
+// B8  ProducerOrder: the judge, reports/judge/judge.h; in the committed log it is part of B3
 //     Messages of one idempotent producer stand in the order in which it sent them.
 // B9  DedupAnswer: send_invariants.h
 //     "Appended before" (DUPLICATE_SEQUENCE_NUMBER) is said only of a batch that the leader's log

@@ -1,9 +1,9 @@
 // Violations: each rule fires once per run with its facts, and then only counts.
 //
 // If a rule can be broken in several ways, a word says which: "R9.vote" is the vote of R9. The word
-// is not part of the rule's id; it tells bugs apart in signatures (reports/diagnosis.h). Each check
-// is counted, with whatever result: a rule that was never checked has proved nothing. An examiner
-// says how it came to a violation: sim/oracle/post_mortem/mechanism.h.
+// is not part of the rule's id; it tells bugs apart in signatures (reports/diagnosis/diagnosis.h).
+// Each check is counted, with whatever result: a rule that was never checked has proved nothing. An
+// examiner says how it came to a violation: sim/oracle/post_mortem/mechanism.h.
 #pragma once
 
 #include "broker_core/base/ids.h"

@@ -4,7 +4,7 @@
 // scenarios of scenarios/library/controls require that one seed shows the effect. Here every seed
 // is counted, so that a weakening effect is noticed before it is gone. Each limit is about half of
 // the measured value beside it.
-#include "scenarios/parser.h"
+#include "scenarios/src/load/parser.h"
 #include "sim/run/run.h"
 
 #include <catch2/catch.hpp>

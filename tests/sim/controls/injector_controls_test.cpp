@@ -5,7 +5,7 @@
 // test.
 #include "faults/fault.h"
 #include "idle_injector.h"
-#include "scenarios/parser.h"
+#include "scenarios/src/load/parser.h"
 #include "sim/run/run.h"
 #include "tests/support/written_scenario.h"
 

@@ -1,5 +1,5 @@
 // Tests that the words of the scenario language take effect in a run.
-#include "scenarios/parser.h"
+#include "scenarios/src/load/parser.h"
 #include "sim/run/run.h"
 #include "tests/support/written_scenario.h"
 

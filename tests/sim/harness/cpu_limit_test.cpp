@@ -1,5 +1,5 @@
 // Tests of the word with which a worker tells where a run hangs.
-#include "sim/harness/cpu_limit.h"
+#include "sim/process/cpu_limit.h"
 
 #include <catch2/catch.hpp>
 

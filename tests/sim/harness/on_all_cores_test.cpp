@@ -1,5 +1,5 @@
 // Tests of counting in forked processes.
-#include "sim/harness/on_all_cores.h"
+#include "sim/process/on_all_cores.h"
 
 #include <catch2/catch.hpp>
 

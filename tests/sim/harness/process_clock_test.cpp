@@ -1,8 +1,8 @@
 // Tests of hang timers: a spin and a block count, and waiting for a processor does not.
-#include "sim/harness/process_clock.h"
+#include "sim/process/process_clock.h"
 
-#include "sim/harness/hard_deadline.h"
-#include "sim/harness/wall_clock.h"
+#include "sim/process/hard_deadline.h"
+#include "sim/process/wall_clock.h"
 
 #include <catch2/catch.hpp>
 

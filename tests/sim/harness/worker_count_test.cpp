@@ -1,5 +1,5 @@
 // Tests of how many workers fit, with made-up trees of /proc and the control groups.
-#include "sim/harness/worker_count.h"
+#include "sim/process/worker_count.h"
 
 #include "files/write_file.h"
 

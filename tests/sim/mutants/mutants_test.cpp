@@ -1,5 +1,5 @@
 // Tests of the figures of planted bugs: headers, percentiles, gates, differences, pins.
-#include "scenarios/parser.h"
+#include "scenarios/src/load/parser.h"
 #include "sim/mutants/pins.h"
 #include "sim/mutants/score.h"
 #include "sim/mutants/scoreboard.h"

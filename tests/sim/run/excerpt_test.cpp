@@ -1,8 +1,8 @@
 // The excerpt of a story says about a failure what the whole story says. This program has a planted
 // bug: the broker acknowledges messages that it has not written.
-#include "reports/explain.h"
-#include "reports/lanes.h"
-#include "reports/run_picture.h"
+#include "reports/diagnosis/explain.h"
+#include "reports/diagnosis/lanes.h"
+#include "reports/pages/run_picture.h"
 #include "sim/run/run.h"
 #include "tests/support/library_scenario.h"
 #include "tests/support/memory_spill_file.h"

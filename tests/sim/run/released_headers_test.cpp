@@ -1,4 +1,11 @@
 // Programs outside include these headers by these names; each stands alone.
+#include "reports/check.h"
+#include "reports/finding.h"
+#include "reports/history.h"
+#include "reports/judge.h"
+#include "scenarios/parser.h"
+#include "scenarios/writer.h"
+#include "sim/harness/temporary_file.h"
 #include "sim/observer.h"
 #include "sim/run.h"
 #include "sim/trace.h"

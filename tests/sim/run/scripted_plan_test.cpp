@@ -2,9 +2,9 @@
 #include "sim/run/scripted_plan.h"
 
 #include "broker_core/base/hash.h"
-#include "scenarios/library.h"
-#include "scenarios/parser.h"
-#include "scenarios/writer.h"
+#include "scenarios/src/format/library.h"
+#include "scenarios/src/format/writer.h"
+#include "scenarios/src/load/parser.h"
 #include "sim/run/run.h"
 
 #include <catch2/catch.hpp>

@@ -1,6 +1,6 @@
 // Tests of runs that heal only a core: it has a quorum, no other broker is healed, and it keeps
 // committing.
-#include "scenarios/parser.h"
+#include "scenarios/src/load/parser.h"
 #include "sim/run/run.h"
 
 #include <catch2/catch.hpp>

@@ -1,0 +1,420 @@
+// Turns ladders into sentences.
+#include "reports/diagnosis/explain.h"
+
+#include "broker_core/base/append_text.h"
+#include "reports/diagnosis/ladder.h"
+#include "reports/judge/check.h"
+
+#include <fmt/core.h>
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <limits>
+#include <utility>
+
+namespace brokersim::reports {
+namespace {
+
+constexpr std::size_t messages_max = 3;
+constexpr std::size_t around_max = 12;
+
+std::string place(const Rung& rung, const TracedMessage& message) {
+    return rung.node == 0 ? fmt::format("producer-{}", message.producer)
+                          : fmt::format("n{}/{}", rung.node, rung.incarnation);
+}
+
+void line(std::string& text, const Rung& rung, const TracedMessage& message,
+          std::string_view words) {
+    broker::append_text(text, "  {:>8}  {:>12}  {:<11} {:<10} {}\n", rung.event,
+                        seconds_text(rung.time_ns), place(rung, message), name_of(rung.step),
+                        words);
+}
+
+void never(std::string& text, Step step, std::string_view words) {
+    broker::append_text(text, "  {:>8}  {:>12}  {:<11} {:<10} {}\n", "-", "never", "no broker",
+                        name_of(step), words);
+}
+
+std::string words_of(const Rung& rung) {
+    switch (rung.step) {
+        case Step::sent:
+            return fmt::format("request to n{}, attempt {}", rung.to_broker, rung.attempt);
+        case Step::received:
+            return "the request reached the broker";
+        case Step::admitted:
+            return "it passed all checks and is about to be appended";
+        case Step::appended:
+            return fmt::format("entry {} of term {}, in memory", rung.index, rung.term);
+        case Step::written:
+            return "its write completed; a power loss can still destroy it";
+        case Step::synced:
+            return "synced: it survives a power loss of this broker";
+        case Step::committed:
+            return "this broker knows that it is committed";
+        case Step::ack_sent:
+            return rung.offset < 0
+                       ? "the broker answered DUPLICATE_SEQUENCE_NUMBER, which means success"
+                       : fmt::format("the broker sent success for offset {}", rung.offset);
+        case Step::acked:
+            return "the producer received the success";
+        case Step::truncated:
+            return fmt::format("entry {} of term {} was truncated from the log", rung.index,
+                               rung.term);
+        case Step::lost:
+            return fmt::format("entry {} of term {} is not on the broker's disk any more",
+                               rung.index, rung.term);
+    }
+    return "";
+}
+
+/// All rungs of requests and of the given copy, in the order of events. Stations that are missing
+/// appear before the ack, where they should have been.
+void rung_lines(std::string& text, const Timeline& timeline, const Ladder& ladder,
+                const std::vector<Rung>& rungs) {
+    const TracedMessage& message = timeline.messages[ladder.message];
+    const Rung* const promise = ladder.promise();
+    std::uint32_t const quorum = timeline.partitions[message.partition].quorum();
+    Copy const all{.rungs = rungs};
+    auto const missing = [&](Step step, std::size_t needed, std::uint64_t until, bool ever) {
+        std::size_t const have = all.holders(step, until);
+        if (have >= needed) {
+            return;
+        }
+        if (all.first(step) == nullptr) {
+            never(text, step, "");
+        } else if (!ever) {
+            broker::append_text(
+                text, "  {:>8}  {:>12}  {:<11} {:<10} {}\n", "-", "not yet", "", name_of(step),
+                fmt::format("on {} of {} brokers when success was sent{}", have,
+                            timeline.partitions[message.partition].replicas,
+                            needed > 1 ? fmt::format("; a quorum is {}", needed) : ""));
+        }
+    };
+    for (const Rung& rung : rungs) {
+        if (&rung != &rungs.front() && promise != nullptr && rung.step == Step::ack_sent &&
+            rung.event == promise->event) {
+            missing(Step::appended, 1, rung.event, false);
+            missing(Step::written, 1, rung.event, false);
+            missing(Step::synced, quorum, rung.event, false);
+            missing(Step::committed, 1, rung.event, false);
+        }
+        line(text, rung, message, words_of(rung));
+    }
+    if (promise == nullptr) {
+        for (Step const step : {Step::received, Step::admitted, Step::appended, Step::written,
+                                Step::synced, Step::committed, Step::ack_sent}) {
+            missing(step, 1, std::numeric_limits<std::uint64_t>::max(), true);
+        }
+    }
+}
+
+std::vector<Rung> merged(const std::vector<Rung>& requests, const Copy& copy) {
+    std::vector<Rung> all = requests;
+    all.insert(all.end(), copy.rungs.begin(), copy.rungs.end());
+    // Within an event: the request, the stations of the entry in their order, then the answer.
+    std::ranges::stable_sort(all, {}, [](const Rung& rung) {
+        return std::pair{rung.event, rung.step == Step::ack_sent || rung.step == Step::acked};
+    });
+    return all;
+}
+
+/// For a duplicated message: the requests once, then each copy by itself, then where they diverge.
+void copies_text(std::string& text, const Timeline& timeline, const Ladder& ladder) {
+    const TracedMessage& message = timeline.messages[ladder.message];
+    for (const Rung& rung : ladder.requests) {
+        line(text, rung, message, words_of(rung));
+    }
+    for (std::size_t i = 0; i < ladder.copies.size(); ++i) {
+        const Copy& copy = ladder.copies[i];
+        broker::append_text(text, "  copy {}: entry {} of term {}\n", i + 1, copy.index, copy.term);
+        for (const Rung& rung : copy.rungs) {
+            line(text, rung, message, words_of(rung));
+        }
+    }
+    auto const duplicate = find_duplicate(ladder);
+    if (!duplicate) {
+        text +=
+            "  no log held two of these copies: a leader that lacked the earlier one appended the "
+            "next\n";
+        return;
+    }
+    const auto& [a, b] = *duplicate;
+    auto const admissions =
+        std::count_if(ladder.requests.begin(), ladder.requests.end(),
+                      [](const Rung& rung) { return rung.step == Step::admitted; });
+    broker::append_text(
+        text,
+        "  the copies diverge at the append: n{}/{} wrote entry {} at event {}, n{}/{} wrote "
+        "entry {} at event {}; {}\n",
+        a.node, a.incarnation, a.index, a.event, b.node, b.incarnation, b.index, b.event,
+        admissions > 1 ? fmt::format("the message was admitted {} times: the retry was not "
+                                     "recognised as a duplicate",
+                                     admissions)
+                       : "it was admitted once: the second append has no request of its own");
+}
+
+std::string change_words(const Timeline& timeline, const Moment& moment) {
+    switch (moment.change) {
+        case Change::phase:
+            return fmt::format("the {} phase begins", moment.text);
+        case Change::started:
+            return "starts";
+        case Change::start_failed:
+            return "could not start";
+        case Change::crashed:
+            return "the process dies; written data stays";
+        case Change::lost_power:
+            return "power is lost; unsynced data may be gone";
+        case Change::stopped:
+            return "stops on request";
+        case Change::broke:
+            return "stops after an error";
+        case Change::became_leader:
+            return fmt::format("leads {} in term {}", timeline.partitions[moment.partition].label,
+                               moment.term);
+        case Change::stepped_down:
+            return fmt::format("no longer leads {}", timeline.partitions[moment.partition].label);
+        case Change::serving:
+            return fmt::format("has recovered its log of {}, up to entry {}",
+                               timeline.partitions[moment.partition].label, moment.appended);
+        case Change::deleted:
+            return "has deleted its replica of " + timeline.partitions[moment.partition].label;
+        case Change::opened:
+        case Change::committed:
+            return "";
+        case Change::fault_began: {
+            const Fault& fault = timeline.faults[moment.fault];
+            return fmt::format("FAULT {} ({}) begins{}", fault.id, fault.kind,
+                               fault.effective ? "" : ", without effect");
+        }
+        case Change::fault_ended:
+            return fmt::format("FAULT {} ends", timeline.faults[moment.fault].id);
+        case Change::violation:
+            return "VIOLATED " + moment.text;
+    }
+    return "";
+}
+
+void around_text(std::string& text, const Timeline& timeline, std::uint64_t from,
+                 std::uint64_t to) {
+    std::vector<const Moment*> shown;
+    for (const Moment& moment : timeline.moments) {
+        if (moment.event >= from && moment.event <= to && moment.change != Change::committed &&
+            moment.change != Change::opened) {
+            shown.push_back(&moment);
+        }
+    }
+    if (shown.empty()) {
+        return;
+    }
+    text += "meanwhile\n";
+    std::size_t const skipped = shown.size() > around_max ? shown.size() - around_max : 0;
+    if (skipped > 0) {
+        broker::append_text(text, "  ({} earlier changes omitted)\n", skipped);
+    }
+    for (std::size_t i = skipped; i < shown.size(); ++i) {
+        const Moment& moment = *shown[i];
+        std::string const node =
+            moment.node == 0
+                ? ""
+                : fmt::format("n{}", moment.node) +
+                      (moment.incarnation == 0 ? "" : fmt::format("/{}", moment.incarnation));
+        broker::append_text(text, "  {:>8}  {:>12}  {:<11} {}\n", moment.event,
+                            seconds_text(moment.time_ns), node, change_words(timeline, moment));
+    }
+}
+
+/// The last time that the message reached its furthest station; nullptr if it was never sent.
+const Rung* furthest_station(const Ladder& ladder) {
+    const Rung* furthest = nullptr;
+    auto const consider = [&](const std::vector<Rung>& rungs) {
+        for (const Rung& rung : rungs) {
+            if (rung.step <= Step::acked && (furthest == nullptr || rung.step >= furthest->step)) {
+                furthest = &rung;
+            }
+        }
+    };
+    consider(ladder.requests);
+    for (const Copy& copy : ladder.copies) {
+        consider(copy.rungs);
+    }
+    return furthest;
+}
+
+std::string storage_text(const Timeline& timeline, const Ladder& ladder, std::uint64_t event) {
+    std::uint32_t synced = 0;
+    std::uint32_t written = 0;
+    for (const Copy& copy : ladder.copies) {
+        synced = std::max(synced, copy.holders(Step::synced, event));
+        written = std::max(written, copy.holders(Step::written, event));
+    }
+    synced = std::min(synced, written);  // a disk still holds an entry whose truncation is unsynced
+    const Partition& partition = timeline.partitions[timeline.messages[ladder.message].partition];
+    // The partition may have got more members than it began with.
+    bool const has_grown = written > partition.replicas;
+    return fmt::format("written on {} and synced on {} {}brokers", written, synced,
+                       has_grown ? "" : fmt::format("of {} ", partition.replicas));
+}
+
+}  // namespace
+
+std::string ladder_text(const Timeline& timeline, std::uint32_t message) {
+    Ladder const ladder = build_ladder(timeline, message);
+    std::string text = fmt::format("message {}   (id {})\n", timeline.message_text(message),
+                                   timeline.message_id(message));
+    broker::append_text(text, "  {:>8}  {:>12}  {:<11} {:<10}\n", "event", "time", "where",
+                        "station");
+    if (ladder.copies.size() > 1) {
+        copies_text(text, timeline, ladder);
+        return text;
+    }
+    std::vector<Rung> const rungs =
+        ladder.copies.empty() ? ladder.requests : merged(ladder.requests, ladder.copies.front());
+    rung_lines(text, timeline, ladder, rungs);
+    return text;
+}
+
+std::string cause_sentence(const Timeline& timeline, const Diagnosis& diagnosis) {
+    if (diagnosis.messages.empty() || diagnosis.bystanders) {
+        return "";
+    }
+    Ladder const ladder = build_ladder(timeline, diagnosis.messages.front());
+    const Rung* const promise = ladder.promise();
+    std::string text;
+    // A message that waits in a standstill may have legal copies.
+    if (auto const duplicate = find_duplicate(ladder);
+        duplicate && !diagnosis.cause.starts_with("stuck.")) {
+        const auto& [first, second] = *duplicate;
+        return fmt::format("it was appended as entry {} at event {} and as entry {} at event {}",
+                           first.index, first.event, second.index, second.event);
+    }
+    if (diagnosis.is_harmless_to_clients &&
+        (promise == nullptr || promise->event != diagnosis.event)) {
+        text = fmt::format("at event {} the message was {}", diagnosis.event,
+                           storage_text(timeline, ladder, diagnosis.event));
+    } else if (promise != nullptr) {
+        text =
+            fmt::format("n{} sent success at event {}; by then the message was {}", promise->node,
+                        promise->event, storage_text(timeline, ladder, promise->event));
+    } else if (const Rung* const furthest = furthest_station(ladder)) {
+        text = fmt::format(
+            "no broker sent success{}; the message got as far as \"{}\"{} at event {}",
+            diagnosis.is_acked_implicitly ? ", but the producer inferred it from a later sequence"
+                                          : "",
+            name_of(furthest->step),
+            furthest->node == 0 ? "" : fmt::format(" on n{}", furthest->node), furthest->event);
+    }
+    for (const Copy& copy : ladder.copies) {
+        for (Step const step : {Step::truncated, Step::lost}) {
+            if (const Rung* const rung = copy.first(step)) {
+                text += fmt::format("{}n{} {} at event {}", text.empty() ? "" : "; ", rung->node,
+                                    step == Step::lost ? "lost it" : "truncated it", rung->event);
+            }
+        }
+    }
+    return text;
+}
+
+namespace {
+
+/// The stations of a message, and how many others passed the same ones.
+struct Story {
+    Ladder ladder;
+    std::vector<std::array<std::uint64_t, 4>> stations;
+    std::size_t others = 0;
+};
+
+/// Which step which broker took with which copy, whenever it was.
+std::vector<std::array<std::uint64_t, 4>> stations_of(const Ladder& ladder) {
+    std::vector<std::array<std::uint64_t, 4>> stations;
+    auto const add = [&](std::size_t copy, const std::vector<Rung>& rungs) {
+        for (const Rung& rung : rungs) {
+            stations.push_back(
+                {copy, static_cast<std::uint64_t>(rung.step), rung.node, rung.incarnation});
+        }
+    };
+    add(0, ladder.requests);
+    for (std::size_t i = 0; i < ladder.copies.size(); ++i) {
+        add(i + 1, ladder.copies[i].rungs);
+    }
+    std::sort(stations.begin(), stations.end());
+    return stations;
+}
+
+/// At most messages_max stories that differ. rest: counts the messages of no story.
+std::vector<Story> stories_of(const Timeline& timeline, const std::vector<std::uint32_t>& messages,
+                              std::size_t& rest) {
+    std::size_t const looked_at = std::min(messages.size(), explained_messages_max);
+    std::vector<Story> stories;
+    rest = messages.size() - looked_at;
+    for (std::size_t i = 0; i < looked_at; ++i) {
+        Ladder ladder = build_ladder(timeline, messages[i]);
+        auto stations = stations_of(ladder);
+        auto const same = std::find_if(stories.begin(), stories.end(), [&](const Story& story) {
+            return story.stations == stations;
+        });
+        if (same != stories.end()) {
+            ++same->others;
+        } else if (stories.size() < messages_max) {
+            stories.push_back(Story{std::move(ladder), std::move(stations)});
+        } else {
+            ++rest;
+        }
+    }
+    return stories;
+}
+
+}  // namespace
+
+std::string explain_text(const Timeline& timeline, const Diagnosis& diagnosis) {
+    std::string text = fmt::format("signature {}\n", diagnosis.signature);
+    if (std::string const cause = cause_sentence(timeline, diagnosis); !cause.empty()) {
+        text += "cause: " + cause + "\n";
+    }
+    if (!diagnosis.mechanism.empty()) {
+        text += "mechanism " + diagnosis.mechanism + "\n";
+    }
+    if (!diagnosis.circumstances.empty()) {
+        text += "circumstances: " + diagnosis.circumstances + "\n";
+    }
+    std::size_t rest = 0;
+    std::uint64_t from = diagnosis.event;
+    std::uint64_t to = diagnosis.event;
+    for (const auto& [ladder, stations, others] : stories_of(timeline, diagnosis.messages, rest)) {
+        text += "\n" + ladder_text(timeline, ladder.message);
+        if (others > 0) {
+            broker::append_text(text, "and {} more {} with the same stations\n", others,
+                                others == 1 ? "message" : "messages");
+        }
+        if (!ladder.requests.empty()) {
+            from = std::min(from, ladder.requests.front().event);
+        }
+        for (const Copy& copy : ladder.copies) {
+            for (Step const step : {Step::truncated, Step::lost}) {
+                const Rung* const end = copy.first(step);
+                to = std::max(to, end == nullptr ? 0 : end->event);
+            }
+        }
+    }
+    if (rest > 0) {
+        broker::append_text(text, "and {} more {}\n", rest, rest == 1 ? "message" : "messages");
+    }
+    if (diagnosis.messages.empty()) {
+        text += "no single message is affected\n";
+        from = 0;
+    }
+    text += "\n";
+    around_text(text, timeline, from, to > 0 ? to : std::numeric_limits<std::uint64_t>::max());
+    return text;
+}
+
+std::string sums_text(const Sums& sums) {
+    return fmt::format(
+        "sums: {} attempts of {} messages; acknowledged {}; distinct read {}; extra "
+        "copies {} (legal {}, illegal {}); foreign {}; lost {}\n",
+        sums.attempts, sums.sends, sums.acked, sums.unique, sums.extra_copies, sums.extra_legal,
+        sums.extra_illegal, sums.phantom, sums.lost);
+}
+
+}  // namespace brokersim::reports

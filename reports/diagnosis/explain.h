@@ -1,0 +1,28 @@
+// Explain: what happened to a message, in words for a reader who did not see the run.
+#pragma once
+
+#include "reports/diagnosis/diagnosis.h"
+#include "reports/diagnosis/timeline.h"
+#include "reports/judge/finding.h"
+
+#include <cstdint>
+#include <string>
+
+namespace brokersim::reports {
+
+/// The ladder of one message: a line per station with event, time, place and meaning; a station
+/// that was never passed has a line with "never". For a message that is in the log more than once:
+/// the ladder of each copy, and the first station at which they diverge.
+std::string ladder_text(const Timeline& timeline, std::uint32_t message);
+
+/// The whole explanation of a failure: its cause, the ladders of at most three messages, and what
+/// happened around them.
+std::string explain_text(const Timeline& timeline, const Diagnosis& diagnosis);
+
+/// One line: attempts, acknowledgements, reads and losses.
+std::string sums_text(const Sums& sums);
+
+/// One sentence: which station is missing, and where the message was lost.
+std::string cause_sentence(const Timeline& timeline, const Diagnosis& diagnosis);
+
+}  // namespace brokersim::reports

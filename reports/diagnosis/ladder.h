@@ -1,0 +1,64 @@
+// Ladder: the stations of one message, grouped by copy, and the first station that it missed.
+#pragma once
+
+#include "reports/diagnosis/timeline.h"
+
+#include <cstdint>
+#include <optional>
+#include <utility>
+#include <vector>
+
+namespace brokersim::reports {
+
+/// One copy of the message: an entry (index, term) of the partition's log.
+struct Copy {
+    std::uint64_t index = 0;
+    std::uint64_t term = 0;
+    std::vector<Rung> rungs;  // rungs of this entry, ascending by event
+
+    /// The first time that a broker passed `step` with it; node 0: any broker.
+    [[nodiscard]] const Rung* first(Step step, std::uint32_t node = 0) const;
+    /// The number of brokers that passed `step` at or before `event`.
+    [[nodiscard]] std::uint32_t brokers(Step step, std::uint64_t event) const;
+    /// The same, without those that have truncated or lost it since.
+    [[nodiscard]] std::uint32_t holders(Step step, std::uint64_t event) const;
+};
+
+struct Ladder {
+    std::uint32_t message = 0;
+    std::vector<Rung> requests;  // sent, received, admitted, ack_sent, acked
+    std::vector<Copy> copies;    // in the order of their first append
+
+    [[nodiscard]] const Rung* first(Step step) const;
+    /// The first ack that a broker sent; nullptr if there was none.
+    [[nodiscard]] const Rung* promise() const { return first(Step::ack_sent); }
+};
+
+/// The first two appends of the message that put it twice into one log. Nothing: each broker that
+/// appended it again had lost, or never got, the earlier copies.
+std::optional<std::pair<Rung, Rung>> find_duplicate(const Ladder& ladder);
+
+Ladder build_ladder(const Timeline& timeline, std::uint32_t message);
+
+/// What the ladder shows to be wrong, at the moment of the first ack (or, without one, at the end
+/// of the run).
+enum class Cause : std::uint8_t {
+    none,                    // no station is missing
+    never_written,           // acknowledged, but no broker ever wrote it
+    acked_unsynced,          // acknowledged before a quorum had it durable
+    acked_uncommitted,       // acknowledged before it was committed
+    truncated_after_commit,  // committed, then truncated
+    lost_on_disk,            // committed and durable, then lost
+    written_twice,           // admitted once, appended more than once
+    dedup_lost,              // admitted more than once: a retry was not recognised
+};
+std::string_view name_of(Cause cause);
+
+/// The first station that was missing at the first ack, or, without an ack, at event `until`.
+Cause cause_of_loss(const Timeline& timeline, const Ladder& ladder, std::uint64_t until);
+/// Why one broker that had the entry does not have it on its disk at event `until`.
+Cause cause_of_absence(const Ladder& ladder, std::uint32_t node, std::uint64_t until);
+/// Why the message is in the log more than once.
+Cause cause_of_copies(const Ladder& ladder);
+
+}  // namespace brokersim::reports

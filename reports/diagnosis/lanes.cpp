@@ -1,0 +1,240 @@
+// Prints the state of every broker, line by line.
+#include "reports/diagnosis/lanes.h"
+
+#include "broker_core/base/append_text.h"
+
+#include <fmt/core.h>
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace brokersim::reports {
+namespace {
+
+constexpr std::string_view violated_word = "VIOLATED ";
+
+struct Lane {
+    bool up = false;
+    bool serving = false;
+    std::uint32_t leads = 0;  // partitions
+    std::uint32_t paused = 0;
+    std::uint32_t cut = 0;
+    // Active faults under which the broker keeps running.
+    std::uint32_t disk = 0;
+    std::uint32_t network = 0;
+    std::uint32_t clock = 0;
+
+    void begin(bool now_up) {
+        up = now_up;
+        serving = false;
+        leads = 0;
+    }
+
+    /// The counter for a fault on this broker; nullptr if a symbol of its own shows the fault.
+    std::uint32_t* count_of(const Fault& fault) {
+        return fault.kind == "pause" || fault.kind == "suspend" ? &paused
+               : fault.kind == "partition"                      ? &cut
+               : fault.group == "disk"                          ? &disk
+               : fault.group == "network"                       ? &network
+               : fault.group == "clock"                         ? &clock
+                                                                : nullptr;
+    }
+
+    [[nodiscard]] char ailment() const {
+        int const kinds = (disk > 0 ? 1 : 0) + (network > 0 ? 1 : 0) + (clock > 0 ? 1 : 0);
+        return kinds > 1 ? '*' : disk > 0 ? 'd' : network > 0 ? 'n' : clock > 0 ? 'c' : ' ';
+    }
+
+    [[nodiscard]] char symbol() const {
+        if (!up) {
+            return '#';
+        }
+        if (paused > 0) {
+            return '=';
+        }
+        if (cut > 0) {
+            return '~';
+        }
+        if (leads > 0) {
+            return '/';
+        }
+        return serving ? '\\' : '^';
+    }
+};
+
+class Lanes {
+public:
+    Lanes(const Timeline& timeline, const LaneFilter& filter)
+        : timeline_{timeline}, filter_{filter}, lanes_(timeline.brokers) {}
+
+    std::string text() {
+        text_ = fmt::format("{:>8}  {:>12}  {:<4} {:<{}}  {:>4}  {:<20} {}\n", "event", "time",
+                            "ev", "lanes", width(), "term", "commit/sync/append", "note");
+        std::size_t next = 0;
+        for (const Moment& moment : timeline_.moments) {
+            rungs_until(moment.event, next);
+            on_moment(moment);
+        }
+        rungs_until(std::numeric_limits<std::uint64_t>::max(), next);
+        return text_;
+    }
+
+private:
+    [[nodiscard]] std::size_t width() const { return std::max(5U, 2 * timeline_.brokers + 1); }
+
+    void row(std::uint64_t event, std::int64_t time_ns, std::string_view mark, std::uint64_t term,
+             const std::string& triple, std::string_view note) {
+        std::string lanes;
+        std::string ailments;
+        for (const Lane& lane : lanes_) {
+            lanes += lane.symbol();
+            ailments += lane.ailment();
+        }
+        lanes += " " + ailments;
+        broker::append_text(text_, "{:>8}  {:>12}  {:<4} {:<{}}  {:>4}  {:<20} {}\n", event,
+                            seconds_text(time_ns), mark, lanes, width(),
+                            term == 0 ? "" : fmt::format("{}", term), triple, note);
+    }
+
+    [[nodiscard]] bool wanted(std::uint64_t event, std::uint32_t node) const {
+        return event >= filter_.from && event <= filter_.to &&
+               (filter_.node == 0 || filter_.node == node);
+    }
+
+    void rungs_until(std::uint64_t event, std::size_t& next) {
+        for (; next < timeline_.rungs.size() && timeline_.rungs[next].event <= event; ++next) {
+            const Rung& rung = timeline_.rungs[next];
+            bool const of_message = std::find(filter_.messages.begin(), filter_.messages.end(),
+                                              rung.message) != filter_.messages.end();
+            if (!of_message || !wanted(rung.event, rung.node)) {
+                continue;
+            }
+            std::string const where =
+                rung.node == 0
+                    ? fmt::format("producer-{}", timeline_.messages[rung.message].producer)
+                    : fmt::format("n{}/{}", rung.node, rung.incarnation);
+            row(rung.event, rung.time_ns, rung.step == Step::synced ? "$" : "msg", rung.term,
+                rung.index == 0 ? "" : fmt::format("entry {}", rung.index),
+                fmt::format("{} {} {}", timeline_.message_text(rung.message), name_of(rung.step),
+                            where));
+        }
+    }
+
+    void on_moment(const Moment& moment) {
+        Lane none;
+        Lane& lane = moment.node == 0 ? none : lanes_[moment.node - 1];
+        std::string note;
+        std::string_view mark = "";
+        switch (moment.change) {
+            case Change::phase:
+                note = "-- " + moment.text;
+                break;
+            case Change::started:
+                lane.begin(true);
+                mark = "up";
+                note = "starts";
+                break;
+            case Change::start_failed:
+                lane.up = false;
+                mark = "!";
+                note = "could not start";
+                break;
+            case Change::crashed:
+            case Change::lost_power:
+            case Change::stopped:
+            case Change::broke: {
+                lane.begin(false);
+                lane.paused = 0;
+                constexpr std::string_view notes[] = {"process dies", "power lost", "stopped",
+                                                      "broke"};
+                mark = moment.change == Change::stopped ? "dn" : "!";
+                note = notes[static_cast<std::size_t>(moment.change) -
+                             static_cast<std::size_t>(Change::crashed)];
+                break;
+            }
+            case Change::became_leader:
+                ++lane.leads;
+                mark = "el";
+                note = "leads " + timeline_.partitions[moment.partition].label;
+                break;
+            case Change::stepped_down:
+                lane.leads -= lane.leads > 0 ? 1 : 0;
+                mark = "el";
+                note = "follows in " + timeline_.partitions[moment.partition].label;
+                break;
+            case Change::serving:
+                lane.serving = true;
+                mark = "ok";
+                note = "recovered " + timeline_.partitions[moment.partition].label;
+                break;
+            case Change::deleted:
+                note = "deleted " + timeline_.partitions[moment.partition].label;
+                break;
+            case Change::opened:
+            case Change::committed:
+                return;
+            case Change::fault_began:
+            case Change::fault_ended:
+                mark = on_fault(moment);
+                note = fmt::format("fault {} ({}) {}", timeline_.faults[moment.fault].id,
+                                   timeline_.faults[moment.fault].kind,
+                                   moment.change == Change::fault_began ? "begins" : "ends");
+                break;
+            case Change::violation:
+                mark = "X";
+                note = std::string{violated_word} + moment.text;
+                break;
+        }
+        if (filter_.only_messages || !wanted(moment.event, moment.node)) {
+            return;
+        }
+        bool const has_log = moment.change == Change::became_leader ||
+                             moment.change == Change::stepped_down ||
+                             moment.change == Change::serving;
+        std::string const node = moment.node == 0 ? "" : fmt::format("n{}: ", moment.node);
+        row(moment.event, moment.time_ns, mark, moment.term,
+            has_log ? fmt::format("{}/{}/{}", moment.committed, moment.synced, moment.appended)
+                    : "",
+            node + note);
+    }
+
+    std::string_view on_fault(const Moment& moment) {
+        const Fault& fault = timeline_.faults[moment.fault];
+        bool const begins = moment.change == Change::fault_began;
+        for (std::uint32_t const node : fault.cut_off.empty() ? fault.nodes : fault.cut_off) {
+            std::uint32_t* const count = lanes_[node - 1].count_of(fault);
+            if (count != nullptr && !fault.instant) {
+                *count = begins ? *count + 1 : *count - (*count > 0 ? 1 : 0);
+            }
+        }
+        return "F";
+    }
+
+    const Timeline& timeline_;
+    const LaneFilter& filter_;
+    std::vector<Lane> lanes_;
+    std::string text_;
+};
+
+}  // namespace
+
+std::string lanes_text(const Timeline& timeline, const LaneFilter& filter) {
+    return Lanes{timeline, filter}.text();
+}
+
+std::string lanes_before_failure(const Timeline& timeline) {
+    constexpr std::size_t rows_max = 4;
+    std::string const all = lanes_text(timeline, LaneFilter{});
+    std::size_t const mark = all.find(violated_word);
+    if (mark == std::string::npos) {
+        return "";
+    }
+    std::size_t const heading = all.find('\n');
+    std::size_t begin = mark;
+    for (std::size_t rows = 0; rows < rows_max && begin > heading; ++rows) {
+        begin = all.rfind('\n', begin - 1);
+    }
+    return all.substr(0, heading) + all.substr(begin, all.find(':', mark) - begin) + "\n";
+}
+
+}  // namespace brokersim::reports

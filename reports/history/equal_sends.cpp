@@ -1,0 +1,197 @@
+// Collects equal sends that overlap in time, and hands out their answers by offset.
+#include "reports/history/equal_sends.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <tuple>
+
+namespace brokersim::reports {
+
+namespace {
+
+struct SendAnswer {
+    static constexpr std::int64_t unknown = INT64_MAX - 1;
+    static constexpr std::int64_t failed = INT64_MAX;
+
+    std::uint32_t position = History::none;
+    std::int64_t offset = unknown;         // of the first message
+    std::uint32_t sent_before = position;  // the first op that shows this offset or a higher one
+};
+
+/// Equal sends of one process, each invoked while another was open.
+struct EqualSends {
+    std::vector<std::uint32_t> invocations;
+    std::vector<SendAnswer> answers;
+    bool is_interleaved = false;  // with other sends of the process to their partitions
+
+    /// By answer, the position of its invocation. From the last one back, each invocation takes the
+    /// highest offset that was answered after it; if it can, one that no client saw before it.
+    [[nodiscard]] std::vector<std::uint32_t> pair_by_offset() const {
+        std::multimap<std::uint32_t, std::size_t> deadlines;
+        for (std::size_t i = 0; i < answers.size(); ++i) {
+            deadlines.emplace(answers[i].sent_before, i);
+        }
+        std::vector<std::uint32_t> invoked(answers.size());
+        std::set<std::tuple<bool, std::int64_t, std::size_t>> later;  // in time, offset, answer
+        std::size_t next = answers.size();
+        auto deadline = deadlines.rbegin();
+        for (auto at = invocations.rbegin(); at != invocations.rend(); ++at) {
+            for (; next > 0 && answers[next - 1].position > *at; --next) {
+                later.emplace(false, answers[next - 1].offset, next - 1);
+            }
+            for (; deadline != deadlines.rend() && deadline->first > *at; ++deadline) {
+                if (std::size_t const i = deadline->second;
+                    later.erase({false, answers[i].offset, i}) > 0) {
+                    later.emplace(true, answers[i].offset, i);
+                }
+            }
+            invoked[std::get<2>(*later.rbegin())] = *at;
+            later.erase(std::prev(later.end()));
+        }
+        return invoked;
+    }
+};
+
+class EqualSendPairer {
+public:
+    explicit EqualSendPairer(const History& history) : history_{history} {}
+
+    std::vector<SendOps> run() {
+        collect_offsets();
+        const auto& ops = history_.ops();
+        for (std::uint32_t position = 0; position < ops.size(); ++position) {
+            if (ops[position].kind == OpKind::send && ops[position].type == OpType::invoke) {
+                invoke(ops[position], position);
+            } else if (ops[position].kind == OpKind::send) {
+                complete(ops[position], position);
+            }
+        }
+        for (auto& [name, equal] : open_) {
+            close(name, equal);
+        }
+        std::ranges::sort(
+            sends_, {}, [](const SendOps& send) { return std::min(send.invoked, send.completed); });
+        return std::move(sends_);
+    }
+
+private:
+    using Name = std::pair<ProcessId, std::vector<Payload>>;
+    /// An op that shows a higher offset than all before it.
+    struct LogEnd {
+        std::int64_t offset;
+        std::uint32_t position;
+    };
+
+    [[nodiscard]] Name name_of(const History::Op& op) const {
+        Name name{op.process, {}};
+        for (const SendMop& mop : history_.sends(op)) {
+            name.second.emplace_back(mop.key, mop.value);
+        }
+        return name;
+    }
+
+    void collect_offsets() {
+        std::vector<SendMop> acked;
+        for (std::uint32_t position = 0; position < history_.ops().size(); ++position) {
+            const History::Op& op = history_.ops()[position];
+            if (op.kind == OpKind::send && op.type == OpType::ok) {
+                for (const SendMop& mop : history_.sends(op)) {
+                    note_offset(mop.key, {mop.offset, position});
+                    acked.push_back(mop);
+                }
+            } else if (op.kind == OpKind::poll && op.type != OpType::invoke) {
+                for (const History::StoredPart& part : history_.parts(op)) {
+                    for (const Record& record : history_.records(part.records)) {
+                        note_offset(part.key, {record.offset, position});
+                        unacked_[{part.key, record.value}].insert(record.offset);
+                    }
+                }
+            }
+        }
+        for (const SendMop& mop : acked) {
+            unacked_[{mop.key, mop.value}].erase(mop.offset);
+        }
+    }
+
+    void note_offset(KeyId key, LogEnd end) {
+        std::vector<LogEnd>& ends = ends_[key];
+        if (ends.empty() || ends.back().offset < end.offset) {
+            ends.push_back(end);
+        }
+    }
+
+    void invoke(const History::Op& op, std::uint32_t position) {
+        EqualSends& equal = open_[name_of(op)];
+        for (const SendMop& mop : history_.sends(op)) {
+            std::uint32_t const last =
+                std::exchange(last_invoked_[{op.process, mop.key}], position);
+            equal.is_interleaved |=
+                !equal.invocations.empty() && last != equal.invocations.back() && last != position;
+        }
+        equal.invocations.push_back(position);
+    }
+
+    void complete(const History::Op& op, std::uint32_t position) {
+        const SendMop& first = history_.sends(op).front();
+        SendAnswer answer{position,
+                          op.type == OpType::fail ? SendAnswer::failed : SendAnswer::unknown};
+        if (op.type == OpType::ok && first.offset != absent) {
+            answer.offset = first.offset;
+            answer.sent_before =
+                std::ranges::lower_bound(ends_[first.key], first.offset, {}, &LogEnd::offset)
+                    ->position;
+        }
+        auto const found = open_.find(name_of(op));
+        if (found == open_.end()) {
+            sends_.push_back({.completed = position});
+            return;
+        }
+        EqualSends& equal = found->second;
+        equal.answers.push_back(answer);
+        if (equal.answers.size() == equal.invocations.size()) {
+            close(found->first, equal);
+            open_.erase(found);
+        }
+    }
+
+    void close(const Name& name, EqualSends& equal) {
+        equal.answers.resize(equal.invocations.size());
+        // The order of a producer depends on which of its sends lack an offset.
+        bool const has_order =
+            !equal.is_interleaved || std::ranges::all_of(equal.answers, [](const SendAnswer& each) {
+                return each.offset < SendAnswer::unknown;
+            });
+        // A send of unknown fate may have stored a record that a consumer read early.
+        const std::set<std::int64_t>& records = unacked_[name.second.front()];
+        const std::vector<LogEnd>& ends = ends_[name.second.front().first];
+        auto const since =
+            std::ranges::lower_bound(ends, equal.invocations.front(), {}, &LogEnd::position);
+        auto record =
+            records.upper_bound(since == ends.begin() ? absent : std::prev(since)->offset);
+        for (SendAnswer& answer : equal.answers) {
+            if (answer.offset == SendAnswer::unknown && record != records.end()) {
+                answer.offset = *record++;
+            }
+        }
+        std::vector<std::uint32_t> const invoked = equal.pair_by_offset();
+        for (std::size_t i = 0; i < invoked.size(); ++i) {
+            sends_.push_back({invoked[i], equal.answers[i].position, has_order});
+        }
+    }
+
+    const History& history_;
+    std::map<Payload, std::set<std::int64_t>> unacked_;  // offsets that only polls name
+    std::map<Name, EqualSends> open_;
+    std::map<std::pair<ProcessId, KeyId>, std::uint32_t> last_invoked_;
+    std::map<KeyId, std::vector<LogEnd>> ends_;
+    std::vector<SendOps> sends_;
+};
+
+}  // namespace
+
+std::vector<SendOps> pair_equal_sends(const History& history) {
+    return EqualSendPairer{history}.run();
+}
+
+}  // namespace brokersim::reports

@@ -1,0 +1,303 @@
+// Appends ops to the flat arrays of a history.
+#include "reports/history/history.h"
+
+#include "reports/history/large_arrays.h"
+
+#include <algorithm>
+#include <optional>
+
+namespace brokersim::reports {
+
+namespace {
+
+/// Appends `from` to `pool`; a history may have at most 2^32 - 2 elements per pool.
+template <class T>
+History::Range append_range(std::vector<T>& pool, std::span<const T> from) {
+    History::Range const range{static_cast<std::uint32_t>(pool.size()),
+                               static_cast<std::uint32_t>(from.size())};
+    if (from.size() == 1) {  // the usual case, for which insert() is slower
+        push_large(pool, from.front());
+    } else if (!from.empty()) {
+        make_room(pool, from.size());
+        pool.insert(pool.end(), from.begin(), from.end());
+    }
+    return range;
+}
+
+/// By how much the sequence of `fields` exceeds that of `base`; nullopt if they differ in more.
+std::optional<std::int32_t> sequence_ahead(SendFields base, const SendFields& fields) {
+    std::int32_t ahead = 0;
+    bool const is_far = __builtin_sub_overflow(fields.sequence, base.sequence, &ahead);
+    base.sequence = fields.sequence;
+    return is_far || base != fields ? std::nullopt : std::optional{ahead};
+}
+
+}  // namespace
+
+History::Op& History::append(OpKind kind, OpType type, std::int64_t time, ProcessId process) {
+    return push_large(ops_, {.time = time, .process = process, .kind = kind, .type = type});
+}
+
+History::Range History::store(std::span<const Record> records) {
+    return append_range(records_, records);
+}
+
+History::Range History::store(std::span<const std::int64_t> offsets) {
+    return append_range(offsets_, offsets);
+}
+
+History::Range History::store_list(std::span<const std::uint32_t> list) {
+    return append_range(lists_, list);
+}
+
+[[gnu::flatten]] void History::append_send(OpType type, std::int64_t time, ProcessId process,
+                                           std::span<const SendMop> mops,
+                                           const SendFields& fields) {
+    Op& op = append(OpKind::send, type, time, process);
+    Range const range = append_range(sends_, mops);
+    op.first = range.first;
+    op.count = range.count;
+    if (fields != SendFields{}) {
+        op.details = store(op, fields);
+    }
+}
+
+std::uint32_t History::store(const Op& send, const SendFields& fields) {
+    std::size_t const place = 2 * std::size_t{send.process} + (send.type == OpType::invoke ? 0 : 1);
+    if (place >= latest_fields_.size()) {
+        latest_fields_.resize(place + 1, none);
+    }
+    std::uint32_t& latest = latest_fields_[place];
+    StoredFields stored{static_cast<std::uint32_t>(fields_.size()), 0};
+    std::optional<std::int32_t> const ahead =
+        latest == none ? std::nullopt
+                       : sequence_ahead(fields_[stored_fields_[latest].base], fields);
+    if (!ahead) {
+        push_large(fields_, fields);
+    } else if (*ahead == stored_fields_[latest].sequence_ahead) {
+        return latest;  // most completions say the same: one attempt
+    } else {
+        stored = {stored_fields_[latest].base, *ahead};
+    }
+    latest = static_cast<std::uint32_t>(stored_fields_.size());
+    push_large(stored_fields_, stored);
+    return latest;
+}
+
+void History::send_invoke(std::int64_t time, ProcessId process, std::span<const SendMop> mops,
+                          const SendFields& fields) {
+    append_send(OpType::invoke, time, process, mops, fields);
+}
+
+void History::send_done(std::int64_t time, ProcessId process, OpType type,
+                        std::span<const SendMop> mops, const SendFields& fields) {
+    append_send(type, time, process, mops, fields);
+}
+
+void History::begin_poll(std::int64_t time, ProcessId process, OpType type) {
+    append(OpKind::poll, type, time, process).first = static_cast<std::uint32_t>(parts_.size());
+}
+
+[[gnu::flatten]] void History::add_part(const PollPart& part, bool has_records) {
+    push_large(parts_, {.hw = part.hw,
+                        .from = part.from,
+                        .epoch = part.epoch,
+                        .key = part.key,
+                        .mop = part.mop,
+                        .records = store(part.records),
+                        .corrupt = store(part.corrupt),
+                        .has_records = has_records});
+    ++ops_.back().count;
+}
+
+void History::poll_invoke(std::int64_t time, ProcessId process) {
+    poll_done(time, process, OpType::invoke, {});
+}
+
+void History::poll_done(std::int64_t time, ProcessId process, OpType type,
+                        std::span<const PollPart> parts) {
+    begin_poll(time, process, type);
+    for (const PollPart& part : parts) {
+        add_part(part, true);
+    }
+    if (parts.empty() && empty_part_ == none) {
+        empty_part_ = ops_.back().first;
+        add_part({.key = no_key, .records = {}, .corrupt = {}}, false);
+    } else if (parts.empty()) {
+        ops_.back().first = empty_part_;
+        ops_.back().count = 1;
+    }
+}
+
+void History::assign(std::int64_t time, ProcessId process, OpType type, std::span<const KeyId> keys,
+                     Choice seek, OpKind kind) {
+    Range const range = store_list(keys);
+    Op& op = append(kind, type, time, process);
+    op.first = range.first;
+    op.count = range.count;
+    op.seek = seek == Choice::yes;
+}
+
+void History::drain(std::int64_t time, const Drain& drain) {
+    Op& op = append(OpKind::drain, OpType::ok, time, Names::drain);
+    op.key = drain.key;
+    op.details = static_cast<std::uint32_t>(drains_.size());
+    // Retention cannot have deleted offsets that the log has not reached.
+    drains_.push_back({.start = std::min(drain.start, drain.hw),
+                       .hw = drain.hw,
+                       .epoch = drain.epoch,
+                       .records = store(drain.records),
+                       .control = store(drain.control),
+                       .corrupt = store(drain.corrupt),
+                       .source = drain.source});
+}
+
+History::Op& History::append_fact(OpKind kind, std::int64_t time, const Fact& fact) {
+    Op& op = append(kind, OpType::info, time, Names::sim);
+    op.details = static_cast<std::uint32_t>(facts_.size());
+    push_large(facts_, fact);
+    return op;
+}
+
+void History::failed_drain(std::int64_t time, KeyId key, std::string_view error) {
+    Op& op = append_fact(OpKind::failed_drain, time, {.text = names.text(error)});
+    op.process = Names::drain;
+    op.type = OpType::fail;
+    op.key = key;
+}
+
+void History::crash(std::int64_t time, std::uint32_t node, Disk disk) {
+    append_fact(OpKind::crash, time, {.node = node}).disk = disk;
+}
+
+void History::restart(std::int64_t time, std::uint32_t node, Disk disk) {
+    append_fact(OpKind::restart, time, {.node = node}).disk = disk;
+}
+
+void History::leader(std::int64_t time, KeyId key, std::uint32_t node, std::int64_t epoch) {
+    append_fact(OpKind::leader, time, {.epoch = epoch, .node = node}).key = key;
+}
+
+void History::partition(std::int64_t time, std::span<const std::uint32_t> nodes) {
+    Range const range = store_list(nodes);
+    Op& op = append(OpKind::partition, OpType::info, time, Names::sim);
+    op.first = range.first;
+    op.count = range.count;
+}
+
+void History::heal(std::int64_t time, std::span<const std::uint32_t> nodes) {
+    partition(time, nodes);
+    ops_.back().kind = OpKind::heal;
+}
+
+void History::hw(std::int64_t time, KeyId key, std::uint32_t node, std::int64_t hw,
+                 std::int64_t epoch) {
+    append_fact(OpKind::hw, time, {.first = hw, .epoch = epoch, .node = node}).key = key;
+}
+
+void History::leo(std::int64_t time, KeyId key, std::uint32_t node, std::int64_t leo,
+                  std::int64_t flushed) {
+    append_fact(OpKind::leo, time, {.first = leo, .second = flushed, .node = node}).key = key;
+}
+
+void History::append_to(Series& series, OpKind kind, std::int64_t time, KeyId key,
+                        const Fact& fact) {
+    // `second` may be offset_max, which leaves room for twice this distance.
+    constexpr std::uint32_t distance_max = 1U << 27U;
+    std::uint32_t distance = 0;
+    if (series.fact >= facts_.size() ||
+        __builtin_sub_overflow(fact.first, facts_[series.fact].first, &distance) ||
+        distance > distance_max || ahead_of(facts_[series.fact], distance) != fact) {
+        series.fact = static_cast<std::uint32_t>(facts_.size());
+        push_large(facts_, fact);
+        distance = 0;
+    }
+    Op& op = append(kind, OpType::info, time, Names::sim);
+    op.key = key;
+    op.first = distance;
+    op.details = series.fact;
+}
+
+void History::replica(std::int64_t time, const Replica& replica) {
+    Range const range = append_range(entries_, replica.entries);
+    Op& op = append_fact(OpKind::replica, time,
+                         {.first = replica.start, .second = replica.hw, .node = replica.node});
+    op.key = replica.key;
+    op.first = range.first;
+    op.count = range.count;
+}
+
+void History::deleted(std::int64_t time, KeyId key) {
+    append_fact(OpKind::deleted, time, {}).key = key;
+}
+
+void History::budget_exceeded(std::int64_t time, KeyId key, std::string_view reason) {
+    append_fact(OpKind::budget_exceeded, time, {.text = names.text(reason)}).key = key;
+}
+
+void History::end(std::int64_t time, KeyId key, std::int64_t start, std::int64_t end,
+                  std::int64_t control) {
+    append_fact(OpKind::end, time, {.first = start, .second = end, .epoch = control}).key = key;
+}
+
+void History::ignored(std::int64_t time, std::string_view name) {
+    append_fact(OpKind::ignored, time, {.text = names.text(name)});
+}
+
+std::span<const std::uint32_t> History::listed(const Op& op) const {
+    return std::span{lists_}.subspan(op.first, op.count);
+}
+
+std::span<const ReplicaEntry> History::entries(const Op& op) const {
+    return std::span{entries_}.subspan(op.first, op.count);
+}
+
+void History::name_record_key(std::uint32_t mop, std::string_view record_key) {
+    std::size_t const place = std::size_t{ops_.back().first} + mop;
+    record_keys_.resize(std::max(record_keys_.size(), place + 1), no_record_key);
+    record_keys_[place] = names.text(record_key);
+}
+
+std::span<SendMop> History::rename_sends(const Op& op) {
+    return std::span{sends_}.subspan(op.first, op.count);
+}
+
+void History::count_only(ValueId value) {
+    counted_.resize(std::max<std::size_t>(counted_.size(), value + std::size_t{1}), false);
+    counted_[value] = true;
+}
+
+void History::set_payload(ValueId name, ValueId payload) {
+    while (payloads_.size() <= name) {
+        payloads_.push_back(static_cast<ValueId>(payloads_.size()));
+    }
+    payloads_[name] = payload;
+}
+
+void History::reserve(std::size_t sends, std::size_t records) {
+    reserve_large(ops_, 2 * sends + records / 8);
+    reserve_large(sends_, 2 * sends);
+    reserve_large(stored_fields_, sends);
+    reserve_large(parts_, records / 2);
+    reserve_large(records_, records);
+}
+
+void History::clear_ops() {
+    ops_.clear();
+    sends_.clear();
+    stored_fields_.clear();
+    fields_.clear();
+    parts_.clear();
+    latest_fields_.clear();
+    empty_part_ = none;
+    records_.clear();
+    offsets_.clear();
+    lists_.clear();
+    drains_.clear();
+    facts_.clear();
+    entries_.clear();
+    record_keys_.clear();
+    counted_.clear();
+}
+
+}  // namespace brokersim::reports

@@ -1,0 +1,63 @@
+// The file format of a history: brokersim-history/1, JSON Lines.
+//
+//   {"format":"brokersim-history/1","config":{"acks":"all","idempotent":true}}
+//   {"process":1,"type":"ok","f":"send","mops":[{"f":"send","key":"t/0","value":"m1","offset":0}]}
+//   {"process":"drain","type":"ok","f":"drain","key":"t/0","start":0,"hw":1,"records":[[0,"m1"]]}
+//
+// Lines are read one by one, so the file itself need not fit in memory. The simulator's sampled
+// ends are ops {"process":"sim","type":"info","f":"end","key":K, "start":S,"end":E,"control":N}:
+// offsets [S, E) have N control entries and otherwise records. The config key `reader_stops_at`
+// means that the reader was told to stop after that many records.
+//
+// Integers lie within [-2^62, 2^62]; offsets and watermarks reach up to 2^63 - 2^28.
+#pragma once
+
+#include "files/text_input.h"
+#include "reports/history/equal_payloads.h"
+#include "reports/history/history.h"
+
+#include <tl/expected.hpp>
+
+#include <iosfwd>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace brokersim::reports {
+
+/// Why a file is not a valid history.
+struct ReadError {
+    enum class Kind : unsigned char {
+        malformed,      // exit code 125
+        transactional,  // multi-key transactions are not judged; exit code 77
+    };
+    Kind kind;
+    std::string text;  // "file:line: error"
+
+    friend bool operator==(const ReadError&, const ReadError&) = default;
+};
+
+/// Reads a whole history. file: its name in error texts. Unknown keys are ignored. All rules of the
+/// format are checked, so judge() does not call the result malformed. Never throws because of the
+/// content; any bytes give a history or an error.
+[[nodiscard]] tl::expected<History, ReadError> read_history(std::istream& in,
+                                                            std::string_view file);
+/// The same for a file whose end may be missing, as after a recorder was killed: what is there can
+/// be judged. cut: receives what is missing; empty: nothing. Also applies tie_loose_sends().
+[[nodiscard]] tl::expected<History, ReadError> read_history(TextInput& in, std::string_view file,
+                                                            std::string& cut);
+
+/// The same for a history whose payloads need not differ: equal ones are told apart or counted.
+[[nodiscard]] tl::expected<History, ReadError> read_any_history(TextInput& in,
+                                                                std::string_view file,
+                                                                EqualPayloads& equal,
+                                                                std::string& cut);
+
+/// Writes a history: read_history(write_history(h)) has the same ops, and equal histories give
+/// equal bytes, whatever ids their names have.
+void write_history(const History& history, std::ostream& out);
+[[nodiscard]] std::string history_text(const History& history);
+/// The same, but empty if it takes more than so many bytes.
+[[nodiscard]] std::string history_text_within(const History& history, std::size_t bytes_max);
+
+}  // namespace brokersim::reports

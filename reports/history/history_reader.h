@@ -1,0 +1,145 @@
+// The reader of brokersim-history/1. history_read.cpp has the lines and the ops of clients,
+// history_read_header.cpp the header, history_read_world.cpp the ops about the cluster, and
+// history_read_plain.cpp the fast path. Only these and their test include this header, so that
+// LineError stays inside them.
+#pragma once
+
+#include "files/text_input.h"
+#include "files/text_lines.h"
+#include "reports/history/history_json.h"
+#include "reports/history/json_fields.h"
+#include "reports/history/plain_op.h"
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace brokersim::reports {
+
+struct KindName {
+    std::string_view name;
+    OpKind kind;
+};
+template <std::size_t N>
+std::optional<OpKind> find_kind(const std::array<KindName, N>& kinds, std::string_view name) {
+    auto const found = std::find_if(kinds.begin(), kinds.end(),
+                                    [&](const KindName& kind) { return kind.name == name; });
+    return found == kinds.end() ? std::nullopt : std::optional{found->kind};
+}
+
+class HistoryReader {
+public:
+    enum class Sends : std::uint8_t { as_written, tied };  // loose_sends.h
+
+    /// equal: receives how many payloads were told apart; nullptr: they are refused.
+    explicit HistoryReader(std::string_view file, Sends sends = Sends::as_written,
+                           EqualPayloads* equal = nullptr)
+        : file_{file}, sends_{sends}, equal_payloads_{equal} {}
+
+    /// Both give the same result; the test of the fast path compares them.
+    enum class FastPath : std::uint8_t { on, off };
+    tl::expected<History, ReadError> read(TextInput& in, FastPath fast_path = FastPath::on);
+    /// Why the end is missing; empty: it is there.
+    [[nodiscard]] const std::string& cut() const { return cut_; }
+
+private:
+    tl::unexpected<ReadError> malformed(std::uint32_t line, std::string_view what) const;
+    enum class Place : std::uint8_t { inside, last_line };
+    std::optional<ReadError> read_line(std::string_view line, Place place);
+    /// Refuses the line, unless it is the last one and only cut off.
+    void on_syntax_error(std::string_view line, Place place);
+    void read_header(const json_fields::Json& json, std::string_view line);
+    void read_config(const json_fields::Json& json);
+    void read_unknown(const json_fields::Json& json);
+    void read_op(const json_fields::Json& json);
+    static Acks parse_acks(const json_fields::Json& json);
+    static OpType parse_type(const json_fields::Json& json);
+    ValueId value(const json_fields::Json& json);
+    ValueId value(std::string_view text);
+    static std::int64_t value_number(const json_fields::Json& json);
+    KeyId key(const json_fields::Json& json) {
+        return history_.names.key(json_fields::text(json, "key"));
+    }
+
+    /// Reads lines up to the end of the text, or up to the first one that is for read_line().
+    void read_plain_lines(TextLines& lines);
+    struct Scanned {
+        std::size_t count;  // of the ops in `scanned_`
+        bool declined;      // the line behind them
+    };
+    Scanned scan(std::string_view lines);
+    void reserve_ahead();
+    void prefetch(PlainOp::Name value) const;
+    /// Returns false if the line is for read_line().
+    bool read_plain_op(const PlainOp& op);
+    bool add_plain_send(const PlainOp& op);
+    bool add_plain_poll(const PlainOp& op);
+    bool add_plain_drain(const PlainOp& op);
+    void add_plain_broker_op(const PlainOp& op);
+    KeyId key(std::string_view text);
+    ValueId value(PlainOp::Name name);
+    /// Valid until the next call.
+    std::span<const Record> records(const PlainOp& op, History::Range range);
+
+    [[nodiscard]] bool is_drained(KeyId key) const {
+        return key < drained_.size() && drained_[key];
+    }
+    void mark_drained(KeyId key);
+    void read_client_op(const json_fields::Json& json, std::string_view f);
+    void read_send(const json_fields::Json& json);
+    static std::uint32_t optional_count(const json_fields::Json& json, const JsonKey& name);
+    std::vector<Record> records(const json_fields::Json& json);
+    static std::vector<std::int64_t> offsets(const json_fields::Json& parent, const JsonKey& name);
+
+    /// What one mop contains about one key, until all its objects have been read.
+    struct Part {
+        std::int64_t hw = absent;
+        std::int64_t from = absent;
+        std::int64_t epoch = absent;
+        std::vector<Record> records;
+        std::vector<std::int64_t> corrupt;
+        bool has_records = false;
+    };
+    void read_poll(const json_fields::Json& json);
+    void read_poll_mop(const json_fields::Json& mop, std::uint32_t number);
+    void read_assign(const json_fields::Json& json, OpKind kind);
+    void read_drain(const json_fields::Json& json, std::string_view f);
+    std::uint32_t node(const json_fields::Json& json) const;
+    static Disk disk(const json_fields::Json& json);
+    KeyId optional_key(const json_fields::Json& json);
+    void read_sim_op(const json_fields::Json& json, std::string_view f);
+
+    /// An `end` op of another form is some other observation, not a mistake.
+    void read_end(const json_fields::Json& json);
+    static std::vector<std::uint32_t> nodes(const json_fields::Json& json);
+    void read_replica(const json_fields::Json& json);
+
+    std::string file_;
+    Sends sends_;
+    EqualPayloads* equal_payloads_;
+    std::string cut_;
+    History history_;
+    std::vector<std::uint32_t> lines_of_ops_;
+    std::vector<bool> drained_;  // by key
+    std::uint32_t line_ = 0;
+    std::int64_t ops_promised_ = absent;
+    bool has_header_ = false;
+    bool transactional_ = false;
+    // State of the op being read.
+    FlatJson document_;
+    // The scanner runs ahead, so that the cache misses of new values overlap.
+    std::array<PlainOp, 16> scanned_;
+    std::vector<SendMop> mops_;
+    std::vector<Record> records_;
+    OpType type_ = OpType::info;
+    KeyId last_key_ = no_key;
+    ProcessId process_ = 0;
+    std::int64_t time_ = absent;
+};
+
+}  // namespace brokersim::reports

@@ -1,0 +1,286 @@
+// Interning: an open-addressing table for texts, arrays indexed by sequence for messages.
+#include "reports/history/names.h"
+
+#include "reports/history/decimal.h"
+#include "reports/history/large_arrays.h"
+#include "reports/history/short_text.h"
+
+#include <fmt/format.h>
+
+#include <array>
+#include <bit>
+
+namespace brokersim::reports {
+
+namespace {
+
+constexpr ProcessId no_process = std::numeric_limits<ProcessId>::max();
+
+/// Both halves of a product with a constant, so that each bit of the word changes the low bits too.
+std::uint64_t scramble(std::uint64_t word) {
+    __uint128_t const product = __uint128_t{word} * 0x9e3779b97f4a7c15ULL;
+    return static_cast<std::uint64_t>(product) ^ static_cast<std::uint64_t>(product >> 64U);
+}
+
+/// Takes a word at a time; the last one overlaps the one before it. No id depends on the result.
+[[gnu::always_inline]] inline std::uint32_t hash_of(std::string_view text) {
+    std::uint64_t state = text.size();
+    if (text.size() < word_bytes) {
+        return static_cast<std::uint32_t>(scramble(scramble(state ^ word_of(text))));
+    }
+    std::size_t const last = text.size() - word_bytes;
+    for (std::size_t i = 0; i < last; i += word_bytes) {
+        state = scramble(state ^ word_at(&text[i]));
+    }
+    return static_cast<std::uint32_t>(scramble(scramble(state ^ word_at(&text[last]))));
+}
+
+/// The number of digits at the end of a text.
+[[gnu::always_inline]] inline std::size_t trailing_digits(std::string_view text) {
+    if (text.size() >= word_bytes) {
+        if (std::uint64_t const ends = non_digits(word_at(&text[text.size() - word_bytes]))) {
+            return static_cast<unsigned>(std::countl_zero(ends)) / 8;
+        }
+    }
+    std::size_t count = 0;
+    while (count < text.size() && is_digit(text[text.size() - 1 - count])) {
+        ++count;
+    }
+    return count;
+}
+
+/// As parse_decimal(), of so many digits at the end of a text.
+[[gnu::always_inline]] inline std::optional<std::int64_t> trailing_number(std::string_view text,
+                                                                          std::size_t digits) {
+    if (digits == 0 || digits > word_bytes || text.size() < word_bytes ||
+        text[text.size() - digits] == '0') {
+        return parse_decimal(text.substr(text.size() - digits), INT64_MAX);
+    }
+    std::uint64_t const word = word_at(&text[text.size() - word_bytes]) >> (64 - 8 * digits);
+    return static_cast<std::int64_t>(value_of_digits(word, static_cast<unsigned>(digits)));
+}
+
+ProcessId& entry_of(std::vector<ProcessId>& ids, std::size_t index) {
+    if (index >= ids.size()) {
+        ids.resize(index + 1, no_process);
+    }
+    return ids[index];
+}
+
+}  // namespace
+
+[[gnu::always_inline]] inline std::size_t Texts::place_of(std::string_view text,
+                                                          std::uint32_t hash) const {
+    std::size_t const mask = table_.size() - 1;
+    for (std::size_t place = hash & mask;; place = (place + 1) & mask) {
+        Slot const slot = table_[place];
+        if (slot.id == missing || (slot.hash == hash && is_same_text(this->text(slot.id), text))) {
+            return place;
+        }
+    }
+}
+
+TextId Texts::find(std::string_view text) const {
+    return table_.empty() ? missing : table_[place_of(text, hash_of(text))].id;
+}
+
+void Texts::prefetch(std::string_view text) const {
+    if (!table_.empty()) {
+        __builtin_prefetch(&table_[hash_of(text) & (table_.size() - 1)]);
+        asm volatile("");  // else g++ finds no effect in this function, and drops the calls of it
+    }
+}
+
+TextId Texts::intern(std::string_view text) {
+    if (table_.empty()) {
+        grow();
+    }
+    std::uint32_t const hash = hash_of(text);
+    std::size_t const place = place_of(text, hash);
+    TextId const id = table_[place].id;
+    if (id == missing) {
+        return add(text, hash, place);
+    }
+    // Consumers and drains read values in about the order in which they were sent.
+    prefetch_behind(&begins_[id]);
+    prefetch_behind(arena_.data() + begins_[id]);
+    return id;
+}
+
+[[gnu::noinline]] TextId Texts::add(std::string_view text, std::uint32_t hash, std::size_t place) {
+    TextId const id = size();
+    table_[place] = {id, hash};
+    make_room(arena_, text.size());
+    arena_.insert(arena_.end(), text.begin(), text.end());
+    push_large(begins_, arena_.size());
+    if (2 * begins_.size() > table_.size()) {
+        grow();
+    }
+    return id;
+}
+
+[[gnu::noinline]] void Texts::grow() {
+    std::vector<Slot> larger;
+    assign_large(larger, table_.empty() ? 16 : 2 * table_.size(), Slot{});
+    std::size_t const mask = larger.size() - 1;
+    for (Slot const slot : table_) {
+        if (slot.id == missing) {
+            continue;
+        }
+        std::size_t place = slot.hash & mask;
+        while (larger[place].id != missing) {
+            place = (place + 1) & mask;
+        }
+        larger[place] = slot;
+    }
+    table_ = std::move(larger);
+}
+
+Names::Names() {
+    lanes_.push_back({});
+    process("drain");
+    process("sim");
+}
+
+[[gnu::flatten, gnu::noinline]] ValueId Names::value(std::string_view text) {
+    std::size_t const digits = trailing_digits(text);
+    std::string_view const prefix{text.data(), text.size() - digits};
+    if (prefix.ends_with('/')) {
+        if (auto const sequence = trailing_number(text, digits)) {
+            if (last_prefix_ == Texts::missing ||
+                !is_same_text(prefixes_.text(last_prefix_), prefix)) {
+                TextId const known = prefixes_.find(prefix);
+                last_prefix_ = known != Texts::missing ? known : add_prefix(prefix);
+            }
+            if (last_prefix_ != Texts::missing) {
+                return in_lane(lane_of_prefix_[last_prefix_], *sequence, Kind::message);
+            }
+        }
+    }
+    TextId const id = value_texts_.intern(text);
+    if (id == value_of_text_.size()) {
+        push_large(value_of_text_, value_count());
+        push_large(values_, {.number = id, .lane = 0, .kind = Kind::text});
+    }
+    return value_of_text_[id];
+}
+
+ValueId Names::value(std::int64_t number) {
+    return in_lane(0, number, Kind::number);
+}
+
+ValueId Names::value(RunId run, std::uint32_t client, std::int64_t sequence) {
+    return in_lane(lane_of(run, client), sequence, Kind::message);
+}
+
+std::uint32_t Names::lane_of(RunId run, std::uint32_t client) {
+    if (last_lane_ != 0 && lanes_[last_lane_].run == run && lanes_[last_lane_].client == client) {
+        return last_lane_;
+    }
+    auto const fresh = static_cast<std::uint32_t>(lanes_.size());
+    auto const [place, added] = lane_ids_.try_emplace({run, client}, fresh);
+    if (added) {
+        lanes_.push_back({.run = run, .client = client, .ids = {}});
+    }
+    last_lane_ = place->second;
+    return last_lane_;
+}
+
+[[gnu::noinline]] TextId Names::add_prefix(std::string_view prefix) {
+    std::string_view const both = prefix.substr(0, prefix.size() - 1);
+    std::size_t const slash = both.find('/');
+    if (slash == 0 || slash == std::string_view::npos) {
+        return Texts::missing;
+    }
+    auto const client = parse_decimal(both.substr(slash + 1), UINT32_MAX);
+    if (!client) {
+        return Texts::missing;
+    }
+    lane_of_prefix_.push_back(
+        lane_of(run(both.substr(0, slash)), static_cast<std::uint32_t>(*client)));
+    return prefixes_.intern(prefix);
+}
+
+ValueId Names::in_lane(std::uint32_t lane, std::int64_t number, Kind kind) {
+    const std::vector<ValueId>& ids = lanes_[lane].ids;
+    auto const index = static_cast<std::uint64_t>(number);
+    return index < ids.size() && ids[index] != no_value ? ids[index]
+                                                        : add_to_lane(lane, number, kind);
+}
+
+[[gnu::flatten, gnu::noinline]] ValueId Names::add_to_lane(std::uint32_t lane, std::int64_t number,
+                                                           Kind kind) {
+    std::vector<ValueId>& ids = lanes_[lane].ids;
+    auto const index = static_cast<std::uint64_t>(number);
+    if (index == ids.size() && value_of_far_.empty()) {  // the next number, as clients count
+        push_large(ids, value_count());
+        push_large(values_, {.number = number, .lane = lane, .kind = kind});
+        return ids.back();
+    }
+    std::array<std::int64_t, 2> const name{lane, number};
+    std::string_view const bytes{reinterpret_cast<const char*>(name.data()), sizeof name};
+    // One new number may at most double the array (or add a first page); numbers further out, or
+    // below zero, go to the hash table. The array may reach them later.
+    bool const near = index < 2 * ids.size() + 256;
+    TextId const far = near ? far_.find(bytes) : far_.intern(bytes);
+    bool const is_new = far >= value_of_far_.size();
+    ValueId const id = is_new ? value_count() : value_of_far_[far];
+    if (is_new) {
+        push_large(values_, {.number = number, .lane = lane, .kind = kind});
+    }
+    if (near) {
+        while (ids.size() <= index) {
+            push_large(ids, no_value);
+        }
+        ids[index] = id;
+    } else if (is_new) {
+        value_of_far_.push_back(id);
+    }
+    return id;
+}
+
+ProcessId Names::find_or_add(ProcessId& id, Process process) {
+    if (id == no_process) {
+        id = process_count();
+        processes_.push_back(process);
+    }
+    return id;
+}
+
+ProcessId Names::process(std::int64_t number) {
+    constexpr std::int64_t small = 1024;
+    ProcessId& id = number >= 0 && number < small
+                        ? entry_of(process_of_small_number_, static_cast<std::size_t>(number))
+                        : process_of_number_.try_emplace(number, no_process).first->second;
+    return find_or_add(id, {.number = number, .is_number = true});
+}
+
+ProcessId Names::process(std::string_view text) {
+    TextId const id = texts_.intern(text);
+    return find_or_add(entry_of(process_of_text_, id), {.number = id, .is_number = false});
+}
+
+std::string Names::value_text(ValueId value) const {
+    const Value& entry = values_[value];
+    switch (entry.kind) {
+        case Kind::number:
+            return std::to_string(entry.number);
+        case Kind::text:
+            return std::string{value_texts_.text(static_cast<TextId>(entry.number))};
+        case Kind::message:
+            break;
+    }
+    const Lane& lane = lanes_[entry.lane];
+    return fmt::format("{}/{}/{}", runs_.text(lane.run), lane.client, entry.number);
+}
+
+bool Names::message_name(ValueId value, MessageName& name) const {
+    const Value& entry = values_[value];
+    if (entry.kind != Kind::message) {
+        return false;
+    }
+    name = {lanes_[entry.lane].run, lanes_[entry.lane].client, entry.number};
+    return true;
+}
+
+}  // namespace brokersim::reports

@@ -1,0 +1,300 @@
+// Pairs sends in one pass over the ops; a stack per process finds its latest open send.
+#include "reports/history/pairing.h"
+
+#include "reports/history/large_arrays.h"
+#include "reports/history/send_fields.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <limits>
+#include <utility>
+
+namespace brokersim::reports {
+
+namespace {
+
+class Pairer {
+public:
+    Pairer(const History& history, Pairing& pairing) : history_{history}, pairing_{pairing} {
+        const auto& ops = history.ops();
+        assign_large(pairing.message_of_value, history.names.value_count(), none);
+        reserve_large(pairing.sends, ops.size() / 2);
+        reserve_large(pairing.messages, ops.size() / 2);
+        open_.resize(history.names.process_count());
+        drained_.assign(history.names.key_count(), none);
+    }
+
+    [[gnu::flatten]] std::optional<Malformed> run() {
+        std::span const ops{history_.ops()};
+        for (std::uint32_t position = 0; position < ops.size(); ++position) {
+            if (ops[position].kind == OpKind::drain) {
+                drained_[ops[position].key] = position;
+                first_drain_ = std::min(first_drain_, position);
+            }
+            if (ops[position].kind != OpKind::send) {
+                continue;
+            }
+            if (ops[position].type == OpType::invoke) {
+                on_invocation(position);
+            } else {
+                on_completion(position);
+            }
+        }
+        for (Send& send : pairing_.sends) {
+            settle(send);
+        }
+        return first_double_send();
+    }
+
+private:
+    void on_invocation(std::uint32_t position) {
+        Send& send = add_send(history_.ops()[position]);
+        send.invoked = position;
+        open_[send.process].push_back(static_cast<std::uint32_t>(pairing_.sends.size() - 1));
+    }
+
+    void on_completion(std::uint32_t position) {
+        const History::Op& op = history_.ops()[position];
+        std::uint32_t send = find_open_equal(op);
+        if (send == none) {
+            send = latest_open(op.process);
+            if (send != none) {
+                forget_messages(pairing_.sends[send]);
+                add_messages(send, op);
+            } else {
+                add_send(op);
+                send = static_cast<std::uint32_t>(pairing_.sends.size() - 1);
+            }
+        }
+        pairing_.sends[send].completed = position;
+        latest_open(op.process);  // removes closed sends from the top of the stack
+    }
+
+    Send& add_send(const History::Op& op) {
+        auto const index = static_cast<std::uint32_t>(pairing_.sends.size());
+        pairing_.sends.emplace_back().process = op.process;
+        add_messages(index, op);
+        return pairing_.sends.back();
+    }
+
+    void add_messages(std::uint32_t send, const History::Op& op) {
+        pairing_.sends[send].first_message = static_cast<std::uint32_t>(pairing_.messages.size());
+        pairing_.sends[send].message_count = op.count;
+        for (const SendMop& mop : history_.sends(op)) {
+            auto const index = static_cast<std::uint32_t>(pairing_.messages.size());
+            std::uint32_t& head = pairing_.message_of_value[mop.value];
+            if (head != none) {
+                shared_values_.push_back(index);
+            }
+            push_large(pairing_.messages,
+                       {.key = mop.key, .value = mop.value, .send = send, .next = head});
+            head = index;
+        }
+    }
+
+    /// The completion replaced the invocation's list, so those messages were never sent.
+    void forget_messages(const Send& send) {
+        for (std::uint32_t i = 0; i < send.message_count; ++i) {
+            std::uint32_t const index = send.first_message + i;
+            std::uint32_t* link = &pairing_.message_of_value[pairing_.messages[index].value];
+            while (*link != index) {
+                link = &pairing_.messages[*link].next;
+            }
+            *link = pairing_.messages[index].next;
+            pairing_.messages[index].send = none;
+        }
+    }
+
+    [[nodiscard]] bool is_open(std::uint32_t send) const {
+        return pairing_.sends[send].completed == none && pairing_.sends[send].invoked != none;
+    }
+
+    [[nodiscard]] std::uint32_t find_open_equal(const History::Op& op) const {
+        auto const mops = history_.sends(op);
+        if (mops.empty()) {
+            return none;
+        }
+        std::uint32_t message = pairing_.message_of_value[mops[0].value];
+        for (; message != none; message = pairing_.messages[message].next) {
+            std::uint32_t const index = pairing_.messages[message].send;
+            const Send& send = pairing_.sends[index];
+            if (send.first_message == message && send.process == op.process && is_open(index) &&
+                has_list(send, mops)) {
+                return index;
+            }
+        }
+        return none;
+    }
+
+    [[nodiscard]] bool has_list(const Send& send, std::span<const SendMop> mops) const {
+        if (send.message_count != mops.size()) {
+            return false;
+        }
+        const Message* message = &pairing_.messages[send.first_message];
+        return std::all_of(mops.begin(), mops.end(), [&](const SendMop& mop) {
+            bool const equal = message->key == mop.key && message->value == mop.value;
+            ++message;
+            return equal;
+        });
+    }
+
+    std::uint32_t latest_open(ProcessId process) {
+        auto& stack = open_[process];
+        while (!stack.empty() && !is_open(stack.back())) {
+            stack.pop_back();
+        }
+        return stack.empty() ? none : stack.back();
+    }
+
+    /// J3 and J4.
+    void settle(Send& send) {
+        const History::Op& last = history_.ops()[send.last_op()];
+        SendFields const fields = fields_of_send(history_, send.invoked, send.completed);
+        const Config& config = history_.config;
+        send.acks = fields.acks;
+        send.idempotent = fields.idempotent == Choice::yes;
+        send.batch = fields.batch == Choice::yes;
+        send.has_sequence = fields.sequence != absent;
+        send.attempts = std::max(fields.attempts, 1U);
+        send.copies_max = copies_max(fields.max_copies, send);
+        if (config.unknown.retries == Choice::yes && !send.idempotent && fields.attempts == 0 &&
+            fields.max_copies == 0) {
+            send.copies_max = unlimited;
+        }
+        bool const ok = last.type == OpType::ok && !is_too_late(send);
+        send.handed = ok && send.acks == Acks::zero;
+        if (ok && !send.handed) {
+            send.status = Status::acked;
+            take_offsets(send, last);
+        } else if (last.type == OpType::fail) {
+            send.status = Status::failed;
+        }
+    }
+
+    /// Whether the answer came after the drain of one of its keys, which cannot show the record.
+    /// That happens if the cluster did not settle.
+    [[nodiscard]] bool is_too_late(const Send& send) const {
+        if (send.completed == none || send.completed < first_drain_) {
+            return false;
+        }
+        auto const mops = history_.sends(history_.ops()[send.completed]);
+        return std::any_of(mops.begin(), mops.end(),
+                           [&](const SendMop& mop) { return drained_[mop.key] < send.completed; });
+    }
+
+    [[nodiscard]] std::uint32_t copies_max(std::uint32_t given, const Send& send) const {
+        if (given != 0) {
+            return given;
+        }
+        if (send.idempotent) {
+            return 1;
+        }
+        constexpr std::uint64_t bound = std::numeric_limits<std::uint32_t>::max();
+        auto const per_attempt =
+            std::min(bound, static_cast<std::uint64_t>(history_.config.network_dup) + 1);
+        return static_cast<std::uint32_t>(std::min(bound, per_attempt * send.attempts));
+    }
+
+    void take_offsets(const Send& send, const History::Op& op) {
+        std::uint32_t message = send.first_message;
+        for (const SendMop& mop : history_.sends(op)) {
+            pairing_.messages[message++].acked = mop.offset;
+        }
+    }
+
+    [[gnu::noinline]] std::optional<Malformed> first_double_send() {
+        std::optional<Malformed> flaw;
+        for (std::uint32_t const index : shared_values_) {
+            const Message& message = pairing_.messages[index];
+            if (message.send == none) {
+                continue;
+            }
+            for (std::uint32_t other = message.next; other != none;
+                 other = pairing_.messages[other].next) {
+                if (pairing_.messages[other].key != message.key) {
+                    continue;
+                }
+                std::uint32_t const op = first_op(index);
+                if (!flaw || op < flaw->op) {
+                    flaw = Malformed{op, fmt::format("message {} of {} is sent twice",
+                                                     history_.names.value_text(message.value),
+                                                     history_.names.key_text(message.key))};
+                }
+                break;
+            }
+        }
+        return flaw;
+    }
+
+    /// The op in which the message first appears: the invocation, unless the completion replaced
+    /// its list.
+    [[nodiscard]] std::uint32_t first_op(std::uint32_t message) const {
+        const Send& send = pairing_.sends[pairing_.messages[message].send];
+        if (send.invoked == none) {
+            return send.completed;
+        }
+        auto const mops = history_.sends(history_.ops()[send.invoked]);
+        return has_list(send, mops) ? send.invoked : send.last_op();
+    }
+
+    const History& history_;
+    Pairing& pairing_;
+    std::vector<std::vector<std::uint32_t>> open_;  // by process: invoked sends, latest last
+    std::vector<std::uint32_t> drained_;            // by key: the position of its drain, or none
+    std::uint32_t first_drain_ = none;
+    std::vector<std::uint32_t> shared_values_;  // messages added to a chain that had one
+};
+
+/// Whether each value is in one op, or in an invocation and a later completion of its process with
+/// an equal list. That completion closes the invocation, unless another one has replaced its
+/// messages: either way one message has the value.
+bool each_value_is_sent_once(const History& history) {
+    constexpr std::uint32_t completed = none - 1;
+    // By value: none, then the position of its invocation, then `completed`.
+    std::vector<std::uint32_t> states(history.names.value_count(), none);
+    std::span const ops{history.ops()};
+    auto const is_same = [](const SendMop& left, const SendMop& right) {
+        return left.key == right.key && left.value == right.value;
+    };
+    for (std::uint32_t position = 0; position < ops.size(); ++position) {
+        const History::Op& op = ops[position];
+        if (op.kind != OpKind::send || op.count == 0) {
+            continue;
+        }
+        auto const mops = history.sends(op);
+        bool const invokes = op.type == OpType::invoke;
+        std::uint32_t const before = states[mops.front().value];
+        if (before != none &&
+            (invokes || before == completed || ops[before].process != op.process ||
+             !std::ranges::equal(history.sends(ops[before]), mops, is_same))) {
+            return false;
+        }
+        for (const SendMop& mop : mops) {
+            if (std::exchange(states[mop.value], invokes ? position : completed) != before) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
+}  // namespace
+
+std::uint32_t Pairing::add_unsent(KeyId key, ValueId value) {
+    auto const index = static_cast<std::uint32_t>(messages.size());
+    messages.push_back({.key = key, .value = value, .next = message_of_value[value]});
+    message_of_value[value] = index;
+    return index;
+}
+
+std::optional<Malformed> pair_sends(const History& history, Pairing& pairing) {
+    return Pairer{history, pairing}.run();
+}
+
+std::optional<Malformed> find_double_send(const History& history) {
+    Pairing pairing;
+    return each_value_is_sent_once(history) ? std::nullopt : pair_sends(history, pairing);
+}
+
+}  // namespace brokersim::reports

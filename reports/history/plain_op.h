@@ -1,0 +1,97 @@
+// The fast path of the reader: scans a send, a poll, a drain, or a broker's `hw` or `leo` in one
+// pass, without a tree.
+//
+// Nearly all lines of a long history are such ops in plain JSON (json_cursor.h). The scanner takes
+// their members in any order. It declines every line with another spelling, an unknown member or a
+// mistake, and so never words an error: the general reader defines the format and gets those lines.
+#pragma once
+
+#include "reports/history/history.h"
+
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+namespace brokersim::reports {
+
+/// The most `attempts` and `max_copies` of a send.
+inline constexpr std::int64_t count_max = 1'000'000'000;
+/// The largest number of a broker.
+inline constexpr std::int64_t node_max = 1'000'000'000;
+
+/// An op whose names have no ids yet, so that a declined line leaves no trace in the history. Texts
+/// are views into the line.
+struct PlainOp {
+    /// A process or a value: a string, or an integer.
+    class Name {
+    public:
+        Name() = default;
+        explicit Name(std::int64_t number) : number_{number} {}
+        explicit Name(std::string_view text)
+            : text_{text.data()}, number_{static_cast<std::int64_t>(text.size())} {}
+
+        [[nodiscard]] bool is_text() const { return text_ != nullptr; }
+        [[nodiscard]] std::string_view text() const {
+            return {text_, static_cast<std::size_t>(number_)};
+        }
+        [[nodiscard]] std::int64_t number() const { return number_; }
+
+    private:
+        const char* text_ = nullptr;
+        std::int64_t number_ = 0;  // or the size of the text
+    };
+    struct Sent {
+        std::string_view key;
+        Name value;
+        std::int64_t offset = absent;
+        std::string_view record_key;  // see is_given()
+    };
+    struct Read {
+        std::int64_t offset;
+        Name value;
+    };
+    /// What one mop of a poll has about one key. A mop without keys has one part without a key.
+    struct Part {
+        std::string_view key;  // see is_given()
+        std::int64_t hw = absent;
+        std::int64_t from = absent;
+        std::int64_t epoch = absent;
+        History::Range records;  // of `reads`
+        std::uint32_t mop = 0;
+        bool has_records = false;
+    };
+
+    /// Whether the line has this text, even an empty one. The compiler would copy a std::optional
+    /// through the stack, which stalls the processor.
+    static bool is_given(std::string_view text) { return text.data() != nullptr; }
+
+    /// Scans a line of TextLines up to its line feed. Returns false if it declines; the members
+    /// then mean nothing.
+    [[nodiscard]] bool scan(const char* line);
+
+    const char* line_feed = nullptr;
+    OpKind kind = OpKind::send;
+    OpType type = OpType::info;
+    Name process;
+    std::int64_t time = absent;
+    std::int64_t pos = absent;
+    // Of a send:
+    std::vector<Sent> sends;
+    SendFields fields;  // `epoch` is also that of a drain and of `hw`
+    // Of a poll:
+    std::vector<Part> parts;
+    // Of a drain:
+    std::string_view key;
+    std::int64_t start = 0;
+    std::int64_t hw = 0;
+    History::Range records;  // of `reads`
+    std::vector<std::int64_t> control;
+    // Of `hw` and `leo`, besides `key` and `hw`:
+    std::uint32_t node = 0;
+    std::int64_t leo = 0;
+    std::int64_t flushed = 0;
+
+    std::vector<Read> reads;
+};
+
+}  // namespace brokersim::reports

@@ -1,0 +1,46 @@
+// The table of formats: their names, their readers, and the layouts that detection tries.
+#pragma once
+
+#include "reports/import/readers.h"
+
+#include <optional>
+
+namespace brokersim::reports::lists {
+
+struct FormatRow;
+
+/// A format with all its parameters.
+struct Format {
+    const FormatRow* row = nullptr;
+    Layout layout = {};
+    bool is_counted = false;  // by `uniq -c`, around the format
+    bool is_quoted = false;   // quotes of any kind around a cell are no part of it
+
+    /// As an option names it: "split:,", "counted:lines".
+    [[nodiscard]] std::string name() const;
+    /// Whether columns are best named by their fields, and not by their order.
+    [[nodiscard]] bool has_fields() const;
+    /// Whether the format allows the messages to be in this column.
+    [[nodiscard]] bool may_hold_messages(std::size_t column) const;
+    [[nodiscard]] OrMisfit<Table> read(std::string_view text) const;
+};
+
+/// The user's choice of a format. Detection chooses the parts that stay open.
+struct FormatOption {
+    std::string name = {};      // empty: any
+    std::string argument = {};  // empty: any
+    bool is_counted = false;
+    bool is_quoted = false;
+    std::size_t columns = 0;  // 0: any number
+    std::size_t value_column = 0;
+};
+[[nodiscard]] tl::expected<FormatOption, std::string> parse_format(std::string_view text);
+
+/// One line for each format.
+[[nodiscard]] std::string formats_help();
+
+/// Reads the list in each format that the option allows. A table lives only during its visit.
+void for_each_table(std::string_view text, const FormatOption& option,
+                    const std::function<void(const Format&, OrMisfit<Table>&)>& visit);
+
+}  // namespace brokersim::reports::lists

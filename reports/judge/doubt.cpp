@@ -1,0 +1,203 @@
+// Looks for the fields that only a recorder has who knows, and words the way out where it matters.
+#include "reports/judge/doubt.h"
+
+#include "files/alike.h"
+#include "reports/history/unknowns.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <string_view>
+#include <vector>
+
+namespace brokersim::reports {
+
+namespace {
+
+struct Advice {
+    Code code;
+    std::string_view text;
+};
+
+/// What an unknown thing explained.
+constexpr std::array explained{
+    Advice{
+        Code::duplicate_allowed,
+        "retries     not recorded: a copy may come from a retry, unless it was appended after the "
+        "acknowledgement; \"attempts\" of a send, or an idempotent producer, would decide it"},
+    Advice{
+        Code::rewind_allowed,
+        "rebalances  not recorded: a consumer that went back may have been sent to its committed "
+        "offset; \"assign\" with \"seek\" would say so"},
+    Advice{Code::gap_allowed,
+           "control     not recorded: offsets without record may hold control entries (of "
+           "transactions, of new leaders); \"control\" of a drain would list them"}};
+
+/// What a word in the header, or a usual mistake of recorders, would explain.
+constexpr std::array missing_words{
+    Advice{Code::lost_acked,
+           "if the topic is compacted, say \"compacted\":true in \"config\" of the header; if old "
+           "records were deleted by age or size, \"retention\":true"},
+    Advice{Code::duplicate,
+           "if the number of retries is not known, say \"unknown\":[\"retries\"] in \"config\" of "
+           "the header"},
+    Advice{Code::poll_nonmonotonic,
+           "if a rebalance or a seek moved the consumer, record it as \"assign\" with \"seek\", or "
+           "say \"unknown\":[\"rebalances\"] in \"config\" of the header"},
+    Advice{
+        Code::offset_gap,
+        "if control entries or compaction take offsets, say \"contiguous\":false in \"config\" of "
+        "the header"},
+    Advice{Code::realtime_reorder,
+           "if the lines of several processes are not in the order of time, say \"realtime\":false "
+           "in \"config\" of the header"},
+    Advice{
+        Code::ack_offset_mismatch,
+        "if the client reports one base offset for a batch, add the place of each message to it"},
+    Advice{Code::read_above_hw, "\"hw\" is exclusive: the offset after the last record"},
+    Advice{Code::hw_regression,
+           "if the client prefetches records or caches watermarks, leave \"hw\" out of its polls"}};
+
+/// Whether the header already has the word, or something else in the history answers the question.
+bool is_settled(const History& history, Code code) {
+    const Config& config = history.config;
+    Evidence const seen = evidence_of(history);
+    if (code == Code::lost_acked) {
+        return seen.log_content || config.compacted || config.retention;
+    }
+    if (code == Code::duplicate) {
+        return config.idempotent || seen.attempts || config.unknown.retries == Choice::yes;
+    }
+    return code == Code::poll_nonmonotonic ? seen.positions : seen.log_content;
+}
+
+/// Advice for findings that the clients' own settings may explain, and for what was not judged.
+std::string caveats(const History& history, const Judgement& judgement) {
+    const Config& config = history.config;
+    std::string text;
+    if (judgement.count(Code::lost_acked) > 0 && config.acks == Acks::one &&
+        !evidence_of(history).log_content) {
+        text +=
+            "LOST_ACKED: acks=1 promises nothing across a crash or a change of leader; a \"crash\" "
+            "or \"leader\" op excuses the sends before it\n";
+    }
+    if (judgement.count(Code::duplicate) > 0 && config.unknown.retries == Choice::yes &&
+        !config.idempotent) {
+        text +=
+            "DUPLICATE: a copy was appended after the acknowledgement. The broker has written it "
+            "again, or the network has held back an earlier attempt; \"attempts\" of a send, or "
+            "an idempotent producer, would decide it\n";
+    }
+    if (judgement.sums.below_start > 0 && !config.retention && !config.compacted &&
+        !evidence_of(history).log_content) {
+        text += fmt::format(
+            "below start {} acknowledged messages count as deleted by retention; "
+            "if the topic has none, they are lost\n",
+            judgement.sums.below_start);
+    }
+    return text;
+}
+
+/// The first two of these names that are alike.
+std::string similar(std::string_view what, std::uint32_t count,
+                    const std::function<std::string(std::uint32_t)>& name) {
+    constexpr std::uint32_t most = 10'000;  // so many names are made by a program
+    std::map<std::string, std::string> spellings;
+    for (std::uint32_t id = 0; id < std::min(count, most); ++id) {
+        auto const [known, is_new] = spellings.emplace(folded(name(id)), name(id));
+        if (!is_new) {
+            return fmt::format("\"{}\" and \"{}\" are two {}", visible(known->second),
+                               visible(name(id)), what);
+        }
+    }
+    return "";
+}
+
+/// A key whose acknowledgements count as unknown because they follow its drain: all of them, or any
+/// if the order of lines is not that of time. no_key: there is none.
+KeyId key_drained_early(const History& history) {
+    struct Seen {
+        bool drain = false;
+        bool timely_ack = false;
+    };
+    std::vector<Seen> keys(history.names.key_count());
+    for (const History::Op& op : history.ops()) {
+        if (op.kind == OpKind::drain) {
+            keys[op.key].drain = true;
+        } else if (op.kind == OpKind::send && op.type == OpType::ok) {
+            for (const SendMop& mop : history.sends(op)) {
+                Seen& seen = keys[mop.key];
+                if (seen.drain && !(seen.timely_ack && history.config.realtime)) {
+                    return mop.key;
+                }
+                seen.timely_ack = true;
+            }
+        }
+    }
+    return no_key;
+}
+
+}  // namespace
+
+std::string why_unproven(const History& history, const Judgement& judgement) {
+    const Config& config = history.config;
+    const Sums& sums = judgement.sums;
+    if (KeyId const key = sums.indeterminate > 0 ? key_drained_early(history) : no_key;
+        key != no_key) {
+        return fmt::format(
+            "acknowledgements of {} follow its drain, so they count as unknown; if they came "
+            "first, move the drain to the end",
+            visible(history.names.key_text(key)));
+    }
+    if (sums.below_start > 0 && sums.below_start == sums.acked && !config.retention &&
+        !config.compacted) {
+        return "the drains start above every acknowledged message; read from an earlier offset, or "
+               "say \"retention\":true in \"config\" of the header";
+    }
+    return "";
+}
+
+std::string unbounded_drain(const History& history) {
+    for (const History::Op& op : history.ops()) {
+        if (op.kind == OpKind::drain &&
+            std::min(history.drain_of(op).start, history.drain_of(op).hw) < 0) {
+            return fmt::format(
+                "the drain of {} has a negative \"start\" or \"hw\"; ask the broker for both",
+                visible(history.names.key_text(op.key)));
+        }
+    }
+    return "";
+}
+
+std::string similar_names(const Names& names) {
+    std::string const processes =
+        similar("processes", names.process_count(), [&](ProcessId process) {
+            return names.process_is_number(process) ? std::to_string(names.process_number(process))
+                                                    : std::string{names.process_text(process)};
+        });
+    return !processes.empty() ? processes : similar("keys", names.key_count(), [&](KeyId key) {
+        return std::string{names.key_text(key)};
+    });
+}
+
+std::string doubt_text(const History& history, const Judgement& judgement) {
+    const Unknown& unknown = history.config.unknown;
+    std::string text;
+    for (const Advice& advice : explained) {
+        bool const applies = advice.code != Code::duplicate_allowed ||
+                             (unknown.retries == Choice::yes && !history.config.idempotent);
+        if (applies && judgement.count(advice.code) > 0) {
+            text += std::string{advice.text} + "\n";
+        }
+    }
+    for (const Advice& advice : missing_words) {
+        if (judgement.count(advice.code) > 0 && !is_settled(history, advice.code)) {
+            text += std::string{code_name(advice.code)} + ": " + std::string{advice.text} + "\n";
+        }
+    }
+    return text + caveats(history, judgement);
+}
+
+}  // namespace brokersim::reports

@@ -1,0 +1,68 @@
+// Exposed: the high watermarks that were shown for one key during a walk over the history (rules 17
+// and 18).
+#pragma once
+
+#include "reports/history/history.h"
+#include "reports/history/large_arrays.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <vector>
+
+namespace brokersim::reports {
+
+/// The watermarks that were shown for one key since the last budget_exceeded: per epoch the
+/// positions at which its maximum rose, so that "the largest one before a position" is a binary
+/// search.
+class Exposed {
+public:
+    /// The largest watermark shown before `position` in `epoch` or an earlier one. A watermark
+    /// without an epoch compares with all. absent: none.
+    [[nodiscard]] std::int64_t largest(std::uint32_t position, std::int64_t epoch) const {
+        std::int64_t result = absent;
+        for (const Lane& lane : lanes_) {
+            if (lane.epoch != absent && epoch != absent && lane.epoch > epoch) {
+                continue;
+            }
+            auto const after = std::lower_bound(
+                lane.rises.begin(), lane.rises.end(), position,
+                [](const Rise& rise, std::uint32_t wanted) { return rise.position < wanted; });
+            if (after != lane.rises.begin()) {
+                result = std::max(result, (after - 1)->hw);
+            }
+        }
+        return result;
+    }
+
+    [[nodiscard]] std::int64_t maximum() const { return maximum_; }
+
+    void show(std::uint32_t position, std::int64_t epoch, std::int64_t hw) {
+        maximum_ = std::max(maximum_, hw);
+        auto lane = std::find_if(lanes_.rbegin(), lanes_.rend(),
+                                 [&](const Lane& other) { return other.epoch == epoch; });
+        Lane& chosen = lane == lanes_.rend() ? lanes_.emplace_back(Lane{epoch, {}}) : *lane;
+        if (chosen.rises.empty() || chosen.rises.back().hw < hw) {
+            push_large(chosen.rises, {position, hw});
+        }
+    }
+
+    void forget() {
+        lanes_.clear();
+        maximum_ = absent;
+    }
+
+private:
+    struct Rise {
+        std::uint32_t position;
+        std::int64_t hw;
+    };
+    struct Lane {
+        std::int64_t epoch;
+        std::vector<Rise> rises;
+    };
+
+    std::vector<Lane> lanes_;  // one per epoch, in the order of appearance
+    std::int64_t maximum_ = absent;
+};
+
+}  // namespace brokersim::reports

@@ -1,0 +1,189 @@
+// The result of the judge: findings with named fields, sums and a verdict. Needs no history.
+#pragma once
+
+#include "files/escape.h"
+
+#include <array>
+#include <compare>
+#include <cstdint>
+#include <functional>
+#include <iosfwd>
+#include <memory>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace brokersim::reports {
+
+/// Anomalies in the order of their rules (1 to 23), then notes in the order of their table.
+enum class Code : std::uint8_t {
+    lost_acked,
+    duplicate,
+    aborted_read,
+    phantom,
+    wrong_partition,
+    read_before_send,
+    corrupt_record,
+    inconsistent_offset,
+    ack_offset_mismatch,
+    realtime_reorder,
+    producer_reorder,
+    poll_nonmonotonic,
+    poll_skip,
+    offset_gap,
+    read_then_lost,
+    read_above_hw,
+    hw_regression,
+    hw_ahead,
+    ack_before_durable,
+    replica_divergence,
+    committed_truncated,
+    torn_batch,
+    acked_after_deletion,
+    // notes
+    duplicate_allowed,
+    recovered,
+    lost_excused,
+    unseen,
+    vacuous,
+    removed,
+    rewind_allowed,
+    gap_allowed,
+    received_again,
+};
+inline constexpr std::size_t code_count = 32;
+inline constexpr std::size_t anomaly_count = 23;
+
+constexpr bool is_anomaly(Code code) {
+    return static_cast<std::size_t>(code) < anomaly_count;
+}
+inline constexpr std::array<Code, code_count> all_codes = [] {
+    std::array<Code, code_count> codes{};
+    for (std::size_t i = 0; i < code_count; ++i) {
+        codes[i] = static_cast<Code>(i);
+    }
+    return codes;
+}();
+inline constexpr std::span<const Code> anomaly_codes{all_codes.data(), anomaly_count};
+inline constexpr std::span<const Code> note_codes = std::span{all_codes}.subspan(anomaly_count);
+
+/// The name that reports and JSON use, such as LOST_ACKED.
+std::string_view code_name(Code code);
+
+/// A field's value: null, a number or a text. Order: null, numbers by size, texts by code point
+/// (which for UTF-8 is the order of bytes).
+struct Datum {
+    enum class Kind : std::uint8_t { null, number, text };
+    Kind kind = Kind::null;
+    std::int64_t number = 0;
+    std::string text;
+
+    friend auto operator<=>(const Datum&, const Datum&) = default;
+};
+
+/// One named field; a list if `is_list`, else exactly one value.
+struct Field {
+    std::string_view name;  // static text
+    bool is_list = false;
+    std::vector<Datum> values;
+
+    /// Compares values only: findings of one code have the same fields in the same order.
+    friend std::strong_ordering operator<=>(const Field& left, const Field& right) {
+        return left.values <=> right.values;
+    }
+    friend bool operator==(const Field& left, const Field& right) {
+        return left.name == right.name && left.is_list == right.is_list &&
+               left.values == right.values;
+    }
+};
+
+/// One anomaly or note. Ordered by code, then field by field; the first field is `key`, except for
+/// VACUOUS, which has no fields.
+struct Finding {
+    Code code;
+    std::vector<Field> fields;
+
+    friend auto operator<=>(const Finding&, const Finding&) = default;
+    /// The field of that name; nullptr if this code does not have it.
+    [[nodiscard]] const Field* field(std::string_view name) const;
+};
+
+/// The sums over all keys, with the names and the order of the JSON object.
+struct Sums {
+    std::int64_t ops = 0;
+    std::int64_t send_ops = 0;
+    std::int64_t attempts = 0;
+    std::int64_t sends = 0;
+    std::int64_t acked = 0;
+    std::int64_t handed = 0;
+    std::int64_t failed = 0;
+    std::int64_t indeterminate = 0;
+    std::int64_t records = 0;
+    std::int64_t unique = 0;
+    std::int64_t extra_copies = 0;
+    std::int64_t extra_legal = 0;
+    std::int64_t extra_illegal = 0;
+    std::int64_t acked_found = 0;
+    std::int64_t recovered = 0;
+    std::int64_t aborted = 0;
+    std::int64_t misplaced = 0;
+    std::int64_t phantom = 0;
+    std::int64_t lost = 0;
+    std::int64_t excused = 0;
+    std::int64_t below_start = 0;
+    std::int64_t unseen = 0;
+    std::int64_t keys = 0;     // keys that some op names
+    std::int64_t drained = 0;  // keys that were drained
+    std::int64_t ignored = 0;  // ops of the simulator that no rule uses
+
+    friend bool operator==(const Sums&, const Sums&) = default;
+};
+
+struct NamedSum {
+    std::string_view name;
+    std::int64_t Sums::* member;
+};
+extern const std::array<NamedSum, 25> sum_names;
+
+enum class Verdict : std::uint8_t { pass, fail, inconclusive };
+std::string_view verdict_name(Verdict verdict);
+/// Random draws may leave a run with nothing to prove. If that happens in more than one run in a
+/// hundred (with few runs, in any), the scenario or the harness is at fault.
+constexpr bool prove_too_little(std::uint64_t proved_nothing, std::uint64_t runs) {
+    return proved_nothing * 100 > runs;
+}
+
+class PackedFindings;
+
+/// The judge's answer. `anomalies` and `notes` are sorted.
+struct Judgement {
+    Verdict verdict = Verdict::pass;
+    std::vector<Finding> anomalies;
+    std::vector<Finding> notes;
+    Sums sums;
+    /// By anomaly code: how many messages, records, offsets, watermarks or dumps its rule checked.
+    /// 0 means that the history had nothing to check, which proves nothing.
+    std::array<std::uint64_t, anomaly_count> looked_at{};
+    /// Of judge_packed(): all findings, while `anomalies` and `notes` list only the first of each
+    /// code. nullptr: the lists are complete.
+    std::shared_ptr<const PackedFindings> packed{};
+
+    /// The number of findings with that code; probes such as `judge.lost_excused` use it.
+    [[nodiscard]] std::size_t count(Code code) const;
+    /// Visits the first `most` findings with that code in order, packed or not.
+    void for_each(Code code, const std::function<void(const Finding&)>& visit,
+                  std::size_t most = SIZE_MAX) const;
+    /// Completes the lists, which takes about 500 bytes for each finding.
+    void unpack();
+};
+
+/// The object of `check --json`, on one line without a line end. Equal histories give equal bytes.
+std::string to_json(const Judgement& judgement);
+/// The same, written piece by piece.
+void write_json(std::ostream& out, const Judgement& judgement);
+/// One finding as a JSON object.
+std::string to_json(const Finding& finding);
+using brokersim::json_quoted;  // part of the released interface
+
+}  // namespace brokersim::reports

@@ -1,0 +1,143 @@
+// The judge: builds the tables, applies every rule, balances the sums, and sets the verdict.
+#include "reports/judge/judge.h"
+
+#include "reports/judge/final_reads.h"
+#include "reports/judge/judge_clean.h"
+#include "reports/judge/judge_rules.h"
+
+#include <algorithm>
+
+namespace brokersim::reports {
+
+namespace {
+
+constexpr std::array rules{lost_acked,       duplicate,           aborted_read,
+                           phantom,          wrong_partition,     read_before_send,
+                           corrupt_record,   inconsistent_offset, ack_offset_mismatch,
+                           realtime_reorder, producer_reorder,    poll_nonmonotonic_and_skip,
+                           offset_gap,       read_then_lost,      read_above_hw,
+                           broker_rules,     torn_batch,          acked_after_deletion};
+static_assert(rules.size() == anomaly_count - 5);  // 12 and 13 share a function, as 17 to 21 do
+
+constexpr std::array notes{duplicate_allowed, recovered,      lost_excused, unseen,
+                           removed,           rewind_allowed, gap_allowed};
+
+}  // namespace
+
+Field Findings::text(std::string_view name, std::string_view text) {
+    return {name, false, {{.kind = Datum::Kind::text, .number = 0, .text = std::string{text}}}};
+}
+
+Field Findings::number(std::string_view name, std::int64_t number) {
+    if (number == absent) {
+        return {name, false, {Datum{}}};
+    }
+    return {name, false, {{.kind = Datum::Kind::number, .number = number, .text = {}}}};
+}
+
+Field Findings::numbers(std::string_view name, const std::vector<std::int64_t>& numbers) {
+    Field field{name, true, {}};
+    for (std::int64_t const number : numbers) {
+        field.values.push_back({.kind = Datum::Kind::number, .number = number, .text = {}});
+    }
+    return field;
+}
+
+Datum Findings::datum(ValueId value) const {
+    if (value == no_value) {
+        return {};
+    }
+    if (names_.is_number(value)) {
+        return {.kind = Datum::Kind::number, .number = names_.number(value), .text = {}};
+    }
+    return {.kind = Datum::Kind::text, .number = 0, .text = names_.value_text(value)};
+}
+
+Field Findings::values(std::string_view name, const std::vector<ValueId>& values) const {
+    Field field{name, true, {}};
+    for (ValueId const value : values) {
+        field.values.push_back(datum(value));
+    }
+    return field;
+}
+
+Field Findings::sorted_values(std::string_view name, const std::vector<ValueId>& values) const {
+    Field field = this->values(name, values);
+    std::sort(field.values.begin(), field.values.end());
+    return field;
+}
+
+Field Findings::process(ProcessId process) const {
+    return names_.process_is_number(process) ? number("process", names_.process_number(process))
+                                             : text("process", names_.process_text(process));
+}
+
+bool Findings::has_anomaly() const {
+    return std::ranges::any_of(anomaly_codes, [&](Code code) { return found.count(code) > 0; });
+}
+
+Judgement conclude(Findings findings, const Sums& sums) {
+    PackedFindings& found = findings.found;
+    bool const conclusive = found.count(Code::unseen) + found.count(Code::vacuous) == 0;
+    Judgement judgement;
+    judgement.sums = sums;
+    judgement.verdict = findings.has_anomaly() ? Verdict::fail
+                        : conclusive           ? Verdict::pass
+                                               : Verdict::inconclusive;
+    std::copy_n(findings.looked_at.begin(), anomaly_count, judgement.looked_at.begin());
+    found.sort();
+    for (Code const code : all_codes) {
+        if (found.count(code) > 0) {
+            (is_anomaly(code) ? judgement.anomalies : judgement.notes).push_back(found.at(code, 0));
+        }
+    }
+    judgement.packed = std::make_shared<const PackedFindings>(std::move(found));
+    return judgement;
+}
+
+tl::expected<Judgement, JudgeError> judge_by_rules(const History& history) {
+    Tables tables{history};
+    if (auto flaw = tables.build()) {
+        return tl::unexpected{
+            JudgeError{JudgeError::Kind::malformed, flaw->op, std::move(flaw->text)}};
+    }
+    Findings findings{history.names};
+    for (auto const rule : rules) {
+        rule(tables, findings);
+    }
+    for (auto const note : notes) {
+        note(tables, findings);
+    }
+    if (!findings.has_anomaly()) {
+        vacuous(tables, findings);
+    }
+    Sums sums;
+    if (auto imbalance = account(tables, sums)) {
+        return tl::unexpected{
+            JudgeError{JudgeError::Kind::broken_accounting, none, std::move(*imbalance)}};
+    }
+    return conclude(std::move(findings), sums);
+}
+
+tl::expected<Judgement, JudgeError> judge_packed(const History& history) {
+    std::optional<Judgement> clean = judge_clean(history);
+    if (clean && clean->sums.drained == clean->sums.keys) {
+        return std::move(*clean);
+    }
+    tl::expected<Judgement, JudgeError> judgement =
+        clean ? tl::expected<Judgement, JudgeError>{std::move(*clean)} : judge_by_rules(history);
+    if (judgement && judgement->verdict == Verdict::pass && final_read_gap(history).has_failed) {
+        judgement->verdict = Verdict::inconclusive;
+    }
+    return judgement;
+}
+
+tl::expected<Judgement, JudgeError> judge(const History& history) {
+    tl::expected<Judgement, JudgeError> judgement = judge_packed(history);
+    if (judgement) {
+        judgement->unpack();
+    }
+    return judgement;
+}
+
+}  // namespace brokersim::reports

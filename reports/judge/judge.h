@@ -1,0 +1,129 @@
+// The judge: decides from the clients' own records whether messages were lost, duplicated or
+// reordered.
+//
+// Terms
+//   J1  "Before" and "after" compare positions of ops in the history. If the history has no
+//       real-time order (`realtime` is false), rules 6, 10, 17, 18, 19, 21 and 23 are off, and
+//       "after" in J6 always holds.
+//   J2  A completion belongs to the open send of its process with the same (key, value) list, else
+//       to the latest open send of its process, whose list it replaces. inv = the position of the
+//       invocation; a completion that matches no open send has no inv.
+//   J3  A message is a (key, value), sent by one op. It is ACKED, FAILED (definitely not written)
+//       or INDETERMINATE (outcome unknown; also every success with acks=0, which is called handed,
+//       and every success that came after the drain of its key, which cannot show the message).
+//       a = the acknowledged offset, if known.
+//   J4  max = the number of copies that the attempts can explain: `max_copies` if given, else 1 for
+//       an idempotent send, else attempts x (1 + network_dup).
+//       If the attempts are unknown (`unknown` names retries), all copies are explained, except
+//       those of an ACKED message that stand behind a record that was sent after the ack.
+//   J5  A poll shows (offset, value) pairs. A drain is the authoritative read of a key, from its
+//       log start S to its high watermark H, after clients and brokers are quiet.
+//   J6  excused: an ACKED message whose loss is legal, because the fault budget of its key was
+//       exceeded after inv; or, with acks=1, because a broker crashed or the leader changed after
+//       inv. A power loss exceeds the budget only if the history declares a durability in which
+//       records count as stored before they are synced. With `leaders_recorded`, a crash that keeps
+//       its disk does not count. The loss of a visible message (J8) is never legal.
+//   J7  void: a poll observation that may come from a log that was legally lost, because the budget
+//       was exceeded after the poll and the message were sent, and the drain does not confirm it.
+//       Void observations count only in rules 6, 12 and 16, and for the positions of rule 13.
+//   J8  V = the offsets at which a value was read; O = the values read at an offset. visible: V is
+//       not empty. foreign: a visible message to which rule 3, 4 or 5 applies.
+//   J9  The ack of an excused message is void if no read confirms its offset. A = the (a, value) of
+//       all other acks that name an offset.
+//   J10 An offset is known if O or A has a value for it, or if a reader reported it as corrupt.
+//       low: the lowest offset of a message in V or A.
+//   J11 overtaken: an offset that a reader has already read past, in a log that cannot have lost
+//       records legally (no retention, no compaction, no exceeded budget). A poll passes nothing
+//       below its `from`. If rebalances are unknown: one that a consumer was carried over, because
+//       it may have begun behind the others.
+//   J12 missing: an ACKED message that the drain lacks although it cannot be below the log start S;
+//       without a drain, one that was never read and whose offset was overtaken.
+//   J13 The position of a consumer in a key is the last offset that it received. An assign or
+//       subscribe without that key, or with a seek, clears it.
+//       If rebalances are unknown, one may have sent the consumer back before any poll; see
+//       Memberships in judge_order.cpp.
+//   J14 removed: a message of a compacted log that the drain lacks, below H, and that a later
+//       record may have replaced: one with the same `record_key`, or, where that is not recorded,
+//       any. That record must be in the drain, be a deletion, or have its answer after the
+//       drain. A deletion (a record without value) is also removed if the drain has no record of
+//       its key. Of several lost messages with one record key, all but the last count as removed.
+//   J15 counted: a message whose payload equals others, and whose records are a guess. Only the
+//       number of copies is judged: rules 6, 10, 11 and 22 leave it out.
+// Deleting a topic removes its records: they are not lost, and no client has to read them. A topic
+// that is created again is another key, where a record of the old topic is in the wrong partition.
+//
+// Anomalies; any one makes the verdict FAIL:
+//   1 LOST_ACKED           an acknowledged message is missing and not excused. If its ack named no
+//                          offset and the log start has moved, the offsets of the producer's
+//                          neighbouring sequence numbers show whether it was below the start.
+//   2 DUPLICATE            a message is at more offsets than its attempts can explain.
+//   3 ABORTED_READ         a message was read although it definitely was not written.
+//   4 PHANTOM              a value was read that no client sent.
+//   5 WRONG_PARTITION      a value was read from a key to which it was not sent.
+//   6 READ_BEFORE_SEND     a message was read before it was sent.
+//   7 CORRUPT_RECORD       a reader reported a wrong checksum at an offset.
+//   8 INCONSISTENT_OFFSET  reads and acks name two values, or a value and a control entry, for one
+//                          offset.
+//   9 ACK_OFFSET_MISMATCH  an ack names an offset at which the message is not.
+//  10 REALTIME_REORDER     a message is at or below an offset that was known before it was sent.
+//  11 PRODUCER_REORDER     messages of one producer are in another order than they were sent.
+//  12 POLL_NONMONOTONIC    a consumer received an offset at or below its position.
+//  13 POLL_SKIP            a consumer skipped an offset that is known to hold a record.
+//  14 OFFSET_GAP           the log that a client drained has a gap.
+//  15 READ_THEN_LOST       a record was read, and the drain lacks its value, or that copy of it. A
+//                          record that a consumer has read must stay, acknowledged or not.
+//  16 READ_ABOVE_HW        a record was served at or above the high watermark of the same response.
+//  17 HW_REGRESSION        a high watermark is lower than one shown before in the same or an
+//                          earlier epoch.
+//  18 HW_AHEAD             a broker showed a high watermark that too few brokers had durably
+//                          reached.
+//  19 ACK_BEFORE_DURABLE   an ack (acks=all) was sent although too few brokers had ever held the
+//                          record durably.
+//  20 REPLICA_DIVERGENCE   the final logs of two brokers differ below both high watermarks.
+//  21 COMMITTED_TRUNCATED  a broker truncated durable records below a high watermark that it had
+//                          shown.
+//  22 TORN_BATCH           a record batch is incomplete, or its records are not contiguous.
+//  23 ACKED_AFTER_DELETION a message that was sent after its topic was deleted was acknowledged
+//                          (acks=all).
+// Notes, which never fail a run: DUPLICATE_ALLOWED (extra copies that retries explain), RECOVERED
+// (an INDETERMINATE message was stored), LOST_EXCUSED (a legal loss), UNSEEN (acknowledged, but no
+// client read that far: INCONCLUSIVE), VACUOUS (nothing acknowledged, nothing read: INCONCLUSIVE).
+// Notes that name what unknown things explain: REMOVED (J14), REWIND_ALLOWED (J13), GAP_ALLOWED
+// (offsets that may hold control entries), RECEIVED_AGAIN (only of two lists: lists/verdict.h).
+// A history without anomalies is also INCONCLUSIVE if a final read failed (final_reads.h).
+//
+// The exact condition of each anomaly is at its function. The judge is linear in ops and records.
+// It first tries to prove the history clean (judge_clean.h); else it builds Tables, then applies
+// every rule to them.
+#pragma once
+
+#include "reports/history/history.h"
+#include "reports/history/pairing.h"
+#include "reports/judge/finding.h"
+
+#include <tl/expected.hpp>
+
+#include <cstdint>
+#include <string>
+
+namespace brokersim::reports {
+
+/// Why a history cannot be judged.
+struct JudgeError {
+    enum class Kind : std::uint8_t {
+        malformed,          // `op` repeats a message or a drain, or is a drain without bounds
+        broken_accounting,  // the judge's own sums do not balance: a bug in the judge
+    };
+    Kind kind;
+    std::uint32_t op = none;
+    std::string text;
+};
+
+/// Judges a complete history. The result depends only on the history: equal histories give equal
+/// bytes, and the numbering of ids does not matter.
+[[nodiscard]] tl::expected<Judgement, JudgeError> judge(const History& history);
+
+/// The same with packed findings (Judgement::packed), for histories that may have millions.
+[[nodiscard]] tl::expected<Judgement, JudgeError> judge_packed(const History& history);
+
+}  // namespace brokersim::reports

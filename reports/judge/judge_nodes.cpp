@@ -1,0 +1,240 @@
+// Rules 17 to 21 in one walk over the ops: the high watermarks that brokers showed, what they had
+// stored at that time or when they sent an ack, and what they truncated.
+#include "reports/judge/exposed.h"
+#include "reports/judge/judge_rules.h"
+#include "reports/judge/node_ends.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+namespace brokersim::reports {
+
+namespace {
+
+/// What one broker showed and stored of one key.
+struct Held {
+    std::uint32_t node;
+    const std::uint32_t* disk_losses;  // of the broker, so far
+    std::uint32_t shown_in_life = 0;   // number of disk losses before `shown`
+    std::int64_t shown = absent;       // largest HW since the disk was last lost
+    std::int64_t flushed = absent;
+};
+
+struct BrokersOfKey {
+    Exposed exposed;
+    NodeEnds ends;
+    std::vector<Held> held;
+    bool over_budget = false;  // a budget_exceeded came before: rules 18, 19 and 21 are off
+};
+
+class BrokerWalk {
+public:
+    BrokerWalk(const History& history, Findings& findings)
+        : history_{history},
+          findings_{findings},
+          keys_(history.names.key_count()),
+          open_polls_(history.names.process_count(), none) {}
+
+    [[gnu::flatten]] void run(std::span<const QuorumAck> acks) {
+        std::span const ops{history_.ops()};
+        bool const realtime = history_.config.realtime;
+        auto ack = acks.begin();
+        std::vector<std::uint32_t> dumps;
+        for (std::uint32_t position = 0; position < ops.size(); ++position) {
+            const History::Op& op = ops[position];
+            if (op.kind == OpKind::send) {
+                if (realtime && ack != acks.end() && ack->completed == position) {
+                    ack_before_durable(op, (ack++)->invoked);
+                }
+            } else if (op.kind == OpKind::replica) {
+                dumps.push_back(position);
+            } else if (op.kind == OpKind::budget_exceeded) {
+                on_budget_exceeded(op);
+            } else if (realtime) {
+                on_timed_op(op, position);
+            }
+        }
+        std::erase_if(dumps, [&](std::uint32_t dump) { return keys_[ops[dump].key].over_budget; });
+        replica_divergence(history_, dumps, findings_);
+    }
+
+private:
+    void on_timed_op(const History::Op& op, std::uint32_t position) {
+        if (op.kind == OpKind::leo) {
+            History::Fact const fact = history_.offsets_of(op);
+            bool const flushed = history_.config.durable == DurableEnd::flushed;
+            keys_[op.key].ends.on_leo(fact.node, flushed ? fact.second : fact.first, position);
+            committed_truncated(op.key, fact);
+        } else if (op.kind == OpKind::poll) {
+            on_poll(op, position);
+        } else if (op.kind == OpKind::hw) {
+            History::Fact const fact = history_.offsets_of(op);
+            hw_ahead(op.key, fact);
+            hw_regression(op.key, {position, position, fact.epoch, fact.first});
+            Held& held = held_by(op.key, fact.node);
+            held.shown = std::max(held.shown, fact.first);
+        } else if (op.kind == OpKind::drain) {
+            const History::StoredDrain& drain = history_.drain_of(op);
+            if (drain.source != DrainSource::oracle) {  // else no broker showed it
+                hw_regression(op.key, {position, position, drain.epoch, drain.hw});
+            }
+        } else if (op.kind == OpKind::crash &&
+                   (op.disk == Disk::wiped || op.disk == Disk::damaged)) {
+            ++disk_losses_[history_.fact_of(op).node];
+        }
+    }
+
+    void on_poll(const History::Op& op, std::uint32_t position) {
+        std::uint32_t& open = open_polls_[op.process];
+        if (op.type == OpType::invoke) {
+            open = position;
+            return;
+        }
+        std::uint32_t const invoked = std::min(std::exchange(open, none), position);
+        for (const History::StoredPart& part : history_.parts(op)) {
+            if (part.hw != absent) {
+                hw_regression(part.key, {invoked, position, part.epoch, part.hw});
+            }
+        }
+    }
+
+    void on_budget_exceeded(const History::Op& op) {
+        if (!history_.excuses(op)) {
+            return;
+        }
+        std::span const all{keys_};
+        for (BrokersOfKey& key : op.key == no_key ? all : all.subspan(op.key, 1)) {
+            key.exposed.forget();
+            key.over_budget = true;
+        }
+    }
+
+    Held& held_by(KeyId key, std::uint32_t node) {
+        std::vector<Held>& all = keys_[key].held;
+        for (Held& held : all) {
+            if (held.node != node) {
+                continue;
+            }
+            if (std::exchange(held.shown_in_life, *held.disk_losses) != *held.disk_losses) {
+                held.shown = absent;
+            }
+            return held;
+        }
+        const std::uint32_t& losses = disk_losses_[node];
+        return all.emplace_back(Held{node, &losses, losses});
+    }
+
+    struct Shown {
+        std::uint32_t asked;  // position of the request
+        std::uint32_t position;
+        std::int64_t epoch;
+        std::int64_t hw;
+    };
+
+    /// Rule 17: a shown high watermark below the largest one that was shown before it (for a poll:
+    /// before its inv) in the same or an earlier epoch. Starts again after a budget_exceeded on the
+    /// key.
+    void hw_regression(KeyId key, Shown shown) {
+        Exposed& exposed = keys_[key].exposed;
+        findings_.look(Code::hw_regression);
+        std::int64_t const from =
+            shown.hw < exposed.maximum() ? exposed.largest(shown.asked, shown.epoch) : absent;
+        if (shown.hw < from) {
+            findings_.add(Code::hw_regression, {findings_.key(key), Findings::number("from", from),
+                                                Findings::number("to", shown.hw)});
+        }
+        exposed.show(shown.position, shown.epoch, shown.hw);
+    }
+
+    /// Rule 18: an hw op above every high watermark shown before for the key, while fewer than
+    /// required_acks brokers have a log end that reaches it.
+    void hw_ahead(KeyId id, const History::Fact& fact) {
+        const BrokersOfKey& key = keys_[id];
+        if (fact.first <= key.exposed.maximum() || !key.ends.any() || key.over_budget) {
+            return;
+        }
+        findings_.look(Code::hw_ahead);
+        std::int64_t const have = key.ends.count_reaching(fact.first);
+        if (have < history_.config.required_acks) {
+            findings_.add(Code::hw_ahead,
+                          {findings_.key(id), Findings::number("node", fact.node),
+                           Findings::number("hw", fact.first), Findings::number("have", have),
+                           Findings::number("need", history_.config.required_acks)});
+        }
+    }
+
+    /// Rule 19: ACKED with acks "all" and a known offset a, although from inv to the completion
+    /// fewer than required_acks brokers ever had a log end above a.
+    void ack_before_durable(const History::Op& op, std::uint32_t invoked) {
+        for (const SendMop& mop : history_.sends(op)) {
+            const BrokersOfKey& key = keys_[mop.key];
+            if (mop.offset == absent || !key.ends.any() || key.over_budget) {
+                continue;
+            }
+            findings_.look(Code::ack_before_durable);
+            std::int64_t const have = key.ends.count_having_held(mop.offset, invoked);
+            if (have < history_.config.required_acks) {
+                findings_.add(
+                    Code::ack_before_durable,
+                    {findings_.key(mop.key), findings_.value("value", mop.value),
+                     Findings::number("offset", mop.offset), Findings::number("have", have),
+                     Findings::number("need", history_.config.required_acks)});
+            }
+        }
+    }
+
+    /// Rule 21: a leo op whose flushed end is below both the broker's previous flushed end and the
+    /// largest high watermark that it showed for the key since its disk was last wiped or damaged.
+    void committed_truncated(KeyId key, const History::Fact& fact) {
+        Held& held = held_by(key, fact.node);
+        std::int64_t const from = std::min(std::exchange(held.flushed, fact.second), held.shown);
+        if (from == absent || keys_[key].over_budget) {
+            return;
+        }
+        findings_.look(Code::committed_truncated);
+        if (fact.second < from) {
+            findings_.add(Code::committed_truncated,
+                          {findings_.key(key), Findings::number("node", fact.node),
+                           Findings::number("from", from), Findings::number("to", fact.second)});
+        }
+    }
+
+    const History& history_;
+    Findings& findings_;
+    std::vector<BrokersOfKey> keys_;
+    std::vector<std::uint32_t> open_polls_;               // by process: its invocation, or none
+    std::map<std::uint32_t, std::uint32_t> disk_losses_;  // by broker
+};
+
+}  // namespace
+
+void judge_brokers(const History& history, const BrokerEvidence& evidence,
+                   std::span<const QuorumAck> acks, Findings& findings) {
+    if (evidence.needs_walk()) {
+        BrokerWalk{history, findings}.run(acks);
+    } else if (history.config.realtime) {
+        findings.look(Code::hw_regression, evidence.watermarks());
+    }
+}
+
+void broker_rules(const Tables& tables, Findings& findings) {
+    const History& history = tables.history;
+    std::vector<QuorumAck> acks;
+    for (std::uint32_t position = 0;
+         tables.brokers.has_log_ends() && position < history.ops().size(); ++position) {
+        const History::Op& op = history.ops()[position];
+        if (op.kind != OpKind::send || op.type != OpType::ok || op.count == 0) {
+            continue;
+        }
+        const SendMop& mop = history.sends(op).front();
+        const Send& send =
+            *tables.send_of(tables.pairing.messages[tables.pairing.find(mop.key, mop.value)]);
+        if (send.status == Status::acked && send.acks == Acks::all) {
+            push_large(acks, {send.invoked, position});
+        }
+    }
+    judge_brokers(history, tables.brokers, acks, findings);
+}
+
+}  // namespace brokersim::reports

@@ -1,0 +1,366 @@
+// Rules 10, 12 and 13: the real-time order of writes, and the positions of each consumer.
+#include "reports/judge/consumer_positions.h"
+#include "reports/judge/judge_rules.h"
+
+#include <algorithm>
+
+namespace brokersim::reports {
+
+namespace {
+
+/// The floor of rule 10, by key: the largest offset known so far.
+class Floors {
+public:
+    explicit Floors(std::size_t keys) : floors_(keys, -1) {}
+    void raise(KeyId key, std::int64_t offset) { floors_[key] = std::max(floors_[key], offset); }
+    [[nodiscard]] std::int64_t of(KeyId key) const { return floors_[key]; }
+
+private:
+    std::vector<std::int64_t> floors_;
+};
+
+/// Whether the response has a record of a log that was legally lost.
+bool shows_void(const Tables& tables, const CompletedPoll& poll, KeyId key, const Record& record) {
+    if (!tables.keys[key].budget_after(std::min(poll.invoked, poll.op))) {
+        return false;
+    }
+    std::uint32_t const read = tables.pairing.find(key, record.value);
+    return read != none &&
+           tables.is_void(tables.keys[key], poll, tables.pairing.messages[read], record.offset);
+}
+
+void raise_by_poll(const Tables& tables, const CompletedPoll& poll, Floors& floors) {
+    const History& history = tables.history;
+    for (const History::StoredPart& part : history.parts(history.ops()[poll.op])) {
+        // A response before a budget_exceeded on its key does not raise the floor, void or not.
+        if (part.key == no_key || tables.keys[part.key].budget_after(poll.op)) {
+            continue;
+        }
+        for (const Record& record : history.records(part.records)) {
+            if (!shows_void(tables, poll, part.key, record)) {
+                floors.raise(part.key, record.offset);
+            }
+        }
+    }
+}
+
+}  // namespace
+
+/// Rule 10: not FAILED, inv exists, low <= floor. floor: the largest offset of the key that was
+/// known before inv, from acks in A of messages that are not excused, or from polls. An excused
+/// record may have been lost, and a delayed attempt may have stored it at the same offset again.
+[[gnu::flatten]] void realtime_reorder(const Tables& tables, Findings& findings) {
+    if (!tables.history.config.realtime) {
+        return;
+    }
+    std::span const ops{tables.history.ops()};
+    Floors floors{tables.keys.size()};
+    auto const on_invocation = [&](const Send& send) {
+        for (std::uint32_t i = 0; i < send.message_count; ++i) {
+            const Message& message = tables.pairing.messages[send.first_message + i];
+            std::int64_t const low = send.status == Status::failed ? absent : tables.low(message);
+            if (low == absent) {
+                continue;
+            }
+            if (tables.history.is_counted(message.value)) {
+                continue;
+            }
+            findings.look(Code::realtime_reorder);
+            if (low <= floors.of(message.key)) {
+                findings.add(Code::realtime_reorder,
+                             {findings.key(message.key), findings.value("value", message.value),
+                              Findings::number("offset", low),
+                              Findings::number("floor", floors.of(message.key))});
+            }
+        }
+    };
+    auto const on_ack = [&](const History::Op& op) {
+        for (const SendMop& mop : tables.history.sends(op)) {
+            if (mop.offset == absent) {
+                continue;
+            }
+            const Message& message =
+                tables.pairing.messages[tables.pairing.find(mop.key, mop.value)];
+            if (tables.is_acked(message) && (message.flags & message_flag::excused) == 0) {
+                floors.raise(mop.key, mop.offset);
+            }
+        }
+    };
+    std::size_t next_poll = 0;
+    std::size_t next_send = 0;  // sends are in the order of their first op
+    std::span const sends{tables.pairing.sends};
+    for (std::uint32_t position = 0; position < ops.size(); ++position) {
+        const History::Op& op = ops[position];
+        if (op.kind == OpKind::send) {
+            bool const begins = next_send < sends.size() && sends[next_send].invoked == position;
+            bool const alone = next_send < sends.size() && sends[next_send].invoked == none &&
+                               sends[next_send].completed == position;
+            if (begins) {
+                on_invocation(sends[next_send]);
+            } else if (op.type == OpType::ok) {
+                on_ack(op);
+            }
+            next_send += begins || alone ? 1U : 0U;
+        } else if (op.kind == OpKind::poll && op.type != OpType::invoke) {
+            raise_by_poll(tables, tables.polls[next_poll++], floors);
+        }
+    }
+}
+
+namespace {
+
+/// Whether a consumer may move without a seek, in a history whose rebalances are unknown: not if
+/// it chooses its partitions itself; and if it records what a rebalance assigns, only after that.
+class Memberships {
+public:
+    explicit Memberships(const Tables& tables) {
+        const History& history = tables.history;
+        if (history.config.unknown.rebalances != Choice::yes) {
+            return;
+        }
+        of_process_.resize(history.names.process_count());
+        for (std::uint32_t const position : tables.assigns) {
+            const History::Op& op = history.ops()[position];
+            of_process_[op.process].subscribes |= op.kind == OpKind::subscribe;
+            of_process_[op.process].assigns |= op.kind == OpKind::assign;
+        }
+    }
+
+    void on_assign(ProcessId process, std::uint32_t position) {
+        if (!of_process_.empty()) {
+            of_process_[process].assigned = position;
+        }
+    }
+    /// since: the op that set the consumer's position.
+    [[nodiscard]] bool may_move(ProcessId process, std::uint32_t since) const {
+        if (of_process_.empty()) {
+            return false;
+        }
+        const Membership& member = of_process_[process];
+        return !member.assigns || (member.subscribes && member.assigned > since);
+    }
+
+private:
+    struct Membership {
+        std::uint32_t assigned = 0;
+        bool subscribes = false;
+        bool assigns = false;
+    };
+    std::vector<Membership> of_process_;
+};
+
+/// Applies rules 12 and 13 to the polls of all consumers.
+class PollWalk {
+public:
+    PollWalk(const Tables& tables, Findings& findings)
+        : memberships_{tables},
+          tables_{tables},
+          findings_{findings},
+          positions_{tables.history.names.process_count()},
+          known_before_(tables.keys.size()) {}
+
+    void on_poll(const CompletedPoll& poll) {
+        const History::Op& op = tables_.history.ops()[poll.op];
+        moved_.clear();
+        for (const History::StoredPart& part : tables_.history.parts(op)) {
+            if (part.key != no_key && part.records.count != 0) {
+                walk(poll, op, part);
+            }
+        }
+        if (op.type == OpType::ok) {
+            for (const auto& [key, offset] : moved_) {
+                positions_.of(op.process, key) = {key, poll.op, offset};
+            }
+        }
+    }
+
+    /// The fields of REWIND_ALLOWED, one each time.
+    std::vector<std::vector<Field>> rewinds;
+    void on_membership(const History::Op& op, std::uint32_t position) {
+        memberships_.on_assign(op.process, position);
+    }
+
+    void on_assign(const History::Op& op) {
+        positions_.keep_only(op.process, tables_.history.listed(op), op.seek);
+    }
+
+private:
+    /// Whether one may lie between two records that a consumer was given.
+    enum class Rebalance : std::uint8_t { impossible, possible };
+    struct Moved {
+        KeyId key;
+        std::int64_t offset;
+    };
+
+    void walk(const CompletedPoll& poll, const History::Op& op, const History::StoredPart& part) {
+        Moved& moved = moved_in_op(part.key);
+        std::int64_t previous = moved.offset;
+        std::uint32_t since = poll.op;
+        if (previous == absent) {
+            const ConsumerPositions::Position& position = positions_.of(op.process, part.key);
+            since = position.offset == absent ? since : position.op;
+            previous = after_rewind(op, part, position.offset, since);
+        }
+        if (previous == absent && part.from != absent) {
+            previous = part.from - 1;
+        }
+        for (const Record& record : tables_.history.records(part.records)) {
+            if (previous != absent) {
+                findings_.look(Code::poll_nonmonotonic);
+                findings_.look(Code::poll_skip);
+            }
+            if (previous != absent && record.offset <= previous) {
+                findings_.add(
+                    Code::poll_nonmonotonic,
+                    {findings_.key(part.key), findings_.process(op.process),
+                     Findings::number("from", previous), Findings::number("to", record.offset)});
+            } else if (previous != absent && record.offset > previous + 1) {
+                skip(since, poll, part.key, previous, record);
+            }
+            previous = record.offset;
+            since = poll.op;
+        }
+        moved.offset = previous;
+    }
+
+    /// The position before the first record: if a rebalance may have sent the consumer back, the
+    /// one to which it did.
+    std::int64_t after_rewind(const History::Op& op, const History::StoredPart& part,
+                              std::int64_t position, std::uint32_t since) {
+        std::int64_t const first = tables_.history.records(part.records).front().offset;
+        if (position == absent || first > position || !memberships_.may_move(op.process, since)) {
+            return position;
+        }
+        rewinds.push_back({findings_.key(part.key), findings_.process(op.process),
+                           Findings::number("from", position), Findings::number("to", first)});
+        return first - 1;
+    }
+
+    /// Whether a consumer had to be given the record at a known offset.
+    [[nodiscard]] bool is_due(std::uint32_t slot, Rebalance rebalance) const {
+        const Config& config = tables_.history.config;
+        std::uint8_t flags = 0;
+        for (std::uint32_t index = slot; index != none;
+             index = tables_.sightings[index].next_in_slot) {
+            flags |= tables_.sightings[index].flags;
+        }
+        // Compaction removes a record for one reader and not for an earlier one. In a rebalance,
+        // another consumer of the group may have read on.
+        bool const stayed = !config.compacted || (flags & sighting::drained) != 0;
+        bool const moved = rebalance == Rebalance::possible && (flags & sighting::polled) != 0;
+        return tables_.known(slot) && stayed && !moved;
+    }
+
+    [[gnu::noinline]] void skip(std::uint32_t since, const CompletedPoll& poll, KeyId id,
+                                std::int64_t previous, const Record& record) {
+        // After an exceeded budget, the position may come from a log that was legally lost.
+        const KeyTable& key = tables_.keys[id];
+        if (key.budget_after(since)) {
+            return;
+        }
+        if (shows_void(tables_, poll, id, record)) {
+            return;
+        }
+        // Between two polls, a client may reset a position that retention has removed.
+        const Config& config = tables_.history.config;
+        if (since != poll.op && config.unknown.rebalances == Choice::yes && config.retention &&
+            (!key.drained() || previous + 1 < key.start)) {
+            return;
+        }
+        std::uint32_t const first = tables_.lower_slot(key, previous + 1);
+        std::uint32_t const last = tables_.lower_slot(key, record.offset);
+        if (!any_known(id, first, last)) {
+            return;
+        }
+        ProcessId const process = tables_.history.ops()[poll.op].process;
+        bool const may_have_moved = since != poll.op && memberships_.may_move(process, since);
+        std::vector<std::int64_t> skipped;
+        for (std::uint32_t slot = first; slot < last; ++slot) {
+            if (is_due(slot, may_have_moved ? Rebalance::possible : Rebalance::impossible)) {
+                skipped.push_back(tables_.offset_of(key, slot));
+            }
+        }
+        if (skipped.empty()) {
+            return;
+        }
+        findings_.add(
+            Code::poll_skip,
+            {findings_.key(id), findings_.process(process), Findings::number("from", previous),
+             Findings::number("to", record.offset), Findings::numbers("skipped", skipped)});
+    }
+
+    /// Long ranges use prefix sums, so that many readers that skip one large gap take linear time.
+    bool any_known(KeyId id, std::uint32_t first, std::uint32_t last) {
+        constexpr std::uint32_t short_stretch = 32;
+        if (last - first <= short_stretch) {
+            for (std::uint32_t slot = first; slot < last; ++slot) {
+                if (tables_.known(slot)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+        const KeyTable& key = tables_.keys[id];
+        auto& before = known_before_[id];
+        if (before.empty()) {
+            before.resize(key.slot_count + 1);
+            for (std::uint32_t i = 0; i < key.slot_count; ++i) {
+                before[i + 1] = before[i] + (tables_.known(key.first_slot + i) ? 1U : 0U);
+            }
+        }
+        return before[last - key.first_slot] != before[first - key.first_slot];
+    }
+
+    /// The position in that key within the current op; its offset is absent before the first
+    /// record.
+    Moved& moved_in_op(KeyId key) {
+        auto const found = std::find_if(moved_.begin(), moved_.end(),
+                                        [&](const Moved& moved) { return moved.key == key; });
+        if (found != moved_.end()) {
+            return *found;
+        }
+        return moved_.emplace_back(Moved{key, absent});
+    }
+
+    Memberships memberships_;
+    const Tables& tables_;
+    Findings& findings_;
+    ConsumerPositions positions_;
+    std::vector<Moved> moved_;
+    std::vector<std::vector<std::uint32_t>> known_before_;  // by key, filled when first needed
+};
+
+[[gnu::flatten]] void walk_polls(const Tables& tables, PollWalk& walk) {
+    tables.each_consumer_op([&](const CompletedPoll& poll) { walk.on_poll(poll); },
+                            [&](std::uint32_t position) {
+                                const History::Op& op = tables.history.ops()[position];
+                                walk.on_assign(op);
+                                walk.on_membership(op, position);
+                            });
+}
+
+}  // namespace
+
+/// Rule 12: o <= prev. prev: the previous record of the key in this op, else the position of the
+/// process, else `from` - 1. Rule 13: o > prev, there are known offsets between them, and no
+/// budget_exceeded on the key since the process took that position. Polls of type fail and info are
+/// checked but do not change the position.
+void poll_nonmonotonic_and_skip(const Tables& tables, Findings& findings) {
+    PollWalk walk{tables, findings};
+    walk_polls(tables, walk);
+}
+
+/// As rule 12, where an unknown rebalance may have sent the consumer back.
+void rewind_allowed(const Tables& tables, Findings& findings) {
+    if (tables.history.config.unknown.rebalances != Choice::yes) {
+        return;
+    }
+    Findings others{tables.history.names};
+    PollWalk walk{tables, others};
+    walk_polls(tables, walk);
+    for (std::vector<Field>& fields : walk.rewinds) {
+        findings.add(Code::rewind_allowed, fields);
+    }
+}
+
+}  // namespace brokersim::reports

@@ -1,0 +1,113 @@
+// Every rule of the judge as a function that adds its findings, and the class that collects them.
+#pragma once
+
+#include "reports/judge/finding.h"
+#include "reports/judge/judge_tables.h"
+#include "reports/judge/packed_findings.h"
+
+#include <array>
+#include <initializer_list>
+#include <optional>
+#include <span>
+#include <vector>
+
+namespace brokersim::reports {
+
+/// Collects findings and replaces ids by names.
+class Findings {
+public:
+    explicit Findings(const Names& names) : names_{names} {}
+
+    PackedFindings found;
+    std::array<std::uint64_t, code_count> looked_at{};
+
+    /// Counts that the rule of this code compared something, whatever the result.
+    void look(Code code, std::uint64_t times = 1) {
+        looked_at[static_cast<std::size_t>(code)] += times;
+    }
+    [[gnu::noinline]] void add(Code code, const std::vector<Field>& fields) {
+        found.add(code, fields);
+    }
+    [[nodiscard]] bool has_anomaly() const;
+
+    [[nodiscard]] Field key(KeyId key) const { return text("key", names_.key_text(key)); }
+    [[nodiscard]] Field sent_key(KeyId key) const { return text("sent_key", names_.key_text(key)); }
+    [[nodiscard]] Field value(std::string_view name, ValueId value) const {
+        return {name, false, {datum(value)}};
+    }
+    /// Keeps the given order.
+    [[nodiscard]] Field values(std::string_view name, const std::vector<ValueId>& values) const;
+    /// Sorts ascending, null first.
+    [[nodiscard]] Field sorted_values(std::string_view name,
+                                      const std::vector<ValueId>& values) const;
+    [[nodiscard]] Field process(ProcessId process) const;
+    /// null if absent.
+    [[nodiscard]] static Field number(std::string_view name, std::int64_t number);
+    [[nodiscard]] static Field numbers(std::string_view name,
+                                       const std::vector<std::int64_t>& numbers);
+
+private:
+    [[nodiscard]] static Field text(std::string_view name, std::string_view text);
+    [[nodiscard]] Datum datum(ValueId value) const;  // no_value: null
+
+    const Names& names_;
+};
+
+/// Sorts the findings and sets the verdict. The judgement is packed.
+[[nodiscard]] Judgement conclude(Findings findings, const Sums& sums);
+
+// judge_messages.cpp: what happened to each message.
+void lost_acked(const Tables& tables, Findings& findings);
+void duplicate(const Tables& tables, Findings& findings);
+void aborted_read(const Tables& tables, Findings& findings);
+void phantom(const Tables& tables, Findings& findings);
+void wrong_partition(const Tables& tables, Findings& findings);
+void read_before_send(const Tables& tables, Findings& findings);
+void ack_offset_mismatch(const Tables& tables, Findings& findings);
+void read_then_lost(const Tables& tables, Findings& findings);
+void torn_batch(const Tables& tables, Findings& findings);
+void acked_after_deletion(const Tables& tables, Findings& findings);
+
+// judge_offsets.cpp: the records at each offset.
+void corrupt_record(const Tables& tables, Findings& findings);
+void inconsistent_offset(const Tables& tables, Findings& findings);
+void offset_gap(const Tables& tables, Findings& findings);
+void read_above_hw(const Tables& tables, Findings& findings);
+
+// judge_order.cpp: the order of writes and reads.
+void realtime_reorder(const Tables& tables, Findings& findings);
+void producer_reorder(const Tables& tables, Findings& findings);
+/// Rules 12 and 13 share one walk over the positions of consumers.
+void poll_nonmonotonic_and_skip(const Tables& tables, Findings& findings);
+
+// judge_nodes.cpp, judge_replicas.cpp: what brokers showed and stored. These rules need no tables.
+/// The ops of an ACKED send with acks "all".
+struct QuorumAck {
+    std::uint32_t invoked;  // or none
+    std::uint32_t completed;
+};
+/// Rules 17 to 21. acks: in the order of `completed`; those before the first leo op may be missing.
+void judge_brokers(const History& history, const BrokerEvidence& evidence,
+                   std::span<const QuorumAck> acks, Findings& findings);
+/// The same, with the acks of the tables.
+void broker_rules(const Tables& tables, Findings& findings);
+/// positions: of the replica ops of keys without a budget_exceeded.
+void replica_divergence(const History& history, std::span<const std::uint32_t> positions,
+                        Findings& findings);
+
+// judge_notes.cpp
+void duplicate_allowed(const Tables& tables, Findings& findings);
+void recovered(const Tables& tables, Findings& findings);
+void lost_excused(const Tables& tables, Findings& findings);
+void unseen(const Tables& tables, Findings& findings);
+void removed(const Tables& tables, Findings& findings);
+void rewind_allowed(const Tables& tables, Findings& findings);  // judge_order.cpp
+void gap_allowed(const Tables& tables, Findings& findings);     // judge_offsets.cpp
+/// Adds VACUOUS if it applies; call it only without anomalies.
+void vacuous(const Tables& tables, Findings& findings);
+
+// judge_accounting.cpp
+/// Fills the sums; returns the identity that does not hold (A1 to A6), if any.
+[[nodiscard]] std::optional<std::string> account(const Tables& tables, Sums& sums);
+
+}  // namespace brokersim::reports

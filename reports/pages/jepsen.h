@@ -1,0 +1,44 @@
+// Exports a history in the format of Jepsen's Kafka workload, so that another checker can judge the
+// same run.
+//
+// One operation map per line, as in a Jepsen store's history.edn; lines that start with ; are EDN
+// comments. The forms are those of the docstring of jepsen.tests.kafka:
+//
+//   {:index 0, :time 5, :type :invoke, :process 0, :f :send, :value [[:send 0 "r/1/0"]], :client 1}
+//   {:index 1, :time 9, :type :ok, :process 0, :f :send, :value [[:send 0 [7 "r/1/0"]]], :client 1}
+//   {:index 2, :time 9, :type :invoke, :process 1, :f :poll, :value [[:poll]], :client 2}
+//   {:index 3, :time 9, :type :ok, :process 1, :f :poll, :value [[:poll {0 [[7 "r/1/0"]]}]], ..}
+//
+// Mapping:
+//   key         an integer, in the order of names; the comments at the top list them.
+//   value       the same integer or string.
+//   process     A Jepsen process has one operation at a time, and none after :info. A
+//               client gets further processes when it needs them; :client names it.
+//   send        ok: with offset, nil if unknown. With acks "0": :info, because no broker
+//               confirmed it. fail and info: without offset.
+//   poll        one [:poll ..] per response; a response without result is [:poll].
+//   assign, subscribe   invoked and completed at once; a seek is :seek-to-beginning? true. It
+//               begins a new process: Jepsen expects the offsets that one process polls to grow.
+//   drain       the same as Jepsen's final polls: a new process assigns the key, seeks to the start
+//               and polls all of it. The client is "drain", or "oracle" if no client could read.
+//   crash, restart, leader, partition, heal, budget_exceeded   two :info of process :nemesis.
+//   A completion without invocation gets one right before it.
+// What Jepsen's format cannot express, so that its checker knows less or rejects a legal run:
+// copies from retries without idempotence, losses that acks "1" or an exceeded budget excuse,
+// watermarks, log ends and replicas, corrupt records, deleted topics, a log start above zero, and
+// that a consumer continues from its old position after a poll of unknown outcome.
+//
+// Source: jepsen-io/jepsen, jepsen.tests.kafka (operations) and jepsen.history (pairs, processes).
+#pragma once
+
+#include "reports/history/history.h"
+
+#include <string>
+
+namespace brokersim::reports {
+
+/// Requires a history that judge() does not call malformed, as read_history() gives. The same
+/// history gives the same bytes.
+[[nodiscard]] std::string jepsen_edn(const History& history);
+
+}  // namespace brokersim::reports

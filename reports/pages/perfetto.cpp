@@ -1,0 +1,277 @@
+// Collects the slices of each track, and cuts them so that they nest.
+#include "reports/pages/perfetto.h"
+
+#include "reports/judge/finding.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+namespace brokersim::reports {
+namespace {
+
+constexpr std::uint32_t faults_pid = 0;
+constexpr std::uint32_t first_producer_pid = 100'000;
+constexpr std::uint32_t process_track = 1;
+constexpr std::uint32_t first_partition_track = 2;
+/// How long the moment at which something happens is shown, at most.
+constexpr std::int64_t moment_ns = 1'000;
+
+std::string microseconds(std::int64_t nanoseconds) {
+    return fmt::format("{}.{:03}", nanoseconds / 1'000, nanoseconds % 1'000);
+}
+
+struct Track {
+    std::uint32_t pid = 0;
+    std::uint32_t tid = 0;
+
+    friend auto operator<=>(const Track&, const Track&) = default;
+};
+
+struct Slice {
+    std::int64_t begin_ns = 0;
+    std::int64_t end_ns = -1;  // -1: a moment
+    std::string category;
+    std::string name;
+    std::uint64_t event = 0;
+};
+
+/// Gives slices that overlap different tracks, and as few as possible.
+class FreeTracks {
+public:
+    std::uint32_t take(std::int64_t begin_ns, std::int64_t end_ns) {
+        auto lane = std::find_if(free_from_.begin(), free_from_.end(),
+                                 [begin_ns](std::int64_t free) { return free <= begin_ns; });
+        if (lane == free_from_.end()) {
+            lane = free_from_.insert(lane, 0);
+        }
+        *lane = end_ns;
+        return static_cast<std::uint32_t>(lane - free_from_.begin()) + 1;
+    }
+
+private:
+    std::vector<std::int64_t> free_from_;
+};
+
+class Trace {
+public:
+    explicit Trace(const Timeline& timeline) : timeline_{timeline} {
+        end_ns_ = timeline.moments.empty() ? 0 : timeline.moments.back().time_ns;
+        if (!timeline.rungs.empty()) {
+            end_ns_ = std::max(end_ns_, timeline.rungs.back().time_ns);
+        }
+    }
+
+    std::string json() {
+        name_process(faults_pid, "faults");
+        for (std::uint32_t broker = 1; broker <= timeline_.brokers; ++broker) {
+            name_process(broker, fmt::format("n{}", broker));
+            name_track({broker, process_track}, "process");
+            for (std::uint32_t i = 0; i < timeline_.partitions.size(); ++i) {
+                name_track({broker, first_partition_track + i}, timeline_.partitions[i].label);
+            }
+        }
+        add_faults();
+        add_brokers();
+        add_stations();
+        for (auto& [track, slices] : slices_) {
+            write(track, slices);
+        }
+        return "{\"displayTimeUnit\":\"ns\",\"traceEvents\":[\n" + text_ + "\n]}\n";
+    }
+
+private:
+    void line(const std::string& event) { text_ += (text_.empty() ? "" : ",\n") + event; }
+
+    void name_process(std::uint32_t pid, const std::string& name) {
+        line(fmt::format(
+            R"({{"ph":"M","name":"process_name","pid":{},"tid":0,"args":{{"name":{}}}}})", pid,
+            json_quoted(name)));
+    }
+    void name_track(const Track& track, const std::string& name) {
+        line(fmt::format(
+            R"({{"ph":"M","name":"thread_name","pid":{},"tid":{},"args":{{"name":{}}}}})",
+            track.pid, track.tid, json_quoted(name)));
+    }
+
+    void add(const Track& track, Slice slice) { slices_[track].push_back(std::move(slice)); }
+
+    void add_faults() {
+        std::vector<const Fault*> faults;
+        for (const Fault& fault : timeline_.faults) {
+            if (fault.event != 0) {
+                faults.push_back(&fault);
+            }
+        }
+        std::stable_sort(faults.begin(), faults.end(),
+                         [](const Fault* a, const Fault* b) { return a->time_ns < b->time_ns; });
+        FreeTracks lanes;
+        for (const Fault* const fault : faults) {
+            std::int64_t const end =
+                std::max(fault->end_ns < 0 && !fault->instant ? end_ns_ : fault->end_ns,
+                         fault->time_ns + moment_ns);
+            add({faults_pid, lanes.take(fault->time_ns, end)},
+                Slice{fault->time_ns, end, "fault", fmt::format("{} {}", fault->id, fault->kind),
+                      fault->event});
+        }
+    }
+
+    /// The lives of brokers, their leaderships, and broken rules.
+    void add_brokers() {
+        std::map<Track, Slice> open;
+        auto const close = [&](const Track& track, std::int64_t now) {
+            if (auto const at = open.find(track); at != open.end()) {
+                at->second.end_ns = now;
+                add(track, std::move(at->second));
+                open.erase(at);
+            }
+        };
+        auto const close_all = [&](std::uint32_t node, std::int64_t now) {
+            for (std::uint32_t i = 0; i < timeline_.partitions.size(); ++i) {
+                close({node, first_partition_track + i}, now);
+            }
+            close({node, process_track}, now);
+        };
+        for (const Moment& moment : timeline_.moments) {
+            Track const leadership{moment.node, first_partition_track + moment.partition};
+            if (moment.change == Change::started) {
+                close_all(moment.node, moment.time_ns);
+                open[{moment.node, process_track}] =
+                    Slice{moment.time_ns, -1, "process",
+                          fmt::format("runs, start {}", moment.incarnation), moment.event};
+            } else if (ends_life(moment.change)) {
+                close_all(moment.node, moment.time_ns);
+            } else if (moment.change == Change::became_leader) {
+                close(leadership, moment.time_ns);
+                open[leadership] =
+                    Slice{moment.time_ns, -1, "leader",
+                          fmt::format("leads in term {}", moment.term), moment.event};
+            } else if (moment.change == Change::stepped_down) {
+                close(leadership, moment.time_ns);
+            } else if (moment.change == Change::violation) {
+                line(fmt::format(R"({{"ph":"i","s":"g","name":{},"cat":"violation","pid":{},)"
+                                 R"("tid":{},"ts":{},"args":{{"event":{}}}}})",
+                                 json_quoted(moment.text), moment.node, process_track,
+                                 microseconds(moment.time_ns), moment.event));
+            }
+        }
+        for (std::uint32_t node = 1; node <= timeline_.brokers; ++node) {
+            close_all(node, end_ns_);
+        }
+    }
+
+    void add_stations() {
+        std::vector<std::vector<const Rung*>> by_message(timeline_.messages.size());
+        for (const Rung& rung : timeline_.rungs) {
+            by_message[rung.message].push_back(&rung);
+        }
+        std::map<std::uint32_t, FreeTracks> lanes;  // by producer
+        // In the order of their first requests, as lanes need it.
+        std::vector<std::uint32_t> order;
+        for (std::uint32_t message = 0; message < by_message.size(); ++message) {
+            if (!by_message[message].empty()) {
+                order.push_back(message);
+            }
+        }
+        std::stable_sort(order.begin(), order.end(), [&](std::uint32_t a, std::uint32_t b) {
+            return by_message[a].front()->time_ns < by_message[b].front()->time_ns;
+        });
+        for (std::uint32_t const message : order) {
+            add_message(message, by_message[message], lanes);
+        }
+    }
+
+    void add_message(std::uint32_t message, const std::vector<const Rung*>& rungs,
+                     std::map<std::uint32_t, FreeTracks>& lanes) {
+        std::uint32_t const producer = timeline_.messages[message].producer;
+        std::uint32_t const pid = first_producer_pid + producer;
+        std::int64_t const begin = rungs.front()->time_ns;
+        // The timeline does not say when a producer gave up, so such a message ends at its last
+        // station.
+        auto const acked = std::ranges::find(rungs, Step::acked, &Rung::step);
+        bool const is_acked = acked != rungs.end();
+        std::int64_t const end =
+            std::max((is_acked ? *acked : rungs.back())->time_ns, begin) + moment_ns;
+        if (!lanes.contains(producer)) {
+            name_process(pid, fmt::format("producer-{}", producer));
+        }
+        Track const own{pid, lanes[producer].take(begin, end)};
+        std::string const text = timeline_.message_text(message);
+        add(own, Slice{begin, end, "message", is_acked ? text : text + " (not acknowledged)",
+                       rungs.front()->event});
+        std::vector<std::pair<Track, const Rung*>> way;
+        for (const Rung* const rung : rungs) {
+            if (rung->node == 0 && rung->time_ns >= end) {
+                continue;  // a late answer to an earlier attempt
+            }
+            Track const track =
+                rung->node == 0 ? own : Track{rung->node, first_partition_track + rung->partition};
+            add(track, Slice{rung->time_ns, -1, "station",
+                             fmt::format("{} {}", name_of(rung->step), text), rung->event});
+            if (rung->step <= Step::received || rung->step == Step::ack_sent ||
+                rung->step == Step::acked) {
+                way.emplace_back(track, rung);
+            }
+        }
+        for (std::size_t i = 0; way.size() > 1 && i < way.size(); ++i) {
+            const auto& [track, rung] = way[i];
+            bool const is_last = i + 1 == way.size();
+            line(fmt::format(R"({{"ph":"{}","id":{},"name":"message","cat":"message","pid":{},)"
+                             R"("tid":{},"ts":{}{}}})",
+                             i == 0    ? "s"
+                             : is_last ? "f"
+                                       : "t",
+                             message + 1, track.pid, track.tid, microseconds(rung->time_ns),
+                             is_last ? R"(,"bp":"e")" : ""));
+        }
+    }
+
+    void write(const Track& track, std::vector<Slice>& slices) {
+        std::stable_sort(slices.begin(), slices.end(), [](const Slice& a, const Slice& b) {
+            bool const a_is_moment = a.end_ns < 0;
+            bool const b_is_moment = b.end_ns < 0;
+            return std::tie(a.begin_ns, a_is_moment, b.end_ns) <
+                   std::tie(b.begin_ns, b_is_moment, a.end_ns);
+        });
+        std::vector<std::int64_t> around;  // ends of the slices that hold the next one
+        for (std::size_t i = 0; i < slices.size(); ++i) {
+            const Slice& slice = slices[i];
+            std::int64_t end = slice.end_ns;
+            if (end < 0) {
+                end = slice.begin_ns + moment_ns;
+                // Up to the next one; those at the same time nest.
+                auto const next = std::find_if(
+                    slices.begin() + static_cast<std::ptrdiff_t>(i), slices.end(),
+                    [&](const Slice& other) { return other.begin_ns > slice.begin_ns; });
+                end = next == slices.end() ? end : std::min(end, next->begin_ns);
+            }
+            while (!around.empty() && around.back() <= slice.begin_ns) {
+                around.pop_back();
+            }
+            end = around.empty() ? end : std::min(end, around.back());
+            around.push_back(end);
+            line(fmt::format(
+                R"({{"ph":"X","name":{},"cat":"{}","pid":{},"tid":{},"ts":{},"dur":{},)"
+                R"("args":{{"event":{}}}}})",
+                json_quoted(slice.name), slice.category, track.pid, track.tid,
+                microseconds(slice.begin_ns), microseconds(end - slice.begin_ns), slice.event));
+        }
+    }
+
+    const Timeline& timeline_;
+    std::int64_t end_ns_ = 0;
+    std::map<Track, std::vector<Slice>> slices_;
+    std::string text_;
+};
+
+}  // namespace
+
+std::string perfetto_json(const Timeline& timeline) {
+    return Trace{timeline}.json();
+}
+
+}  // namespace brokersim::reports

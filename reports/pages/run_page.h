@@ -1,0 +1,31 @@
+// Run page: one run as an HTML page, for readers without the program.
+#pragma once
+
+#include "reports/diagnosis/diagnosis.h"
+#include "reports/diagnosis/futures.h"
+#include "reports/diagnosis/timeline.h"
+#include "reports/results/bundle.h"
+
+#include <string>
+#include <vector>
+
+namespace brokersim::reports {
+
+struct RunPage {
+    const Repro& repro;
+    const Timeline& timeline;
+    const Diagnosis& diagnosis;
+    std::string story;     // explain_text(); empty if the run did not fail
+    std::string figures;   // the full text report
+    std::string subject;   // bundle, or scenario and seed, as typed on a command line
+    std::string headline;  // client_headline(), or why the run proves nothing; may be empty
+    const FutureCurve* futures = nullptr;  // nullptr: not asked for
+    std::string suspects;      // the functions that `locate` ranked; empty: it was not asked
+    bool is_harmless = false;  // the judge found no anomaly
+    std::vector<std::string> excuses;  // why losses or an outage are no findings
+};
+
+/// The same run gives the same bytes.
+std::string run_page(const RunPage& page);
+
+}  // namespace brokersim::reports

@@ -1,0 +1,358 @@
+// Writes a timeline as columns of small numbers, with the script that draws them.
+#include "reports/pages/run_picture.h"
+
+#include "broker_core/base/append_text.h"
+#include "files/escape.h"
+#include "picture_files.inc"
+#include "reports/judge/finding.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <span>
+#include <utility>
+#include <vector>
+
+namespace brokersim::reports {
+namespace {
+
+/// What a picture leaves out to stay below its limit, from nothing to nearly everything.
+enum class Omitted : std::uint8_t { nothing, heartbeats, other_messages, far_away };
+
+std::string_view note_of(Omitted omitted) {
+    switch (omitted) {
+        case Omitted::nothing:
+            return "";
+        case Omitted::heartbeats:
+            return "This run is long: the picture has no heartbeats.";
+        case Omitted::other_messages:
+            return "This run is long: the picture has no heartbeats, and the stations of one "
+                   "message at most.";
+        case Omitted::far_away:
+            return "This run is very long: the picture has the messages on the network around the "
+                   "failure only, or else those of its beginning, and the stations of one message "
+                   "at most.";
+    }
+    return "";
+}
+
+/// A JSON object of arrays, all of one length. Columns of differences are short.
+class Columns {
+public:
+    template <class Rows, class Value>
+    Columns& add(std::string_view name, const Rows& rows, Value value) {
+        broker::append_text(text_, "{}\"{}\":[", text_.empty() ? "{" : ",", name);
+        char const* comma = "";
+        for (const auto& row : rows) {
+            broker::append_text(text_, "{}{}", comma, value(row));
+            comma = ",";
+        }
+        text_ += ']';
+        return *this;
+    }
+    /// The difference of each value from the one before.
+    template <class Rows, class Value>
+    Columns& add_steps(std::string_view name, const Rows& rows, Value value) {
+        std::int64_t before = 0;
+        return add(name, rows, [&](const auto& row) {
+            auto const now = static_cast<std::int64_t>(value(row));
+            return now - std::exchange(before, now);
+        });
+    }
+    [[nodiscard]] std::string json() const { return text_.empty() ? "{}" : text_ + "}"; }
+
+private:
+    std::string text_;
+};
+
+/// Stations of neighbouring messages in one event, as one row.
+struct Stations {
+    Rung first;
+    std::uint32_t count = 1;
+};
+
+class PictureData {
+public:
+    PictureData(const Timeline& timeline, const PictureFocus& focus, Omitted omitted)
+        : timeline_{timeline}, focus_{focus}, omitted_{omitted} {
+        for (const Flight& flight : timeline.flights) {
+            if (keeps(flight)) {
+                flights_.push_back(&flight);
+                add_event(flight.sent_event, flight.sent_ns);
+                add_event(flight.event, flight.time_ns);
+            }
+        }
+        for (const Rung& rung : timeline.rungs) {
+            if (omitted < Omitted::other_messages || rung.message == focus.message) {
+                keep(rung);
+                add_event(rung.event, rung.time_ns);
+            }
+        }
+        for (const DiskStep& step : timeline.disk_steps) {
+            add_event(step.event, step.time_ns);
+        }
+        for (const Moment& moment : timeline.moments) {
+            add_event(moment.event, moment.time_ns);
+        }
+        std::sort(events_.begin(), events_.end());
+        events_.erase(
+            std::unique(events_.begin(), events_.end(),
+                        [](const Event& a, const Event& b) { return a.first == b.first; }),
+            events_.end());
+    }
+
+    [[nodiscard]] std::string json() const {
+        std::string partitions;
+        for (const Partition& partition : timeline_.partitions) {
+            partitions += (partitions.empty() ? "" : ",") + json_quoted(partition.label);
+        }
+        return fmt::format(
+            R"({{"brokers":{},"partitions":[{}],"program":{},"subject":{},)"
+            R"("focus":{{"event":{},"message":{},"partition":{}}},"events":{},"flights":{},)"
+            R"("stations":{},"disk":{},"moments":{},"texts":{},"messages":{},)"
+            R"("hasAllMessages":{},"faults":[{}]}})",
+            timeline_.brokers, partitions, json_quoted(focus_.program), json_quoted(focus_.subject),
+            focus_.event, focus_.message ? place_of_message(*focus_.message) : -1,
+            partition_in_focus(), events_json(), flights_json(), stations_json(), disk_json(),
+            moments_json(), texts_json(), messages_json(), omitted_ < Omitted::other_messages,
+            faults_json());
+    }
+
+private:
+    using Event = std::pair<std::uint64_t, std::int64_t>;  // number, time
+
+    void add_event(std::uint64_t event, std::int64_t time_ns) {
+        if (event > 0 && (events_.empty() || events_.back().first != event)) {
+            events_.emplace_back(event, time_ns);
+        }
+    }
+    [[nodiscard]] bool keeps(const Flight& flight) const {
+        std::uint64_t const event = flight.sent_event;
+        bool const near =
+            event + near_events >= focus_.event && event <= focus_.event + near_events;
+        return flight.cargo != Cargo::other &&
+               (omitted_ < Omitted::heartbeats || !flight.is_heartbeat()) &&
+               (omitted_ < Omitted::far_away || near);
+    }
+    /// The partition of the message, else that of the first broken rule.
+    [[nodiscard]] int partition_in_focus() const {
+        if (focus_.message) {
+            return static_cast<int>(timeline_.messages[*focus_.message].partition);
+        }
+        auto const broken =
+            std::find_if(timeline_.moments.begin(), timeline_.moments.end(),
+                         [](const Moment& moment) { return moment.change == Change::violation; });
+        return broken == timeline_.moments.end() ? 0 : std::max(partition_of(*broken), 0);
+    }
+    /// -1: the violation names none. One that is about no entry of a log does so in its text only.
+    [[nodiscard]] int partition_of(const Moment& violation) const {
+        int found = violation.partition == 0 ? -1 : static_cast<int>(violation.partition);
+        std::size_t longest = 0;  // "orders/1" is also in "orders/12"
+        for (std::uint32_t i = 0; violation.partition == 0 && i < timeline_.partitions.size();
+             ++i) {
+            const std::string& label = timeline_.partitions[i].label;
+            if (label.size() > longest && violation.text.find(label) != std::string::npos) {
+                found = static_cast<int>(i);
+                longest = label.size();
+            }
+        }
+        return found;
+    }
+    /// Whether a message is the next one of the producer whose stations `row` has.
+    [[nodiscard]] bool continues(const Stations& row, std::uint32_t message) const {
+        const TracedMessage& first = timeline_.messages[row.first.message];
+        const TracedMessage& next = timeline_.messages[message];
+        return row.first.message + row.count == message && first.producer == next.producer &&
+               first.sequence + row.count == next.sequence;
+    }
+    void keep(const Rung& rung) {
+        if (!stations_.empty()) {
+            Stations& last = stations_.back();
+            if (last.first.event == rung.event && last.first.step == rung.step &&
+                last.first.node == rung.node && last.first.index == rung.index &&
+                continues(last, rung.message)) {
+                ++last.count;
+                return;
+            }
+        }
+        stations_.push_back(Stations{rung});
+    }
+    /// The place of a message in `messages`.
+    [[nodiscard]] std::int64_t place_of_message(std::uint32_t message) const {
+        return omitted_ < Omitted::other_messages ? message : 0;
+    }
+    /// The place of an event in `events`.
+    [[nodiscard]] std::int64_t place(std::uint64_t event) const {
+        auto const found = std::lower_bound(
+            events_.begin(), events_.end(), event,
+            [](const Event& one, std::uint64_t number) { return one.first < number; });
+        return found - events_.begin();
+    }
+
+    [[nodiscard]] std::string events_json() const {
+        return Columns{}
+            .add_steps("number", events_, [](const Event& event) { return event.first; })
+            .add_steps("time", events_, [](const Event& event) { return event.second / 1'000; })
+            .json();
+    }
+    [[nodiscard]] std::string flights_json() const {
+        using Of = const Flight*;
+        return Columns{}
+            .add_steps("at", flights_, [&](Of one) { return place(one->sent_event); })
+            .add("took", flights_,
+                 [&](Of one) {
+                     return one->event == 0 ? -1 : place(one->event) - place(one->sent_event);
+                 })
+            .add("cargo", flights_, [](Of one) { return static_cast<int>(one->cargo); })
+            .add("from", flights_, [](Of one) { return one->from; })
+            .add("to", flights_, [](Of one) { return one->to; })
+            .add("partition", flights_, [](Of one) { return one->partition; })
+            .add("term", flights_, [](Of one) { return one->term; })
+            .add("first", flights_, [](Of one) { return one->first; })
+            .add("last", flights_, [](Of one) { return one->last; })
+            .add("refused", flights_, [](Of one) { return one->refused ? 1 : 0; })
+            .json();
+    }
+    [[nodiscard]] std::string stations_json() const {
+        using Of = const Stations&;
+        return Columns{}
+            .add_steps("at", stations_, [&](Of one) { return place(one.first.event); })
+            .add("step", stations_, [](Of one) { return static_cast<int>(one.first.step); })
+            .add("node", stations_, [](Of one) { return one.first.node; })
+            .add_steps("message", stations_,
+                       [&](Of one) { return place_of_message(one.first.message); })
+            .add("count", stations_, [](Of one) { return one.count; })
+            .add_steps("index", stations_, [](Of one) { return one.first.index; })
+            .json();
+    }
+    [[nodiscard]] std::string disk_json() const {
+        const std::vector<DiskStep>& steps = timeline_.disk_steps;
+        using Of = const DiskStep&;
+        return Columns{}
+            .add_steps("at", steps, [&](Of one) { return place(one.event); })
+            .add("node", steps, [](Of one) { return one.node; })
+            .add("partition", steps, [](Of one) { return one.partition; })
+            .add("written", steps, [](Of one) { return one.written; })
+            .add("synced", steps, [](Of one) { return one.synced; })
+            .json();
+    }
+    [[nodiscard]] std::string moments_json() const {
+        const std::vector<Moment>& moments = timeline_.moments;
+        using Of = const Moment&;
+        return Columns{}
+            .add_steps("at", moments, [&](Of one) { return place(one.event); })
+            .add("change", moments, [](Of one) { return static_cast<int>(one.change); })
+            .add("node", moments, [](Of one) { return one.node; })
+            .add("partition", moments,
+                 [&](Of one) {
+                     return one.change == Change::violation ? partition_of(one)
+                                                            : static_cast<int>(one.partition);
+                 })
+            .add("term", moments, [](Of one) { return one.term; })
+            .add("committed", moments, [](Of one) { return one.committed; })
+            .add("appended", moments, [](Of one) { return one.appended; })
+            .add("fault", moments, [](Of one) { return one.fault; })
+            .json();
+    }
+    /// Texts of moments, by the place of the moment.
+    [[nodiscard]] std::string texts_json() const {
+        std::string texts;
+        for (std::size_t i = 0; i < timeline_.moments.size(); ++i) {
+            const std::string& text = timeline_.moments[i].text;
+            if (!text.empty()) {
+                broker::append_text(texts, "{}\"{}\":{}", texts.empty() ? "" : ",", i,
+                                    json_quoted(text));
+            }
+        }
+        return "{" + texts + "}";
+    }
+    [[nodiscard]] std::string messages_json() const {
+        std::span messages{timeline_.messages};
+        if (omitted_ >= Omitted::other_messages) {
+            messages = messages.subspan(focus_.message.value_or(0), focus_.message ? 1 : 0);
+        }
+        using Of = const TracedMessage&;
+        return Columns{}
+            .add("producer", messages, [](Of one) { return one.producer; })
+            .add_steps("sequence", messages, [](Of one) { return one.sequence; })
+            .add("partition", messages, [](Of one) { return one.partition; })
+            .json();
+    }
+    [[nodiscard]] std::string faults_json() const {
+        std::string faults;
+        for (const Fault& fault : timeline_.faults) {
+            auto const end = std::upper_bound(
+                events_.begin(), events_.end(), fault.end_ns,
+                [](std::int64_t time, const Event& event) { return time < event.second; });
+            broker::append_text(
+                faults,
+                R"({}{{"id":{},"kind":{},"target":{},"at":{},"until":{},)"
+                R"("effective":{}}})",
+                faults.empty() ? "" : ",", json_quoted(fault.id), json_quoted(fault.kind),
+                json_quoted(fault.target), fault.event == 0 ? -1 : place(fault.event),
+                fault.end_ns < 0 ? -1 : std::max(end - events_.begin() - 1, 0L), fault.effective);
+        }
+        return faults;
+    }
+
+    const Timeline& timeline_;
+    const PictureFocus& focus_;
+    Omitted omitted_;
+    std::vector<const Flight*> flights_;
+    std::vector<Stations> stations_;
+    std::vector<Event> events_;
+};
+
+/// JSON that no text in it can end: a script element ends at the first "</script".
+std::string inside_script(std::string_view json) {
+    std::string const clean = clean_utf8(json);
+    std::string out;
+    out.reserve(clean.size());
+    for (char const c : clean) {
+        if (c == '<') {
+            out += "\\u003c";
+        } else {
+            out += c;
+        }
+    }
+    return out;
+}
+
+}  // namespace
+
+std::string run_picture(const Timeline& timeline, const PictureFocus& focus,
+                        std::string_view still) {
+    bool const is_sampled = timeline.excerpt && !timeline.excerpt->is_quiet;
+    Omitted const least = is_sampled         ? Omitted::far_away
+                          : timeline.excerpt ? Omitted::heartbeats
+                                             : Omitted::nothing;
+    std::string data;
+    Omitted omitted = least;
+    for (Omitted const next :
+         {Omitted::nothing, Omitted::heartbeats, Omitted::other_messages, Omitted::far_away}) {
+        if (next < least) {
+            continue;
+        }
+        omitted = next;
+        data = PictureData{timeline, focus, omitted}.json();
+        if (data.size() > picture_bytes_max && omitted != Omitted::far_away) {
+            continue;  // escaping takes long, and would only add to it
+        }
+        data = inside_script(data);
+        if (data.size() <= picture_bytes_max || omitted == Omitted::far_away) {
+            break;
+        }
+    }
+    return fmt::format(
+        "<div id=\"picture\">{}</div>\n<p class=\"soft\">{}{}</p>\n"
+        "<script type=\"application/json\" id=\"run\">{}</script>\n<script>\n{}</script>\n",
+        still, note_of(omitted),
+        is_sampled ? " Farther away, it has a sample of the disk writes and commits." : "", data,
+        picture_script);
+}
+
+std::string_view picture_style() {
+    return picture_css;
+}
+
+}  // namespace brokersim::reports

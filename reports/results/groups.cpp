@@ -1,0 +1,44 @@
+// Takes a signature apart: NAME:RULE/CAUSE/FAULT.
+#include "reports/results/groups.h"
+
+#include <algorithm>
+#include <array>
+
+namespace brokersim::reports {
+namespace {
+
+template <std::size_t size>
+bool is_one_of(std::string_view rule, const std::array<std::string_view, size>& rules) {
+    return std::find(rules.begin(), rules.end(), rule) != rules.end();
+}
+
+constexpr std::array<std::string_view, 4> look_at_disks = {"R7", "R16", "R17", "R25"};
+constexpr std::array<std::string_view, 4> wait_for_recovery = {"L1", "L2", "L3", "L9"};
+
+}  // namespace
+
+std::string group_of(std::string_view signature) {
+    std::size_t const colon = signature.find(':');
+    std::size_t const begin = colon == std::string_view::npos ? 0 : colon + 1;
+    std::string_view const name = signature.substr(0, begin);
+    std::string_view const rest = signature.substr(begin);
+    std::size_t const first = rest.find('/');
+    std::size_t const last = rest.rfind('/');
+    if (first == std::string_view::npos || first == last) {
+        return std::string{signature};
+    }
+    std::string_view const rule = rest.substr(0, first);
+    std::string_view const cause = rest.substr(first + 1, last - first - 1);
+    std::string group{name};
+    if (cause == "never_written" && is_one_of(rule, look_at_disks)) {
+        return group.append(cause);
+    }
+    if (cause.starts_with("stuck.") && is_one_of(rule, wait_for_recovery)) {
+        return group.append("stuck");
+    }
+    group.append(rule);
+    bool const is_occasion = cause.starts_with("on_") || cause.starts_with("hang.");
+    return is_occasion ? group : group.append("/").append(cause);
+}
+
+}  // namespace brokersim::reports

@@ -1,0 +1,174 @@
+// Renders a summary as JSON.
+#include "reports/results/summary.h"
+
+#include <fmt/core.h>
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace brokersim::reports {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+Json row_json(const Summary& summary, const SignatureRow& row) {
+    Json shortest = Json::array();
+    for (const SeedResult& seed : row.shortest) {
+        shortest.push_back({{"scenario", seed.scenario},
+                            {"seed", fmt::format("{:#x}", seed.seed)},
+                            {"events", seed.events},
+                            {"summary", seed.summary},
+                            {"bundle", bundle_path(seed)},
+                            {"repro", repro_command(summary.manifest, seed)}});
+    }
+    return {{"signature", row.signature}, {"seeds", row.seeds}, {"shortest", shortest}};
+}
+
+Json finding_json(const Summary& summary, const SummaryFinding& finding) {
+    Json one = row_json(summary, finding.row);
+    one["state"] = std::string{name_of(finding.state)};
+    one["note"] = finding.note;
+    one["group"] = finding.group;
+    one["bug"] = finding.bug;
+    if (!finding.shrunk.empty()) {
+        one["shrunk"] = finding.shrunk;
+    }
+    return one;
+}
+
+/// One entry per signature, since scripts and known findings look findings up by it.
+Json findings_json(const Summary& summary) {
+    std::vector<SummaryFinding> whole;
+    for (const SummaryFinding& finding : summary.findings) {
+        auto const same = std::find_if(whole.begin(), whole.end(), [&](const SummaryFinding& one) {
+            return one.row.signature == finding.row.signature;
+        });
+        if (same == whole.end()) {
+            whole.push_back(finding);
+            continue;
+        }
+        same->row.seeds += finding.row.seeds;
+        if (finding.row.shortest.front().events < same->row.shortest.front().events) {
+            same->shrunk = finding.shrunk;
+        }
+        for (const SeedResult& seed : finding.row.shortest) {
+            keep_if_short(same->row.shortest, seed);
+        }
+    }
+    Json findings = Json::array();
+    for (const SummaryFinding& finding : whole) {
+        findings.push_back(finding_json(summary, finding));
+    }
+    return findings;
+}
+
+/// One entry per bug that is not known, with its findings by signature and first symptom.
+Json bugs_json(const Summary& summary) {
+    Json bugs = Json::array();
+    for (const SummaryFinding& finding : summary.findings) {
+        if (finding.state == SummaryFinding::State::known) {
+            continue;
+        }
+        if (!finding.is_repeated) {
+            bugs.push_back({{"bug", finding.bug}, {"seeds", 0}, {"findings", Json::array()}});
+        }
+        Json one = finding_json(summary, finding);
+        one["symptom"] = finding.row.symptom;
+        bugs.back()["seeds"] = bugs.back()["seeds"].get<std::uint64_t>() + finding.row.seeds;
+        bugs.back()["findings"].push_back(std::move(one));
+    }
+    return bugs;
+}
+
+}  // namespace
+
+std::string summary_json(const Summary& summary) {
+    Json planted = Json::array();
+    for (const SignatureRow& row : summary.planted) {
+        planted.push_back(row_json(summary, row));
+    }
+    Json canaries = Json::array();
+    for (const Canary& canary : summary.canaries) {
+        canaries.push_back({{"scenario", canary.scenario},
+                            {"mutant", canary.mutant},
+                            {"seeds", canary.seeds},
+                            {"found", canary.found},
+                            {"signatures", canary.signatures}});
+    }
+    Json holes = Json::array();
+    for (const Hole& hole : summary.holes) {
+        holes.push_back({{"first", hole.first}, {"last", hole.last}, {"shard", hole.shard + 1}});
+    }
+    Json troubles = Json::array();
+    for (const Trouble& trouble : summary.troubles) {
+        troubles.push_back({{"scenario", trouble.scenario},
+                            {"seed", fmt::format("{:#x}", trouble.seed)},
+                            {"what", trouble.what}});
+    }
+    Json bad_pins = Json::array();
+    for (const PinResult& pin : summary.bad_pins) {
+        bad_pins.push_back({{"path", pin.path}, {"text", pin.text}});
+    }
+    Json problems = Json::array();
+    for (const Problem& problem : problems_of(summary)) {
+        problems.push_back({{"name", problem.name}, {"text", problem.text}});
+    }
+    Json faults = Json::object();
+    for (const auto& [kind, sums] : summary.faults) {
+        faults[kind] = {sums.elements.scheduled, sums.elements.fired, sums.elements.effective,
+                        sums.seeds, sums.seeds_effective};
+    }
+    Json scenarios = Json::object();
+    for (const auto& [name, counts] : summary.scenarios) {
+        scenarios[name] = {{"seeds", counts.seeds}, {"failed", counts.failed}};
+    }
+    Json checks = Json::object();
+    for (const CheckCount& one : summary.checks) {
+        checks[one.id] = one.times;
+    }
+    Json const object = {{"v", 1},
+                         {"campaign_seed", fmt::format("{:#x}", summary.manifest.campaign_seed)},
+                         {"source", summary.manifest.source},
+                         {"commit", summary.manifest.commit},
+                         {"dirty", summary.manifest.dirty},
+                         {"note", summary.manifest.note},
+                         {"not_built", summary.manifest.not_built},
+                         {"seeds", summary.seeds},
+                         {"passed", summary.passed},
+                         {"failed", summary.failed},
+                         {"void", summary.voided},
+                         {"inconclusive", summary.inconclusive},
+                         {"scenarios", scenarios},
+                         {"without_seeds", summary.without_seeds()},
+                         {"chunks", summary.chunks},
+                         {"events", summary.events},
+                         {"virtual_ns", summary.virtual_ns},
+                         {"wall_ns", summary.wall_ns},
+                         {"acked", summary.acked},
+                         {"asked", summary.asked},
+                         {"never_sent", summary.never_sent},
+                         {"findings", findings_json(summary)},
+                         {"bugs", bugs_json(summary)},
+                         {"problems", problems},
+                         {"planted", planted},
+                         {"canaries", canaries},
+                         {"bad_pins", bad_pins},
+                         {"looks_fixed", summary.looks_fixed},
+                         {"not_seen", summary.not_seen},
+                         {"faults", faults},
+                         {"weak_faults", summary.weak_faults},
+                         {"probes_missed", summary.probes_missed},
+                         {"checks", checks},
+                         {"never_reached", summary.never_reached},
+                         {"rechecked", summary.rechecked},
+                         {"differences", summary.differences},
+                         {"holes", holes},
+                         {"troubles", troubles},
+                         {"refused", summary.refused},
+                         {"stopped", summary.stopped},
+                         {"torn", summary.torn},
+                         {"duplicates", summary.duplicates}};
+    return object.dump(1, ' ', false, Json::error_handler_t::replace) + "\n";
+}
+
+}  // namespace brokersim::reports

@@ -1,0 +1,31 @@
+// Which scenarios of a campaign are its swarms, which search for new bugs.
+#pragma once
+
+#include "reports/results/results.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <vector>
+
+namespace brokersim::reports {
+
+/// For each scenario, whether it is one of the campaign's swarms: a scenario that must pass and is
+/// drawn with the highest weight. If no scenario draws its whole world, those with random faults
+/// take that place; if there are none either, all do.
+inline std::vector<bool> swarms_of(const Manifest& manifest) {
+    auto const weight_of = [](const CampaignScenario& one) {
+        return one.drawn && !one.is_canary() ? one.weight : 0;
+    };
+    std::uint64_t highest = 1;
+    for (const CampaignScenario& one : manifest.scenarios) {
+        highest = std::max(highest, weight_of(one));
+    }
+    std::vector<bool> swarms;
+    swarms.reserve(manifest.scenarios.size());
+    for (const CampaignScenario& one : manifest.scenarios) {
+        swarms.push_back(weight_of(one) == highest);
+    }
+    return swarms;
+}
+
+}  // namespace brokersim::reports

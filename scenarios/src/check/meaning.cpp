@@ -1,0 +1,111 @@
+// Finds positions in the checked tree and reports findings.
+#include "scenarios/src/check/meaning.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace brokersim {
+
+bool contains(const std::vector<std::string>& list, std::string_view word) {
+    return std::find(list.begin(), list.end(), word) != list.end();
+}
+
+namespace {
+
+/// The steps of a JSON pointer, without indexes into lists.
+std::vector<std::string_view> keys_in(std::string_view pointer) {
+    std::vector<std::string_view> keys;
+    while (!pointer.empty()) {
+        pointer.remove_prefix(1);
+        std::size_t const end = std::min(pointer.find('/'), pointer.size());
+        if (pointer.substr(0, end).find_first_not_of("0123456789") != std::string_view::npos) {
+            keys.push_back(pointer.substr(0, end));
+        }
+        pointer.remove_prefix(end);
+    }
+    return keys;
+}
+
+std::string_view key_in(std::string_view pointer) {
+    std::vector<std::string_view> const keys = keys_in(pointer);
+    return keys.empty() ? pointer : keys.back();
+}
+
+/// What to do about an inherited value that does not fit.
+std::string advice(std::string_view pointer) {
+    std::vector<std::string_view> const keys = keys_in(pointer);
+    return keys.size() < 2 ? std::string{"write another value in this file"}
+                           : fmt::format(
+                                 "it is inherited: write \"{}\" in the \"{}\" of this file, "
+                                 "too, with values that fit",
+                                 keys[1], keys[0]);
+}
+
+}  // namespace
+
+Span Meaning::span(std::string_view pointer) const {
+    const JsonValue* at = &root;
+    while (!pointer.empty()) {
+        pointer.remove_prefix(1);
+        std::size_t const end = std::min(pointer.find('/'), pointer.size());
+        std::string_view const step = pointer.substr(0, end);
+        pointer.remove_prefix(end);
+        if (at->is(JsonValue::Kind::list)) {
+            std::size_t index = 0;
+            for (char const c : step) {
+                index = index * 10 + static_cast<std::size_t>(c - '0');
+            }
+            if (index >= at->items.size()) {
+                break;
+            }
+            at = &at->items[index];
+            continue;
+        }
+        const JsonMember* const member = at->find(step);
+        if (member == nullptr) {
+            break;
+        }
+        at = &member->value;
+    }
+    return at->span;
+}
+
+bool Meaning::written(std::string_view parent, std::string_view key) const {
+    return span(parent) != span(pointer_to(parent, key));
+}
+
+bool Meaning::good(std::initializer_list<std::string_view> pointers) const {
+    return std::none_of(pointers.begin(), pointers.end(),
+                        [&](std::string_view p) { return findings.broken(p); });
+}
+
+void Meaning::error(const std::string& pointer, std::string code, std::string message,
+                    std::string help, std::string_view against) const {
+    Span const own = span(pointer);
+    Span const other = against.empty() ? own : span(against);
+    auto const place = [&](std::string_view of, const Span& where) {
+        return findings.place(quote_json(key_in(of)), where);
+    };
+    if (own.file == 0) {
+        findings.add(
+            own, pointer, {std::move(code), std::move(message), std::move(help)},
+            against.empty() ? std::vector<std::string>{} : std::vector{place(against, other)});
+        return;
+    }
+    Span const extends = span("/extends");
+    Span const at = other.file == 0 ? other : extends.file == 0 ? extends : own;
+    findings.add(at, pointer,
+                 {std::move(code), std::move(message), help.empty() ? advice(pointer) : help},
+                 {place(pointer, own)});
+}
+
+std::int64_t Meaning::fewest_brokers() const {
+    return scenario.cluster.brokers.smallest();
+}
+
+std::int64_t Meaning::most_brokers() const {
+    return scenario.cluster.brokers.largest();
+}
+
+}  // namespace brokersim

@@ -1,0 +1,61 @@
+// What the semantic checks share, and the functions for each subject.
+#pragma once
+
+#include "scenarios/src/format/findings.h"
+#include "scenarios/src/format/scenario.h"
+
+#include <initializer_list>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace brokersim {
+
+/// The scenario that is checked, the tree it was read from, and the list of findings.
+struct Meaning {
+    Findings& findings;
+    const JsonValue& root;
+    const Scenario& scenario;
+
+    /// The position of the value at `pointer`, or of the nearest object that contains it.
+    [[nodiscard]] Span span(std::string_view pointer) const;
+    /// Whether the file, or a file it extends, contains `key`.
+    [[nodiscard]] bool written(std::string_view parent, std::string_view key) const;
+    /// Whether no error was reported at these pointers.
+    [[nodiscard]] bool good(std::initializer_list<std::string_view> pointers) const;
+    /// Reports a mistake where its author can correct it: if the value at `pointer` is inherited,
+    /// in the file that extends the other one. against: the value that it contradicts.
+    void error(const std::string& pointer, std::string code, std::string message,
+               std::string help = "", std::string_view against = "") const;
+    [[nodiscard]] std::int64_t fewest_brokers() const;
+    [[nodiscard]] std::int64_t most_brokers() const;
+};
+
+bool contains(const std::vector<std::string>& list, std::string_view word);
+
+// SCN109
+void check_effects(Meaning& m);
+// SCN201-204, 208, 218, 230, 233
+void check_disks(Meaning& m);
+void check_topics(Meaning& m);
+void check_workload(Meaning& m);
+void check_tuning(Meaning& m);
+// SCN204, 205, 219-224
+void check_ids(Meaning& m);
+void check_script(Meaning& m);
+void check_random(Meaning& m);
+void check_limits(Meaning& m);
+/// drawn: fields of the trigger that are drawn.
+void check_trigger(Meaning& m, const Trigger& trigger, const std::vector<DrawnField>& drawn,
+                   const std::string& at);
+void check_number(Meaning& m, const Target& target, const std::string& at);
+/// The smallest number of brokers that the target can match; 0 if unknown.
+std::int64_t least_down(Meaning& m, const Target& target);
+// SCN209-212, 216, 229
+void check_expect(Meaning& m);
+// SCN217, 227
+void check_references(Meaning& m);
+// SCN231, 232
+void check_proof(Meaning& m);
+
+}  // namespace brokersim

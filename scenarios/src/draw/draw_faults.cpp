@@ -1,0 +1,207 @@
+// Draws the random faults of one kind as elements of the plan.
+#include "faults/kinds.h"
+#include "scenarios/src/draw/draw_streams.h"
+#include "scenarios/src/format/scalar.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+namespace brokersim {
+namespace {
+
+constexpr std::array work_in_flight = {ArmOn::write, ArmOn::sync, ArmOn::group_window};
+
+Target default_target(const RandomFault& fault) {
+    switch (rules_of(fault.kind).target) {
+        case TargetUse::none:
+        case TargetUse::links:
+            return {.kind = TargetKind::all, .text = "all"};
+        case TargetUse::clients:
+            return {.kind = TargetKind::clients, .text = "clients"};
+        case TargetUse::brokers:
+            break;
+    }
+    // The target of an administrator is the broker that joins or takes over.
+    return fault.events.empty() || is_administration(fault.kind)
+               ? Target{.kind = TargetKind::one, .text = "one"}
+               : Target{.kind = TargetKind::source, .text = "source"};
+}
+
+/// The random streams of one kind, so that a new key changes no other draw.
+struct KindStreams {
+    KindStreams(const Draws& draws, const std::string& at)
+        : every{draws.stream(at + "/every")},
+          lasts{draws.stream(at + "/for")},
+          target{draws.stream(at + "/target")},
+          topology{draws.stream(at + "/topology")},
+          direction{draws.stream(at + "/direction")},
+          arm{draws.stream(at + "/arm")},
+          event{draws.stream(at + "/events")},
+          after{draws.stream(at + "/after")} {}
+
+    broker::Random every, lasts, target, topology, direction, arm, event, after;
+};
+
+/// The trigger of a fault that is drawn for the time `at`. It waits for an event only until the
+/// time of the `next` one: otherwise all faults that wait for a rare event would strike at once.
+Trigger draw_trigger(KindStreams& streams, const RandomFault& fault, Duration at, Duration next,
+                     const FaultPhase& phase) {
+    Trigger trigger;
+    if (fault.events.empty()) {
+        arm_or_place(streams.arm, fault.kind, at, trigger);
+        return trigger;
+    }
+    trigger.kind = Trigger::Kind::when;
+    trigger.event = fault.events[streams.event.below(fault.events.size())];
+    trigger.not_before = at;
+    if (fault.after) {
+        trigger.after = Duration{fault.after->draw(streams.after)};
+    }
+    trigger.not_after = std::min(next, phase.end - trigger.after) - Duration{1};
+    return trigger;
+}
+
+}  // namespace
+
+void arm_or_place(broker::Random& random, FaultKind kind, Duration at, Trigger& trigger) {
+    trigger.at = at;
+    Waits const waits = rules_of(kind).waits;
+    if (waits == Waits::always) {
+        // A stall has an effect only if the machine has work.
+        trigger.kind = Trigger::Kind::arm;
+        trigger.on = random.below(2) == 0 ? ArmOn::write : ArmOn::sync;
+        return;
+    }
+    if (waits == Waits::no || random.below(10) == 0) {
+        trigger.kind = Trigger::Kind::at;
+        return;
+    }
+    trigger.kind = Trigger::Kind::arm;
+    trigger.on = work_in_flight[random.below(work_in_flight.size())];
+}
+
+std::string drawn_id(FaultKind kind, std::size_t number) {
+    return fmt::format("{}#{}", name_of(kind), number);
+}
+
+bool is_drawn_id(std::string_view id) {
+    std::size_t const mark = id.find('#');
+    return mark != std::string_view::npos && fault_kind_named(id.substr(0, mark)).has_value();
+}
+
+void set_field(Trigger& trigger, ElementField field, std::int64_t value) {
+    switch (field) {
+        case ElementField::at:
+            trigger.at = Duration{value};
+            break;
+        case ElementField::not_before:
+            trigger.not_before = Duration{value};
+            break;
+        case ElementField::after:
+            trigger.after = Duration{value};
+            break;
+        case ElementField::lasts:
+        case ElementField::grace:
+        case ElementField::by:
+        case ElementField::factor:
+            break;  // not a field of a trigger
+    }
+}
+
+void set_field(Element& element, ElementField field, std::int64_t value) {
+    switch (field) {
+        case ElementField::at:
+        case ElementField::not_before:
+        case ElementField::after:
+            set_field(element.trigger, field, value);
+            break;
+        case ElementField::lasts:
+            element.lasts = Duration{value};
+            break;
+        case ElementField::grace:
+            element.grace = Duration{value};
+            break;
+        case ElementField::by:
+            element.by = Duration{value};
+            break;
+        case ElementField::factor:
+            element.factor = static_cast<std::uint32_t>(value);
+            break;
+    }
+}
+
+void draw_random_fault(Draws& draws, const RandomFault& fault, const FaultPhase& phase,
+                       std::vector<Element>& plan) {
+    const KindRules& rules = rules_of(fault.kind);
+    std::string const at = "/faults/random/" + std::string{name_of(fault.kind)};
+    broker::Random enabled = draws.stream(at + "/enabled");
+    bool const on = enabled.chance(fault.enabled);
+    if (fault.enabled.parts_per_billion < 1'000'000'000) {
+        draws.remember(at + "/enabled", on ? "true" : "false");
+    }
+    if (!on) {
+        return;
+    }
+    KindStreams streams{draws, at};
+    std::vector<broker::Random> arguments;
+    for (const DrawnField& field : fault.drawn) {
+        arguments.push_back(draws.stream(at + "/" + std::string{path_of(field.field)}));
+    }
+    auto const draw_arguments = [&](Element& element) {
+        for (std::size_t i = 0; i < arguments.size(); ++i) {
+            set_field(element, fault.drawn[i].field, fault.drawn[i].value.draw(arguments[i]));
+        }
+    };
+    Element common = fault.arguments;
+    common.kind = fault.kind;
+    common.scripted = false;
+    common.target = default_target(fault);
+    common.direction = fault.direction;
+    if (rules.placement == Placement::per_message) {
+        Element element = common;
+        element.id = drawn_id(fault.kind, 1);
+        element.probability = fault.probability;
+        element.lasts = fault.lasts ? Duration{fault.lasts->draw(streams.lasts)} : phase.end;
+        draw_arguments(element);
+        if (!fault.targets.empty()) {
+            element.target = fault.targets[streams.target.below(fault.targets.size())];
+        }
+        plan.push_back(std::move(element));
+        return;
+    }
+    if (!fault.every) {
+        return;
+    }
+    auto const gap = [&] {
+        return std::max(shortest_fault_gap, Duration{fault.every->draw(streams.every)});
+    };
+    Duration next = gap();
+    for (std::size_t number = 1; number <= faults_of_kind_at_most && next < phase.end; ++number) {
+        Duration const now = std::exchange(next, next + gap());
+        Element element = common;
+        element.id = drawn_id(fault.kind, number);
+        element.trigger = draw_trigger(streams, fault, now, next, phase);
+        if (element.trigger.not_after.value_or(now) < now) {
+            continue;  // its delay would end after the faults do
+        }
+        if (fault.lasts) {
+            element.lasts = Duration{fault.lasts->draw(streams.lasts)};
+        }
+        if (!fault.targets.empty()) {
+            element.target = fault.targets[streams.target.below(fault.targets.size())];
+        }
+        if (!fault.shapes.empty()) {
+            element.shape = fault.shapes[streams.topology.below(fault.shapes.size())];
+        }
+        if (fault.any_direction) {
+            element.direction = static_cast<Direction>(streams.direction.below(3));
+        }
+        draw_arguments(element);
+        plan.push_back(std::move(element));
+    }
+}
+
+}  // namespace brokersim

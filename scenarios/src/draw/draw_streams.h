@@ -1,0 +1,75 @@
+// Draws: the random streams of one run, each named by the JSON pointer of the value it draws.
+#pragma once
+
+#include "broker_core/base/random.h"
+#include "scenarios/src/draw/run_config.h"
+#include "scenarios/src/format/keys.h"
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace brokersim {
+
+/// Limits for random faults of one kind: a minimum distance and a maximum number, because a
+/// distribution that can draw 0 must not fill the plan.
+inline constexpr Duration shortest_fault_gap{1'000'000};
+inline constexpr std::uint32_t faults_of_kind_at_most = 10'000;
+/// Maximum topics that random faults create in one run: each topic costs time in every broker and
+/// check.
+inline constexpr std::uint32_t created_topics_at_most = 8;
+
+/// Draws values for one run and records them. Each JSON pointer has its own stream, so adding,
+/// moving or removing a key of a scenario changes no other draw.
+class Draws {
+public:
+    explicit Draws(std::uint64_t seed) : seed_{seed} {}
+
+    [[nodiscard]] broker::Random stream(std::string_view pointer, std::uint64_t entity = 0) const {
+        return broker::Random{seed_, pointer, entity};
+    }
+    /// Draws one value and records it, unless it is fixed. place, key: row of the table of keys,
+    /// which sets how the value is printed.
+    std::int64_t value(std::string_view pointer, std::string_view place, std::string_view key,
+                       const Distribution& distribution, std::uint64_t entity = 0);
+    void remember(std::string_view pointer, std::string_view value);
+
+    std::vector<std::string> lines;  // "pointer = value"
+
+private:
+    std::uint64_t seed_;
+};
+
+/// The part of the run phase in which faults start.
+struct FaultPhase {
+    Duration end;      // exclusive
+    Duration timeout;  // T_e: the longest election timeout that can be drawn
+    std::uint32_t brokers = 1;
+    bool unsafe_wipe = false;             // whether a wiped disk may keep its identity
+    std::vector<std::string> partitions;  // by dense id: "orders/0"
+    std::vector<std::uint32_t> replicas;  // by dense id: replicas at the start
+};
+
+/// Appends the elements of `fault` to the plan, ordered by time.
+void draw_random_fault(Draws& draws, const RandomFault& fault, const FaultPhase& phase,
+                       std::vector<Element>& plan);
+
+/// Appends elements for every class of faults that the seed enables, except kinds in `replaced`.
+void draw_swarm_faults(Draws& draws, const std::vector<RandomFault>& replaced,
+                       const FaultPhase& phase, std::vector<Element>& plan);
+
+/// Sets a field of an element, or of a step's trigger, to its drawn value.
+void set_field(Trigger& trigger, ElementField field, std::int64_t value);
+void set_field(Element& element, ElementField field, std::int64_t value);
+
+/// Makes nine of ten crashes and shutdowns wait for work in flight, because a fault between write
+/// and sync finds more bugs than one at a random time. Disk faults always wait for work in flight.
+void arm_or_place(broker::Random& random, FaultKind kind, Duration at, Trigger& trigger);
+
+/// The id of a drawn element, such as "crash#3" for the third drawn crash.
+std::string drawn_id(FaultKind kind, std::size_t number);
+/// Whether the id is such a one, or that of a fault which a drawn element brings along.
+bool is_drawn_id(std::string_view id);
+
+}  // namespace brokersim

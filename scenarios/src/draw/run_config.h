@@ -1,0 +1,137 @@
+// RunConfig: everything that one run needs, with all values of the run drawn from scenario and
+// seed.
+#pragma once
+
+#include "broker_core/base/tuning.h"
+#include "broker_core/broker/topics.h"
+#include "faults/disk_profile.h"
+#include "faults/fault.h"
+#include "scenarios/src/format/scenario.h"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace brokersim {
+
+/// A partition that remembers so many expired producers forgets none: no run has more of them.
+inline constexpr std::uint32_t producers_of_a_run_max = 1000;
+
+struct ProducerConfig {
+    ProducerAcks acks = ProducerAcks::all;
+    bool idempotent = true;
+    std::uint32_t batch_records = 1;  // maximum records per batch
+    std::uint32_t max_in_flight = 5;
+    std::uint32_t partitions_per_request = 1;  // at most
+    std::int32_t first_sequence = 0;
+    ProducerFlavour flavour = ProducerFlavour::careful;
+    Timestamps timestamps = Timestamps::now;
+    Distribution record_age;  // drawn for each record
+    Compression compression = Compression::none;
+    PayloadContent payload_content = PayloadContent::random;
+    Duration pause_for;  // now and then; 0: never
+    Duration linger;
+    Duration retry_backoff;
+    std::uint32_t retry_attempts = INT32_MAX;
+    std::uint64_t retry_budget = 0;  // bytes of retries that may store a copy; 0: no limit
+    Duration request_timeout;
+    Duration ack_timeout;  // for which brokers may wait for replicas; 0: as long as the producer
+    Duration delivery_timeout;
+
+    /// The timeout in a produce request. Kafka's own producer lets brokers wait as long as it waits
+    /// itself, librdkafka's a shorter time.
+    [[nodiscard]] Duration broker_timeout() const {
+        return ack_timeout != Duration{} && ack_timeout < request_timeout ? ack_timeout
+                                                                          : request_timeout;
+    }
+};
+
+/// A burst of messages, one every `interval`, that starts at a time or on an event.
+struct StepConfig {
+    std::string id;
+    Trigger trigger;
+    std::uint32_t messages = 0;
+    Duration interval;
+    std::optional<Target> via;
+};
+
+struct NodeStart {
+    std::uint32_t broker = 1;
+    Duration at;  // from the start of the run, during the warm-up
+};
+
+struct NodeClock {
+    Duration offset;             // of the wall clock
+    std::int32_t drift_ppm = 0;  // of wall and monotonic clock alike
+};
+
+struct DiskOfBroker {
+    DiskProfile profile = DiskProfile::strict;
+    std::uint64_t capacity = 0;  // bytes until the faults end; 0: no limit
+    std::uint64_t sector = 512;  // bytes that a power loss keeps or drops together
+    std::int64_t slowness = 1;   // factor on the operation times of the run
+    std::uint64_t reserve = 0;   // bytes beyond the capacity, for essential files
+};
+
+struct RunConfig {
+    std::uint64_t seed = 0;
+    /// Names the messages and disks. These names change compressed sizes and the order of members,
+    /// so only the seed decides them: an equivalent scenario must give the same run.
+    std::uint64_t run_id = 0;
+    std::uint32_t brokers = 3;
+    std::vector<broker::TopicConfig> topics;
+    bool movable = false;  // every broker may become a replica of every partition
+    broker::Tuning tuning;
+
+    // Drawn for each message or operation.
+    Distribution latency;
+    Distribution client_latency;
+    std::uint32_t queue_capacity = 0;  // datagrams in flight between two brokers; 0: no limit
+    Distribution disk_write;
+    Distribution disk_sync;
+    std::optional<Distribution> disk_read;  // none: as a write, and no time in recovery
+    std::vector<DiskOfBroker> disks;        // by broker - 1
+    Distribution payload;
+
+    std::vector<NodeClock> clocks;  // by broker - 1
+    std::vector<NodeStart> starts;  // ascending by time; every broker once
+
+    std::vector<ProducerConfig> producers;
+    std::uint32_t consumers = 1;
+    std::int32_t fetch_bytes = 1 << 18;  // bytes per partition that a consumer fetches at once
+    std::int32_t fetch_min_bytes = 1;    // for which a fetch waits
+    std::uint32_t partitions_per_request = 1;  // in a fetch, at most
+    Duration reread_after;                     // 0: consumers never start over
+    Duration lookup_every;                     // 0: no client looks up offsets
+    std::vector<StepConfig> steps;  // at least one: a continuous stream is one step at time 0
+    std::optional<Target> read_via;
+    std::optional<std::uint64_t> reader_stops_at;
+
+    /// Scripted and drawn elements. Drawn ones are `at` or `arm` elements inside the run phase.
+    std::vector<Element> plan;
+    FaultLimits limits;
+    HealMode heal = HealMode::all;
+
+    Duration warm_up;
+    Duration virtual_time;
+    std::optional<Duration> settle;
+    std::uint64_t max_events = 0;
+    Duration wall_limit;
+
+    /// All drawn values, as "pointer = value" lines for reports.
+    std::vector<std::string> drawn_values;
+};
+
+/// Draws a run. Each value has a random stream named by its JSON pointer, so adding, moving or
+/// removing a key changes no other draw.
+RunConfig draw_run(const Scenario& scenario, std::uint64_t seed);
+
+/// Random faults for the cluster and the workload of `seed`, as another seed would draw them. They
+/// create no topics, because those are part of the cluster.
+std::vector<Element> draw_other_faults(const Scenario& scenario, std::uint64_t seed,
+                                       std::uint64_t other);
+
+/// Whether the start of a partition's records may move.
+bool deletes_records(const RunConfig& config);
+
+}  // namespace brokersim

@@ -1,0 +1,111 @@
+// Stores diagnostics with their source lines.
+#include "scenarios/src/format/findings.h"
+
+#include "files/encoding.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace brokersim {
+namespace {
+
+/// Longer lines are not printed below the message.
+constexpr std::size_t longest_line_shown = 500;
+
+/// A line that people and tools can read: bytes that are no UTF-8 become U+FFFD.
+std::string readable(const std::string& line) {
+    std::string text;
+    for (std::size_t at = 0; at < line.size();) {
+        Character const one = character_at(line, at);
+        append_utf8(text, one.size == 0 ? 0xfffd : one.code);
+        at += std::max<std::size_t>(one.size, 1);
+    }
+    return text;
+}
+
+}  // namespace
+
+void Findings::add(Span span, std::string pointer, ValueError error,
+                   std::vector<std::string> notes) {
+    broken_.insert(pointer);
+    if (full()) {
+        return;
+    }
+    const SourceFile& file = files[span.file];
+    // A line may have a megabyte, and hundreds of mistakes.
+    std::string line = readable(file.line(span.line).substr(0, longest_line_shown + 1));
+    if (line.size() > longest_line_shown) {
+        line.clear();
+    }
+    diagnostics.push_back({.file = file.path,
+                           .line = span.line,
+                           .column = span.column,
+                           .end_column = span.column + span.length,
+                           .pointer = std::move(pointer),
+                           .code = std::move(error.code),
+                           .message = std::move(error.message),
+                           .help = std::move(error.help),
+                           .replacement = std::move(error.replacement),
+                           .notes = std::move(notes),
+                           .source_line = std::move(line)});
+}
+
+void Findings::error(Span span, std::string pointer, std::string code, std::string message,
+                     std::string help, std::string replacement) {
+    add(span, std::move(pointer),
+        {std::move(code), std::move(message), std::move(help), std::move(replacement)});
+}
+
+void Findings::warn(Span span, std::string pointer, std::string code, std::string message,
+                    std::string help) {
+    bool const known = broken_.contains(pointer);
+    bool const kept = !full();
+    std::string const at = pointer;
+    add(span, std::move(pointer), {std::move(code), std::move(message), std::move(help)});
+    if (!known) {
+        broken_.erase(at);
+    }
+    if (kept) {
+        diagnostics.back().severity = Severity::warning;
+    }
+}
+
+bool Findings::broken(std::string_view pointer) const {
+    auto const at = broken_.lower_bound(pointer);
+    if (at == broken_.end() || at->compare(0, pointer.size(), pointer) != 0) {
+        return false;
+    }
+    if (at->size() == pointer.size()) {
+        return true;
+    }
+    auto const inside = broken_.lower_bound(std::string{pointer} + "/");
+    return inside != broken_.end() &&
+           inside->compare(0, pointer.size() + 1, std::string{pointer} + "/") == 0;
+}
+
+std::string Findings::place(std::string_view what, const Span& span) const {
+    return fmt::format("note: {} is at {}:{}:{}", what, files[span.file].path, span.line,
+                       span.column);
+}
+
+std::string pointer_to(std::string_view parent, std::string_view key) {
+    std::string made{parent};
+    made += '/';
+    for (char const c : key) {
+        if (c == '~') {
+            made += "~0";
+        } else if (c == '/') {
+            made += "~1";
+        } else {
+            made += c;
+        }
+    }
+    return made;
+}
+
+std::string pointer_to(std::string_view parent, std::size_t index) {
+    return fmt::format("{}/{}", parent, index);
+}
+
+}  // namespace brokersim

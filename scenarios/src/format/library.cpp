@@ -1,0 +1,166 @@
+// Searches the folders of the library.
+#include "scenarios/src/format/library.h"
+
+#include "files/file_kind.h"
+#include "files/folder_walk.h"
+#include "files/installation.h"
+#include "files/text_input.h"
+#include "scenarios/src/syntax/suggest.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+
+namespace brokersim {
+namespace {
+
+namespace fs = std::filesystem;
+
+std::string lower_case(std::string text) {
+    std::transform(text.begin(), text.end(), text.begin(),
+                   [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
+    return text;
+}
+
+/// Whether a file in a folder is a scenario. The folders also contain the editor schema, pinned
+/// failures and results, which may have been renamed, so the content decides in the end.
+bool is_scenario(const fs::path& path) {
+    std::string const extension = lower_case(path.extension().string());
+    std::string const before = path.stem().extension().string();
+    if ((extension != ".json" && extension != ".jsonc") || before == ".schema" ||
+        before == ".repro") {
+        return false;
+    }
+    constexpr std::size_t enough = 4096;
+    tl::expected<Text, std::string> const begin = read_text(path.string(), enough);
+    return !begin || describe(kind_of(begin->text)).empty();
+}
+
+/// A broken link counts, so that the parser reports it.
+bool may_be_file(const fs::directory_entry& entry) {
+    std::error_code error;
+    return entry.is_regular_file(error) || error;
+}
+
+enum class UnreadableFolder : std::uint8_t { skip, refuse };
+
+/// name: opens only the files of that name.
+std::vector<std::string> scenarios_below(const std::vector<std::string>& roots,
+                                         std::optional<std::string_view> name,
+                                         UnreadableFolder unreadable = UnreadableFolder::skip) {
+    std::vector<std::string> paths;
+    for (const std::string& root : roots) {
+        FolderWalk const walk = walk_folder(root);
+        if (unreadable == UnreadableFolder::refuse) {
+            walk.require_complete();
+        }
+        for (const fs::directory_entry& entry : walk.entries) {
+            if ((!name || entry.path().stem().native() == *name) && may_be_file(entry) &&
+                is_scenario(entry.path())) {
+                paths.push_back(entry.path().lexically_normal().string());
+            }
+        }
+    }
+    std::sort(paths.begin(), paths.end());
+    paths.erase(std::unique(paths.begin(), paths.end()), paths.end());
+    return paths;
+}
+
+/// Whether the scenarios are those that belong to the program, not those of the working directory.
+bool uses_shared() {
+    static bool const uses = [] {
+        std::error_code ignored;
+        bool const has_own = installed_files().empty()
+                                 ? fs::is_directory("scenarios/library", ignored)
+                                 : is_checkout();
+        return !shared_files().empty() && !has_own;
+    }();
+    return uses;
+}
+
+std::string shared_path(const std::string& path) {
+    return uses_shared() ? shared_files() + "/" + path : path;
+}
+
+}  // namespace
+
+const std::vector<std::string>& library_roots() {
+    static const std::vector<std::string> roots = [] {
+        std::vector<std::string> found = {library_folder(), shared_path("scenarios/regressions")};
+        if (uses_shared() && !scenarios_below({own_folder()}, std::nullopt).empty()) {
+            found.insert(found.begin(), own_folder());
+        }
+        return found;
+    }();
+    return roots;
+}
+
+std::string library_folder() {
+    return shared_path("scenarios/library");
+}
+
+std::string own_folder() {
+    return uses_shared() ? "scenarios" : "scenarios/library/own";
+}
+
+std::string schema_path() {
+    return shared_path("scenarios/scenario.v1.schema.json");
+}
+
+std::vector<std::string> list_scenarios(const std::vector<std::string>& roots) {
+    return scenarios_below(roots, std::nullopt, UnreadableFolder::refuse);
+}
+
+FoundScenarios find_scenario(const std::string& name_or_path,
+                             const std::vector<std::string>& roots) {
+    FoundScenarios found;
+    std::error_code ignored;
+    if (fs::is_regular_file(name_or_path, ignored)) {
+        found.paths.push_back(name_or_path);
+        return found;
+    }
+    if (fs::is_directory(name_or_path, ignored)) {
+        found.paths = list_scenarios({name_or_path});
+        if (found.paths.empty()) {
+            found.error = fmt::format("no scenario file in {}", name_or_path);
+        }
+        return found;
+    }
+    if (std::size_t const at = name_or_path.rfind('@'); at != std::string::npos) {
+        found = find_scenario(name_or_path.substr(0, at), roots);
+        for (std::string& path : found.paths) {
+            path += name_or_path.substr(at);
+        }
+        return found;
+    }
+    found.paths = scenarios_below(roots, name_or_path);
+    if (found.paths.size() == 1) {
+        return found;
+    }
+    if (found.paths.size() > 1) {
+        found.error = fmt::format("SCN215: the name {} is used twice: {}", name_or_path,
+                                  fmt::join(found.paths, ", "));
+        found.paths.clear();
+        return found;
+    }
+    if (fs::is_regular_file(name_or_path + ".json", ignored)) {
+        found.error = fmt::format(
+            "no scenario, file or folder is called {0}; did you mean {0}.json?", name_or_path);
+        return found;
+    }
+    std::vector<std::string> names;
+    for (const std::string& path : scenarios_below(roots, std::nullopt)) {
+        names.push_back(fs::path{path}.stem().string());
+    }
+    std::vector<Candidate> candidates;
+    for (const std::string& name : names) {
+        candidates.push_back({name});
+    }
+    std::optional<std::string> const near = nearest(name_or_path, candidates);
+    found.error = fmt::format("no scenario, file or folder is called {}{}", name_or_path,
+                              near ? fmt::format("; did you mean {}?", *near) : "");
+    return found;
+}
+
+}  // namespace brokersim

@@ -1,0 +1,274 @@
+// Scenario: a checked scenario file as typed data, with every default filled in.
+//
+// Keys and units are those of the file format (`brokersim scenario doc`); durations are
+// nanoseconds, sizes bytes, probabilities parts per billion. A Distribution is drawn once per run
+// unless noted.
+#pragma once
+
+#include "broker_core/base/tuning.h"
+#include "broker_core/broker/topics.h"
+#include "faults/fault.h"
+#include "scenarios/src/format/value.h"
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace brokersim {
+
+/// A field of an element, or of a step's trigger, that can be a distribution.
+enum class ElementField : std::uint8_t { at, not_before, after, lasts, grace, by, factor };
+
+/// The path of the field within its element: "for", "when/after", "args/by".
+constexpr std::string_view path_of(ElementField field) {
+    constexpr std::array<std::string_view, 7> paths = {
+        "at", "when/not_before", "when/after", "for", "args/grace", "args/by", "args/factor"};
+    return paths[static_cast<std::size_t>(field)];
+}
+
+struct DrawnField {
+    ElementField field = ElementField::at;
+    Distribution value;
+};
+
+struct TopicSpec {
+    std::string name = "orders";
+    Distribution partitions = Distribution::fixed(1);
+    std::optional<Distribution> replication_factor;  // none: min(3, brokers)
+    Distribution min_insync_replicas = Distribution::fixed(0);
+    Distribution retention_bytes = Distribution::fixed(0);
+    Distribution retention_time = Distribution::fixed(0);
+    Distribution first_offset = Distribution::fixed(0);
+};
+
+struct ClusterSpec {
+    Distribution brokers = Distribution::fixed(3);
+    Distribution durability = Distribution::fixed(0);  // words as broker::Durability
+    Distribution strict_unknown_producer = Distribution::fixed(1);
+    std::vector<TopicSpec> topics = {TopicSpec{}};
+    // Drawn per message.
+    Distribution latency = Distribution::uniform(200'000, 1'000'000);
+    Distribution client_latency = Distribution::uniform(100'000, 500'000);
+    Distribution queue_capacity = Distribution::fixed(0);  // between two brokers; 0: no limit
+    // Drawn per operation.
+    Distribution disk_write = Distribution::uniform(20'000, 200'000);
+    Distribution disk_sync = Distribution::exponential(2'000'000, 200'000'000);
+    std::optional<Distribution> disk_read;                // none: as disk_write; 0 in recovery
+    Distribution disk_sector = Distribution::fixed(0);    // 0: 512 bytes, 1: 4 KiB
+    Distribution disk_profile = Distribution::fixed(0);   // words as DiskProfile
+    Distribution disk_capacity = Distribution::fixed(0);  // bytes; 0: from the profile
+    Distribution disk_mixed = Distribution::fixed(0);     // 1: drawn for each broker
+    // Drawn per broker. Clock rates always differ: equal rates would hide split votes.
+    Distribution clock_offset = Distribution::uniform(-1'000'000, 1'000'000);
+    Distribution clock_drift_ppm = Distribution::uniform(-200, 200);
+    bool start_any_order = false;                         // else ascending
+    Distribution start_stagger = Distribution::fixed(0);  // between two starts
+    std::string image;                         // path; format 1 keeps the key, but it has no effect
+    std::optional<Distribution> disk_reserve;  // bytes; none: 0
+};
+
+enum class ProducerAcks : std::uint8_t { none, leader, all };
+
+/// One burst of a workload made of steps.
+struct StepSpec {
+    std::string id;
+    std::optional<Duration> at;   // from the start of the run phase
+    std::optional<Trigger> when;  // or on an event
+    Distribution messages = Distribution::fixed(1);
+    std::int64_t rate_mhz = 0;      // messages per 1000 s; 0: as the workload
+    std::optional<Target> via;      // the broker contacted first
+    std::vector<DrawnField> drawn;  // of its trigger
+};
+
+/// The content of message values after their id.
+enum class PayloadContent : std::uint8_t {
+    random,     // random bytes
+    zeros,      // only zeros, like an unwritten disk
+    zero_runs,  // random bytes and zeros in turn, 64 bytes each
+};
+
+/// How an idempotent producer treats a batch of unknown fate (KIP-360). "default" and "bump" retry
+/// it with the same id, epoch and sequence number. After the producer gives up the batch, no later
+/// batch may use that sequence number.
+enum class ProducerFlavour : std::uint8_t {
+    careful,       // then takes a new producer id; "default" in files
+    naive_bump,    // retries at once under a new epoch, so brokers cannot recognise the batch
+    bump,          // then raises its epoch, as Kafka clients do since 2.5
+    implicit_ack,  // as bump, and takes an ack for that of all earlier batches, as librdkafka does
+};
+
+/// What the clock of a producer shows, which stamps its records.
+enum class Timestamps : std::uint8_t {
+    now,           // the true time in milliseconds, as Kafka's format has it
+    seconds,       // the true time in another unit
+    microseconds,  // likewise
+    ahead,         // two days ahead
+    past,          // ten years ago; negative, as the clock of a run begins at 0
+    skewed,        // 1.5 s ahead: about as long as the timeouts and limits of a run
+    days_ahead,    // thirty days ahead: more milliseconds than a signed 32-bit integer holds
+    log_append,    // the true time, in batches marked LogAppendTime: records share the latest
+};
+
+/// The codec of a producer's batches, in the order of their numbers in Kafka's record format.
+enum class Compression : std::uint8_t { none, gzip, snappy, lz4, zstd };
+
+struct WorkloadSpec {
+    Distribution producers = Distribution::fixed(1);
+    Distribution consumers = Distribution::fixed(1);
+    // Drawn per producer; words as ProducerAcks.
+    Distribution acks = Distribution::fixed(2);
+    Distribution idempotent = Distribution::fixed(1);
+    Distribution messages = Distribution::fixed(100);       // of all producers together
+    Distribution rate_mhz = Distribution::fixed(100'000);   // messages per 1000 s, together
+    Distribution payload = Distribution::fixed(100);        // bytes of a value, per message
+    Distribution payload_content = Distribution::fixed(0);  // words as PayloadContent
+    Distribution batch_records = Distribution::fixed(1);    // maximum records per batch
+    Distribution linger = Distribution::fixed(0);
+    Distribution max_in_flight = Distribution::fixed(5);
+    Distribution partitions_per_request = Distribution::fixed(1);
+    Distribution first_sequence = Distribution::fixed(0);
+    Distribution flavour = Distribution::fixed(0);      // per producer; words as ProducerFlavour
+    Distribution timestamps = Distribution::fixed(0);   // per producer; words as Timestamps
+    Distribution record_age = Distribution::fixed(0);   // per record; at the time of its batch
+    Distribution compression = Distribution::fixed(0);  // per producer; words as Compression
+    Distribution pause_for = Distribution::fixed(0);    // per producer; 0: it never pauses
+    Distribution retry_backoff = Distribution::fixed(100'000'000);
+    Distribution retry_attempts = Distribution::fixed(INT32_MAX);
+    Distribution retry_budget = Distribution::fixed(0);  // bytes per producer; 0: no limit
+    Distribution request_timeout = Distribution::fixed(1'000'000'000);
+    Distribution ack_timeout = Distribution::fixed(0);  // 0: as request_timeout
+    Distribution delivery_timeout = Distribution::fixed(30'000'000'000);
+    Distribution fetch_bytes = Distribution::fixed(1 << 18);
+    Distribution fetch_min_bytes = Distribution::fixed(1);
+    Distribution reread_after = Distribution::fixed(0);  // 0: consumers never start over
+    Distribution lookup_every = Distribution::fixed(0);  // 0: no client looks up offsets
+    std::optional<Target> read_via;                      // the broker consumers contact first
+    std::optional<std::int64_t> reader_stops_at;         // demonstrations only
+    std::vector<StepSpec> steps;                         // instead of one stream
+};
+
+/// Knobs of the broker, each fixed or drawn; all others have their default.
+struct TuningSpec {
+    bool swarm = false;  // a quarter of the knobs not listed get an unusual value
+    struct Knob {
+        std::string name;  // "wal.segment_bytes"; table: scenarios/src/format/knobs.h
+        Distribution value;
+    };
+    std::vector<Knob> knobs;
+};
+
+/// Random faults of one kind.
+struct RandomFault {
+    FaultKind kind = FaultKind::crash;
+    Probability enabled{1'000'000'000};  // that a seed has this kind
+    std::optional<Distribution> every;   // between two of them; message faults: none
+    Probability probability;             // per message, for drop, duplicate, reorder
+    std::optional<Distribution> lasts;
+    std::vector<Target> targets;  // one is drawn
+    std::vector<Shape> shapes;    // partition: one is drawn
+    Direction direction = Direction::both;
+    bool any_direction = false;         // drawn
+    Element arguments;                  // crash, grace, by, factor, point
+    std::vector<DrawnField> drawn;      // of the arguments, at each use
+    std::vector<std::string> events;    // each fault waits for one of them, drawn
+    std::optional<Distribution> after;  // its delay after that event
+};
+
+/// An element of a script. Fields that are distributions have their smallest value until drawn.
+struct ScriptElement : Element {
+    ScriptElement() = default;
+    // Implicit, so that a drawn plan can be written as a script.
+    ScriptElement(Element element) : Element{std::move(element)} {}
+
+    std::vector<DrawnField> drawn;
+};
+
+/// strict: never more damage at once than a correct broker survives. beyond: more, on purpose; loss
+/// and standstill that the damage causes are excused, and nothing else.
+enum class Budget : std::uint8_t { strict, beyond };
+
+struct FaultLimits {
+    Budget budget = Budget::strict;
+    bool keep_quorum = false;  // at most a minority down or cut off at a time
+    std::optional<std::int64_t> max_down;
+    std::optional<std::int64_t> max_damaged;  // brokers at a time, whatever the budget
+    bool unsafe_wipe = false;                 // a wiped disk may keep its identity
+    Duration stop_before_end;
+};
+
+/// What heals when the faults end. core: only a drawn set of brokers with a quorum of every
+/// partition heals; all others stay as they are.
+enum class HealMode : std::uint8_t { all, core };
+
+struct FaultSpec {
+    std::vector<ScriptElement> script;
+    bool swarm = false;  // draws kinds and intensities; `random` replaces them
+    std::vector<RandomFault> random;
+    Distribution heal = Distribution::fixed(0);  // HealMode
+    FaultLimits limits;
+};
+
+struct RunSpec {
+    Distribution warm_up = Distribution::fixed(2'000'000'000);
+    Distribution virtual_time = Distribution::fixed(10'000'000'000);
+    std::optional<Duration> settle;  // none: derived from timeouts and sizes
+    std::uint64_t max_events = 20'000'000;
+    Duration wall_limit = Duration{60'000'000'000};
+    std::uint64_t seed_count = 1;
+    std::vector<std::uint64_t> seed_list;  // distinct; if not empty, replaces the count
+};
+
+enum class VoidReason : std::uint8_t {
+    none,
+    start_failed,
+    fault_without_effect,
+    fault_refused,
+    probe_not_reached,
+    broken_accounting,
+};
+
+struct ExpectSpec {
+    enum class Kind : std::uint8_t { holds, violates, voids } kind = Kind::holds;
+    std::vector<std::string> holds;  // properties or groups that this scenario tests
+    std::string violates;            // a property, an invariant id or an anomaly code
+    std::uint64_t in_seeds_at_least_ppb = 1'000'000'000;
+    std::uint64_t in_seeds_of = 0;  // seeds without --seeds; 0: run.seeds
+    VoidReason voids = VoidReason::none;
+    std::vector<std::string> reaches;    // probes that every run must reach
+    std::vector<std::string> sometimes;  // probes or judge notes that one seed must reach
+};
+
+/// A seed that failed before; `run` plays it first.
+struct Regression {
+    std::uint64_t seed = 0;
+    std::string violated;   // property, check id or anomaly; empty: unknown
+    std::string signature;  // as printed at the time
+    std::string commit;
+    std::string issue;
+    std::string found;  // date
+    std::string repro;  // path of a pinned file
+};
+
+struct Scenario {
+    std::string name;  // of a child of a matrix: name@acks=1,brokers=3
+    std::string why;
+    std::vector<std::string> tags;
+    std::vector<std::string> covers;
+    std::string path;  // of the file it came from
+    ClusterSpec cluster;
+    WorkloadSpec workload;
+    TuningSpec tuning;
+    std::string plant;  // planted bug, by id or name; empty: none
+    FaultSpec faults;
+    RunSpec run;
+    ExpectSpec expect;
+    std::vector<Regression> regressions;
+    /// 64-bit hash of the resolved form, without names and comments.
+    std::uint64_t hash = 0;
+};
+
+}  // namespace brokersim

@@ -1,0 +1,32 @@
+// Parses targets and topologies: which brokers or clients a fault affects, by number or by role.
+#pragma once
+
+#include "faults/fault.h"
+#include "scenarios/src/format/object_reader.h"
+#include "scenarios/src/format/scenario.h"
+
+#include <optional>
+#include <string_view>
+
+namespace brokersim {
+
+/// Reads a target. Looks up partitions in `topics` (SCN203). Returns nullopt and reports an error
+/// if the target is invalid.
+std::optional<Target> read_target(Findings& findings, const JsonValue& value,
+                                  const std::string& pointer, const std::vector<TopicSpec>& topics);
+
+/// Returns the dense id of "topic/number". Reports SCN203 and returns nullopt if there is no such
+/// partition.
+std::optional<std::uint32_t> read_partition(Findings& findings, const JsonValue& value,
+                                            const std::string& pointer,
+                                            const std::vector<TopicSpec>& topics);
+
+std::optional<Shape> shape_named(std::string_view name);
+std::string_view name_of(Shape shape);
+
+/// Reads groups of targets, such as [["leader(orders/0)", "clients"], ["rest"]].
+std::vector<std::vector<Target>> read_groups(Findings& findings, const JsonValue& value,
+                                             const std::string& pointer,
+                                             const std::vector<TopicSpec>& topics);
+
+}  // namespace brokersim

@@ -1,0 +1,37 @@
+// Finds and runs the executables with planted bugs.
+#include "sim/planted/mutant.h"
+
+#include "faults/mutant_table.h"
+#include "files/installation.h"
+#include "sim/planted/planted_name.h"
+
+#include <filesystem>
+
+namespace brokersim {
+
+std::string_view planted_mutant() {
+    return planted_name();
+}
+
+std::string mutant_name(const std::string& plant) {
+    const MutantRow* const row = find_mutant(plant);
+    return row == nullptr ? plant : std::string{row->name};
+}
+
+std::string mutant_executable(const std::string& name) {
+    std::error_code error;
+    std::filesystem::path const self = std::filesystem::read_symlink("/proc/self/exe", error);
+    if (error) {
+        return "";
+    }
+    std::filesystem::path folder = self.parent_path();
+    if (planted_mutant().empty()) {
+        // PREFIX/lib/brokersim for PREFIX/bin/brokersim; in a build, a folder beside the clean one.
+        folder = installed_files().empty() ? folder / "mutants"
+                                           : folder.parent_path() / "lib" / "brokersim";
+    }
+    std::filesystem::path const path = folder / ("brokersim-" + name);
+    return std::filesystem::exists(path, error) ? path.string() : "";
+}
+
+}  // namespace brokersim

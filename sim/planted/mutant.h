@@ -1,0 +1,19 @@
+// Selects the executable for a scenario: the clean one, or the one with its planted bug.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace brokersim {
+
+/// Name of the bug planted in this executable; empty in the clean one.
+std::string_view planted_mutant();
+
+/// The mutant's name for `plant`, which is its id or its name; `plant` itself if the catalogue has
+/// neither.
+std::string mutant_name(const std::string& plant);
+
+/// Path of the executable with that mutant, beside this one; empty if it was not built.
+std::string mutant_executable(const std::string& name);
+
+}  // namespace brokersim

@@ -1,0 +1,26 @@
+// How many processes a command runs at once if its user does not say.
+#pragma once
+
+#include "sim/process/cgroup_limits.h"
+
+#include <cstdint>
+
+namespace brokersim {
+
+/// The address space of a worker, unless --memory sets another.
+inline constexpr std::uint64_t default_worker_mib = 2048;
+
+struct WorkerCount {
+    std::uint32_t workers = 1;
+    std::uint32_t processors = 1;  // more than the workers if memory is short
+};
+
+/// One worker for each processor that the affinity mask and the CPU quota allow, but no more than
+/// fit into the memory limit with `mib_each`, and at least one. 0 MiB count as the default.
+WorkerCount count_workers(std::uint32_t in_affinity_mask, const CgroupLimits& limits,
+                          std::uint64_t mib_each);
+
+/// The same for this process.
+WorkerCount count_workers(std::uint64_t mib_each = default_worker_mib);
+
+}  // namespace brokersim
