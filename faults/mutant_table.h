@@ -11,7 +11,7 @@ struct MutantRow {
     std::string_view name;  // name of the patch file without its extension
 };
 
-/// One row per patch in faults/mutants, in the order of its CMakeLists.txt.
+/// One row per patch in faults/mutants, sorted by name.
 std::span<const MutantRow> mutant_table();
 
 /// The row whose id or name is `text`, or nullptr.

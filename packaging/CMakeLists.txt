@@ -52,7 +52,8 @@ if(BROKERSIM_PLANTS)
         COMPONENT planted EXCLUDE_FROM_ALL)
     install(DIRECTORY ${PROJECT_BINARY_DIR}/sim/mutants/ DESTINATION lib/brokersim
         USE_SOURCE_PERMISSIONS COMPONENT planted EXCLUDE_FROM_ALL
-        FILES_MATCHING PATTERN "brokersim-*" PATTERN "brokerd-*" PATTERN CMakeFiles EXCLUDE)
+        FILES_MATCHING REGEX "/broker(sim|d)-[^/]*$" REGEX "/planted_[^/]*_broker(sim|d)$"
+        PATTERN CMakeFiles EXCLUDE)
 endif()
 
 # For find_package(brokersim), on request: cmake --install FOLDER --component development. Real

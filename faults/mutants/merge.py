@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Merges planted bugs into one copy of their sources, so that the compiler reads these only once.
 
-Each function that a patch changes gets the patched body as a branch before its own. The name that
-the executable is linked with selects the branch (mutation testing calls this a schema).
+Each function that a patch changes gets the patched body as a branch before its own. planted_name()
+selects the branch when the program starts (mutation testing calls this a schema).
 A patch may therefore change the bodies of functions only.
 
 usage: merge.py [--defects] ROOT OUT (SOURCE|PATCH)...
@@ -17,8 +17,11 @@ import subprocess
 import sys
 
 FUNCTION_END = re.compile(r"( *)\}")
-LINKED_NAME = """#include "sim/planted/planted_name.h"
+PLANTED_NAME = """#include "sim/planted/planted_name.h"
 #include <string_view>
+const char* brokersim::merged_bugs() {
+    return "NAMES";
+}
 static bool is_planted(std::string_view name) {
     return name == brokersim::planted_name();
 }
@@ -86,30 +89,36 @@ def patched_pieces(source: pathlib.Path, original: list[Piece], patch: pathlib.P
     return patched
 
 
-def merged(source: pathlib.Path, patches: list[pathlib.Path]) -> str:
+def flag(bug: str) -> str:
+    return "has_bug_" + bug.replace("-", "_")
+
+
+def merged(source: pathlib.Path, patches: list[pathlib.Path]) -> tuple[str, list[str]]:
+    """The source with its bugs, and the names of those that fit."""
     original = pieces(source.read_text())
     text = ""
     bugs = {}
     for patch in patches:
-        flag = "has_bug_" + patch.stem.replace("-", "_")
         try:
-            bugs[flag] = patched_pieces(source, original, patch)
-            text += f'static bool const {flag} = is_planted("{patch.stem}");\n'
+            bugs[patch.stem] = patched_pieces(source, original, patch)
+            text += f'static bool const {flag(patch.stem)} = is_planted("{patch.stem}");\n'
         except Unfit as reason:
             text += f"// {patch.name}: error: {reason}\n"
     for place, piece in enumerate(original):
-        branches = "".join(f"if ({flag}) {{\n{patched[place].text(source)}}} else "
-                           for flag, patched in bugs.items() if patched[place] != piece)
+        branches = "".join(f"if ({flag(bug)}) {{\n{patched[place].text(source)}}} else "
+                           for bug, patched in bugs.items() if patched[place] != piece)
         text += f"{branches}{{\n{piece.text(source)}}}\n" if branches else piece.text(source)
-    return text
+    return text, list(bugs)
 
 
-def write(root: pathlib.Path, out: pathlib.Path, paths: list[pathlib.Path], selector: str) -> None:
+def write(root: pathlib.Path, out: pathlib.Path, paths: list[pathlib.Path], defects: bool) -> None:
     """Leaves an equal file untouched: a change to the header of a patch compiles nothing."""
     patches = [path for path in paths if path.suffix == ".patch"]
-    text = selector
-    text += "".join(merged(path, [patch for patch in patches if source_of(root, patch) == path])
-                    for path in paths if path not in patches)
+    sources = [merged(path, [patch for patch in patches if source_of(root, patch) == path])
+               for path in paths if path not in patches]
+    names = " ".join(name for _, names in sources for name in names)
+    text = NAME_IN_ENVIRONMENT if defects else PLANTED_NAME.replace("NAMES", names)
+    text += "".join(source for source, _ in sources)
     if not out.exists() or out.read_text() != text:
         out.write_text(text)
 
@@ -117,4 +126,4 @@ def write(root: pathlib.Path, out: pathlib.Path, paths: list[pathlib.Path], sele
 if __name__ == "__main__":
     of_checkers = sys.argv[1] == "--defects"
     root_folder, out_file, *inputs = map(pathlib.Path, sys.argv[2 if of_checkers else 1:])
-    write(root_folder, out_file, inputs, NAME_IN_ENVIRONMENT if of_checkers else LINKED_NAME)
+    write(root_folder, out_file, inputs, of_checkers)

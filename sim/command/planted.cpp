@@ -1,5 +1,5 @@
-// The name of the bug planted in this executable. It has a section of its own, so that the build
-// can write another name into a copy of the executable (faults/mutants/CMakeLists.txt).
+// Fixes the planted bug of a program at compile time: none in brokersim, and the bug of the patch
+// in a program that `mutants run --patch` builds.
 #include "sim/planted/planted_name.h"
 
 #ifndef BROKERSIM_MUTANT
@@ -9,8 +9,7 @@
 namespace brokersim {
 
 const char* planted_name() {
-    [[gnu::section(".planted_name")]] static const char name[256] = BROKERSIM_MUTANT;
-    return name;
+    return BROKERSIM_MUTANT;
 }
 
 }  // namespace brokersim

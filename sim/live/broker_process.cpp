@@ -119,7 +119,8 @@ std::string brokerd_executable(const std::string& plant) {
     for (const std::filesystem::path& folder : folders) {
         std::error_code ignored;
         if (std::filesystem::exists(folder / name, ignored)) {
-            return std::filesystem::weakly_canonical(folder / name, ignored).string();
+            // A link stays unresolved, because its name selects the bug.
+            return (std::filesystem::weakly_canonical(folder, ignored) / name).string();
         }
     }
     throw LiveError{

@@ -12,3 +12,7 @@ add_dependencies(brokersim_planted brokersim_source_id)
 set_source_files_properties(source_id.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON
     INCLUDE_DIRECTORIES ${CMAKE_CURRENT_BINARY_DIR}
     OBJECT_DEPENDS ${CMAKE_CURRENT_BINARY_DIR}/source_id.inc)
+
+# For the programs that hold several planted bugs (faults/mutants/CMakeLists.txt).
+add_library(brokersim_name_from_link OBJECT EXCLUDE_FROM_ALL name_from_link.cpp)
+target_link_libraries(brokersim_name_from_link PUBLIC brokersim::process)

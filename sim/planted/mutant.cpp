@@ -4,6 +4,7 @@
 #include "faults/mutant_table.h"
 #include "files/installation.h"
 #include "sim/planted/planted_name.h"
+#include "sim/process/own_executable.h"
 
 #include <filesystem>
 
@@ -20,11 +21,7 @@ std::string mutant_name(const std::string& plant) {
 
 std::string mutant_executable(const std::string& name) {
     std::error_code error;
-    std::filesystem::path const self = std::filesystem::read_symlink("/proc/self/exe", error);
-    if (error) {
-        return "";
-    }
-    std::filesystem::path folder = self.parent_path();
+    std::filesystem::path folder = std::filesystem::path{own_executable()}.parent_path();
     if (planted_mutant().empty()) {
         // PREFIX/lib/brokersim for PREFIX/bin/brokersim; in a build, a folder beside the clean one.
         folder = installed_files().empty() ? folder / "mutants"

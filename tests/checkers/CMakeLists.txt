@@ -6,29 +6,6 @@
 # those from their archives. All other objects are those of the tests, of brokersim, or of the
 # planted bug of the broker that a witness names.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
-set(checker_names
-    checks-stripped
-    disk-never-tears
-    duplicate-without-copy
-    effect-claimed-without-copy
-    judge-ack-without-offset-ignored
-    judge-acked-offset-compared
-    judge-assign-resets-positions
-    judge-crossed-off-at-first-read
-    judge-duplicates-legal-without-idempotence
-    judge-failed-taken-for-unknown
-    judge-log-start-forgotten
-    judge-one-report-per-reader
-    judge-order-of-the-container
-    judge-redelivery-called-duplicate
-    judge-unknown-taken-for-failed
-    judge-void-and-excused-ignored
-    leader-is-oldest-term
-    liveness-not-asserted
-    log-shape-returns-silently
-    power-loss-keeps-all
-    state-persists-as-one-unit
-    violation-swallowed)
 
 # Build types in which a CHECK must trip; a patch that breaks CHECK names them as witnesses.
 set(canary_plain -O0)
@@ -67,9 +44,11 @@ function(add_witness kind subject)
         set(objects $<TARGET_OBJECTS:${subject}>)
         set(libraries $<TARGET_PROPERTY:${subject},LINK_LIBRARIES>)
     elseif(kind STREQUAL "bug")
-        get_property(bug GLOBAL PROPERTY brokersim_mutant_${subject})
+        get_property(bug GLOBAL PROPERTY "planted bug ${subject}")
+        list(POP_FRONT bug name unit)
         set(target defects-${subject})
-        get_property(objects GLOBAL PROPERTY "objects of ${bug}")
+        set(objects $<TARGET_OBJECTS:${unit}> ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp)
+        set(definitions BROKERSIM_MUTANT="${name}")
         set(libraries brokersim_main)
     else()
         set(target defects-brokersim)
@@ -79,6 +58,7 @@ function(add_witness kind subject)
     if(NOT TARGET ${target})
         add_executable(${target} $<TARGET_OBJECTS:defects> ${objects})
         target_link_libraries(${target} PRIVATE ${libraries} brokersim::sim)
+        target_compile_definitions(${target} PRIVATE ${definitions})
         target_link_options(${target} PRIVATE -Wl,--strip-debug)  # which halves the time
     endif()
 endfunction()
@@ -88,8 +68,9 @@ if(NOT BROKERSIM_PLANTS)
 endif()
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR})
 set(inputs "")
-foreach(name IN LISTS checker_names)
-    set(patch ${PROJECT_SOURCE_DIR}/faults/mutants/checker/${name}.patch)
+file(GLOB patches ${PROJECT_SOURCE_DIR}/faults/mutants/checker/*.patch)
+foreach(patch IN LISTS patches)
+    cmake_path(GET patch STEM name)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${patch})
     brokersim_patched_source(${patch} source)
     if(source MATCHES "\\.cpp$")

@@ -86,7 +86,6 @@ def is_checker_source(target):
 
 def check_checkers(report):
     """Defects of the checkers: each names a witness; X1 to X8 and Y1 to Y12 are all there."""
-    listed = (ROOT / "tests/checkers/CMakeLists.txt").read_text().split()
     missing = {f"X{i}" for i in range(1, 9)} | {f"Y{i}" for i in range(1, 13)}
     for path in sorted((ROOT / CHECKERS).glob("*.patch")):
         where = path.relative_to(ROOT).as_posix()
@@ -97,8 +96,6 @@ def check_checkers(report):
         if not all(keys) or not {"id", "title", "story", "witness"} <= found:
             report(where, "the header is id, title, story, perhaps source, and witness")
         missing.discard(lines[0].removeprefix("# id: "))
-        if path.stem not in [word.rstrip(")") for word in listed]:
-            report(where, "tests/checkers/CMakeLists.txt does not list it")
         check_diff(where, path, lines[begin:], is_checker_source, report)
     if missing:
         report(CHECKERS, f"no patch for {', '.join(sorted(missing))}")
@@ -107,7 +104,6 @@ def check_checkers(report):
 def check_mutants(report):
     check_checkers(report)
     names = {}
-    listed = (ROOT / FOLDER / "CMakeLists.txt").read_text().split()
     for path in sorted((ROOT / FOLDER).rglob("*.patch")):
         where = path.relative_to(ROOT).as_posix()
         if path.parent != ROOT / FOLDER:
@@ -116,8 +112,6 @@ def check_mutants(report):
         begin = next((i for i, line in enumerate(lines) if line.startswith("--- ")), len(lines))
         if not re.fullmatch(r"[a-z0-9]+(-[a-z0-9]+)*", path.stem):
             report(where, "the name is short kebab-case")
-        if path.stem not in [word.rstrip(")") for word in listed]:
-            report(where, f"{FOLDER}/CMakeLists.txt does not list it")
         mutant = check_header(where, lines[:begin], report)
         if mutant in names:
             report(where, f"{mutant} is also {names[mutant]}")
