@@ -1,4 +1,7 @@
-// Tuning: every parameter that an operator can set, with its default.
+// Tuning: the parameters of a broker, with the defaults of the simulator.
+//
+// Scenarios can set most of them. brokerd has other defaults (posix/machine_tuning.cpp), and flags
+// for only a few.
 #pragma once
 
 #include "broker_core/base/time.h"

@@ -31,6 +31,10 @@
 // the longest time. A permissive table lets an unknown producer begin at any sequence, as Kafka
 // does since 2.5. A strict table concludes that an earlier batch is missing; once it has forgotten
 // a producer it cannot tell, and the leader must find out (broker/overtake_guard.h).
+//
+// An expired producer may restart at sequence 0 under the same epoch, once that batch is older than
+// the five in the table; until then the batch counts as a retry. A late retry of the first batch
+// looks like such a restart and is stored again, so the expiry must exceed the delivery timeout.
 // Source: KIP-98, KIP-360; Kafka ProducerStateManager and ProducerAppendInfo.
 #pragma once
 

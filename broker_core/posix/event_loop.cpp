@@ -143,6 +143,8 @@ public:
 private:
     /// After the machine has started, this takes as long as the disk needs for the whole log. No
     /// connection is accepted meanwhile: a client would wait for an answer that other brokers have.
+    /// A start that fails on one partition may already have rewritten the files of earlier ones,
+    /// and applied their retention.
     bool boot() {
         log_.say("starts: reads the log of {} partitions", topics_.partitions().size());
         std::vector<wal::RecoveryReport> unreported;
