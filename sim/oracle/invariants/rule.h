@@ -115,6 +115,8 @@
 //     hears its leader.
 //     handovers.h: a leader that stops or leaves tells a complete successor to campaign, and that
 //     one does.
+//     A replica without a leader obeys an operator's order to continue alone. Other voters that
+//     learn of the order's term stop campaigning, but only until they have the order's log entry.
 //     A replica without a leader obeys an order to continue alone.
 //
 // The broker, as its clients see it.
@@ -200,8 +202,9 @@
 // B19 MinInsync: in_sync_rule.h, relayed_sync.h
 //     A leader refuses batches with acks=all while fewer replicas are in sync than
 //     min_insync_replicas demands (Kafka: NOT_ENOUGH_REPLICAS). It names none as in sync to clients
-//     that has long lacked entries.
-//     Followers omit the voters that the notice of their leader names.
+//     that has long lacked entries, and omits no voter that has caught up.
+//     Other brokers omit a voter exactly while the newest notice of the leader names it. Only the
+//     leader sends such notices.
 //     A leader keeps telling the other brokers of a voter that is out of sync.
 // B20 ProduceWait: produce_waits.h
 //     A produce request with acks=all is answered when the time is over for which its producer lets
@@ -219,7 +222,7 @@
 //     A fresh acks=all message is acknowledged, and each consumer that is behind receives
 //     further records.
 // L3  sim/world/settlement.cpp
-//     All replicas of a partition are equal.
+//     All replicas of a partition are equal, and a broker on a new disk is a member again.
 //     An accepted change of members is complete if its voters run.
 //     sim/world/metadata_rule.h: every broker names the leader, the replicas and those in sync, and
 //     lists no reassignment that could finish.
