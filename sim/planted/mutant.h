@@ -13,7 +13,7 @@ std::string_view planted_mutant();
 /// neither.
 std::string mutant_name(const std::string& plant);
 
-/// Path of the executable with that mutant, beside this one; empty if it was not built.
+/// Path of the link brokersim-NAME in this build or installation; empty if it does not exist.
 std::string mutant_executable(const std::string& name);
 
 }  // namespace brokersim

@@ -94,7 +94,7 @@ void build_mutants(std::vector<std::string> names) {
     std::filesystem::path const folder = build_folder();
     std::sort(names.begin(), names.end());
     names.erase(std::unique(names.begin(), names.end()), names.end());
-    static std::set<std::string> failed;  // a second attempt would fail like the first
+    static std::set<std::string> failed;  // never tried twice, since they would fail again
     std::erase_if(
         names, [](const std::string& name) { return failed.contains(name) || is_current(name); });
     if (names.empty()) {

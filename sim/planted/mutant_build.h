@@ -1,5 +1,4 @@
-// Builds executables with planted bugs on demand, so that only those cost time that a scenario
-// plants.
+// Builds the program of a planted bug on demand, when a scenario first plants that bug.
 #pragma once
 
 #include <string>
@@ -7,23 +6,22 @@
 
 namespace brokersim {
 
-/// Path of the executable with that planted bug; empty if it was not built, or from other sources
-/// than this one: it would have the bug in another broker.
+/// Path of the program with the planted bug `name`. Empty if it is not built, or was built from
+/// other sources than the running program and so holds another version of the broker.
 std::string current_mutant(const std::string& name);
 
-/// How people get planted bugs that are not built: a line and a command.
+/// Tells the user which command builds or installs the planted bugs.
 std::string how_to_build_mutants();
 
-/// Whether this executable stands in a build folder, which can build planted bugs.
+/// True in the clean program of a build folder; an installed one cannot build planted bugs.
 bool can_build_mutants();
 
-/// names: of planted bugs. Builds the executables that are missing, or that belong to other sources
-/// than this one, if this one stands in a build folder. Says which cannot be built, and why: their
-/// patch may no longer apply. Without a build folder nothing happens.
+/// Builds the named planted bugs unless their programs are current, and prints why any of them
+/// failed, for example because its patch no longer applies. Does nothing outside a build folder.
 void build_mutants(std::vector<std::string> names);
 
 /// Builds the planted bug with the source lines that a debugger needs, if this is a checkout.
-/// Returns that executable, else current_mutant().
+/// Returns the path of that program, or else current_mutant().
 std::string mutant_for_debugger(const std::string& name);
 
 /// The option that lets ninja run as many compilers as fit. Its own default ignores memory limits.

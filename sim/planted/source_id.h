@@ -5,15 +5,13 @@
 
 namespace brokersim {
 
-/// source: hash over the sources of everything that runs inside a run; two runs of one source must
-/// be equal, whatever the compiler. commit: empty without git. dirty: the sources differ from the
-/// commit. diff: that difference, as `git apply` reads it; empty above a megabyte.
 struct SourceId {
+    /// Hash of the product's sources. Equal hashes promise equal runs, whatever the compiler.
     std::string source;
-    std::string commit;
-    bool dirty = false;
-    std::string diff;
-    std::string build;
+    std::string commit;  // empty without git
+    bool dirty = false;  // the sources differ from the commit
+    std::string diff;    // that difference, for `git apply`; empty if it exceeds a megabyte
+    std::string build;   // name and version of the compiler
 };
 const SourceId& source_id();
 
