@@ -161,7 +161,7 @@ public:
     }
     /// Whether these hosts could commit entries of the partition without the others for a whole
     /// window. more: extends the window.
-    [[nodiscard]] bool could_get_on(std::uint32_t partition, std::uint32_t set, Time now,
+    [[nodiscard]] bool can_progress(std::uint32_t partition, std::uint32_t set, Time now,
                                     Duration more = {}) const {
         Duration const whole = window(now, more);
         const std::vector<Time>& quorum_since = partitions_[partition].quorum_since;

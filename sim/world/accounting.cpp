@@ -1,4 +1,4 @@
-// The two sums that are compared.
+// Computes the two cross-checks, W2 and W4.
 #include "sim/world/accounting.h"
 
 #include <fmt/core.h>
@@ -33,7 +33,7 @@ std::string imbalance(const Setting& setting, const RunChecks& checks, const Cli
         }
         const reports::History::StoredDrain& drain = history.drain_of(op);
         if (drain.source == reports::DrainSource::oracle) {
-            continue;  // taken from the world's own logs, the uncommitted end included
+            continue;  // read from the simulated disks, so it includes the uncommitted tail
         }
         std::uint64_t const read = std::uint64_t{drain.records.count} + drain.corrupt.count;
         for (const broker::PartitionInfo& info : setting.topics.partitions()) {

@@ -1,9 +1,9 @@
-// Sums that must agree between the run and the clients' history. Where they differ the harness is
-// wrong, and so is any verdict about the run.
+// Cross-checks between the simulator's own counters and the clients' history. A mismatch is a bug
+// in the harness, and invalidates any verdict about the run.
 //
-//   W2  answers "stored" that reached producers = sends with that outcome + late answers
-//       for batches that their producer had given up.
-//   W4  records of the committed log in the range that was drained = records that were read.
+//   W2  successful produce responses delivered = sends recorded as successful + late responses
+//       for batches that their producer had already given up.
+//   W4  committed records in the offset range of the final read = records that were read.
 #pragma once
 
 #include "sim/world/client_set.h"
@@ -12,7 +12,7 @@
 
 namespace brokersim {
 
-/// The first sum that does not agree, in words; empty: all do.
+/// Describes the first cross-check that fails; empty if all hold.
 std::string imbalance(const Setting& setting, const RunChecks& checks, const ClientSet& clients);
 
 }  // namespace brokersim

@@ -1,4 +1,4 @@
-// Which events are awaited, and who receives them.
+// Collects the events that triggers wait for, and forwards events to faults and the workload.
 #include "sim/world/announcements.h"
 
 #include "sim/faults/fault_engine.h"
@@ -50,7 +50,7 @@ void Announcements::tell(std::string_view event, std::uint32_t host, std::uint64
     workload_.on_event(event, host, times, of, partition);
 }
 
-void Announcements::begin(const Host& host) {
+void Announcements::poll_probes(const Host& host) {
     look(host.index(), host.incarnation, host.node()->probes());
 }
 
@@ -61,7 +61,8 @@ void Announcements::look(std::uint32_t host, std::uint32_t incarnation,
 }
 
 void Announcements::tell_facts(const Host& host) {
-    std::vector<std::pair<std::string_view, std::uint32_t>> events;  // a fault may end the node
+    // Copied: a fault may kill the node.
+    std::vector<std::pair<std::string_view, std::uint32_t>> events;
     for (const broker::Fact& fact : host.node()->facts()) {
         std::string_view const name = event_of(fact.kind);
         if (!name.empty()) {

@@ -20,22 +20,24 @@ class Announcements {
 public:
     Announcements(const RunConfig& config, FaultEngine& faults, Workload& workload);
 
-    /// host: 0-based. of: the fault or the step that the event is about.
+    /// Fires the triggers that wait for `event`. host: 0-based. of: the id of the fault or workload
+    /// step that the event is about.
     void tell(std::string_view event, std::uint32_t host, std::uint64_t times = 1,
               std::string_view of = {}, std::optional<std::uint32_t> partition = {});
-    /// Tells how often an incarnation of a host (0-based) hit awaited probes since the last look.
+    /// Announces the awaited probes that this incarnation of a host (0-based) has hit since the
+    /// last call.
     void look(std::uint32_t host, std::uint32_t incarnation, const broker::Probes& probes);
-    /// The host made a step: tells the awaited probes that it hit, and the awaited facts.
+    /// Fires the triggers that wait for the probes or facts of the host's last step.
     void on_step(const Host& host) {
         if (!probes_.empty()) {
-            begin(host);
+            poll_probes(host);
         }
         if (awaits_facts_) {
             tell_facts(host);
         }
     }
-    /// Probes hit so far trigger nothing.
-    void begin(const Host& host);
+    /// Announces the awaited probes that the host's current process has hit since the last call.
+    void poll_probes(const Host& host);
 
 private:
     void tell_facts(const Host& host);

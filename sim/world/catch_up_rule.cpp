@@ -1,4 +1,4 @@
-// Who lacks what, and how long it may take.
+// Tracks the entries that each follower lacks, and computes its deadline.
 #include "sim/world/catch_up_rule.h"
 
 #include "sim/world/cluster.h"
@@ -50,7 +50,7 @@ const Host* CatchUpRule::leader_of(PartitionId partition) const {
             continue;
         }
         if (leader != nullptr) {
-            return nullptr;  // one of them has not noticed the other yet
+            return nullptr;  // two leaders: the deposed one has not noticed yet
         }
         leader = &host;
     }
@@ -73,9 +73,9 @@ Duration CatchUpRule::time_for(const Task& task, const broker::Replica& leading)
     const broker::RaftTuning& raft = setting_.config.tuning.raft;
     std::uint64_t const entries = task.target.value() - task.stored.value();
     std::uint64_t const snapshot = leading.raft().log().snapshot_bytes().size();
-    // However few bytes an append may carry, it carries an entry. Entries that the leader has to
-    // read from its disk go one by one, and where queues are short each message may be lost: that
-    // costs a heartbeat.
+    // An append carries at least one entry, however low its byte limit. Entries that the leader has
+    // to read from its disk go one by one, and with short link queues each message may be lost,
+    // which costs a heartbeat interval.
     constexpr std::uint64_t ample = std::uint64_t{1} << 20U;
     bool const one_by_one = setting_.config.queue_capacity > 0 ||
                             setting_.config.tuning.broker.hot_buffer_bytes < ample;

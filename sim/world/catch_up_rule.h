@@ -1,11 +1,11 @@
-// CatchUpRule: L9, a follower that is back gets in sync while clients write.
+// CatchUpRule: L9, a follower that has returned catches up even while clients keep writing.
 //
 // Once leader and follower are healthy and connected, the follower must store everything that was
-// committed until then, within a bound derived from what the leader has to send. The bound begins
-// anew when one of them fails, a link between them does, or the leader changes. What clients write
-// meanwhile excuses nothing: a leader that compacts faster than it sends would never have a second
-// copy of anything new. The time that the two spend waiting for their disks does not count, as far
-// as the follower stores entries for it.
+// committed until then, within a bound derived from the amount that the leader has to send. The
+// deadline restarts when one of them fails, a link between them fails, or the leader changes. New
+// writes do not extend it: a leader that compacts faster than it sends would never have a second
+// copy of anything new. Time spent waiting for a disk does extend it, up to a limit for each entry
+// that the follower has stored.
 #pragma once
 
 #include "sim/oracle/progress_watch.h"
@@ -22,8 +22,9 @@ class Cluster;
 
 class CatchUpRule {
 public:
-    /// watch: has just looked at all hosts and links. window: how long a healthy quorum may take
-    /// for one entry. round: from the leader to the follower's disk and back.
+    /// watch: must have sampled all hosts and links before each look(). window: how long a healthy
+    /// quorum may take to commit one entry. round: the round trip from the leader to the follower's
+    /// disk.
     CatchUpRule(const Setting& setting, RunChecks& checks, const Cluster& cluster,
                 const ProgressWatch& watch, Duration window, Duration round);
 
@@ -34,19 +35,20 @@ private:
     struct Task {
         Time since;
         broker::LogIndex target;
-        broker::LogIndex stored;  // when it began
+        broker::LogIndex stored;  // the follower's last stored index at `since`
         broker::Term term;
         std::uint32_t incarnation = 0;
         Time looked_at = since;
-        Duration disk_time = {};  // sampled at each look
-        Duration delay = {};      // the most that faults added to a message of its link
+        Duration disk_time = {};  // time spent waiting for disks, as sampled by look()
+        Duration delay = {};      // the largest delay that faults added on the link from the leader
     };
 
     [[nodiscard]] const Host* leader_of(broker::PartitionId partition) const;
     [[nodiscard]] bool can_follow(const Host& leader, const Host& host,
                                   const broker::Replica& leading) const;
     [[nodiscard]] Duration time_for(const Task& task, const broker::Replica& leading) const;
-    /// The further rounds that raft.max_inflight_bytes forces. It visits each entry of the task.
+    /// Extra time for the round trips that raft.max_inflight_bytes forces. Linear in the number of
+    /// entries to send.
     [[nodiscard]] Duration time_for_bytes(const Task& task, broker::PartitionId partition) const;
     [[nodiscard]] Duration time_for_disks(const Task& task, broker::LogIndex stored) const;
 

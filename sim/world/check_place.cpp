@@ -11,7 +11,7 @@ struct MovedCheck {
     std::string_view released;
 };
 
-// tests/house finds the rows that are missing.
+// tests/house reports a released CHECK that has moved and lacks a row here.
 constexpr MovedCheck moved_checks[] = {
     {"append.lower_commit", "append.cut_committed"},
     {"producer_state.truncate", "producer_state.truncate_to"},

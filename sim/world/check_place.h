@@ -8,11 +8,11 @@
 
 namespace brokersim {
 
-/// The path from broker_core/ on.
+/// The path of the failed CHECK's source file, starting at broker_core/.
 std::string_view file_of(const broker::CheckFailure& failure);
 
-/// "file.function". Known findings and bundles store it in their signatures, so a CHECK that moves
-/// keeps the place that it was released with.
+/// Returns "file.function". Known findings and bundles store this text in their signatures, so a
+/// CHECK that has moved is still reported under its released name.
 std::string place_of(const broker::CheckFailure& failure);
 
 }  // namespace brokersim

@@ -1,4 +1,4 @@
-// The clients that a scenario asks for, and what passes between them and the brokers.
+// Creates the scenario's clients, and relays requests and responses between them and the brokers.
 #include "sim/world/client_set.h"
 
 #include "broker_core/base/hash.h"
@@ -40,8 +40,8 @@ bool accepts_any_sequence(const broker::BrokerTuning& tuning) {
     return !tuning.strict_unknown_producer || may_forget;
 }
 
-/// The longest time that a request can take to a broker. That a client gives it up does not stop
-/// it.
+/// The longest time that a request can take to reach a broker. It still arrives after its client
+/// has timed out.
 Duration longest_way(const Setting& setting) {
     Duration const latency = setting.network.largest_latency();
     Duration way = latency;
@@ -60,9 +60,9 @@ Duration longest_way(const Setting& setting) {
     return way;
 }
 
-/// A producer may be forgotten while an attempt of its batch is still on its way. The broker cannot
-/// recognise the retry then, and copies up to the number of attempts are legal (Kafka,
-/// producer.id.expiration.ms).
+/// Describes when brokers may forget this producer. If its state expires while an attempt of a
+/// batch is still in flight, the broker cannot recognise the retry, so one copy per attempt is
+/// legal (Kafka, producer.id.expiration.ms).
 BrokerMemory memory_of(const ProducerConfig& producer, const Setting& setting) {
     const RunConfig& config = setting.config;
     BrokerMemory memory;
@@ -194,7 +194,7 @@ void ClientSet::begin() {
 }
 
 // ---------------------------------------------------------------------------------------------
-// What reaches the clients
+// Events from the network
 
 void ClientSet::on_connected(std::uint32_t connection) {
     clients_[setting_.network.connections().at(connection).client]->on_connected(connection);
@@ -217,8 +217,8 @@ void ClientSet::on_response(const Work& work) {
     }
     successes_delivered_ += frame.successes;
     clients_[connection.client]->on_response(work.target, frame);
-    // After a legal loss a former leader may still answer from the lost history: what it shows may
-    // be lost as well.
+    // After a legal loss, a former leader may still answer from the log that was replaced. The
+    // records that it acknowledges or returns may be lost as well.
     auto const maybe_declare_loss = [this](const AnswerTerms& terms) {
         broker::PartitionId const partition{terms.partition};
         if (terms.arrival_epoch >= 0 &&
@@ -244,7 +244,7 @@ void ClientSet::on_deleted(std::uint32_t partition) {
 }
 
 // ---------------------------------------------------------------------------------------------
-// What the clients do
+// Calls from the clients
 
 std::uint32_t ClientSet::open(std::uint32_t client, std::uint32_t broker) {
     return setting_.network.connections().open(client, broker);

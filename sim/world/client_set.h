@@ -1,5 +1,5 @@
 // ClientSet: the producers and consumers of a run, the client that looks up offsets, the harness's
-// own two clients, and their connections to the brokers.
+// own settle producer and final reader, and their connections to the brokers.
 #pragma once
 
 #include "sim/clients/prober.h"
@@ -26,17 +26,17 @@ public:
     ClientSet(const Setting& setting, RunChecks& checks, const Cluster& cluster,
               const TopicLives& lives, const ProgressRule& progress, Announcements& announcements);
 
-    /// Every client looks for something to do.
+    /// Starts all clients.
     void begin();
     [[nodiscard]] const std::vector<Producer*>& producers() const { return producers_; }
     [[nodiscard]] const std::vector<Reader*>& consumers() const { return consumers_; }
-    /// From here on only the drain reads, and no client looks up offsets. Messages without an
-    /// answer get an unknown fate; later answers count for nothing.
+    /// Stops all clients except the final reader. Unanswered messages are recorded with an unknown
+    /// outcome, and later responses are ignored.
     void stop();
-    /// Sends one message per partition once the faults are over.
+    /// The producer that sends one message per partition once the faults are over.
     [[nodiscard]] Producer& settle_producer() { return *settle_producer_; }
     [[nodiscard]] const Producer& settle_producer() const { return *settle_producer_; }
-    /// Reads every partition to its end when all has settled.
+    /// The final reader, which reads every partition to its end once the cluster has settled.
     [[nodiscard]] Reader& drain() { return *drain_; }
     [[nodiscard]] const Reader& drain() const { return *drain_; }
 
@@ -46,9 +46,9 @@ public:
     void on_response(const Work& work);
     void on_created(std::uint32_t partition);
     void on_deleted(std::uint32_t partition);
-    /// The start of the time without faults; empty: faults may still delay answers.
+    /// Sets the time since which no fault can delay a response; nullopt: faults still can.
     void set_calm_since(std::optional<Time> since) { calm_since_ = since; }
-    /// Answers delivered to producers that said "stored".
+    /// The number of successful batch acknowledgements that were delivered to producers.
     [[nodiscard]] std::uint64_t successes_delivered() const { return successes_delivered_; }
 
     // ClientPort
@@ -81,7 +81,7 @@ private:
     const ProgressRule& progress_;
     Announcements& announcements_;
     std::vector<std::unique_ptr<Client>> clients_;
-    std::vector<Producer*> producers_;  // of the workload
+    std::vector<Producer*> producers_;  // the workload's producers, without the settle producer
     std::vector<Reader*> consumers_;
     Producer* settle_producer_ = nullptr;
     Reader* drain_ = nullptr;

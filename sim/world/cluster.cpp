@@ -1,5 +1,4 @@
-// The machines that a run begins with, how long their disks take, and which configurations and
-// leaders there are.
+// Builds the hosts, times their disk operations, and finds current leaders and configurations.
 #include "sim/world/cluster.h"
 
 #include "broker_core/base/hash.h"
@@ -60,13 +59,13 @@ Hosts hosts_of(const RunConfig& config) {
     return {specs.begin(), specs.end()};
 }
 
-/// Place of a log in the order by which voters compare logs (Raft paper, 5.4.1).
+/// The key by which voters compare logs: last term, then last index (Raft paper, 5.4.1).
 std::pair<broker::Term, LogIndex> place_of(const broker::raft::Raft& raft) {
     return {raft.log().last_term(), raft.log().last_index()};
 }
 
-/// That of the furthest replica, if any, or that of the committed log if it is newer: a replica
-/// that fell behind may still use a configuration that was replaced.
+/// The configuration of the most up-to-date replica, or the committed one if that is newer or no
+/// replica runs: a replica that fell behind may still use a configuration that was replaced.
 const broker::raft::Configuration& newest_configuration(const broker::raft::Raft* furthest,
                                                         const InfoLog& committed,
                                                         const broker::raft::Configuration& first) {
@@ -181,7 +180,8 @@ std::vector<std::uint32_t> Cluster::voters_of(std::uint32_t partition) const {
     std::vector<std::uint32_t> voters;
     voters.reserve(hosts_.size());
     for (const Host& host : hosts_) {
-        // By its id: the broker of a voter whose disk was replaced counts until it is removed.
+        // Match by broker id only: a broker whose disk was replaced counts until its old voter is
+        // removed.
         auto const is_host = [&](const broker::Member& voter) {
             return voter.id.value() == host.number;
         };

@@ -1,4 +1,4 @@
-// Cluster: the hosts of a run, and the state of them and their replicas.
+// Cluster: owns the hosts of a run, and answers queries about them and their replicas.
 #pragma once
 
 #include "sim/faults/cluster_view.h"
@@ -17,7 +17,7 @@ namespace brokersim {
 
 class Cluster final : public ClusterView {
 public:
-    /// faults: credited when a disk operation takes longer because of them.
+    /// faults: is told when a fault takes effect by delaying a disk operation.
     Cluster(const Setting& setting, RunChecks& checks, FaultEngine& faults);
 
     [[nodiscard]] Hosts& hosts() { return hosts_; }
@@ -74,15 +74,15 @@ public:
         std::uint32_t partition) const override;
     [[nodiscard]] Duration largest_election_timeout() const override;
 
-    /// The configurations of a partition: that of the committed log, or all that it ever had
-    /// (`former`), and that of the running replica with the most advanced log. Valid until the next
-    /// event.
+    /// The Raft configurations of a partition: the latest committed one (with `former`, all earlier
+    /// ones too), and that of the running replica with the most up-to-date log. The pointers are
+    /// valid until the next event.
     [[nodiscard]] std::vector<const broker::raft::Configuration*> configurations_of(
         broker::PartitionId partition, bool former) const;
     /// Whether the broker withholds its vote in the partition because damage took entries from its
     /// log that the other replicas have not given back yet.
     [[nodiscard]] bool withholds_vote(const Host& host, broker::PartitionId partition) const;
-    /// The same of any partition.
+    /// Whether the broker withholds its vote in any partition.
     [[nodiscard]] bool withholds_vote(const Host& host) const;
     [[nodiscard]] PastRoles& past_roles() { return past_roles_; }
 
@@ -91,20 +91,21 @@ private:
     RunChecks& checks_;
     Hosts hosts_;
     PastRoles past_roles_;
-    /// By host and kind of work: the last step after which in_flight() found none.
+    /// Cache for in_flight(), by host and kind of work: the last step after which no replica had
+    /// such work.
     mutable std::vector<std::array<std::uint64_t, arm_on_count>> idle_after_;
     std::vector<broker::raft::Configuration> first_configurations_;  // by partition
 };
 
-/// What each broker believes about a partition, for readers of a stuck run.
+/// Describes each broker's Raft state for a partition, for the report of a stuck run.
 std::string views_of(const Hosts& hosts, broker::PartitionId partition);
-/// What every incarnation of every node reached, by node, then by incarnation.
+/// The probe counts of every incarnation of every node, by node, then by incarnation.
 std::vector<NodeLife> lives_of(const Hosts& hosts);
 /// Gauges of the nodes that are up, and counters over all incarnations.
 broker::NodeMetrics metrics_of(const Hosts& hosts);
 
-/// The running replica with the most advanced log among these hosts, one bit each; nullptr if none
-/// of them serves the partition.
+/// The running replica with the most up-to-date log on the hosts in the bit mask `among`; nullptr
+/// if none of them serves the partition.
 [[nodiscard]] const broker::raft::Raft* furthest_replica(const Hosts& hosts,
                                                          broker::PartitionId partition,
                                                          std::uint32_t among = UINT32_MAX);

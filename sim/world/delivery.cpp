@@ -1,4 +1,4 @@
-// What happens to a message, a completion or a deadline when it reaches its host.
+// Handles each timer, disk completion, datagram and client request when it reaches its host.
 #include "sim/world/delivery.h"
 
 #include "sim/clients/request_parts.h"
@@ -65,7 +65,7 @@ void Delivery::on_timer(const Work& work) {
         credit_late_timer(host, setting_.now(), faults_);
     }
     if (host.limits.slowness.timers.any()) {
-        timers.clear();  // the fault also delays the deadlines that had punctual timers
+        timers.clear();  // the fault also delays timers that were set before it began
     } else {
         timers.expire(setting_.now());
     }
@@ -84,12 +84,12 @@ void Delivery::on_timer(const Work& work) {
 void Delivery::on_disk_done(const Work& work) {
     Host& host = cluster_[work.target];
     if (host.incarnation != work.incarnation || !host.up()) {
-        return;  // of a former process; its crash decided what became of the operation
+        return;  // the process that submitted it is gone; the crash decided its outcome
     }
     if (machines_.defers(host, work)) {
         return;
     }
-    if (meets_stall(host, setting_.now(), faults_)) {  // also operations that began before it
+    if (meets_stall(host, setting_.now(), faults_)) {  // also holds operations submitted earlier
         host.process.held_ops.push_back(HeldOperation{work.payload, Duration{}});
         return;
     }
@@ -121,7 +121,7 @@ void Delivery::on_disk_done(const Work& work) {
         credit_disk(host, faults_);  // a read may be wrong, or short, without an error
     }
     if (host.disk->faults().errors.take_rolled_back()) {
-        disks_.declare_taken(host);  // what counted as stored without a sync
+        disks_.declare_lost_entries(host);  // the failed sync undid writes that counted as stored
         if (done.outcome != broker::DiskOutcome::no_space) {
             checks_.truth().forget_unwritten(host.number);
         }
@@ -173,8 +173,8 @@ void Delivery::on_connected(const Work& work) {
     if (connection.dead || connection.closed_by_client) {
         return;
     }
-    // Until its logs are recovered, a broker accepts no clients (posix/daemon.cpp): one that waited
-    // here for an answer could have had it from another broker.
+    // A broker refuses clients until its logs are recovered (posix/daemon.cpp), so that they try
+    // another broker instead of waiting.
     bool const starts = host.up() && !host.process.recovered;
     if (host.up() && !starts && machines_.defers(host, work)) {
         return;
@@ -197,7 +197,7 @@ void Delivery::on_closed(const Work& work) {
     Connection& connection = setting_.network.connections().at(work.target);
     Host& host = cluster_[connection.broker];
     if (!connection.dead && (!connection.read || !connection.unread.empty())) {
-        connection.close_unread = true;  // the broker sees it after the frames that wait
+        connection.close_unread = true;  // the broker sees the close after the buffered frames
         return;
     }
     setting_.network.connections().drop_unread(connection);
@@ -217,7 +217,7 @@ void Delivery::on_request(const Work& work) {
     if (alive && connection.arrives) {
         if (*connection.arrives == 0) {
             setting_.network.connections().take_frame(
-                work.payload);  // a part of it arrived, or nothing
+                work.payload);  // the connection broke before this frame was complete
             return;
         }
         --*connection.arrives;

@@ -1,4 +1,4 @@
-// Delivery: events of the scheduler that concern a host become events of its node.
+// Delivery: turns scheduler events for a host into events of its broker::Node.
 #pragma once
 
 #include "sim/world/host.h"
@@ -21,7 +21,8 @@ public:
              Machines& machines, Steps& steps, ClientSet& clients, FaultEngine& faults,
              Announcements& announcements);
 
-    /// Counts what came for a host. A paused host handles the event later, but it came once.
+    /// Counts a datagram or disk completion on arrival, so that one that a pause defers counts only
+    /// once.
     void count(const Work& work);
     void on_timer(const Work& work);
     void on_disk_done(const Work& work);
@@ -29,16 +30,16 @@ public:
     void on_connected(const Work& work);
     void on_closed(const Work& work);
     void on_request(const Work& work);
-    /// The broker reads from a connection again: it receives the next frame that waited there.
+    /// The broker has resumed reading from a connection: delivers the next buffered frame.
     void on_unread(const Work& work);
 
 private:
-    /// Gives the request to the broker, and notes the state in which it arrives.
+    /// Passes the request to the broker, and records the replica's state at its arrival.
     void deliver(Host& host, std::uint32_t connection, const FrameInFlight& frame);
     /// Returns the tag of the request; nullptr if it has no response.
     const RequestTag* note_arrival(Connection& connection, const Host& host,
                                    const FrameInFlight& request) const;
-    /// The completion with its effects on checks, traces and faults.
+    /// Completes a disk operation, and informs the checks, the trace and the fault engine.
     broker::DiskDone complete(Host& host, std::uint32_t slot);
 
     Setting setting_;

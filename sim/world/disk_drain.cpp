@@ -1,9 +1,9 @@
 // Puts the log of a partition together from the copies of its entries on all disks.
 //
 // A partition whose standstill is excused has no leader to ask. The committed log says which
-// entries there must be. Entries after it, in the log that would win an election among all
-// replicas, may have been acknowledged by a leader alone (acks=1). Any intact copy of an entry
-// gives its records. Only what no disk has is missing.
+// entries must exist. Later entries, in the log that would win an election among all replicas, may
+// have been acknowledged by a leader alone (acks=1). Any intact copy of an entry supplies its
+// records, so an entry is missing only if no disk has it.
 #include "sim/world/disk_drain.h"
 
 #include "broker_core/partition/record_batch.h"
@@ -25,8 +25,8 @@ using broker::partition::RecordBatchView;
 /// The batches of a log by index - 1; empty: no copy was found, or a control entry.
 using Batches = std::vector<Bytes>;
 
-/// The most advanced of the logs (Raft paper, section 5.4.1). One that is more advanced than
-/// `committed` and lacks some of it follows a loss: the partition continues with that log.
+/// The most up-to-date of the logs (Raft paper, section 5.4.1). If it lacks committed entries,
+/// those were lost, and the partition would continue with this log.
 const InfoLog& best_log(const InfoLog& committed, const std::vector<const InfoLog*>& logs) {
     auto const rank = [](const InfoLog& log) {
         const EntryInfo* const last = log.at(log.last_index());
@@ -39,8 +39,8 @@ const InfoLog& best_log(const InfoLog& committed, const std::vector<const InfoLo
     return *best;
 }
 
-/// Adds the batches of one file. A damaged frame does not hide the frames after it.
-/// content: of `size` bytes, without the zeros at its end.
+/// Adds the intact batches of one segment file to `batches`. A damaged frame does not hide the
+/// frames after it. content: the file without its trailing zeros. size: the full file size.
 void collect(const InfoLog& log, SegmentId segment, Bytes content, std::uint64_t size,
              Batches& batches) {
     std::uint64_t at = wal::frame_start(wal::segment_header_bytes);

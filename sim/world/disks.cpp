@@ -1,5 +1,5 @@
-// Losses through power failures and replaced disks, and the number of copies of each entry that the
-// budget is based on.
+// Counts the intact copies of each entry for the damage budget, and applies power losses and disk
+// replacements.
 #include "sim/world/disks.h"
 
 #include "broker_core/base/check.h"
@@ -62,7 +62,7 @@ Unreadable Disks::unreadable_on(const Host& host) const {
     };
 }
 
-bool Disks::is_whole(const Host& host) const {
+bool Disks::is_undamaged(const Host& host) const {
     return host.state != HostState::refuses && !losses_.disk(host.number).lost_synced_data &&
            !host.disk->files().is_damaged() && !cluster_.withholds_vote(host) &&
            losses_.has_caught_up(host.number) && !has_lost_voter(host);
@@ -142,7 +142,7 @@ CopiesView Disks::copies_of(std::uint32_t target, PartitionId partition, DamageC
             view.vote_open.push_back(has_open_vote(host, partition, term));
         }
     }
-    // Chains are cumulative: a log that holds the last entry holds every one before it.
+    // Chain hashes are cumulative: a log that holds the last entry holds every one before it.
     auto const count = [&](auto log_of) {
         const FoldedLog& promised = log_of(target + 1);
         if (const Link* const last = promised.at(promised.last_index())) {
@@ -156,8 +156,8 @@ CopiesView Disks::copies_of(std::uint32_t target, PartitionId partition, DamageC
         return truth().stored_log(node, partition);
     });
     if (damage != DamageClass::detectable) {
-        // Where logs are not synced at once, a power loss may still take copies that are only
-        // written, without asking the budget. Only synced copies are certain.
+        // Unless logs are synced before they count as stored, a power loss may remove unsynced
+        // copies without consulting the budget. Only synced copies are certain.
         count([&](std::uint32_t node) -> const FoldedLog& {
             return truth().durable_log(node, partition);
         });
@@ -180,7 +180,7 @@ BudgetAnswer Disks::peek_max_damaged(std::span<const std::uint32_t> hosts) const
         return {};
     }
     std::int64_t const damaged = std::ranges::count_if(cluster_.hosts(), [&](const Host& host) {
-        return std::ranges::find(hosts, host.index()) != hosts.end() || !is_whole(host);
+        return std::ranges::find(hosts, host.index()) != hosts.end() || !is_undamaged(host);
     });
     if (damaged <= *most) {
         return {};
@@ -195,15 +195,16 @@ BudgetAnswer Disks::peek_budget(std::uint32_t index, DamageClass damage) const {
     if (BudgetAnswer limit = peek_max_damaged({&index, 1}); !limit.allowed) {
         return limit;
     }
-    // A broker that forgets a change of members may decide with the former ones, beside those that
-    // know the change: a term would have two leaders, which no limit allows.
+    // A broker that forgets a membership change may form a quorum of the old configuration while
+    // the others use the new one. A term could then have two leaders, which no budget allows.
     bool const always = damage != DamageClass::detectable && would_revert_members();
     BudgetAnswer strictest;
     if (damage != DamageClass::detectable && lives_.any_deleted()) {
         strictest = {false, "a disk that reverts may bring back a topic that was deleted", always};
     }
     for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
-        // Only the rules about votes can be stricter than a refusal that `beyond` lifts.
+        // After a refusal, continue only to look for one that `beyond` cannot override. Only the
+        // rules about forgotten votes produce such a refusal.
         if (!strictest.allowed && (strictest.always || damage != DamageClass::amnesia)) {
             break;
         }
@@ -255,14 +256,14 @@ void Disks::exceed_budget(const Host& host, DamageClass damage, std::string_view
 }
 
 // ---------------------------------------------------------------------------------------------
-// Power losses and other disks
+// Power losses and disk replacement
 
 bool Disks::syncs_may_lie(const DiskTraits& traits) const {
     return plans_lost_fsync_ || traits.syncs_lie || !traits.atomic_sectors ||
            (traits.sync_failure == SyncFailure::late && plans_sync_error_);
 }
 
-void Disks::declare_taken(const Host& host) const {
+void Disks::declare_lost_entries(const Host& host) const {
     for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
         if (losses_.lost_last(host.number, info.id) > 0) {
             setting_.declare_loss(info.id);
@@ -272,7 +273,8 @@ void Disks::declare_taken(const Host& host) const {
 
 CrashReport Disks::lose_power(Host& host, const Survival& loss) {
     const DiskTraits& traits = host.disk->files().spec().traits;
-    // Asking only where a sync did lie would draw the probabilities from the fault itself.
+    // A strict budget is consulted even if no sync has lied, so that the decision does not depend
+    // on the fault itself.
     bool const counts = setting_.config.limits.budget == Budget::strict ||
                         host.disk->faults().lies.any() || !traits.atomic_sectors;
     bool const asks =
@@ -320,14 +322,14 @@ CrashReport Disks::lose_power(Host& host, const Survival& loss) {
     if (report.lies_lost) {
         losses_.disk(host.number).lost_synced_data = true;
     }
-    // The mark of a clean stop may be gone, too.
+    // The clean-shutdown mark may be among the lost data.
     host.stopped_cleanly = host.stopped_cleanly && !report.lies_lost;
-    if (beyond && report.lies_lost) {  // else the budget was exceeded and nothing happened
+    if (beyond && report.lies_lost) {  // otherwise nothing was lost, so nothing needs an excuse
         losses_.disk(host.number).while_down = true;
         exceed_budget(host, DamageClass::silent, "syncs that lied", answer.why);
     }
     credit_disk(host, faults_);
-    declare_taken(host);
+    declare_lost_entries(host);
     return report;
 }
 
@@ -338,7 +340,8 @@ void Disks::replace_disk(std::uint32_t index, const DiskImage& image, bool new_i
         note_reverting(host);
     }
     if (losses_.disk(host.number).while_down) {
-        // Of the disk as well, not only of what the power loss took.
+        // The excuse covers the loss of the whole disk, not only of the data that the power loss
+        // took.
         losses_.excuse_next_loss(host.number);
     }
     CHECK(host.disk->operations().none_in_flight());
@@ -357,7 +360,7 @@ void Disks::replace_disk(std::uint32_t index, const DiskImage& image, bool new_i
     } else {
         losses_.disk(host.number).lost_synced_data = true;
     }
-    declare_taken(host);
+    declare_lost_entries(host);
     checks_.on_down(host.number);
     setting_.recorder.history().crash(
         setting_.now_ns(), host.number,

@@ -1,5 +1,5 @@
-// Disks: damage and power losses, what the damage budget allows, and what the cluster cannot be
-// blamed for afterwards.
+// Disks: applies power losses and disk replacements, enforces the damage budget, and declares which
+// losses are legal afterwards.
 #pragma once
 
 #include "sim/faults/disk_control.h"
@@ -20,7 +20,8 @@ class FaultEngine;
 class Processes;
 class TopicLives;
 
-/// What a power loss leaves on a disk: drawn, or as a fault or a planned power cut says.
+/// Which unsynced data survives a power loss: drawn at random, or dictated by a fault (`shape`) or
+/// by a planned power cut (`remains`).
 struct Survival {
     CrashShape shape = CrashShape::drawn;
     std::optional<Remains> remains;
@@ -31,12 +32,13 @@ public:
     Disks(const Setting& setting, RunChecks& checks, Cluster& cluster, const TopicLives& lives,
           Processes& processes, FaultEngine& faults);
 
-    /// The machine has lost power; its process is gone.
+    /// Applies a power loss to the host's disk. Requires that its process is already gone.
     CrashReport lose_power(Host& host, const Survival& loss);
-    /// What of the disk a process that starts now cannot read; empty if nothing can be wrong.
+    /// A predicate for the byte ranges that a process starting now cannot read; empty if the disk
+    /// has no faults.
     [[nodiscard]] Unreadable unreadable_on(const Host& host) const;
-    /// Entries that counted as stored are gone from this disk: acknowledged messages may be lost.
-    void declare_taken(const Host& host) const;
+    /// Declares a legal loss for each partition whose stored entries this disk has just lost.
+    void declare_lost_entries(const Host& host) const;
 
     // DiskControl
     [[nodiscard]] VirtualDisk& disk(std::uint32_t host) override;
@@ -60,27 +62,30 @@ public:
     [[nodiscard]] bool syncs_may_lie(const DiskTraits& traits) const;
 
 private:
-    /// Whether the scenario allows what the budget does not.
+    /// Whether the budget refuses the damage, but the scenario's `beyond` budget overrides that.
     [[nodiscard]] bool may_exceed(const BudgetAnswer& answer) const {
         return !answer.allowed && !answer.always && may_exceed_budget();
     }
-    /// Excuses loss and standstill of what this host holds from now on.
+    /// Records that the budget was exceeded, which from now on excuses loss and standstill of the
+    /// partitions that this host may hold.
     void exceed_budget(const Host& host, DamageClass damage, std::string_view by,
                        std::string_view why);
-    /// Remembers what the disk holds, as it is about to revert silently to an older state.
+    /// Records the committed indexes before the disk silently reverts to an older state, so that
+    /// the ledger can tell when it has caught up.
     void note_reverting(const Host& host);
     [[nodiscard]] CopiesView copies_of(std::uint32_t target, broker::PartitionId partition,
                                        DamageClass damage) const;
     /// Whether the disk of the host can be trusted with a vote in the partition.
     [[nodiscard]] bool can_vote(const Host& host, broker::PartitionId partition) const;
-    /// Whether the disk holds all that it ever held, or has caught up with that.
-    [[nodiscard]] bool is_whole(const Host& host) const;
+    /// Whether the disk counts as undamaged for max_damaged: it was never damaged, or is fully
+    /// repaired.
+    [[nodiscard]] bool is_undamaged(const Host& host) const;
     /// Whether a former disk of the host is still a voter of some partition.
     [[nodiscard]] bool has_lost_voter(const Host& host) const;
     /// Whether the host may still ask for or give a vote in a term up to this one.
     [[nodiscard]] bool has_open_vote(const Host& host, broker::PartitionId partition,
                                      broker::Term term) const;
-    /// Whether a disk that silently reverts could take back a committed change of members.
+    /// Whether a disk that silently reverts could forget a committed membership change.
     [[nodiscard]] bool would_revert_members() const;
 
     Setting setting_;

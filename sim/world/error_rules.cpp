@@ -1,4 +1,4 @@
-// Looks for the reaction that each error demands.
+// Checks that the broker reacted to each error as it must.
 #include "sim/world/error_rules.h"
 
 #include <fmt/core.h>

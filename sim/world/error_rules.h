@@ -1,7 +1,7 @@
-// Errors that a broker must not swallow. Each is checked after the step that met it.
+// Errors that a broker must not swallow. Each is checked after the step in which it occurred.
 //
 //   R24.directory  a sync of the directory failed, and the log continues. A later sync proves
-//                  nothing, so a power loss may take a snapshot and keep the removals behind it.
+//                  nothing, so a power loss may lose a snapshot but keep the later removals.
 //   B14.silent     a broker drops a request with acks=0 and keeps the connection open, so the
 //                  producer never looks for the leader.
 #pragma once
@@ -19,7 +19,8 @@ void check_directory_sync(const Host& host, const broker::DiskDone& done, Violat
 inline std::uint64_t proposals_of(const Host& host) {
     return host.node()->probes().count(broker::Probe::raft_proposed);
 }
-/// proposed: proposals_of() before the step.
+/// B14.silent, after the step that handled an acks=0 request. proposed: proposals_of() before that
+/// step.
 void check_silent_request(const Host& host, const Connection& connection, std::uint64_t proposed,
                           Violations& violations);
 

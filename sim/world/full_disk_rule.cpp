@@ -15,15 +15,16 @@ using broker::PartitionId;
 
 namespace {
 
-/// A leader compacts an idle log after 16 election timeouts, and only then sends the snapshot that
-/// frees a follower. A log tries ten times a second, with half the size, to get a new segment.
+/// How long freeing space may take. A leader compacts an idle log after 16 election timeouts, and
+/// only then sends the snapshot that frees a follower. A log retries allocating a segment ten times
+/// a second, halving the size each time.
 Duration time_to_free(const RunConfig& config) {
     return config.tuning.raft.election_timeout * 16 + Duration{2'000'000'000};
 }
 
-/// The reserve that the entries behind `index` may need. Generous: each of them may begin a
-/// segment, and the last segment has room for more.
-std::uint64_t bytes_behind(const broker::raft::Log& log, LogIndex index) {
+/// A generous bound on the reserve space that the entries after `index` need: each of them may
+/// begin a new segment, and the last segment has spare room.
+std::uint64_t reserve_needed_after(const broker::raft::Log& log, LogIndex index) {
     std::uint64_t bytes = 0;
     for (LogIndex at = std::max(index, log.start()).next(); at <= log.last_index(); ++at) {
         bytes += 2 * log.at(at).size_bytes() + 2048;
@@ -31,7 +32,7 @@ std::uint64_t bytes_behind(const broker::raft::Log& log, LogIndex index) {
     return bytes == 0 ? 0 : bytes + 64 * 1024;
 }
 
-/// Changes while the replica stores entries or sends a snapshot.
+/// A number that changes whenever the replica stores entries or sends snapshot chunks.
 std::uint64_t progress_of(const broker::Replica& replica) {
     std::uint64_t progress = replica.wal().stored().value();
     if (const auto* const leader = std::get_if<broker::raft::Leader>(&replica.raft().role())) {
@@ -90,7 +91,7 @@ void FullDiskRule::check_commit(const Host& leader, const broker::Replica& repli
     const broker::raft::Raft& raft = replica.raft();
     PartitionId const partition = replica.partition();
     std::uint64_t const entries = raft.log().last_index().value() - raft.commit().value();
-    std::uint64_t const needed = bytes_behind(raft.log(), raft.commit());
+    std::uint64_t const needed = reserve_needed_after(raft.log(), raft.commit());
     auto const could_store = [&](const broker::Member& voter) {
         const Host& host = hosts_[voter.id.value() - 1];
         const broker::Replica* const own = host.serving(partition);
@@ -98,7 +99,7 @@ void FullDiskRule::check_commit(const Host& leader, const broker::Replica& repli
                own->raft().commit() >= raft.commit() && own->wal().stored() >= raft.commit() &&
                (!own->wal().short_of_space() ||
                 host.disk->spare_reserve_bytes() >=
-                    needed + bytes_behind(own->raft().log(), own->wal().stored()));
+                    needed + reserve_needed_after(own->raft().log(), own->wal().stored()));
     };
     if (entries > 0 && could_store({broker::BrokerId{leader.number}, leader.disk_uuid}) &&
         has_quorum(raft.configuration(), could_store)) {
@@ -121,7 +122,8 @@ bool FullDiskRule::needs_no_records(const Host& host, PartitionId partition) con
         if (leader == nullptr || !leader->leads()) {
             return false;
         }
-        // Its snapshot has replaced all records, so the follower can get that one at the latest.
+        // The leader's snapshot has replaced all records, so the follower can install it and drop
+        // its own.
         const broker::raft::Raft& raft = leader->raft();
         return raft.configuration().contains({broker::BrokerId{host.number}, host.disk_uuid}) &&
                raft.log().start() != LogIndex{} && raft.anchor() == raft.log().last_index() &&
@@ -132,10 +134,11 @@ bool FullDiskRule::needs_no_records(const Host& host, PartitionId partition) con
 void FullDiskRule::check_empty_log(const Host& host, const broker::Replica& replica) {
     PartitionId const partition = replica.partition();
     const VirtualDisk& disk = *host.disk;
-    // For a base and the smallest segment, which come after the entries that wait.
+    // Space for a snapshot file and the smallest segment, after the entries that are not stored
+    // yet.
     const broker::raft::Log& log = replica.raft().log();
-    std::uint64_t const needed =
-        2 * log.snapshot_bytes().size() + 16 * 1024 + bytes_behind(log, replica.wal().stored());
+    std::uint64_t const needed = 2 * log.snapshot_bytes().size() + 16 * 1024 +
+                                 reserve_needed_after(log, replica.wal().stored());
     bool const can_write = has_room(disk, needed) || disk.spare_reserve_bytes() >= needed;
     if (can_write && needs_no_records(host, partition)) {
         checks_.violations().add("L8.full", host.number, [&] {

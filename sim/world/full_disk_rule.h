@@ -1,11 +1,12 @@
-// FullDiskRule: a broker whose disk is at its capacity frees what it can.
+// FullDiskRule: L8, a broker whose disk is full frees the space that it can, and keeps committing.
 //
 //   L8.blocked  a partition commits nothing, although the reserves of a quorum could hold all
 //               uncommitted entries. Only a committed entry deletes records
 //   L8.full     a log stays short of space, although all its records are deleted
 //
-// The heal phase lifts the capacity, so no later rule would notice either. This one applies once no
-// other fault has been in force for a whole window, in which no log of the partition has changed.
+// The heal phase removes the capacity limit, so no later rule would notice either case. This rule
+// applies once a whole window has passed without another fault and without a change to any log of
+// the partition.
 #pragma once
 
 #include "sim/oracle/progress_watch.h"
@@ -23,14 +24,15 @@ public:
     /// window: how long a healthy majority may take for one entry.
     FullDiskRule(const Setting& setting, RunChecks& checks, const Hosts& hosts, Duration window);
 
-    /// Whether a disk has a capacity, and logs allocate their segments before they write them.
+    /// Whether the rule applies to this run: some disk has a capacity limit, and segments are
+    /// preallocated.
     [[nodiscard]] bool applies() const { return applies_; }
     /// calm: no fault affects a host or a link.
     void look(broker::PartitionId partition, bool calm);
 
 private:
     struct Partition {
-        std::uint64_t state = 0;  // a hash of the processes and the ends of their logs
+        std::uint64_t state = 0;  // a hash of incarnations, stored indexes and allocated bytes
         Lasting unchanged;
     };
 

@@ -17,7 +17,7 @@ using broker::PartitionId;
 
 namespace {
 
-/// In place of an element of the plan.
+/// Stands in for a plan element as the cause of the pauses and cuts that outlast the faults.
 constexpr std::uint32_t left_behind = UINT32_MAX;
 
 }  // namespace
@@ -59,28 +59,29 @@ std::vector<bool> HealedCore::behind() const {
     return behind;
 }
 
-bool HealedCore::anybody_behind() const {
+bool HealedCore::any_left_behind() const {
     return std::any_of(cluster_.hosts().begin(), cluster_.hosts().end(),
                        [](const Host& host) { return host.left_behind; });
 }
 
-bool HealedCore::is_enough(const std::vector<bool>& core) const {
+bool HealedCore::keeps_quorum(const std::vector<bool>& core) const {
     return std::all_of(setting_.topics.partitions().begin(), setting_.topics.partitions().end(),
-                       [&](const broker::PartitionInfo& info) { return is_enough(core, info); });
+                       [&](const broker::PartitionInfo& info) { return keeps_quorum(core, info); });
 }
 
-bool HealedCore::is_enough(const std::vector<bool>& core, const broker::PartitionInfo& info) const {
+bool HealedCore::keeps_quorum(const std::vector<bool>& core,
+                              const broker::PartitionInfo& info) const {
     auto const usable = [&](const broker::Member& voter) {
         const Host& host = cluster_[voter.id.value() - 1];
         return core[host.index()] && host.disk_uuid == voter.disk && !host.broken() &&
                !cluster_.withholds_vote(host, info.id);
     };
     if (!lives_.is_begun(info) && !lives_.was_deleted(info.id)) {
-        return true;  // of a deleted partition a quorum has to know that it is deleted
+        return true;  // not created yet; a deleted partition still needs a quorum that knows of it
     }
     std::uint32_t const needed = setting_.topics.topic_of(info.id).min_insync_replicas;
-    // Also the configuration that only one of them uses: with the most advanced log, no other
-    // replica is elected without it.
+    // Include the configuration of every replica in the core: if that replica has the most
+    // up-to-date log, it may refuse its vote to the others.
     std::vector<const broker::raft::Configuration*> members =
         cluster_.configurations_of(info.id, false);
     for (const Host& host : cluster_.hosts()) {
@@ -137,7 +138,7 @@ void HealedCore::choose() {
             broken.push_back(host.index());
         }
     }
-    // Not always as many as possible.
+    // Choose at random, so that the core is not always the smallest possible one.
     while (!broken.empty()) {
         std::uint64_t const at = random_.below(broken.size());
         bool const stays = random_.below(4) != 0;
@@ -145,7 +146,7 @@ void HealedCore::choose() {
         broken.erase(broken.begin() + static_cast<std::ptrdiff_t>(at));
         std::vector<bool> without = members();
         without[host] = false;
-        cluster_[host].left_behind = stays && is_enough(without);
+        cluster_[host].left_behind = stays && keeps_quorum(without);
     }
     setting_.trace.line([&] {
         std::string text = "-- core";
@@ -198,7 +199,7 @@ void HealedCore::cut_off(const Host& host) {
     }
 }
 
-void HealedCore::heal_everybody() {
+void HealedCore::heal_all() {
     setting_.trace.line([] { return std::string{"-- the core has no quorum any more: all heal"}; });
     setting_.network.lift_all();
     for (Host& host : cluster_.hosts()) {

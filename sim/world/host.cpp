@@ -78,7 +78,7 @@ void credit_stalls(const Host& host, Time now, FaultEngine& faults) {
 [[gnu::noinline]] void schedule_timer(Host& host, Time deadline, Scheduler& scheduler) {
     Time const due = host.clock.when(deadline);
     if (due == Time::never()) {
-        return;  // its clock stands; clock_changed() looks again
+        return;  // its clock is stopped; clock_changed() sets the timer later
     }
     ProcessTimers::Timer timer{deadline, std::max(due, scheduler.now())};
     if (std::optional<Strengths::Strength> const late = host.limits.slowness.timers.strongest()) {

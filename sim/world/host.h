@@ -22,7 +22,7 @@
 
 namespace brokersim {
 
-/// Something that a step sent. It leaves once the invariants have seen what the step changed.
+/// A network action of a step. It is held back until the invariants have checked the step.
 struct Effect {
     enum class Kind : std::uint8_t {
         datagram,
@@ -33,7 +33,7 @@ struct Effect {
     } kind = Kind::datagram;
     std::uint32_t to = 0;  // broker (0-based) or connection
     Bytes bytes;
-    std::uint64_t disk_ops = 0;  // submitted by the host before it
+    std::uint64_t disk_ops = 0;  // disk operations that the host had submitted before this effect
 };
 
 class EffectBuffer final : public broker::Network {
@@ -53,7 +53,7 @@ public:
     }
 
     std::vector<Effect> effects;
-    const VirtualDisk* disk = nullptr;  // of the same host: the order among effects of a step
+    const VirtualDisk* disk = nullptr;  // the host's disk, to order effects among its operations
 
 private:
     static std::uint32_t id_of(broker::ConnectionId connection) {
@@ -67,34 +67,34 @@ private:
 enum class HostState : std::uint8_t {
     down,
     up,
-    failed,   // its broker failed through a bug of its own: it stays down
+    failed,   // its broker failed because of a bug, and stays down
     refuses,  // its broker found permanent damage and refuses to start until the disk is repaired
 };
 
-/// A crash that waits for the next step with effects.
+/// A crash that happens inside the next step that sends a message or submits a disk operation.
 struct PlannedCrash {
     CrashKind kind = CrashKind::process;
     CrashShape shape = CrashShape::drawn;
     std::uint32_t element = 0;
 };
 
-/// Counters of what a disk did to the processes that used it.
+/// Cumulative counts of the errors and damage that a disk has shown to its processes.
 struct DiskTrouble {
-    std::uint64_t errors = 0;    // reported
-    std::uint64_t refusals = 0;  // for lack of space
-    std::uint64_t damage = 0;    // wrong readings
+    std::uint64_t errors = 0;    // I/O errors reported
+    std::uint64_t refusals = 0;  // operations refused for lack of space
+    std::uint64_t damage = 0;    // reads that returned wrong bytes
     std::uint64_t permanent_damage = 0;
     std::uint64_t failed_cleanups = 0;
 };
 DiskTrouble trouble_of(const VirtualDisk& disk);
 
-/// A disk operation during a stall.
+/// A disk operation that a stall holds back.
 struct HeldOperation {
     std::uint32_t slot;
-    Duration takes;  // from the end of the stall on
+    Duration takes;  // its remaining duration once the stall ends
 };
 
-/// A step that takes time because of a slow_cpu. It may outlast that fault.
+/// A step that takes virtual time because of a slow_cpu fault. It may outlast that fault.
 struct SlowStep {
     Time ends;
     std::uint32_t element = 0;
@@ -104,24 +104,24 @@ struct SlowStep {
 /// of the former process has to be reset.
 struct Process {
     std::unique_ptr<broker::Node> node;
-    const broker::Event* event = nullptr;  // of the step that is under way
+    const broker::Event* event = nullptr;  // the event being handled; nullptr between steps
     bool stopping = false;                 // a graceful stop is under way
     bool replied = false;                  // it has answered a client
-    bool recovered = false;                // it has served everything that it recovered
-    std::uint32_t files_at_recovery = 0;   // that its disk had created by then
-    std::uint64_t damage_at_recovery = 0;  // wrong reads of its disk by then
+    bool recovered = false;                // it has finished recovery and begun to serve
+    std::uint32_t files_at_recovery = 0;   // files that its disk had created by the end of recovery
+    std::uint64_t damage_at_recovery = 0;  // reads that had returned wrong bytes by then
     ProcessTimers timers;
-    Time busy_until;                 // its boot or its last step takes so long
-    SlowStep slow_step;              // the last one
-    Time slowed_until;               // a fault has delayed its boot or a disk operation so long
-    std::optional<Time> backlog_at;  // its next backlog event; others are of former processes
-    std::vector<HeldOperation> held_ops;  // until the last stall of the disk ends
+    Time busy_until;     // the end of its boot or of its last step
+    SlowStep slow_step;  // its last slow step
+    Time slowed_until;   // the end of the last boot or disk operation that a fault delayed
+    std::optional<Time> backlog_at;       // when its backlog event is due; earlier ones are stale
+    std::vector<HeldOperation> held_ops;  // held until the last stall of the disk ends
     std::uint64_t memory_waits = 0;       // requests that waited for a memory limit
     std::optional<PlannedCrash> planned_crash;
-    DiskTrouble trouble_before;  // when it started
+    DiskTrouble trouble_before;  // the disk's counters when this process started
 };
 
-/// Events that reached a host and wait, in order.
+/// Events that have reached a host and wait to be handled, in order of arrival.
 struct Inbox {
     Holds pauses;
     std::vector<Work> deferred;  // during a pause
@@ -137,13 +137,13 @@ struct HostDraws {
     broker::Random cut_steps;    // how much of a step happens before a crash inside it
 };
 
-/// What faults deny to a host.
+/// The restrictions that faults currently impose on a host.
 struct HostLimits {
-    Holds stalls;  // disk operations complete no earlier
+    Holds stalls;  // no disk operation completes until these end
     Slowness slowness;
-    /// Bytes that produce requests may take, negated, so that the strictest limit is the strongest.
+    /// Memory limits for produce requests, in negated bytes, so that strongest() is the strictest.
     Strengths memory;
-    /// Faults that hold the address that a process of this host needs.
+    /// A fault that occupies the host's address, so that no process can bind it.
     struct AddressTaken {
         std::uint32_t element = 0;
         bool declared = true;
@@ -173,7 +173,7 @@ struct Host {
     std::unique_ptr<DiskTimer> timer;
     std::unique_ptr<VirtualDisk> disk;
     broker::DiskUuid disk_uuid;
-    std::uint32_t disks = 1;  // identities so far
+    std::uint32_t disks = 1;  // how many disks it has had, including the current one
 
     EffectBuffer network;
     HostState state = HostState::down;
@@ -189,20 +189,22 @@ struct Host {
     HostLimits limits;
 
     Activity activity;
-    std::vector<NodeLife> ended;         // processes that are gone
-    broker::NodeMetrics ended_counters;  // of the same
+    std::vector<NodeLife> ended;         // the probe counts of its ended processes
+    broker::NodeMetrics ended_counters;  // the summed metrics of its ended processes
 
     [[nodiscard]] bool up() const { return state == HostState::up; }
     /// When the last step, timer, boot or disk operation that a fault has delayed is over. That may
     /// be long after the end of the fault.
     [[nodiscard]] Time delayed_until() const;
-    /// A fault slows or stops its machine or clocks, or a delay is left.
+    /// Whether a fault slows or pauses the host or alters its clock, or delayed work is still
+    /// pending.
     [[nodiscard]] bool is_delayed(Time now) const;
-    /// Up and serving, not delayed, and without a memory limit. Says nothing else about its disk.
+    /// Whether it is up and serving, not delayed, and has no memory limit. Disk faults are not
+    /// considered.
     [[nodiscard]] bool runs_freely(Time now) const;
-    /// It runs freely, has handled all events, and waits for no disk operation.
+    /// Whether it runs freely, has handled all events, and waits for no disk operation.
     [[nodiscard]] bool is_idle(Time now) const;
-    /// Down, and it will not start by itself.
+    /// Whether it is down and cannot simply be restarted.
     [[nodiscard]] bool broken() const {
         return state == HostState::failed || state == HostState::refuses;
     }
@@ -213,17 +215,17 @@ struct Host {
     [[nodiscard]] const broker::Replica* replica(broker::PartitionId partition) const {
         return up() ? process.node->replica(partition) : nullptr;
     }
-    /// The same, once recovery of the replica is over.
+    /// Like replica(), but also nullptr while the replica is still recovering.
     [[nodiscard]] const broker::Replica* serving(broker::PartitionId partition) const {
         const broker::Replica* const found = replica(partition);
         return found != nullptr && found->serving() ? found : nullptr;
     }
     /// Whether every replica that serves has stored its whole log.
     [[nodiscard]] bool has_stored_logs(const broker::Topics& topics) const;
-    /// Whether the disk failed this process: by an error, by wrong bytes, or for lack of space.
-    /// A full disk counts only if it can reject the sync of entries that count as stored already.
+    /// Whether the disk has failed this process with an I/O error, wrong bytes, or lack of space.
+    /// Lack of space counts only if it can fail the sync of entries that already count as stored.
     [[nodiscard]] bool met_trouble(const broker::WalTuning& tuning) const;
-    /// Whether it met damage that the next process will meet, too.
+    /// Whether this process has read damage that the next process will find, too.
     [[nodiscard]] bool met_permanent_damage() const;
     [[nodiscard]] Scene scene(Time now) const;
 };
@@ -233,7 +235,8 @@ class FaultEngine;
 
 /// Marks the stalls that hold the host's disk as effective.
 void credit_stalls(const Host& host, Time now, FaultEngine& faults);
-/// Counts one disk operation, and credits the stalls that hold it. Returns whether it is held.
+/// Counts one disk operation, and marks the stalls that hold it as effective. Returns whether it is
+/// held.
 inline bool meets_stall(Host& host, Time now, FaultEngine& faults) {
     ++host.activity.disk_met;
     bool const is_held = host.limits.stalls.at(now);
@@ -242,7 +245,7 @@ inline bool meets_stall(Host& host, Time now, FaultEngine& faults) {
     }
     return is_held;
 }
-/// Requires a deadline before that of the next timer.
+/// Schedules a timer event. Requires a deadline earlier than that of the host's next timer.
 void schedule_timer(Host& host, Time deadline, Scheduler& scheduler);
 /// Schedules the timer event for the node's next deadline, unless an earlier one is on its way.
 inline void arm_timer(Host& host, Scheduler& scheduler) {

@@ -1,4 +1,4 @@
-// What a caller changes in a run besides its scenario and seed.
+// Options with which a caller alters or observes a run, besides its scenario and seed.
 #pragma once
 
 #include "sim/engine/run_watch.h"
@@ -21,20 +21,22 @@ struct Checks {
 struct Branch {
     std::uint64_t event = UINT64_MAX;
     std::uint64_t seed = 0;
-    /// The branch cancels the pending random faults among the first `withdrawn` plan elements.
+    /// The branch cancels the pending random faults among the first `withdrawn` elements of the
+    /// plan.
     std::size_t withdrawn = 0;
 };
 
-/// Where and when a run spills its old data, to save memory. It changes no result.
+/// Where and when a run moves old data to a file, to save memory. This changes no result.
 struct Spilling {
     std::shared_ptr<SpillFile> file;      // nullptr: all stays in memory
-    std::uint64_t bytes_min = 8U << 20U;  // written to the disks between two spills
+    std::uint64_t bytes_min = 8U << 20U;  // least bytes written to the disks between two spills
 };
 
 struct Intervention {
     Branch branch;
-    const PowerCut* power_cut = nullptr;                // all brokers lose power at one instant
-    std::vector<std::uint64_t>* disk_events = nullptr;  // receives the instants to choose from
+    const PowerCut* power_cut = nullptr;  // all brokers lose power at one instant
+    /// Receives the events at which a power cut can be planned.
+    std::vector<std::uint64_t>* disk_events = nullptr;
     RunWatch* watch = nullptr;
     Spilling spilling;
 };

@@ -1,4 +1,4 @@
-// Predicts the election of each replica from the logs and votes of the others.
+// Predicts from logs and votes whether any replica can win an election without an operator.
 #include "sim/world/lost_majority.h"
 
 #include "sim/oracle/invariants/quorum.h"
@@ -9,7 +9,7 @@
 namespace brokersim {
 namespace {
 
-/// Raft paper, 5.4.1.
+/// Whether the log of `a` is more up-to-date than that of `b` (Raft paper, 5.4.1).
 bool is_more_advanced(const broker::raft::Raft& a, const broker::raft::Raft& b) {
     return std::pair{a.log().last_term(), a.log().last_index()} >
            std::pair{b.log().last_term(), b.log().last_index()};
@@ -20,7 +20,7 @@ bool can_win(const broker::raft::Raft& candidate, const Hosts& hosts,
     auto const grants = [&](const broker::Member& voter) {
         const Host& host = hosts[voter.id.value() - 1];
         const broker::Replica* const replica = host.serving(partition);
-        // The request creates a missing replica.
+        // A broker without a replica creates one for the vote request, and grants the vote.
         return host.disk_uuid == voter.disk &&
                (replica == nullptr ||
                 (replica->raft().can_vote() && !is_more_advanced(replica->raft(), candidate)));
@@ -28,7 +28,8 @@ bool can_win(const broker::raft::Raft& candidate, const Hosts& hosts,
     return candidate.is_electable() && has_quorum(candidate.configuration(), grants);
 }
 
-/// A later last term does not prove that, once the majority is lost (Raft paper, figure 8).
+/// Whether the log holds every entry that a replica knows to be committed. Once the majority is
+/// lost, a later last term does not prove this (Raft paper, figure 8).
 bool holds_all_commits(const broker::raft::Log& log, const Hosts& hosts,
                        broker::PartitionId partition) {
     return std::ranges::all_of(hosts, [&](const Host& host) {

@@ -8,12 +8,13 @@
 
 namespace brokersim {
 
-/// The host with the most advanced log among those with every entry that a replica knows to be
-/// committed, if all brokers serve and no replica leads or can win an election.
+/// Chooses the host with the most up-to-date log among those that hold every entry that any replica
+/// knows to be committed. Returns nullopt unless all brokers serve and no replica leads or can win
+/// an election.
 ///
-/// None if that host would lead a term up to `highest_led`: no replica remembers an earlier
-/// forced election. The rules order histories by their terms, so they could not
-/// judge such a run.
+/// Also returns nullopt if the forced term would be below `highest_led`, which happens when no
+/// replica remembers an earlier forced election. The invariants order logs by their terms, so they
+/// could not judge such a run.
 std::optional<ForcedOrder> choose_forced_leader(const Hosts& hosts, broker::PartitionId partition,
                                                 broker::Term highest_led);
 

@@ -1,4 +1,4 @@
-// The order in which waiting events reach a host, and which faults caused the wait.
+// Queues and releases the events of paused or busy hosts, and marks those faults as effective.
 #include "sim/world/machines.h"
 
 #include "sim/faults/fault_engine.h"
@@ -43,7 +43,7 @@ void Machines::on_backlog(Host& host) {
     Inbox& inbox = host.inbox;
     std::optional<Time>& backlog_at = host.process.backlog_at;
     if (!backlog_at || setting_.now() < *backlog_at) {
-        return;  // a former process had scheduled it
+        return;  // stale event, scheduled for a former process
     }
     backlog_at.reset();
     if (inbox.pauses.any()) {

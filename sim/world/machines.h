@@ -15,11 +15,11 @@ class FaultEngine;
 
 class Machines final : public MachineControl {
 public:
-    /// handler: receives the events that waited.
+    /// handler: receives deferred events when their host can handle them.
     Machines(const Setting& setting, Cluster& cluster, FaultEngine& faults, EventHandler& handler)
         : setting_{setting}, cluster_{cluster}, faults_{faults}, handler_{handler} {}
 
-    /// Keeps the event if the host cannot handle it now. Returns whether it did.
+    /// Queues the event if the host cannot handle it now. Returns whether it was queued.
     [[gnu::always_inline]] bool defers(Host& host, const Work& work) {
         if (host.inbox.pauses.any()) {
             hold_during_pause(host, work);
@@ -29,12 +29,12 @@ public:
                              setting_.now() >= host.process.busy_until;
         return !is_free && waits_for_cpu(host, work);
     }
-    /// The CPU is free: the next event of the backlog is handled.
+    /// Handles the next event of the backlog, now that the host's CPU is free.
     void on_backlog(Host& host);
-    /// The end of a pause may have come.
+    /// Resumes the host if its last pause has expired.
     void on_resume(Host& host);
-    /// Ends all pauses. The events that waited are handled at once, in the order in which they
-    /// came; each of them finds out by itself if the process is gone.
+    /// Ends all pauses, and handles the deferred events at once, in order of arrival. Each event's
+    /// handler checks whether the process still exists.
     void resume(Host& host);
     void release_stall(Host& host);
 
@@ -49,7 +49,7 @@ public:
 
 private:
     void hold_during_pause(Host& host, const Work& work);
-    /// Whether the event waits because a step of the host is under way.
+    /// Adds the event to the backlog if the host's CPU is busy. Returns whether it did.
     bool waits_for_cpu(Host& host, const Work& work);
     void schedule_backlog(Host& host, Time at) const;
 

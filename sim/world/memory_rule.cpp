@@ -9,7 +9,8 @@ using broker::LogIndex;
 
 namespace {
 
-/// The log is stored, so all but its newest payloads can be read back from the disk.
+/// L8.memory and L8.undo. The logs are fully stored, so all but their newest payloads can be read
+/// back from the disk.
 void check_logs(const Host& host, const RunConfig& config, const broker::Topics& topics,
                 Violations& violations) {
     std::uint64_t const most = config.tuning.broker.hot_buffer_bytes;

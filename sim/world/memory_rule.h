@@ -1,4 +1,4 @@
-// L8: a broker frees the memory of finished work. Looked at once, when the cluster has settled.
+// L8: a broker frees the memory of finished work. Checked once, when the cluster has settled.
 //
 //   L8.memory       payloads beyond broker.hot_buffer_bytes
 //   L8.undo         undo records of the producer table for committed entries

@@ -25,7 +25,7 @@ struct NodeLife {
     broker::Probes probes;
 };
 
-/// What one start found in the log of one partition.
+/// The result of recovering one partition's log at one start of a broker.
 struct Recovery {
     std::uint32_t node = 1;
     std::uint32_t incarnation = 1;
@@ -38,7 +38,7 @@ std::string recovery_text(const Recovery& recovery);
 struct Stuck {
     std::string id;  // L1..L4
     std::string text;
-    std::uint64_t event = 0;  // in which the settle phase gave up
+    std::uint64_t event = 0;  // the number of the event at which the settle phase gave up
     Time at;
 };
 
@@ -46,20 +46,21 @@ struct RunOutcome {
     std::uint64_t events = 0;
     std::uint64_t trace_hash = 0;
     Time ended_at;
-    /// The run met a limit (of events, or of its watch) with more than usual_events(), or
-    /// events stopped coming before the end.
+    /// The run ran out of events to handle, or hit a limit (max_events or its RunWatch) after more
+    /// events than usual_events() explains.
     bool hung = false;
-    /// The run met a limit, and so many events are usual for such a run.
+    /// The run hit a limit, but had no more events than usual_events() explains.
     bool cut_off = false;
-    /// That limit was the watch's.
+    /// The limit that ended the run was that of its RunWatch.
     bool ended_by_watch = false;
     std::optional<Stuck> stuck;
-    /// Every partition without an excuse was read to its sampled end.
+    /// The final read reached the sampled end of every partition whose standstill is not excused.
     bool drained = false;
-    /// By partition, why damage to its disks kept it from making progress; empty: nothing did.
+    /// By partition, the disk damage that excuses its lack of progress; empty: none.
     std::vector<std::string> excuses;
     std::vector<BudgetExcess> excesses;
-    /// An undeclared conflict of addresses, which ended the run; empty: none did.
+    /// Describes the failed start that ended the run, because a fault had taken the broker's
+    /// address without declaring so; empty: none.
     std::string start_failure;
     std::vector<std::string> failed_starts;
     std::vector<Recovery> recoveries;              // in the order of the starts
@@ -67,13 +68,13 @@ struct RunOutcome {
     std::vector<std::vector<AfterCut>> after_cut;  // by broker, then by partition
     MetricsSummary metrics;
     std::uint64_t asked = 0;       // messages that the scenario asks for
-    std::uint64_t never_sent = 0;  // of them, those that ran out of time before a first request
+    std::uint64_t never_sent = 0;  // asked messages for which no request was ever sent
     std::vector<std::string> unstarted_steps;
-    std::uint64_t failed = 0;     // of them, those that were sent and certainly not stored
+    std::uint64_t failed = 0;     // asked messages that were sent and certainly not stored
     std::uint64_t too_large = 0;  // batches that a broker refused for their size
     std::uint64_t retries = 0;
-    std::uint64_t progress_windows = 0;  // in which L6 applied
-    std::size_t partitions = 0;          // that exist at the end
+    std::uint64_t progress_windows = 0;  // time windows in which L6 applied
+    std::size_t partitions = 0;          // partitions that exist at the end
 };
 
 }  // namespace brokersim

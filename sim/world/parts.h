@@ -1,4 +1,4 @@
-// Parts: everything that a run consists of, and which part knows which.
+// Parts: owns the components of a run, and wires them together.
 #pragma once
 
 #include "sim/faults/fault_engine.h"
@@ -24,17 +24,17 @@ namespace brokersim {
 
 /// Built in this order. Some parts keep references to later ones, and use them only during the run.
 struct Parts {
-    /// handler: receives events that a machine had held back.
+    /// handler: receives the events that a paused or busy host had deferred.
     Parts(const Setting& setting, const Checks& enabled, EventHandler& handler);
 
     RunChecks checks;             // the oracle and its rules
-    Cluster cluster;              // the hosts, and questions about them
+    Cluster cluster;              // the hosts, and queries about them
     Machines machines;            // pauses, slow CPUs, stalled disks
     Disks disks;                  // power losses, replaced disks, the damage budget
     Processes processes;          // start, stop and crash
-    Steps steps;                  // a step of a node, and what follows from it
+    Steps steps;                  // runs one step of a node, and applies its effects
     ProgressRule progress;        // a healthy majority keeps committing
-    TopicLives lives;             // topics and members, and the administrator who changes them
+    TopicLives lives;             // topic creation and deletion, and admin requests
     ClientSet clients;            // producers and consumers
     FaultEngine faults;           // the plan of faults
     SimulatedSenders senders;     // the producers, as the workload sees them
@@ -42,9 +42,9 @@ struct Parts {
     Announcements announcements;  // events that faults and steps of the workload wait for
     Delivery delivery;            // events that reach a host
     HealedCore core;              // which brokers heal
-    Standstill standstill;        // which partitions may stand still after the faults, and why
-    Settlement settlement;        // what must hold after the faults
-    PostMortem post_mortem;       // how a broker came to break a rule
+    Standstill standstill;   // which partitions are excused from making progress after the faults
+    Settlement settlement;   // what must hold after the faults
+    PostMortem post_mortem;  // how a broker came to break a rule
 };
 
 }  // namespace brokersim

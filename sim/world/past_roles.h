@@ -12,10 +12,11 @@ namespace brokersim {
 class PastRoles {
 public:
     struct OfPartition {
-        std::optional<std::uint32_t> tiebreaker;  // its message, or disk, completed the last commit
+        /// The host whose reply or disk completed the last commit.
+        std::optional<std::uint32_t> tiebreaker;
         std::optional<std::uint32_t> last_leader;
-        std::optional<std::uint32_t> former_leader;  // before that one
-        broker::Term highest_term;                   // of any leader
+        std::optional<std::uint32_t> former_leader;  // the leader before last_leader
+        broker::Term highest_term;                   // the highest term in which any host led
         /// A bit for each host that was elected and has not stepped down.
         std::uint32_t may_lead = 0;
     };

@@ -1,4 +1,4 @@
-// When the planned power cut comes, and what it leaves on each disk.
+// Triggers the planned power cut, and records the state of each disk after it.
 #include "sim/world/power_cuts.h"
 
 #include "broker_core/base/check.h"

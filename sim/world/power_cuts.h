@@ -1,5 +1,5 @@
-// PowerCuts: lists the instants at which power may fail, and lets all brokers lose power at one of
-// them. Enumeration plays every such instant.
+// PowerCuts: lists the instants at which power may fail, and cuts the power of all brokers at one
+// of them. Cluster enumeration plays every such instant.
 #pragma once
 
 #include "sim/world/power_cut.h"
@@ -16,9 +16,9 @@ class Processes;
 
 class PowerCuts {
 public:
-    /// cut: planned, or nullptr; valid during the run. instants: receives the events after which
-    /// some disk had received or completed an operation, up to the end of the run phase; or
-    /// nullptr.
+    /// cut: the planned cut, or nullptr; must outlive the run. instants: if not nullptr, receives
+    /// the number of each event in which a disk operation was submitted or completed, up to the end
+    /// of the run phase.
     PowerCuts(const Setting& setting, const RunChecks& checks, Cluster& cluster,
               Processes& processes, const PowerCut* cut, std::vector<std::uint64_t>* instants)
         : setting_{setting},
@@ -28,13 +28,13 @@ public:
           cut_{cut},
           instants_{instants} {}
 
-    /// Most runs have neither a cut nor a list, and this is called after every event.
+    /// Inline, because it is called after every event and most runs have neither a cut nor a list.
     void after_event() {
         if (cut_ != nullptr || instants_ != nullptr) {
             look();
         }
     }
-    /// What the cut left, by broker, then by partition; empty if it did not come.
+    /// The durable state after the cut, by broker, then by partition; empty if no cut happened.
     [[nodiscard]] const std::vector<std::vector<AfterCut>>& after_cut() const { return after_cut_; }
 
 private:
@@ -47,7 +47,8 @@ private:
     Processes& processes_;
     const PowerCut* cut_;
     std::vector<std::uint64_t>* instants_;
-    std::uint64_t disk_activity_ = 0;  // of all disks, at the last look
+    /// Operations submitted and completed on all disks, at the last look().
+    std::uint64_t disk_activity_ = 0;
     std::vector<std::vector<AfterCut>> after_cut_;
 };
 

@@ -1,4 +1,4 @@
-// Which of the awaited events are probes.
+// Selects the probes among the awaited events.
 #include "sim/world/probe_watch.h"
 
 #include <algorithm>

@@ -1,5 +1,4 @@
-// The probes that a fault or a step of the workload waits for: how often has a broker hit one since
-// it was looked at last?
+// ProbeWatch: counts new hits of the probes that faults or workload steps wait for.
 #pragma once
 
 #include "broker_core/base/probes.h"
@@ -13,12 +12,13 @@ namespace brokersim {
 
 class ProbeWatch {
 public:
-    /// names: of events, each of which may be given twice, and need not be a probe.
+    /// Selects the probes to watch. names: event names; duplicates and names of other events are
+    /// ignored.
     void choose(const std::vector<std::string>& names, std::uint32_t hosts);
     [[nodiscard]] bool empty() const { return watched_.empty(); }
 
-    /// host: 0-based. probes: of its incarnation, whose counts began at 0. Calls
-    /// tell(name, times) for each probe that was hit, in a fixed order.
+    /// Calls tell(name, times), in a fixed order, for each watched probe that was hit since the
+    /// last call. host: 0-based. probes: the counts of this incarnation, which began at 0.
     template <class Tell>
     void look(std::uint32_t host, std::uint32_t incarnation, const broker::Probes& probes,
               Tell tell) {

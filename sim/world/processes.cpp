@@ -105,7 +105,7 @@ bool Processes::start(std::uint32_t index) {
     announcements_.tell("node_up", index);
     arm_timer(host, setting_.scheduler);
     if (host.limits.memory.any()) {
-        tell_memory(host);
+        send_memory_limit(host);
     }
     return true;
 }
@@ -139,7 +139,8 @@ void Processes::refuse_start(Host& host, const BootFailure& failure) {
     bool const lost_synced_data = checks_.losses().disk(host.number).lost_synced_data;
     bool const excused = !failure.tripped_check && has_excuse(host);
     if (excused) {
-        // The broker found that its disk cannot be trusted. It starts once that is repaired.
+        // The broker rightly distrusts its disk. If the damage is permanent, it starts only after a
+        // repair.
         bool const stays = lost_synced_data || host.met_permanent_damage();
         host.state = stays ? HostState::refuses : HostState::down;
     } else {
@@ -298,8 +299,8 @@ void Processes::end(Host& host) {
         });
     }
     if (failed) {
-        // To its clients it crashed: what it alone had acknowledged may be lost with its
-        // leadership.
+        // To its clients this is a crash: messages that it alone acknowledged (acks=1) may be lost
+        // with its leadership.
         setting_.recorder.history().crash(setting_.now_ns(), host.number, reports::Disk::kept);
     } else {
         declare_leaderships_ended(host);
@@ -344,15 +345,15 @@ void Processes::spare(std::uint32_t index, std::uint32_t element) {
 
 void Processes::limit_memory(std::uint32_t index, std::uint64_t bytes, std::uint32_t element) {
     cluster_[index].limits.memory.add(element, -static_cast<std::int64_t>(bytes));
-    tell_memory(cluster_[index]);
+    send_memory_limit(cluster_[index]);
 }
 
 void Processes::lift_memory(std::uint32_t index, std::uint32_t element) {
     cluster_[index].limits.memory.remove(element);
-    tell_memory(cluster_[index]);
+    send_memory_limit(cluster_[index]);
 }
 
-void Processes::tell_memory(Host& host) {
+void Processes::send_memory_limit(Host& host) {
     if (host.up()) {
         std::optional<Strengths::Strength> const limit = host.limits.memory.strongest();
         steps_.step(host, limit ? broker::MemoryLimited{static_cast<std::uint64_t>(-limit->value)}

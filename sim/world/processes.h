@@ -1,4 +1,4 @@
-// Processes: how broker processes start, stop, crash, and what they are denied.
+// Processes: starts, stops and crashes broker processes, and applies memory and address faults.
 #pragma once
 
 #include "sim/faults/process_control.h"
@@ -39,18 +39,20 @@ public:
     void take_address(std::uint32_t host, std::uint32_t element, bool declared) override;
     void free_address(std::uint32_t host, std::uint32_t element) override;
 
-    /// A crash whose power loss leaves what the caller says.
+    /// Like crash(), but the caller decides which unsynced data survives a power loss.
     bool crash_with(std::uint32_t host, CrashKind kind, const Survival& loss);
-    /// The node has ended by itself: after a graceful stop, or because its disk failed it.
+    /// Cleans up after a node that has exited by itself: after a graceful stop, or a disk error.
     void end(Host& host);
-    /// For a running process that may never step down. If it was deposed, no election follows
+    /// Records in the history that all leaderships of this process have ended. For a process that
+    /// stops or stays cut off without stepping down: if it was already deposed, no election follows
     /// either, and the history would lack the change of leader.
     void declare_leaderships_ended(const Host& host) const;
-    /// Ends the node that failed a CHECK. After the heal it stays down: it would fail at the same
-    /// place again. excused: damage beyond the budget explains it.
+    /// Kills a node that failed a CHECK. Once the faults are over it stays down, since it would
+    /// fail at the same place again. excused: damage beyond the budget explains the failure.
     void end_tripped(Host& host, bool excused);
 
-    /// An undeclared conflict of addresses, which ends the run; empty: none.
+    /// Describes the failed start that ends the run, because a fault took the broker's address
+    /// without declaring so; empty: none.
     [[nodiscard]] const std::string& start_failure() const { return start_failure_; }
     [[nodiscard]] const std::vector<std::string>& failed_starts() const { return failed_starts_; }
     [[nodiscard]] const std::vector<Recovery>& recoveries() const { return recoveries_; }
@@ -60,7 +62,8 @@ private:
         std::string reason;  // empty: the node starts
         bool tripped_check = false;
     };
-    /// Lets the node read its disk.
+    /// Runs the node's boot, which reads its disk. expected_clean: the last process stopped
+    /// gracefully.
     BootFailure boot(Host& host, bool expected_clean);
     /// Whether its disk gave the process a reason to stop.
     [[nodiscard]] bool has_excuse(const Host& host) const;
@@ -68,12 +71,13 @@ private:
     void fail_to_bind(Host& host);
     void report_recovery(const Host& host, const std::vector<broker::wal::RecoveryReport>& reports,
                          bool expected_clean);
-    /// How long the reads of the boot took.
+    /// Keeps the process busy for as long as the disk reads of its boot would have taken.
     void charge_boot(Host& host, std::uint64_t reads) const;
-    void tell_memory(Host& host);
-    /// Ends the process object, and keeps its probes and counters.
+    void send_memory_limit(Host& host);
+    /// Destroys the process state, but keeps its probe counts and metrics.
     void release(Host& host);
-    /// The process is gone: keeps its counters, and handles the events that waited for it.
+    /// Releases the process, saves evidence for the post-mortem, and handles the events that were
+    /// waiting for it.
     void tear_down(Host& host, HostState state);
     /// Tells rules, faults and scripts that the process is gone.
     void announce_down(const Host& host);

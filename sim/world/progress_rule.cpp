@@ -21,14 +21,15 @@ namespace {
 
 constexpr std::size_t quorum_hosts_max = 10;  // the rule looks at every subset of them
 
-/// What hardly any draw exceeds: the largest one of an exponential is far above the rest.
+/// A practical upper bound of a latency. The configured maximum of an exponential distribution is
+/// far above almost every draw, so eight times the mean is used instead.
 Distribution usual(const Distribution& operation) {
     bool const has_tail = operation.kind() == Distribution::Kind::exponential;
     return Distribution::fixed(has_tail ? std::min(operation.low() * 8, operation.high())
                                         : operation.largest());
 }
 
-/// From a leader to the disk of a follower and back, through the slowest link and disk.
+/// The round trip from a leader to a follower's disk, over the slowest link and disk.
 Duration round_of(const Setting& setting) {
     const RunConfig& config = setting.config;
     return setting.network.largest_latency() * 2 + slowest(config, usual(config.disk_write)) +
@@ -36,10 +37,12 @@ Duration round_of(const Setting& setting) {
            config.tuning.wal.group_window;
 }
 
-/// delay: what faults add to the travel of a message.
+/// How long a healthy quorum may take to commit one entry. delay: the latency that faults add to
+/// each message.
 Duration window_of(const Setting& setting, Duration delay = {}) {
-    // Ten elections, the last of which almost certainly succeeds if timeouts differ by more than
-    // collecting votes takes; then entries through the slowest link and disk.
+    // Allow ten elections, more if collecting votes takes long compared with the election jitter,
+    // so that one almost certainly succeeds. Then allow 32 round trips over the slowest link and
+    // disk.
     const RunConfig& config = setting.config;
     Duration const link = setting.network.largest_latency() + delay;
     Duration const write = slowest(config, usual(config.disk_write)) +
@@ -58,8 +61,9 @@ Duration extension_by(const Setting& setting, Duration delay) {
 }
 
 Duration stall_window_of(const Setting& setting) {
-    // Leaders count heartbeats, each of which may be a little late; then one transfer may fail. At
-    // least eight looks: between two of them, a host or link may have failed for a moment.
+    // A leader measures its stall in heartbeats, each of which may be a little late; then one
+    // leadership transfer may fail. The window spans at least eight samples, since a host or link
+    // may fail briefly between two of them.
     const broker::RaftTuning& raft = setting.config.tuning.raft;
     Duration const exchange = setting.network.largest_latency() * 2;
     Duration const patience = setting.config.tuning.wal.group_window + raft.stall_timeout;
@@ -128,7 +132,8 @@ bool ProgressRule::is_quorum(PartitionId partition, std::uint32_t set,
     if (!std::ranges::all_of(of_cluster, is_enough_in)) {
         return false;
     }
-    // That replica refuses its vote to the others, and counts its own votes by its configuration.
+    // The most up-to-date replica of the set refuses its vote to the others, and counts the votes
+    // for itself by its own configuration.
     const broker::raft::Raft* const furthest = furthest_replica(cluster_.hosts(), partition, set);
     return furthest == nullptr || is_enough_in(&furthest->configuration());
 }
@@ -145,7 +150,7 @@ void ProgressRule::look_at_quorums(PartitionId partition) {
     }
 }
 
-std::optional<Duration> ProgressRule::able_quorum(PartitionId partition) const {
+std::optional<Duration> ProgressRule::healthy_quorum_extension(PartitionId partition) const {
     if (cluster_.hosts().size() > quorum_hosts_max) {
         return std::nullopt;
     }
@@ -158,7 +163,7 @@ std::optional<Duration> ProgressRule::able_quorum(PartitionId partition) const {
             continue;
         }
         Duration const more = extension_by(setting_, watch_.delay_among(set, now));
-        if (watch_.could_get_on(partition.value(), set, now, more)) {
+        if (watch_.can_progress(partition.value(), set, now, more)) {
             least = std::min(least.value_or(more), more);
         }
     }
@@ -166,12 +171,13 @@ std::optional<Duration> ProgressRule::able_quorum(PartitionId partition) const {
 }
 
 ProgressWatch::View ProgressRule::view_of(PartitionId partition) {
-    // The window has time for the last entries. Elections without end add one each: no progress.
+    // The window already allows for the last few entries, so they do not count as progress.
+    // Otherwise endless elections, which append one entry each, would count.
     constexpr std::uint64_t last_entries = 8;
     ProgressWatch::View view;
     bool writes_backlog = false;
-    std::optional<LogIndex> least_grown;  // the shortest log that has grown since the last look
-    LogIndex first_own;                   // of a leader
+    std::optional<LogIndex> least_grown;  // the shortest log that has grown since the last sample
+    LogIndex first_own;                   // the first entry of the leader's own term
     view.committed = checks_.logs().committed(partition).last_index();
     for (const Host& host : cluster_.hosts()) {
         LogIndex const stored = checks_.truth().stored_log(host.number, partition).last_index();
@@ -184,7 +190,7 @@ ProgressWatch::View ProgressRule::view_of(PartitionId partition) {
                 writes_backlog ||
                 (replica != nullptr && stored + last_entries < replica->raft().log().last_index());
         }
-        // A paused leader stays leader, and keeps no other broker from an election.
+        // A paused leader still believes that it leads, but cannot prevent an election.
         if (replica == nullptr || !replica->leads() || host.inbox.pauses.any()) {
             continue;
         }
@@ -209,7 +215,8 @@ ProgressWatch::View ProgressRule::view_of(PartitionId partition) {
 void ProgressRule::look() {
     Time const now = setting_.now();
     watch_.begin_look(now);
-    // Heartbeats must come in time, also where one is late and the next one is not.
+    // The largest delay at which a link still counts as working: heartbeats must arrive within the
+    // election timeout, even if a punctual one is followed by a late one.
     const broker::RaftTuning& raft = setting_.config.tuning.raft;
     Duration const delay_max = (raft.election_timeout - raft.heartbeat) / 4;
     for (const Host& host : cluster_.hosts()) {
@@ -239,12 +246,13 @@ void ProgressRule::look() {
         catch_ups_.look(info.id);
         std::uint32_t const partition = info.id.value();
         watch_.look_at_partition(partition, view_of(info.id), now);
-        if (watch_.waits(partition, now)) {  // only a wait can become a violation
+        if (watch_.waits(partition, now)) {  // only a partition without progress can violate L6
             look_at_quorums(info.id);
         }
         bool const counts = watch_.counts(partition, now);
         bool const stuck = watch_.is_stuck(partition, now);
-        std::optional<Duration> const more = counts || stuck ? able_quorum(info.id) : std::nullopt;
+        std::optional<Duration> const more =
+            counts || stuck ? healthy_quorum_extension(info.id) : std::nullopt;
         bool const applies = more.has_value();
         checks_.violations().checked(Rule::l6, applies ? 1 : 0);
         if (counts) {

@@ -1,8 +1,8 @@
 // ProgressRule: L6, a healthy majority keeps committing during faults.
 //
-// It looks at the cluster many times in a window and feeds ProgressWatch, which remembers what held
-// throughout. A partition that commits nothing for a whole window, while a quorum of its voters was
-// healthy and connected, violates the rule.
+// It samples the cluster many times per window and feeds ProgressWatch, which remembers which
+// conditions held throughout. A partition violates the rule if it commits nothing for a whole
+// window while a quorum of its voters is healthy and connected.
 #pragma once
 
 #include "sim/oracle/progress_watch.h"
@@ -30,28 +30,30 @@ public:
 
     [[nodiscard]] bool due() const { return watch_.due(setting_.now()); }
     void look();
-    /// An administrator interferes with the partition: its window begins anew.
+    /// Restarts the partition's window, because an admin request may interrupt its progress.
     void disturb(broker::PartitionId partition) { watch_.disturb(partition.value()); }
-    /// Up and serving, and no fault slows or stops its machine, disk or clocks.
+    /// Whether the host is up and serving, has disk space and its vote, and no fault affects its
+    /// CPU, disk or clocks.
     [[nodiscard]] bool is_healthy(const Host& host) const;
     /// Whole windows in which the rule applied to some partition.
     [[nodiscard]] std::uint64_t windows() const { return watch_.windows(); }
 
 private:
-    /// As is_healthy(), but its disk may be at its capacity, and a log under repair.
+    /// Like is_healthy(), but the disk may be full and a log may be under repair.
     [[nodiscard]] bool is_free_of_faults(const Host& host) const;
-    /// Requires that the watch has just looked at all links.
+    /// Runs FullDiskRule. Requires that the watch has just sampled all links.
     void look_at_full_disks();
     using Configurations = std::vector<const broker::raft::Configuration*>;
-    /// Whether the hosts in `set`, one bit each, are now enough to elect a leader and to commit: in
-    /// the configurations of the cluster, and in that of their own most advanced log.
+    /// Whether the hosts in the bit mask `set` can elect a leader and commit: they must be a quorum
+    /// in each of the cluster's configurations, and in that of their own most up-to-date log.
     [[nodiscard]] bool is_quorum(broker::PartitionId partition, std::uint32_t set,
                                  const Configurations& of_cluster) const;
     /// Tells the watch which sets of hosts are no quorum.
     void look_at_quorums(broker::PartitionId partition);
-    /// Whether some hosts had to make progress with the partition by themselves for a whole window.
-    /// If so, returns the least by which delays between them extend that window.
-    [[nodiscard]] std::optional<Duration> able_quorum(broker::PartitionId partition) const;
+    /// If some quorum was healthy and connected for a whole window, returns the least time by which
+    /// link delays within such a quorum extend the window. Otherwise nullopt: L6 does not apply.
+    [[nodiscard]] std::optional<Duration> healthy_quorum_extension(
+        broker::PartitionId partition) const;
     [[nodiscard]] ProgressWatch::View view_of(broker::PartitionId partition);
 
     Setting setting_;
@@ -63,8 +65,9 @@ private:
     CatchUpRule catch_ups_;
     ShutdownRule shutdowns_;
     FullDiskRule full_disks_;
-    std::vector<std::uint64_t> refusals_;   // by host: for lack of space, up to the last look
-    std::vector<broker::LogIndex> stored_;  // by partition, then host: at the last look
+    std::vector<std::uint64_t> refusals_;  // by host: ENOSPC count at the last look()
+    /// By partition, then host: stored index at the last look().
+    std::vector<broker::LogIndex> stored_;
 };
 
 }  // namespace brokersim

@@ -1,5 +1,5 @@
-// Roles of hosts in a partition, and the work that a host is doing: what fault targets and armed
-// faults ask for.
+// Cluster's queries for the fault engine: which hosts have a role in a partition, and which kinds
+// of work a host has in flight.
 #include "sim/world/cluster.h"
 
 #include <algorithm>
@@ -9,9 +9,10 @@ namespace {
 
 using broker::raft::Raft;
 
-/// Whether `holds` is true of a serving replica of the host; only a step of that replica may make
-/// it true. idle_after: the last step of the host after which there was none. An armed fault asks
-/// after every step, so the replicas outside this step are usually known to be idle.
+/// Whether `holds` is true of any serving replica of the host. Requires that only a step of that
+/// replica can make it true. idle_after: caches the last step of the host after which it was true
+/// of none. An armed fault asks after every step, so usually only the replicas that this step
+/// touched need to be visited.
 template <class Holds>
 bool any_replica(const broker::Topics& topics, const Host& host, std::uint64_t& idle_after,
                  Holds holds) {

@@ -1,4 +1,4 @@
-// Which rule looks at which event, and the rules about work without end (L5).
+// Routes each event to its rules, and checks for endless elections and snapshots (L5).
 #include "sim/world/run_checks.h"
 
 #include <fmt/core.h>
@@ -11,8 +11,9 @@ using broker::PartitionId;
 
 namespace {
 
-/// A broker ignores what it receives while it exits, and of a partition that it deletes. The state
-/// before a step tells that for its datagram; the state after it, for the timers that follow.
+/// Whether the broker ignores input for this replica, because it is exiting or deleting the
+/// partition. Pass the state before a step for its datagram, and the state after it for the timers
+/// that follow.
 bool ignores(broker::NodeState state, const broker::Replica& replica) {
     return state == broker::NodeState::syncing || replica.deleted();
 }
@@ -133,7 +134,7 @@ void RunChecks::on_disk(std::uint32_t node, PartitionId partition) {
         raft_.on_step(node, state, step.clock.wall, step.damage_met);
         leaders_.on_facts(node, state, step.event, raft_.members(), step.clock.monotonic);
     }
-    // Also in the last step of a process, whose messages still leave.
+    // This includes the last step of a process, whose messages are still sent.
     if (const auto* const datagram = std::get_if<broker::DatagramReceived>(&step.event)) {
         leaders_.on_heard(node, *datagram, step.clock.monotonic);
     }
@@ -212,8 +213,8 @@ RunChecks::Answer RunChecks::on_response(Time now, std::uint32_t node, RequestTa
     for (RequestTag& part : tag.further) {
         part.answer_epoch = term_at(state, PartitionId{part.partition});
     }
-    // The drain reads to ends that were sampled before: a later watermark in the history would make
-    // each of them look like one that fell.
+    // The final read stops at end offsets that were sampled earlier. A later, higher watermark in
+    // the history would make it look as if the watermark had gone back.
     while (std::optional<Promise> const promise = sends_.take_promise()) {
         if (!draining) {
             records_.on_promise(now, node, *promise);

@@ -1,9 +1,9 @@
-// RunChecks: hands what happens in a run to every rule that judges it.
+// RunChecks: passes the events of a run to every rule that checks them.
 //
-// It owns the oracle: the truth of the disks, the ledger of legal losses, the logs in the nodes'
-// memory, and the invariants. The other parts of the run report events here once, and do not know
-// which rules look at them. With checks switched off (benchmarks) no step, message or answer is
-// compared, but the truth of the disks is still kept.
+// It owns the oracle: the true content of the disks, the ledger of legal losses, the logs in the
+// nodes' memory, and the invariants. The other parts of the run report each event here once, and do
+// not know which rules use it. With checks switched off (benchmarks) no step, message or response
+// is checked, but the content of the disks is still tracked.
 #pragma once
 
 #include "sim/oracle/disk_truth.h"
@@ -45,19 +45,19 @@ public:
     [[nodiscard]] const Violations& violations() const { return violations_; }
 
     // Nodes are numbered from 1.
-    /// A process is about to read its disk. damage: what of it is unreadable.
+    /// A process is about to read its disk. damage: the byte ranges that it cannot read.
     void on_start(std::uint32_t node, const Unreadable& damage);
     void on_clean_stop(std::uint32_t node);
-    /// The node's memory is gone.
+    /// The node's process has ended, so its in-memory state is gone.
     void on_down(std::uint32_t node);
     /// A disk operation of the partition completed.
     void on_disk(std::uint32_t node, broker::PartitionId partition);
     struct Step {
         const broker::Event& event;
-        broker::Instant clock;    // of the node
+        broker::Instant clock;    // the node's own clock
         bool damage_met = false;  // its disk has given this process wrong bytes
         broker::NodeState began_in = broker::NodeState::running;
-        Time late_deadline = Time::never();  // of a timer that a fault delays
+        Time late_deadline = Time::never();  // the deadline of the next timer, if a fault delays it
     };
     /// The node made a step.
     void on_step(std::uint32_t node, const broker::Node& state, const Step& step);
@@ -68,33 +68,35 @@ public:
     void on_datagram(std::uint32_t node, broker::BrokerId to, ByteSpan datagram);
     struct Answer {
         std::int64_t epoch = -1;   // the broker's term of the first partition; -1: unknown
-        std::uint32_t stored = 0;  // batches that it reports to a producer as stored
+        std::uint32_t stored = 0;  // the number of batches that the response acknowledges
     };
-    /// A response leaves; payload without its length. now: of the history. draining: the final read
-    /// is under way, so the history receives no further watermark. The tag receives the terms of
-    /// further partitions.
+    /// Checks a response that a broker sends. payload: without the length prefix. now: global
+    /// virtual time. draining: the final read is under way, so no further high watermark is
+    /// recorded in the history. Stores the broker's term for each further partition in `tag`.
     Answer on_response(Time now, std::uint32_t node, RequestTag& tag, ByteSpan payload,
                        const broker::Node& state, bool draining);
     /// The step that answered on this connection is over.
     void on_answered(const Connection& connection);
-    /// The client gives up a connection, when since `well_since` only the broker could delay it.
+    /// A client closes a connection to a healthy broker. No fault has been able to delay a response
+    /// since `well_since`.
     void on_given_up(const Connection& connection, Time now, Time well_since);
-    /// The client gives up a connection to a broker that has nothing to do.
+    /// A client closes a connection to a broker that has no event or disk operation pending.
     void on_given_up_at_idle(const Connection& connection, const broker::Node& state);
     /// The broker removed its replica of the partition.
     void on_removed(std::uint32_t node, std::uint32_t incarnation, broker::PartitionId partition);
 
-    /// For what administrators and replaced disks change.
+    /// For reporting admin requests, power losses and disk replacements to the Raft invariants.
     [[nodiscard]] RaftInvariants& raft() { return raft_; }
     [[nodiscard]] const RaftInvariants& raft() const { return raft_; }
 
-    /// All is settled: compares the replica's table of producers with its log and, if nothing
-    /// excuses the replica, its records with what retention lets go. wall: by the clock of the
-    /// node; empty: something does.
+    /// The cluster has settled: compares the replica's producer state with its log, and checks that
+    /// retention has deleted its expired records. wall: the node's wall clock; nullopt skips the
+    /// retention check.
     void on_settled(std::uint32_t node, const broker::Replica& replica, std::optional<Time> wall);
     /// The run is over: the history receives the end of the replica's log.
     void on_end(Time now, std::uint32_t node, const broker::Replica& replica);
-    /// L5: elections that timeouts and transfers do not explain, and snapshots without a cause.
+    /// L5: reports elections that timeouts and transfers do not explain, and snapshots sent without
+    /// a cause.
     void check_work(Time now, const RunConfig& config, const std::vector<NodeLife>& lives);
 
 private:
@@ -118,10 +120,10 @@ private:
     OwedAnswers owed_;
     HeldRequests held_;
     NodeRecords records_;
-    broker::Instant clock_;  // of the node that makes a step
+    broker::Instant clock_;  // the clock of the node whose step is being checked
 };
 
-/// What the rules of these checks look at.
+/// Bundles the oracle state that rules and post-mortems examine.
 inline Evidence evidence_of(RunChecks& checks, const broker::Topics& topics) {
     return {topics, checks.truth(), checks.losses(), checks.logs(), checks.violations()};
 }

@@ -13,7 +13,7 @@ public:
     virtual ~Senders() = default;
 
     [[nodiscard]] virtual std::uint32_t senders() const = 0;
-    /// Passes the next message to a producer.
+    /// Makes a producer send its next message to the partition.
     virtual void send_next(std::uint32_t producer, std::uint32_t partition) = 0;
     /// All producers contact this broker (0-based) first from now on.
     virtual void contact(std::uint32_t broker) = 0;

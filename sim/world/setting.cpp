@@ -1,4 +1,4 @@
-// What the history says about legal loss.
+// Records legal losses and leader changes in the history.
 #include "sim/world/setting.h"
 
 #include "reports/history/history.h"

@@ -1,4 +1,4 @@
-// Setting: what all parts of a run share. The world owns every object that it refers to.
+// Setting: the context that all parts of a run share. World owns the objects that it refers to.
 #pragma once
 
 #include "broker_core/broker/topics.h"
@@ -32,7 +32,7 @@ struct Setting {
     void declare_leader(broker::PartitionId partition, std::uint32_t node, broker::Term term) const;
 };
 
-/// Receives events that were held back.
+/// Handles the events that a paused or busy host had deferred.
 class EventHandler {
 public:
     EventHandler() = default;

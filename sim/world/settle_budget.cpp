@@ -1,4 +1,4 @@
-// The terms of the time that settling may take.
+// Adds up the time that settling may take.
 #include "sim/world/settle_budget.h"
 
 #include "sim/clients/client.h"
@@ -8,18 +8,19 @@
 namespace brokersim {
 namespace {
 
-/// What recovery and replication may have to move, over all hosts.
+/// The amount of data that recovery and replication may have to move, over all hosts.
 struct Volume {
-    std::uint64_t image_bytes = 0;  // of the fullest disk
-    std::uint32_t files = 0;        // on the disk that has most
+    std::uint64_t image_bytes = 0;  // bytes on the fullest disk
+    std::uint32_t files = 0;        // the most files on any disk
     std::uint64_t longest_log = 0;  // entries
     std::uint64_t largest_snapshot = 0;
     std::uint64_t unread_requests = 0;
-    std::uint64_t future_segments = 0;  // of one log, for unread requests and unstored entries
+    std::uint64_t future_segments = 0;  // segments that one log may still create for pending data
 };
 
 Volume volume_of(const Setting& setting, const DiskTruth& truth, const Hosts& hosts) {
-    // Two adjacent segments hold more than the size of one, and each holds an entry.
+    // Each segment holds at least one entry, and two adjacent ones hold more than segment_bytes. So
+    // a frame accounts for at most half a segment.
     std::uint64_t const half = setting.config.tuning.wal.segment_bytes / 2;
     auto const space_for = [half](std::uint64_t payload) {
         return std::min(payload + broker::wal::frame_header_bytes, half);
@@ -60,7 +61,7 @@ Volume volume_of(const Setting& setting, const DiskTruth& truth, const Hosts& ho
     return volume;
 }
 
-/// How long a timer of that length takes.
+/// The true time that a timer of this length takes on the slowest clock.
 Duration on_slowest_clock(const RunConfig& config, Duration length) {
     constexpr std::int64_t million = 1'000'000;
     std::int64_t pace = million;
@@ -124,12 +125,12 @@ Duration settle_budget(const Setting& setting, const DiskTruth& truth, const Hos
     // A node that is still stopping continues until its grace is over.
     budget += config.tuning.broker.shutdown_grace;
     budget += election * 20;
-    // However few bytes an append may carry, it carries an entry.
+    // An append carries at least one entry, however low its byte limit.
     std::uint64_t const appends =
         std::min(volume.image_bytes / config.tuning.raft.max_append_bytes, volume.longest_log);
     std::uint64_t const chunks = volume.largest_snapshot / config.tuning.raft.snapshot_chunk;
-    // Producers with acks=0 wait for nothing, so their requests pile up. A broker with the smallest
-    // limits admits one in each round.
+    // Producers with acks=0 do not wait for responses, so their requests pile up. A broker with the
+    // smallest limits admits one request per round trip.
     auto const rounds = static_cast<std::int64_t>(appends + chunks + volume.unread_requests + 64 +
                                                   volume.longest_log / 16);
     budget += round * rounds;
@@ -141,8 +142,8 @@ Duration settle_budget(const Setting& setting, const DiskTruth& truth, const Hos
     budget += (round + Duration{100'000'000}) * 4;
     // A leader accepts no message while it transfers its leadership.
     budget += config.tuning.raft.transfer_timeout + remaining_delay(hosts, setting.now());
-    // Requests time out, those of the harness's own clients too: once, and once more for each
-    // broker that stays behind.
+    // Allow for request timeouts, including those of the harness's own clients: once, and once more
+    // for each broker that stays behind.
     std::int64_t const behind = std::count_if(hosts.begin(), hosts.end(),
                                               [](const Host& host) { return host.left_behind; });
     return budget + harness_timeout(setting) * 5 * (1 + behind);

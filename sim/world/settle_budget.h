@@ -5,7 +5,7 @@
 
 namespace brokersim {
 
-/// Of reads while a broker serves.
+/// The latency of disk reads while a broker serves; by default that of writes.
 const Distribution& read_times(const RunConfig& config);
 /// The longest that a disk operation takes on any of the disks.
 Duration slowest(const RunConfig& config, const Distribution& operation);
@@ -14,9 +14,9 @@ Duration slowest(const RunConfig& config, const Distribution& operation);
 /// settle producer and the drain. It is 1 s, unless a healthy broker may need longer to answer.
 Duration harness_timeout(const Setting& setting);
 
-/// Derived from the run's own numbers: each term covers one activity that may be necessary. Too
-/// short a budget blames a healthy broker; with too long a one a hang continues until the run has
-/// used up its events.
+/// The time allowed for settling, derived from the run's parameters and data volume: each term
+/// covers one activity that may be necessary. Too short a budget blames a healthy broker; with too
+/// long a budget a hang continues until the run has used up its events.
 Duration settle_budget(const Setting& setting, const DiskTruth& truth, const Hosts& hosts);
 
 }  // namespace brokersim

@@ -23,7 +23,8 @@ using broker::PartitionId;
 
 namespace {
 
-/// Not Configuration::members(): a leader that overlooks a member would overlook it here, too.
+/// Lists all members without Configuration::members(), so that a bug there cannot hide from this
+/// check.
 std::vector<broker::Member> members_of(const broker::raft::Configuration& configuration) {
     std::vector<broker::Member> all = configuration.voters;
     all.insert(all.end(), configuration.outgoing.begin(), configuration.outgoing.end());
@@ -31,7 +32,8 @@ std::vector<broker::Member> members_of(const broker::raft::Configuration& config
     return all;
 }
 
-/// Not broker::owner_of(), for the same reason. File names begin with "p" and the number.
+/// Independent of broker::owner_of(), so that a bug there cannot hide from this check. File names
+/// begin with "p" and the partition number.
 std::optional<PartitionId> partition_of_file(std::string_view name) {
     std::uint32_t number = 0;
     bool const has_one =
@@ -66,8 +68,8 @@ void Settlement::begin() {
 }
 
 bool Settlement::check() {
-    if (core_.anybody_behind() && !core_.is_enough()) {
-        core_.heal_everybody();
+    if (core_.any_left_behind() && !core_.keeps_quorum()) {
+        core_.heal_all();
         deadline_ = new_deadline();
     }
     lives_.repeat_requests();
@@ -96,8 +98,8 @@ bool Settlement::check() {
                                                                  notices_converge_in);
         }
     }
-    if (now >= deadline_ && core_.anybody_behind() && !core_.can_elect()) {
-        core_.heal_everybody();
+    if (now >= deadline_ && core_.any_left_behind() && !core_.can_elect()) {
+        core_.heal_all();
         deadline_ = new_deadline();
     }
     if (now >= deadline_ && standstill_.excuse_deadlocks()) {
@@ -229,12 +231,14 @@ std::optional<Stuck> Settlement::unacknowledged_message() {
             sent = sends = true;
             producer.produce(info.id.value());
         }
-        if (standstill_.is_excused(info.id)) {  // a broker may have found its damage only since
+        // The excuse may have appeared after the message was sent.
+        if (standstill_.is_excused(info.id)) {
             sent = false;
             producer.give_up(info.id.value());
         }
     }
-    // Logs may have grown since the heal by what producers still had to send. That is over.
+    // Since the heal, logs may have grown by the producers' backlog. That is sent now, so recompute
+    // the deadline from the final sizes.
     if (sends && !setting_.config.settle) {
         deadline_ = std::max(deadline_, new_deadline());
     }
@@ -283,7 +287,7 @@ std::optional<Stuck> Settlement::differing_replicas(const broker::PartitionInfo&
     for (const broker::Member& member : members_of(leading.raft().configuration())) {
         const Host& host = cluster_[member.id.value() - 1];
         if (host.state == HostState::refuses || host.left_behind) {
-            continue;  // it will never equal the others, and the run says so
+            continue;  // it cannot catch up: its disk is damaged, or it was not healed
         }
         if (host.disk_uuid != member.disk) {
             return unmet("L3", [&] {
@@ -322,9 +326,10 @@ std::optional<Stuck> Settlement::differing_replicas(const broker::PartitionInfo&
     return std::nullopt;
 }
 
-/// Whether both replicas' records begin at the same offset. After a legal loss one of them may lack
-/// the entry that moved the start. The other one has deleted those records with its snapshot.
-bool Settlement::begin_alike(const broker::Replica& one, const broker::Replica& other) const {
+/// Whether both replicas have the same log start offset. After a legal loss they may differ: one
+/// may lack the entry that moved the start, while the other has already compacted those records
+/// away.
+bool Settlement::log_starts_agree(const broker::Replica& one, const broker::Replica& other) const {
     if (one.log_start() == other.log_start()) {
         return true;
     }
@@ -337,7 +342,8 @@ bool Settlement::are_equal(std::uint32_t leader, const broker::Replica& leading,
                            const broker::Replica& replica) const {
     LogIndex const end = leading.raft().log().last_index();
     bool const same = replica.raft().log().last_index() == end && replica.raft().commit() == end &&
-                      replica.producers() == leading.producers() && begin_alike(replica, leading) &&
+                      replica.producers() == leading.producers() &&
+                      log_starts_agree(replica, leading) &&
                       replica.raft().hard_state().floor == broker::Term{} &&
                       replica.raft().configuration() == leading.raft().configuration();
     if (!same || !checks_.enabled()) {
@@ -370,19 +376,19 @@ std::optional<Stuck> Settlement::starved_consumer() {
     constexpr std::int64_t not_asked = -1;
     constexpr std::int64_t fed = INT64_MAX;
     const std::vector<Reader*>& consumers = clients_.consumers();
-    unfed_.resize(consumers.size(),
-                  std::vector<std::int64_t>(setting_.topics.partitions().size(), not_asked));
-    // Each look visits all of them, so that their waits run at the same time.
+    first_moves_.resize(consumers.size(),
+                        std::vector<std::int64_t>(setting_.topics.partitions().size(), not_asked));
+    // Visit all consumers in every call, so that their waits overlap.
     std::optional<Stuck> first;
     for (std::size_t i = 0; i < consumers.size(); ++i) {
         for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
-            std::int64_t& before = unfed_[i][info.id.value()];
+            std::int64_t& before = first_moves_[i][info.id.value()];
             if (before == fed || !counts(info.id)) {
                 continue;
             }
             const broker::Replica& leader =
                 *cluster_[*cluster_.leader_of(info.id.value())].replica(info.id);
-            // A consumer that begins again at offset 0 finds no record that was removed.
+            // A consumer that rewinds to offset 0 can only receive records from the log start on.
             std::int64_t const position =
                 std::max(consumers[i]->position(info.id.value()), leader.log_start().value());
             std::int64_t const end = leader.high_watermark().value();

@@ -1,5 +1,5 @@
-// Settlement: what must hold once the faults are over, within a time derived from the run's
-// numbers.
+// Settlement: checks that the cluster recovers once the faults are over, within the time that
+// settle_budget() allows.
 //
 //   L1  every partition has a leader that has committed in its own term
 //   L2  a fresh acks=all message is acknowledged, and each consumer that is behind receives records
@@ -34,29 +34,31 @@ public:
                Processes& processes, ClientSet& clients, TopicLives& lives, HealedCore& core,
                Standstill& standstill);
 
-    /// The faults are over and the nodes start again: the time runs from now on.
+    /// Sets the deadline. Called when the faults have ended and the nodes start again.
     void begin();
-    /// Looks again. Returns whether the cluster has settled, or its time is over.
+    /// Checks all conditions again. Returns true if the cluster has settled or the deadline has
+    /// passed.
     [[nodiscard]] bool check();
     [[nodiscard]] const std::optional<Stuck>& stuck() const { return stuck_; }
 
 private:
-    /// The first thing that does not hold yet.
+    /// The first condition that does not hold yet; nullopt if all hold.
     [[nodiscard]] std::optional<Stuck> unsettled();
-    /// Calls `text` only at the deadline, since check() reports nothing before it.
+    /// Builds a Stuck. Calls `text` only at the deadline, since check() reports nothing before it.
     template <class Text>
     [[nodiscard]] Stuck unmet(const char* id, const Text& text) const;
     [[nodiscard]] std::optional<Stuck> half_created() const;
     [[nodiscard]] std::optional<Stuck> half_deleted() const;
     [[nodiscard]] std::optional<Stuck> leaderless() const;
     [[nodiscard]] std::optional<Stuck> unanswered_producer() const;
-    /// A fresh message to each partition: sent once, acknowledged by now.
+    /// L2: sends one fresh message to each partition, and reports while any is unacknowledged.
     [[nodiscard]] std::optional<Stuck> unacknowledged_message();
     [[nodiscard]] std::optional<Stuck> differing_replicas() const;
     [[nodiscard]] std::optional<Stuck> differing_replicas(const broker::PartitionInfo& info) const;
-    /// A change of members whose new voters all run.
+    /// Reports an accepted membership change that is still pending although all its voters run.
     [[nodiscard]] std::optional<Stuck> waiting_change(broker::PartitionId partition) const;
-    [[nodiscard]] bool begin_alike(const broker::Replica& one, const broker::Replica& other) const;
+    [[nodiscard]] bool log_starts_agree(const broker::Replica& one,
+                                        const broker::Replica& other) const;
     [[nodiscard]] bool are_equal(std::uint32_t leader, const broker::Replica& leading,
                                  std::uint32_t node, const broker::Replica& replica) const;
     [[nodiscard]] std::optional<Stuck> starved_consumer();
@@ -75,9 +77,11 @@ private:
     Standstill& standstill_;
     Time deadline_;
     std::optional<Time> settled_since_;
-    bool awaits_notices_ = false;                   // the deadline includes their time
-    std::vector<bool> message_sent_;                // by partition
-    std::vector<std::vector<std::int64_t>> unfed_;  // by consumer and partition: its moves
+    bool awaits_notices_ = false;     // the deadline was extended for metadata to spread
+    std::vector<bool> message_sent_;  // by partition
+    /// By consumer and partition: Reader::moves() when first checked, or the marker `not_asked` or
+    /// `fed`..
+    std::vector<std::vector<std::int64_t>> first_moves_;
     std::optional<Stuck> stuck_;
 };
 

@@ -13,7 +13,7 @@ namespace {
 ShutdownWatch::Windows shutdown_windows(const broker::Tuning& tuning, Duration slack) {
     // The broker's clock may drift.
     auto const window = [&](Duration timer) { return timer + timer / 4 + slack; };
-    constexpr Duration retry_on_full_disk{500'000'000};  // more than the broker takes
+    constexpr Duration retry_on_full_disk{500'000'000};  // longer than the broker's retry interval
     return {.stop = window(tuning.broker.shutdown_grace),
             .handover = window(tuning.raft.transfer_timeout),
             .idle_disk = window(retry_on_full_disk)};

@@ -1,10 +1,10 @@
-// ShutdownRule: L11, a graceful stop ends.
+// ShutdownRule: L11, a graceful stop finishes in time.
 //
 // A broker that waits out its grace period exits without its clean-shutdown mark, and loses no
 // record by that, so no other rule notices. The rule applies while no fault delays the broker's
 // steps or timers. Faults of its disk and links excuse nothing:
 //
-//   L11.idle      it waits for its own disk, which has no operation of it to perform
+//   L11.idle      it waits for its own disk, although no operation is in flight
 //   L11.handover  it waits for a successor for longer than raft.transfer_timeout
 //   L11.grace     it still runs after broker.shutdown_grace
 //
@@ -23,7 +23,8 @@ struct Host;
 
 class ShutdownRule {
 public:
-    /// slack: several intervals between looks, since a fault may begin and end within one of them.
+    /// slack: added to each timeout. It should span several calls of look(), since a fault may
+    /// begin and end between two calls.
     ShutdownRule(const Setting& setting, RunChecks& checks, Duration slack);
 
     void look(const Host& host);

@@ -1,4 +1,4 @@
-// Adds up the unused ends of a broker's segments, and counts segments that are no longer needed.
+// Adds up the unused space at the end of a broker's segments, and counts obsolete files.
 #include "sim/world/space_rule.h"
 
 #include "broker_core/wal/frame.h"
@@ -13,7 +13,8 @@ namespace brokersim {
 
 namespace {
 
-/// Of each partition: the segment in use, the next one, and one that is about to be removed.
+/// Segments tolerated per partition: the one in use, the next one, and one that is about to be
+/// removed.
 constexpr std::uint64_t segments_in_reserve = 3;
 
 std::vector<const DiskFile*> segments_of(const DiskFiles& files) {
@@ -27,8 +28,8 @@ std::vector<const DiskFile*> segments_of(const DiskFiles& files) {
     return segments;
 }
 
-/// By partition: the segments that the snapshot at the start of the log replaces as a whole. A
-/// later one begins within the snapshot, or directly behind it.
+/// By partition, the number of segments whose entries the snapshot replaces entirely. These are the
+/// segments before the last one that begins at or before the log's first index.
 std::vector<std::uint64_t> replaced_segments(const Host& host, std::size_t partitions) {
     const DiskFiles& files = host.disk->files();
     std::vector<std::uint64_t> replaced(partitions);
@@ -74,7 +75,8 @@ void check_replaced(const Host& host, const broker::Topics& topics, Violations& 
     }
 }
 
-/// Counts snapshots, of which a log needs one, and the indexes of removed segments.
+/// L8.files: counts snapshot files, of which a log needs only one, and index files of removed
+/// segments.
 void check_leftovers(const Host& host, const broker::Topics& topics, Violations& violations) {
     constexpr std::string_view index_suffix = ".index";
     const auto& names = host.disk->files().names();
@@ -102,7 +104,8 @@ void check_leftovers(const Host& host, const broker::Topics& topics, Violations&
     }
 }
 
-/// Counts temporary files, and segments to which the newest one does not lead back.
+/// L8.files: counts temporary files, and segments that are not in the chain leading back from the
+/// newest one.
 void check_orphans(const Host& host, const DiskTruth& truth, const broker::Topics& topics,
                    Violations& violations) {
     std::map<broker::PartitionId, std::uint64_t> counts;
@@ -127,9 +130,9 @@ void check_orphans(const Host& host, const DiskTruth& truth, const broker::Topic
     }
 }
 
-/// Whether the broker keeps files that it does not use: all those of a damaged log stay until a
-/// leader sends entries, since they may be the only copy. The log of a deleted topic may never hear
-/// from one.
+/// Whether the broker may rightly keep files that it does not use. All files of a damaged log stay
+/// until a leader sends entries, since they may be the only copy. For a deleted topic that may
+/// never happen.
 bool keeps_damaged_files(const Host& host, const broker::Topics& topics) {
     const std::vector<broker::PartitionInfo>& partitions = topics.partitions();
     return std::any_of(partitions.begin(), partitions.end(), [&](const broker::PartitionInfo& one) {
@@ -166,7 +169,8 @@ void check_space(const Host& host, const DiskTruth& truth, const RunConfig& conf
     }
     std::size_t const partitions = topics.partitions().size();
     std::vector<const DiskFile*> const segments = segments_of(host.disk->files());
-    // A segment also ends where the next frame does not fit. That frame is in another one.
+    // A segment also ends early when the next frame does not fit. That frame is in another segment,
+    // so the fullest segment bounds its size.
     std::uint64_t largest_frame = 0;
     for (const DiskFile* const segment : segments) {
         largest_frame = std::max<std::uint64_t>(largest_frame, segment->written_end);

@@ -1,9 +1,9 @@
 // L8: a broker gives back the disk space that it allocated and does not use.
 //
-// Segments are allocated before they are written, and a process that dies leaves most of its last
-// one empty. If no start gave that back, a broker that restarts often would fill its disk with
-// zeros. The same holds for files that a snapshot has replaced or a crash has left. Looked at once,
-// when the cluster has settled.
+// Segments are preallocated, and a process that dies leaves most of its last one empty. If the next
+// start did not release that space, a broker that restarts often would fill its disk with zeros.
+// The same holds for files that a snapshot has replaced or a crash has left. Checked once, when the
+// cluster has settled.
 #pragma once
 
 #include "scenarios/src/draw/run_config.h"

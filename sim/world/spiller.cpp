@@ -1,4 +1,4 @@
-// Memory grows with what brokers write to their disks, and with what returns from the file.
+// Spills at intervals of bytes written to the disks or read back, since memory grows with both.
 #include "sim/world/spiller.h"
 
 #include "reports/history/large_arrays.h"
@@ -16,7 +16,7 @@ void Spiller::spill_if_due() {
     for (const Host& host : hosts_) {
         written_bytes += host.disk->files().contents().written_bytes();
     }
-    // A spill visits the data of the whole run, so the distances must grow with it.
+    // A spill visits the data of the whole run, so the interval must grow with the run.
     constexpr std::uint64_t parts = 128;
     std::uint64_t const distance = std::max(spilling_.bytes_min, written_bytes / parts);
     if (written_bytes + file.read_bytes() < moved_bytes_ + distance) {

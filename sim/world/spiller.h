@@ -15,14 +15,14 @@ public:
     Spiller(Spilling spilling, const Hosts& hosts, const RunChecks& checks)
         : spilling_{std::move(spilling)}, hosts_{hosts}, checks_{checks} {}
 
-    /// Only between two events: a spill ends all references to the data.
+    /// Call only between two events: a spill invalidates all references to the data.
     void spill_if_due();
 
 private:
     Spilling spilling_;
     const Hosts& hosts_;
     const RunChecks& checks_;
-    /// Written to the disks or read from the file, up to the last spill.
+    /// Bytes written to the disks plus bytes read back from the spill file, at the last spill.
     std::uint64_t moved_bytes_ = 0;
 };
 

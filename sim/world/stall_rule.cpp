@@ -37,7 +37,7 @@ bool StallRule::should_leave(const Host& leader, const broker::Replica& replica)
                    .stored_log(host.number, replica.partition())
                    .holds(waiting, entry->chain);
     });
-    return others_store_it && leader.runs_freely(now);  // which visits all replicas of the broker
+    return others_store_it && leader.runs_freely(now);  // last, because it visits all replicas
 }
 
 void StallRule::look(PartitionId partition) {

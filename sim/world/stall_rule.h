@@ -1,10 +1,10 @@
 // StallRule: L7, a leader whose own disk has stalled gives up its leadership.
 //
-// Heartbeats need no disk, so without this a leader that stores nothing could keep a healthy
-// majority from electing another one for as long as its disk stands still. The rule applies while a
-// quorum of the other voters stores the entry that the leader's own disk lacks, and could say so:
-// these voters are healthy, and their links with the leader deliver. Why its disk stores nothing
-// does not matter. If the other disks have stalled, too, no other leader could do better.
+// Heartbeats need no disk, so a leader that stores nothing could otherwise keep a healthy majority
+// from electing another one for as long as its disk is stalled. The rule applies while a quorum of
+// the other voters has stored the entry that the leader's disk lacks, and these voters are healthy
+// and connected to the leader. The cause of the stall does not matter. If the other disks have
+// stalled, too, no other leader could do better.
 #pragma once
 
 #include "sim/oracle/stall_watch.h"
@@ -18,7 +18,8 @@ class Cluster;
 
 class StallRule {
 public:
-    /// watch: has just looked at all hosts and links. window: how long a leader may stay.
+    /// watch: must have sampled all hosts and links before each look(). window: how long a stalled
+    /// leader may keep its leadership.
     StallRule(const Setting& setting, RunChecks& checks, const Cluster& cluster,
               const ProgressWatch& watch, Duration window);
 

@@ -1,4 +1,4 @@
-// The damage that keeps a partition from a quorum, by name.
+// Finds and names the damage that leaves a partition without a quorum.
 #include "sim/world/standstill.h"
 
 #include "faults/kinds.h"
@@ -22,7 +22,8 @@ bool has_acted(const ElementState& state) {
     return state.fate == ElementFate::effective || state.fate == ElementFate::fired;
 }
 
-/// silent: nodes that do not vote, and their damage; a joint configuration may name one twice.
+/// The text of the excuse. silent: the nodes that cannot vote, each with its damage; a joint
+/// configuration may list a node twice.
 std::string without_quorum(std::string partition,
                            const std::vector<std::pair<std::uint32_t, std::string>>& silent) {
     std::string text =
@@ -84,10 +85,11 @@ std::string Standstill::damage_of(const Host& host) const {
     return !names.empty() || !by_nature ? names : "the kind of its disk";
 }
 
-// Two kinds of deadlocks need an administrator. Where records count as stored before they are
-// synced, a power loss can bring back a former voter whose disk was damaged meanwhile; others then
-// need its vote, which it withholds. And a forced configuration needs the votes of all its voters,
-// even of one that has lost its disk since; if it is forgotten, its term still fences the others.
+// Two kinds of deadlock need an administrator. First, if records count as stored before they are
+// synced, a power loss can undo the removal of a voter whose disk was damaged meanwhile. The others
+// then need its vote, which it withholds. Second, a forced configuration needs the votes of all its
+// voters, even of one that has lost its disk since. If that configuration is lost, its term still
+// keeps the other replicas from campaigning.
 bool Standstill::may_be_deadlocked(PartitionId partition) const {
     bool const is_synced = setting_.config.tuning.wal.durability == broker::Durability::fsync;
     auto const is_forced = [partition](const Host& host) {
@@ -171,7 +173,7 @@ bool Standstill::may_have_restored_files() const {
 }
 
 void Standstill::update() {
-    if (!faults_.active()) {  // most faults of a swarm never act, and now they cannot any more
+    if (!faults_.active()) {  // drop the faults that never fired, which in a swarm is most
         std::erase_if(damaging_,
                       [this](std::size_t i) { return !has_acted(faults_.elements()[i]); });
     }
@@ -180,7 +182,7 @@ void Standstill::update() {
     bool const damaged = std::any_of(hosts.begin(), hosts.end(), [this](const Host& host) {
         return host.state == HostState::refuses || host.disks > 1 || cluster_.withholds_vote(host);
     });
-    // A change of members may have left fewer voters than a topic demands copies.
+    // A membership change may have left fewer voters than a topic's min_insync_replicas.
     const std::vector<broker::TopicConfig>& topics = setting_.topics.topics();
     bool const demanding = std::any_of(topics.begin(), topics.end(), [](const auto& topic) {
         return topic.min_insync_replicas > 1;

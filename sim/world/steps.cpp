@@ -21,7 +21,7 @@
 namespace brokersim {
 namespace {
 
-/// What a datagram between brokers is about, as a bit; 0: nothing that scripts have a word for.
+/// The MessageWord bit by which faults select this kind of datagram; 0 if there is none.
 std::uint32_t word_of(ByteSpan datagram) {
     using broker::raft::MessageKind;
     if (datagram.size() <= broker::datagram_header_bytes) {
@@ -49,7 +49,7 @@ std::uint32_t word_of(ByteSpan datagram) {
     return 0;
 }
 
-/// Whether every batch causes such a fact. It concerns neither leaderships nor topics.
+/// Whether the fact is one that every batch causes. Such facts affect neither leaders nor topics.
 constexpr auto is_routine = [](const broker::Fact& fact) {
     using enum broker::FactKind;
     return fact.kind == accepted || fact.kind == appended || fact.kind == committed ||
@@ -70,7 +70,7 @@ Steps::Steps(const Setting& setting, RunChecks& checks, Cluster& cluster, Proces
 
 void Steps::step(Host& host, const broker::Event& event) {
     if (host.node()->over()) {
-        return;  // it has just stopped, and a fault that this triggered reached it before its end
+        return;  // a fault that the node's own stop triggered has reached it before its cleanup
     }
     std::uint64_t const submitted = host.disk->operations().submitted();
     ++host.activity.steps;
@@ -212,7 +212,7 @@ void Steps::credit_memory(Host& host) {
 inline void Steps::trace_facts(const Host& host) const {
     for (const broker::Fact& fact : host.node()->facts()) {
         if (fact.kind == broker::FactKind::fate) {
-            continue;  // the answer says it, and is folded when it leaves
+            continue;  // the response carries this, and enters the trace hash when it is sent
         }
         setting_.trace.fold((static_cast<std::uint64_t>(fact.kind) << 48U) ^
                             (fact.index.value() << 8U) ^ fact.term.value());

@@ -1,4 +1,4 @@
-// Steps: one step of a broker's node and everything that follows from it.
+// Steps: runs one step of a broker's node, and applies its effects.
 //
 // The order matters. First the invariants see what the step changed. Then its messages leave and
 // its answers reach the network. Then faults and workload steps that wait for one of its events are
@@ -28,15 +28,16 @@ public:
     void step(Host& host, const broker::Event& event);
 
 private:
-    /// What the node sent leaves its machine.
+    /// Passes the datagrams, responses and connection changes of the step to the network.
     void release_effects(Host& host);
     void on_tripped_check(Host& host, const broker::CheckFailure& failure);
-    /// R25: the rules read the entries of a step after it, so they cannot follow a node that has
-    /// compacted them already.
+    /// Reports R25 and returns false if the step compacted an entry that it had just appended. The
+    /// invariants read new entries after the step, so they cannot follow such a node.
     [[nodiscard]] bool keeps_new_entries(const Host& host);
-    /// Credits the memory limit that made a request wait.
+    /// Marks the memory limit as effective if it made a request wait.
     void credit_memory(Host& host);
-    /// A step of a node: what it got, when by its own clocks, and the disk operations before it.
+    /// The inputs of a step: its event, the node's clock, the number of disk operations submitted
+    /// before it, and the node's state before it.
     struct StepDone {
         const broker::Event& event;
         broker::Instant clock;
@@ -46,8 +47,8 @@ private:
     void after_step(Host& host, const StepDone& done);
     void trace_facts(const Host& host) const;
     void record_leaders(const Host& host);
-    /// The planned crash happens: some of the last effects of the step never happen. submitted:
-    /// disk operations of the host before the step.
+    /// Carries out the planned crash: only a random prefix of the step's effects happens.
+    /// submitted: the number of disk operations that the host had submitted before the step.
     void crash_inside(Host& host, std::uint64_t submitted);
     void note_recovered(Host& host);
     void send_datagram(const Host& host, Effect& effect);
@@ -65,7 +66,8 @@ private:
     Announcements& announcements_;
 };
 
-/// If the broker reads from the connection, the next request that waits on it is scheduled.
+/// Schedules the delivery of the connection's next buffered request or close, if the broker is
+/// reading from it.
 void schedule_unread(const Setting& setting, std::uint32_t connection);
 
 }  // namespace brokersim

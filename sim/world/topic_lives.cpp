@@ -1,4 +1,4 @@
-// How partitions come to exist and end, and what an administrator asks the brokers for.
+// Tracks the creation and deletion of partitions, and sends admin requests to brokers.
 #include "sim/world/topic_lives.h"
 
 #include "sim/world/client_set.h"
@@ -18,7 +18,7 @@ using broker::PartitionId;
 
 namespace {
 
-/// In place of an element of the plan: the administrator repeats a request.
+/// Stands in for a plan element as the number of a request that the administrator repeats.
 constexpr std::uint32_t asked_again = UINT32_MAX;
 
 /// The committed entries that none of the voters stores.
@@ -81,7 +81,7 @@ std::vector<std::uint32_t> TopicLives::existing_topics() const {
     std::vector<std::uint32_t> topics;
     for (std::uint32_t const partition : existing_) {
         std::uint32_t const topic = setting_.topics.partition(PartitionId{partition}).topic;
-        if (topics.empty() || topics.back() != topic) {  // partitions of a topic stand together
+        if (topics.empty() || topics.back() != topic) {  // the partitions of a topic are adjacent
             topics.push_back(topic);
         }
     }
@@ -115,7 +115,8 @@ void TopicLives::on_step(const Host& host) {
         }
         if (fact.kind == broker::FactKind::serving &&
             setting_.topics.topic_of(fact.partition).created_later && !partition.deleted) {
-            progress_.disturb(fact.partition);  // another broker that can take part
+            // One more replica has joined, so restart the L6 window.
+            progress_.disturb(fact.partition);
             on_created(fact.partition);
         }
     }
@@ -140,11 +141,11 @@ void TopicLives::on_deleted(PartitionId partition) {
     setting_.recorder.history().deleted(setting_.now_ns(),
                                         setting_.recorder.key(partition.value()));
     if (setting_.phase != Phase::run) {
-        tell_of_deletions();
+        notify_deletions();
     }
 }
 
-void TopicLives::tell_of_deletions() {
+void TopicLives::notify_deletions() {
     for (std::uint32_t partition = 0; partition < partitions_.size(); ++partition) {
         if (partitions_[partition].deleted) {
             clients_.on_deleted(partition);
@@ -167,7 +168,8 @@ bool TopicLives::is_begun(const broker::PartitionInfo& info) const {
 
 bool TopicLives::ask(Host& host, const broker::AdminRequested& request) {
     progress_.disturb(request.partition);
-    // The step may set off another step of the same host, which replaces the facts of this one.
+    // Compare counts instead of reading facts: the step may trigger another step of the same host,
+    // which overwrites them.
     std::uint64_t const accepted_before = accepted_[request.number];
     steps_.step(host, request);
     return !host.process.node || accepted_[request.number] != accepted_before;
@@ -193,7 +195,7 @@ bool TopicLives::ask_any(const broker::AdminRequested& request) {
     return false;
 }
 
-bool TopicLives::refuses_itself(Host& host, const broker::AdminRequested& request) {
+bool TopicLives::check_self_transfer(Host& host, const broker::AdminRequested& request) {
     broker::AdminRequested senseless = request;
     senseless.what = broker::TransferLeadership{broker::BrokerId{host.number}};
     bool const accepted = ask(host, senseless);
@@ -222,7 +224,7 @@ bool TopicLives::administrate(const broker::AdminRequested& request) {
         checks_.raft().on_delete_records(request.partition, records->before);
     }
     if (std::holds_alternative<broker::TransferLeadership>(request.what) &&
-        !refuses_itself(cluster_[*leader], request)) {
+        !check_self_transfer(cluster_[*leader], request)) {
         return false;
     }
     bool const deletes = std::holds_alternative<broker::DeletePartition>(request.what);

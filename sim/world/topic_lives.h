@@ -1,10 +1,10 @@
 // TopicLives: which partitions exist, and the administrator who creates, deletes and changes them.
 //
-// A partition exists once a broker serves it: from then on its files bring it back, and its
-// messages tell the other brokers. Clients begin to use it at that moment, and every rule for
-// partitions applies to it. Before that, a crash may end it without a trace. It ends when the first
-// broker removes it, which the history declares. The other brokers follow, and when the faults are
-// over nothing of it may be left on any disk.
+// A partition exists once a broker serves it: from then on that broker's files restore it after a
+// crash, and its messages tell the other brokers. Clients begin to use it at that moment, and every
+// rule for partitions applies to it. Before that, a crash may erase it without a trace. It ends
+// when the first broker removes it, which is recorded in the history. The other brokers follow, and
+// once the faults are over nothing of it may be left on any disk.
 #pragma once
 
 #include "sim/faults/topic_control.h"
@@ -35,19 +35,19 @@ public:
         return partitions_[partition.value()].deleted;
     }
     [[nodiscard]] bool any_deleted() const;
-    /// Whether a leader has accepted to delete the partition, and the administrator insists or it
-    /// is gone.
+    /// Whether the partition is deleted, or a leader has accepted its deletion and the
+    /// administrator has not given up on it.
     [[nodiscard]] bool is_to_be_deleted(broker::PartitionId partition) const {
         const Partition& known = partitions_[partition.value()];
         return known.deletion_demanded || known.deleted;
     }
     /// Whether some broker has begun to create the topic of this partition.
     [[nodiscard]] bool is_begun(const broker::PartitionInfo& info) const;
-    /// The host made a step with facts: it may have created or removed a partition.
+    /// Updates which partitions exist from the facts of the host's last step.
     void on_step(const Host& host);
     /// Notifies clients of deleted topics once the faults are over. Before that they find out by
     /// themselves.
-    void tell_of_deletions();
+    void notify_deletions();
     /// Repeats the requests to create and delete topics that some broker has not carried out yet.
     void repeat_requests();
 
@@ -72,13 +72,13 @@ public:
 private:
     /// Sends the request to this host. Returns whether its broker accepted it.
     bool ask(Host& host, const broker::AdminRequested& request);
-    /// R26: a leader must refuse to transfer its leadership to itself. Returns whether it is still
-    /// up.
-    bool refuses_itself(Host& host, const broker::AdminRequested& request);
-    /// R26: a replica without a leader obeys the order to continue alone. Its standstill would
-    /// otherwise pass for that of damage.
+    /// R26: asks the leader to transfer its leadership to itself, which it must refuse. Returns
+    /// whether the host is still up.
+    bool check_self_transfer(Host& host, const broker::AdminRequested& request);
+    /// R26: a replica without a leader must obey the order to continue alone. Otherwise its
+    /// standstill would be excused as a result of damage.
     void check_forced(const Host& host, broker::PartitionId partition);
-    /// The same as ask(), with the first host from a place on that depends on the request.
+    /// Like ask(), but chooses a host that is up and not paused, rotating by the request's number.
     bool ask_any(const broker::AdminRequested& request);
     void on_created(broker::PartitionId partition);
     void on_deleted(broker::PartitionId partition);
@@ -99,7 +99,8 @@ private:
     ProgressRule& progress_;
     std::vector<std::uint32_t> existing_;  // ascending
     std::vector<Partition> partitions_;
-    std::map<std::uint64_t, std::uint64_t> accepted_;  // how often, by number of the request
+    /// By request number: how often it was accepted.
+    std::map<std::uint64_t, std::uint64_t> accepted_;
 };
 
 }  // namespace brokersim

@@ -1,4 +1,4 @@
-// Events by time, by request, by restart, by message and by attempt to connect.
+// Adds up the events per heartbeat, request, restart, message and connection attempt.
 #include "sim/world/usual_events.h"
 
 #include <fmt/core.h>
@@ -16,14 +16,15 @@ std::uint64_t usual_events(const Setting& setting, const Hosts& hosts, std::uint
     // A request is sent, answered and timed; its batch is sent, written, synced and confirmed on
     // each replica.
     std::int64_t const per_request = 3 + brokers * 6;
-    // A message is handed over, and may expire. One request may carry thousands, or none be sent.
+    // A message is passed to its producer, and may expire there. Requests do not bound these
+    // events: one may carry thousands of messages, or none may be sent.
     constexpr std::uint64_t per_message = 2;
     // A client tries to connect after its back-off, is refused, and hears of the close. While all
     // brokers are down, it sends no request.
     constexpr std::uint64_t per_attempt = 3;
     auto const of_brokers = static_cast<std::uint64_t>(
         (beats * partitions * brokers * 3 + requests * per_request) * room);
-    // A restart rewrites the state and the tail of each log, and removes what the last one left.
+    // A restart rewrites the hard state and the tail of each log, and removes leftover files.
     constexpr std::uint64_t per_recovered_log = 24;
     std::uint64_t recovered_logs = 0;
     for (const Host& host : hosts) {

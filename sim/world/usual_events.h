@@ -1,5 +1,5 @@
-// How many events time and the work of clients explain: a run that meets its limit of events with
-// more is called a livelock (L5), any other one was only cut off.
+// Estimates how many events a healthy run has. A run that hits its event limit with more than that
+// is a livelock (L5); with fewer it was only cut off.
 #pragma once
 
 #include "sim/oracle/invariants/violation.h"
@@ -10,17 +10,17 @@
 
 namespace brokersim {
 
-/// A bound with much room: what time alone explains (heartbeats, timers, clients that look for
-/// leaders), and what each request can cause on every replica. It adds the events of recoveries,
-/// and those that messages and attempts to connect cause at clients. messages: that were due so
-/// far.
+/// A generous upper bound on the events so far. It counts those that time causes (heartbeats,
+/// timers, leader discovery), those that each request can cause on every replica, those of
+/// recoveries, and those that messages and connection attempts cause at clients. messages: how many
+/// the workload has had to send so far.
 [[nodiscard]] std::uint64_t usual_events(const Setting& setting, const Hosts& hosts,
                                          std::uint64_t messages);
 
-/// Whether the run has had so many more events than that, that it need not go on to its limit.
+/// Whether `events` exceeds `usual` by so much that the run can be ended before its event limit.
 [[nodiscard]] bool is_livelocked(std::uint64_t events, std::uint64_t usual);
 
-/// L5: work without progress. The run is over, and its brokers and clients had this many events.
+/// L5.work: reports a finished run whose brokers and clients handled more events than `usual`.
 void check_events(std::uint64_t events, std::uint64_t usual, Violations& violations);
 
 }  // namespace brokersim

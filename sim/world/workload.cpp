@@ -111,13 +111,13 @@ void Workload::produce_next(std::uint32_t step) {
         return;
     }
     const std::vector<std::uint32_t>& existing = topics_.existing_partitions();
-    if (existing.empty()) {  // until a topic exists again
+    if (existing.empty()) {  // retry until a topic exists again
         schedule(config.interval, step_produces, step);
         return;
     }
     --state.left;
     auto const partitions = static_cast<std::uint32_t>(existing.size());
-    // Every producer reaches every partition, also where their numbers have a common divisor.
+    // Every producer reaches every partition, even if the two counts have a common divisor.
     std::uint32_t const producer = next_message_ % producers;
     std::uint32_t const partition = existing[(next_message_ / producers + producer) % partitions];
     ++next_message_;

@@ -1,4 +1,4 @@
-// Workload: the bursts of messages that the scenario asks for, over producers and partitions.
+// Workload: plays the scenario's steps (bursts of messages), spread over producers and partitions.
 #pragma once
 
 #include "broker_core/base/random.h"
@@ -25,27 +25,27 @@ public:
     /// The run phase begins: steps that wait for a time are scheduled.
     void begin();
     void start_step(std::uint32_t step);
-    /// The next message of a step.
+    /// Sends the next message of a step, and schedules the one after it.
     void produce_next(std::uint32_t step);
     /// Whether every step has begun, and has passed on all its messages.
     [[nodiscard]] bool is_done() const;
-    /// As Announcements::tell().
+    /// Counts an event for the steps that wait for it. Parameters as in Announcements::tell().
     void on_event(std::string_view event, std::uint32_t host, std::uint64_t times,
                   std::string_view of, std::optional<std::uint32_t> partition);
 
-    /// How many messages the scenario asks for, and how many of them the run phase was too short to
-    /// hand to a producer. Those include the messages of a step whose event has not happened.
+    /// asked(): how many messages the scenario asks for. left_over(): how many of them were never
+    /// passed to a producer, because the run phase ended or their step was never triggered.
     [[nodiscard]] std::uint64_t asked() const { return next_message_ + left_over(); }
     [[nodiscard]] std::uint64_t left_over() const;
     /// The ids of the steps that have not begun.
     [[nodiscard]] std::vector<std::string> unstarted() const;
-    /// How often a message was due, also while there was no topic for it.
+    /// How often a message was due, even if no topic existed to send it to.
     [[nodiscard]] std::uint64_t turns() const { return turns_; }
 
-    /// Time that does not count for the windows of triggers, as in a live run.
+    /// Shifts the time windows of triggers, for time that a live run spent in a user's command.
     void postpone(Duration by) { began_ = began_ + by; }
 
-    // What a phase event of the scheduler asks for (Work::target).
+    // Values of Work::target in the workload's WorkKind::phase events.
     static constexpr std::uint32_t step_begins = 1;
     static constexpr std::uint32_t step_produces = 2;
 
@@ -68,7 +68,7 @@ private:
     Announcements& announcements_;
     std::vector<Step> steps_;
     std::vector<std::uint32_t> listeners_;  // ascending: steps that a named event triggers
-    Time began_;                            // the run phase
+    Time began_;                            // when the run phase began
     std::uint64_t turns_ = 0;
     std::uint32_t next_message_ = 0;  // round robin over producers and partitions
 };

@@ -1,4 +1,4 @@
-// The loop of a run, and how one phase follows the other.
+// The event loop of a run, and the changes between its phases.
 #include "sim/world/world.h"
 
 #include "broker_core/base/check.h"
@@ -23,7 +23,7 @@ constexpr Duration look_every{25'000'000};                 // while settling and
 constexpr std::uint64_t livelock_check_every = 1U << 17U;  // events
 constexpr std::uint64_t spill_check_every = 32;            // events
 
-/// By WorkKind. A switch would cost each event a jump that the processor cannot predict.
+/// occasion_of() as a table by WorkKind. A switch would cost each event a mispredicted branch.
 constexpr auto occasions = [] {
     std::array<const char*, work_kinds> all{};
     for (std::size_t kind = 0; kind < all.size(); ++kind) {
@@ -282,7 +282,9 @@ void World::on_phase_event(const Work& work) {
 void World::begin_run() {
     for (const Host& host : parts_.cluster.hosts()) {
         if (host.up()) {
-            parts_.announcements.begin(host);
+            // Consume the probe hits of the warm-up. No trigger is active yet, so they fire
+            // nothing.
+            parts_.announcements.poll_probes(host);
         }
     }
     enter(Phase::run, "run");
@@ -293,7 +295,7 @@ void World::begin_run() {
 
 void World::heal() {
     enter(Phase::settle, "heal");
-    parts_.lives.tell_of_deletions();
+    parts_.lives.notify_deletions();
     if (config_.heal == HealMode::core) {
         parts_.core.choose();
     }
@@ -333,9 +335,10 @@ void World::begin_drain() {
             is_excused ? std::nullopt : std::optional{host.clock.at(scheduler_.now()).wall});
     });
     check_leaks();
-    // Nothing after the sampled end is shown to any client: retention may still move the watermark.
-    // In a stuck cluster, and in excused partitions, producers still wait for answers. What is
-    // acknowledged behind the sampled end would look lost.
+    // Stop all other clients before the final read samples its end offsets. A consumer could
+    // otherwise read past them, since retention may still move the high watermark. And in a stuck
+    // cluster or an excused partition, producers still wait for responses: a message acknowledged
+    // past the sampled end would look lost.
     parts_.clients.stop();
     // Every fetch brings at least one batch; a request may have to be repeated after a time-out.
     std::uint64_t batches = 0;
@@ -380,7 +383,8 @@ void World::finish() {
     });
     parts_.checks.check_work(scheduler_.now(), config_, lives_of(parts_.cluster.hosts()));
     check_events(cluster_events(), expected_events(), parts_.checks.violations());
-    // The committed logs themselves, so that a difference that no event showed cannot hide.
+    // Hash the committed logs too, so that two runs cannot differ there and have the same trace
+    // hash.
     for (const broker::PartitionInfo& info : topics_.partitions()) {
         const InfoLog& committed = parts_.checks.logs().committed(info.id);
         const EntryInfo* const last = committed.at(committed.last_index());

@@ -1,7 +1,7 @@
 // World: one run of one cluster, from empty disks to a complete history.
 //
-// It is a loop and a phase switch. Each event of the scheduler goes to the part that it concerns.
-// The parts, and which of them knows which, are in parts.h and parts.cpp.
+// It consists of an event loop and the phase changes. Each event of the scheduler goes to the part
+// that it concerns. The parts and their wiring are in parts.h and parts.cpp.
 //
 // Phases: warm-up (brokers start, no faults) - run (workload and faults) - settle (faults are over,
 // nodes start again, all replicas must agree) - drain (every partition is read to its sampled end).
@@ -28,7 +28,7 @@ public:
     World(const RunConfig& config, const Checks& checks, Trace& trace,
           const Intervention& intervention = {});
 
-    /// Runs to the end. A run is made once.
+    /// Plays the run to its end. Call it only once.
     void run();
 
     // After run().
@@ -36,13 +36,13 @@ public:
     [[nodiscard]] const Violations& violations() const { return parts_.checks.violations(); }
     [[nodiscard]] const FaultEngine& faults() const { return parts_.faults; }
     [[nodiscard]] Recorder& recorder() { return recorder_; }
-    /// As brokersim::imbalance().
+    /// Describes the first failed cross-check of the harness (accounting.h); empty if all hold.
     [[nodiscard]] std::string imbalance() const;
 
 private:
     void begin();
     [[nodiscard]] bool has_too_many_events() const;
-    /// Does what is due before this event, and sets next_check_.
+    /// Spills or branches if that is due before the next event, and sets next_check_.
     void spill_and_branch();
     void next_event();
     void handle(const Work& work) override;
@@ -54,11 +54,12 @@ private:
     void look_again();
     void begin_drain();
     void check_leaks();
-    /// Events of brokers and clients, not of the faults or of the looks at the cluster.
+    /// The number of events of brokers and clients, without those of faults and of the harness's
+    /// polling.
     [[nodiscard]] std::uint64_t cluster_events() const {
         return scheduler_.events() - harness_events_;
     }
-    /// How many of those the run explains so far.
+    /// The upper bound on cluster_events() for a healthy run so far.
     [[nodiscard]] std::uint64_t expected_events() const;
     void finish();
     /// Calls `visit` with every serving replica of a partition that exists.

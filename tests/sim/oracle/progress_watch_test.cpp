@@ -38,7 +38,7 @@ struct Watched {
     /// The first two had to make progress without the third, and did not.
     [[nodiscard]] bool alarms() const {
         return watch.is_stuck(0, now()) && (watch.steady(now()) & 3U) == 3 &&
-               watch.could_get_on(0, 3, now());
+               watch.can_progress(0, 3, now());
     }
 };
 
