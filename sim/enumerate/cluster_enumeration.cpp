@@ -128,7 +128,7 @@ tl::expected<ClusterReport, std::string> ClusterEnumeration::run() {
 
 void ClusterEnumeration::visit(std::uint64_t event, std::uint32_t brokers,
                                ClusterReport& report) const {
-    // The four variants of each disk; equal ones are represented by the first.
+    // Find the distinct variants of each disk. The first of several equal ones represents them.
     std::vector<std::vector<std::vector<AfterCut>>> seen(brokers);
     std::vector<std::vector<Remains>> ways(brokers);
     std::uint64_t all = 1;

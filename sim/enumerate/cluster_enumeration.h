@@ -3,11 +3,10 @@
 // four variants of its unsynced writes. The run then continues with the real recovery, elections,
 // clients and all checks to its verdict.
 //
-// If two variants leave a disk with the same names and bytes, only one is played. (Equal log end,
-// term and vote are not enough: the torn bytes behind them are what a wrong recovery trips over.)
-// The scenario's own faults are left out. Nothing is forked: a state is (seed, event, variant of
-// each disk), and its run is played from the beginning, so that any machine can play any state
-// alone.
+// If two variants leave a disk with the same file names and bytes, only one is played. (Equal log
+// end, term and vote are not enough: a faulty recovery trips over the torn bytes after the log
+// end.) The scenario's own faults are left out. No run is forked: a state is (seed, event, variant
+// of each disk), and its run is played from the beginning, so any state can be played on its own.
 #pragma once
 
 #include "scenarios/src/format/scenario.h"
@@ -32,18 +31,19 @@ struct ClusterState {
     std::uint64_t event = 0;
     std::vector<Remains> remains;  // by broker
 };
-/// "c120.keep.drop.max": after event 120 broker 1 keeps everything, and so on.
+/// For example "c120.keep.drop.max": after event 120, broker 1 keeps all unsynced data, broker 2
+/// drops it, and broker 3 keeps all but a torn last sector.
 std::string text_of(const ClusterState& state);
 std::optional<ClusterState> parse_cluster_state(std::string_view text);
 
 struct ClusterReport {
     std::uint64_t records = 0;    // records of the workload
-    std::uint64_t written = 0;    // of them, those that a broker wrote by the last instant
-    std::uint64_t instants = 0;   // instants of I/O until the end of the run phase
+    std::uint64_t written = 0;    // records that a broker had written by the last instant
+    std::uint64_t instants = 0;   // events with disk I/O, up to the end of the run phase
     std::uint64_t states = 0;     // instants x four variants of each disk
-    std::uint64_t played = 0;     // states that differ, which were played
+    std::uint64_t played = 0;     // distinct states, each of which was played
     std::uint64_t undecided = 0;  // played states that were void or inconclusive
-    std::uint64_t hash = 0;       // of all runs played, in their order
+    std::uint64_t hash = 0;       // combines the trace hashes of all played runs, in order
     std::optional<ClusterState> first_undecided;
     struct Row {
         std::string code;          // the rule that was violated first
@@ -57,15 +57,16 @@ struct ClusterReport {
 
 class ClusterEnumeration {
 public:
-    /// watch: sees every run; may be nullptr.
+    /// watch: observes every run; may be nullptr.
     ClusterEnumeration(const Scenario& scenario, std::uint64_t seed, RunWatch* watch = nullptr)
         : scenario_{scenario}, seed_{seed}, watch_{watch} {}
 
-    /// Errors: why the scenario is too large to enumerate, as a sentence.
+    /// Plays all states. The error is a message that says why the scenario is too large.
     tl::expected<ClusterReport, std::string> run();
-    /// Requires fits(state).
+    /// Plays one state. Requires fits(state).
     [[nodiscard]] RunResult play(const ClusterState& state) const;
-    /// Whether this scenario and seed have such an instant, and as many brokers.
+    /// Whether the state belongs to this scenario and seed: its event has disk I/O, and the number
+    /// of brokers matches.
     [[nodiscard]] bool fits(const ClusterState& state) const;
     /// Finds a state with the same finding in which as many disks as possible keep everything, and
     /// others lose everything rather than tear.

@@ -10,7 +10,7 @@ namespace brokersim::enumeration {
 namespace {
 
 constexpr std::uint32_t bits_per_fate = 3;
-constexpr std::uint32_t units_per_sector_max = 17;  // a key has 51 bits for them
+constexpr std::uint32_t units_per_sector_max = 17;  // Variant::key has 51 bits for their fates
 
 }  // namespace
 
@@ -49,7 +49,7 @@ void CrashImages::choose_names(const std::vector<std::uint8_t>& survive) {
     }
     files_used_ = 0;
     units_.clear();
-    // In the order of creation, so that the same units have the same positions under all names.
+    // Sort the files by creation, so that a unit keeps its position whichever names survive.
     std::vector<FileId>& read = read_;
     read.clear();
     for (const auto& [name, file] : shown_) {
@@ -108,7 +108,7 @@ void CrashImages::add_file(FileId id) {
         state.durable_hash = content_hash(state.durable);
         state.hash_known = true;
     }
-    file.still_hash = state.durable_hash;
+    file.untouched_hash = state.durable_hash;
     for (std::size_t i = 0; i < file.touched_used; ++i) {
         Touched& touched = file.touched[i];
         std::array<std::byte, sector_bytes> sector{};
@@ -118,12 +118,12 @@ void CrashImages::add_file(FileId id) {
                 begin, std::min<std::size_t>(sector_bytes, state.durable.size() - begin));
             std::copy(old.begin(), old.end(), sector.begin());
         }
-        file.still_hash -= sector_hash(sector, touched.number);
+        file.untouched_hash -= sector_hash(sector, touched.number);
     }
 }
 
 CrashImages::Touched& CrashImages::touch(File& file, std::uint64_t number) {
-    // It is usually the one after the last one.
+    // Start searching after the sector that was touched last, since writes are mostly sequential.
     std::size_t const count = file.touched_used;
     for (std::size_t i = 0; i < count; ++i) {
         std::size_t const place = (file.last_touched + 1 + i) % count;
@@ -150,7 +150,8 @@ CrashImages::Touched& CrashImages::touch(File& file, std::uint64_t number) {
 }
 
 void CrashImages::add_unit(File& file, Unit unit) {
-    // Derived from the offset of the bytes, so that a state is the same in every process.
+    // The cuts depend only on seed, file and offset, so that a state replays the same in every
+    // process.
     if (unit.length > 1) {
         std::uint64_t const mixed =
             broker::mix64(broker::fold64(broker::fold64(seed_, file.id), unit.offset));
@@ -195,7 +196,7 @@ void CrashImages::cut_into_units(std::uint32_t place) {
     }
 }
 
-std::uint64_t CrashImages::sized(File& file) const {
+std::uint64_t CrashImages::compute_size(File& file) const {
     const FileState& state = state_->file(file.id);
     std::uint64_t size = state.durable_size;
     std::uint64_t first_lost = UINT64_MAX;
@@ -245,13 +246,13 @@ std::uint32_t CrashImages::variant_of(File& file, Touched& touched) {
     Variant& variant = touched.variants[touched.variants_used];
     ++touched.variants_used;
     variant.key = key;
-    paint(file, touched, visible, variant.bytes.data());
+    fill_sector(file, touched, visible, variant.bytes.data());
     variant.hash = sector_hash(variant.bytes, touched.number);
     return static_cast<std::uint32_t>(touched.variants_used - 1);
 }
 
-void CrashImages::paint(const File& file, const Touched& touched, std::uint64_t visible,
-                        std::byte* sector) const {
+void CrashImages::fill_sector(const File& file, const Touched& touched, std::uint64_t visible,
+                              std::byte* sector) const {
     const FileState& state = state_->file(file.id);
     std::uint64_t const begin = touched.number * sector_bytes;
     std::fill_n(sector, sector_bytes, std::byte{0});
@@ -308,9 +309,9 @@ std::uint64_t CrashImages::hash_now() {
     any_growth_ = false;
     for (std::size_t i = 0; i < files_used_; ++i) {
         File& file = files_[i];
-        file.size = sized(file);
+        file.size = compute_size(file);
         any_growth_ = any_growth_ || file.grows;
-        std::uint64_t sum = file.still_hash;
+        std::uint64_t sum = file.untouched_hash;
         for (std::size_t t = 0; t < file.touched_used; ++t) {
             Touched& touched = file.touched[t];
             touched.current = variant_of(file, touched);

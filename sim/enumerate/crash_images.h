@@ -1,17 +1,17 @@
 // CrashImages: visits the disk images that a power loss at one crash point may leave.
 //
-// Unit: 512 bytes of one piece (a write or truncate that no completed sync covers) of a file that a
-// recovery would read under some name. The units of one piece in one sector of the disk survive
-// together. With m such sectors:
-//   m <= 10: all 2^m subsets survive; m > 10: none, all, each prefix, each suffix, all but one,
-//   only one, and 64 subsets drawn from the seed
-//   x the sizes of files that grew: as the data says, or as they were; where the disk commits data
-//   before sizes, none ends behind bytes that were lost
-//   x the sector that was being written: whole or old; else a prefix of the new bytes (two cuts),
-//   zeros, or garbage inside the range that was written (power-safe overwrite; without it, in all
-//   512 bytes)
-//   x the pending names: every subset of up to 4; of more, each prefix and all but one; where a
-//   journal keeps them in order, each prefix.
+// A unit is the part of one piece (a write or truncate that no completed sync covers) that lies in
+// one 512-byte block of a file that a recovery would read. The units of one piece in one sector of
+// the disk survive together. The images are all combinations of four choices:
+//   sectors     of m <= 10 unsynced sectors, all 2^m subsets survive; of more: none, all, each
+//               prefix, each suffix, all but one, only one, and 64 subsets drawn from the seed
+//   file sizes  files that grew have their new size or their old one; if the disk commits data
+//               before sizes, no file extends past bytes that were lost
+//   torn write  the sector that was being written is new, old, a prefix of the new bytes (two
+//               cuts), zeros, or garbage (in the written range with power-safe overwrite, else
+//               in all 512 bytes)
+//   names       of up to 4 unsynced directory operations, every subset survives; of more, each
+//               prefix and all but one; if a journal keeps them in order, each prefix
 // A buffer is patched from one image to the next, and the hash of an image is a sum over sectors
 // whose contents were hashed before, so a repeated image costs no copy and no allocation.
 #pragma once
@@ -24,12 +24,12 @@
 
 namespace brokersim::enumeration {
 
-/// The outcome of one unit.
+/// The content of one unit after the power loss.
 enum class Fate : std::uint8_t {
     lost,      // the old bytes
     kept,      // the new bytes
     cut,       // the new bytes up to a cut, then the old ones
-    cut_by_8,  // the same, at a multiple of eight bytes
+    cut_by_8,  // like `cut`, but at a multiple of eight bytes
     zeros,     // zeros instead of the new bytes
     garbage,   // garbage instead of the new bytes
 };
@@ -39,7 +39,7 @@ inline constexpr std::size_t fate_count = 6;
 struct Choice {
     std::vector<Fate> units;
     bool grown = true;                // files have grown as far as their data; false: old sizes
-    std::vector<std::uint8_t> names;  // of each pending name operation, whether it survived
+    std::vector<std::uint8_t> names;  // for each unsynced directory operation, whether it survived
 
     friend bool operator==(const Choice&, const Choice&) = default;
 };
@@ -52,9 +52,9 @@ public:
     ImageVisitor(const ImageVisitor&) = delete;
     ImageVisitor& operator=(const ImageVisitor&) = delete;
     virtual ~ImageVisitor() = default;
-    /// shaped: the surviving sectors form one of the simple patterns (none, all, prefix, suffix,
-    /// all but one, only one), or the image is such a pattern with a torn sector. Returns whether
-    /// to continue.
+    /// Called for each image; returns whether to continue. shaped: the surviving sectors form one
+    /// of the simple patterns (none, all, prefix, suffix, all but one, only one), perhaps with a
+    /// torn sector.
     virtual bool visit(CrashImages& images, std::uint64_t hash, bool shaped) = 0;
 };
 
@@ -68,7 +68,7 @@ public:
     CrashImages(const NameTable& names, std::uint64_t seed, const DiskSpec& spec = {})
         : names_table_{names}, seed_{seed}, spec_{spec} {}
 
-    /// Sets the disk at a crash point; both arguments must outlive the visits.
+    /// Selects the crash point by the disk's state at it. Both arguments must outlive the visits.
     void look_at(DiskState& state, const IoTrace& trace);
     /// shaped: leaves out the random subsets and those that form no simple pattern.
     enum class Families : std::uint8_t { all, shaped };
@@ -82,7 +82,7 @@ public:
     std::uint64_t choose_all();
     std::uint64_t choose_nothing() { return choose(Choice{{}, false, {}}); }
 
-    // Of the current image.
+    // Queries about the current image.
     [[nodiscard]] const Choice& choice() const { return choice_; }
     [[nodiscard]] std::size_t unsynced_sectors() const { return sectors_.size() - 1; }
     /// Whether there are too many unsynced sectors or names for visit_all() to try every subset.
@@ -90,9 +90,9 @@ public:
         return unsynced_sectors() > exhaustive_units_max ||
                (name_ops_.size() > all_names_max && !spec_.traits.sync_commits_names);
     }
-    /// Valid until the next image.
+    /// The current image, valid until another one is chosen.
     const Image& image();
-    /// Describes the units for the story: file, offset and bytes of each.
+    /// The position and size of a unit, for StatePlayer::story().
     struct UnitText {
         FileId file = 0;
         bool is_truncate = false;
@@ -125,7 +125,7 @@ private:
         std::vector<std::uint32_t> units;  // in order
         std::vector<Variant> variants;
         std::size_t variants_used = 0;
-        std::uint32_t current = 0;  // content in the current image
+        std::uint32_t current = 0;  // index into variants, for the current image
         std::uint32_t in_buffer = no_variant;
     };
     /// A file that a recovery reads under the chosen names.
@@ -138,8 +138,8 @@ private:
         std::vector<Touched> touched;
         std::size_t touched_used = 0;
         std::size_t last_touched = 0;       // index into touched
-        std::uint64_t highest_touched = 0;  // number of a sector
-        std::uint64_t still_hash = 0;       // hash of the sectors that no unit changes
+        std::uint64_t highest_touched = 0;  // the highest sector number in `touched`
+        std::uint64_t untouched_hash = 0;   // hash of the sectors that no unit changes
         std::uint64_t size = 0;             // size in the current image
         std::uint64_t hash = 0;
         Bytes buffer;
@@ -153,10 +153,10 @@ private:
     void cut_into_units(std::uint32_t place);
     Touched& touch(File& file, std::uint64_t number);
     void add_unit(File& file, Unit unit);
-    [[nodiscard]] std::uint64_t sized(File& file) const;
+    [[nodiscard]] std::uint64_t compute_size(File& file) const;
     [[nodiscard]] std::uint32_t variant_of(File& file, Touched& touched);
-    void paint(const File& file, const Touched& touched, std::uint64_t visible,
-               std::byte* sector) const;
+    void fill_sector(const File& file, const Touched& touched, std::uint64_t visible,
+                     std::byte* sector) const;
     std::uint64_t hash_now();
     void gather_sectors();
     /// Gives all units of a sector the same fate.
@@ -172,12 +172,13 @@ private:
     DiskState* state_ = nullptr;
     const IoTrace* trace_ = nullptr;
     std::vector<NameOp> name_ops_;  // pending, then in flight
-    Names shown_;                   // as chosen
-    std::vector<FileId> read_;      // the files of these names that a recovery reads
+    Names shown_;                   // the directory of the current image
+    std::vector<FileId> read_;      // the files in shown_ whose content a recovery reads
     std::vector<File> files_;
     std::size_t files_used_ = 0;
     std::vector<Unit> units_;
-    std::vector<std::size_t> sectors_;  // the first unit of each sector, and the end
+    /// Index of the first unit of each sector, then units_.size().
+    std::vector<std::size_t> sectors_;
     Choice choice_;
     Image image_;
     bool any_growth_ = false;  // some file of the current image is larger than before

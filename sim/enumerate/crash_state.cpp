@@ -149,7 +149,7 @@ StatePlayer::StatePlayer(LogRecording& recording)
       images_{recording.names, recording.seed, recording.disk},
       run_{recording, recording.seed},
       inner_{recording, recording.seed} {
-    disk_.be(recording.disk);
+    disk_.set_spec(recording.disk);
 }
 
 const Claims& StatePlayer::claims_of(const CrashState& state) const {

@@ -1,10 +1,13 @@
-// CrashState: one state of an enumeration as text that can be copied, and the means to play it.
+// CrashState: one state of an enumeration, its text form, and StatePlayer, which replays it.
 //
-// "e41.power.u0110.s1.n01" is the disk after event 41 of the recorded trace and a power loss: a
-// letter for each unit, each size choice and each pending name, in their order. Letters of units:
-//   0 lost, 1 kept, c new bytes up to a cut, b the same at a multiple of 8, z zeros, g garbage
-// "e41.process.f0-2-1" is the death of the process, with a number for each operation in flight: 0
-// it did not happen, 1 it happened, k a write up to its (k-1)th page border. A crash inside the
+// "e41.power.u0110.s1.n01" is the disk after event 41 of the recorded trace and a power loss. After
+// "u" comes a letter for each unit (crash_images.h):
+//   0 lost, 1 kept, c new bytes up to a cut, b a cut at a multiple of 8, z zeros, g garbage
+// "s1" keeps the new file sizes, "s0" the old ones. After "n", a digit says for each unsynced
+// directory operation whether it survived.
+//
+// "e41.process.f0-2-1" is a process crash, with a number for each operation in flight: 0 it did not
+// happen, 1 it happened, k a write happened up to its (k-1)th page boundary. A crash inside the
 // recovery follows as "+e9.power.u..s..n..", counted in the recovery's own events.
 #pragma once
 
@@ -30,28 +33,29 @@ struct NestedCrash {
 struct CrashState {
     std::size_t event = 0;  // number of events of the recorded trace before the crash
     Loss kind = Loss::power;
-    Choice choice;                     // power
-    std::vector<std::uint32_t> fates;  // process; see DiskState::process_dies
+    Choice choice;                     // only for Loss::power
+    std::vector<std::uint32_t> fates;  // only for Loss::process; see DiskState::process_dies
     std::optional<NestedCrash> nested;
 
     friend bool operator==(const CrashState&, const CrashState&) = default;
 };
 
 std::string text_of(const CrashState& state);
-/// Nothing if the text is not a state.
+/// Returns nullopt if the text is not a state.
 std::optional<CrashState> parse_crash_state(std::string_view text);
 
-/// Plays single states of one recording, without tables.
+/// Replays single states of one recording, without the caches of Enumeration.
 class StatePlayer {
 public:
     explicit StatePlayer(LogRecording& recording);
 
-    /// Whether the recording has this crash point, with as many units and names.
+    /// Whether the recording has this crash point, with matching numbers of units and directory
+    /// operations.
     [[nodiscard]] bool fits(const CrashState& state);
-    /// Recovers from the state. Returns what is wrong, if anything is.
+    /// Runs the recovery on the state. Returns the finding, or nullopt if the result is correct.
     std::optional<Judgement> play(const CrashState& state);
-    /// Finds a smaller state with the same finding: clears bits one by one, and drops the crash
-    /// inside the recovery if the finding does not need it.
+    /// Finds a simpler state with the same finding: simplifies one choice at a time, and drops the
+    /// crash inside the recovery if the finding does not need it.
     CrashState shrink(const CrashState& state, Finding finding);
 
     /// Describes step by step how the state comes about and how the log recovers from it.
@@ -81,9 +85,9 @@ private:
     bool process_ = false;
 };
 
-/// Judges the second recovery after a crash inside the first one. Before the log was open, the
-/// claims of the first crash hold; afterwards everything must be there that the first recovery had
-/// found, and what was appended since.
+/// Judges the second recovery after a crash inside the first one. If the log was not open yet, the
+/// claims of the first crash apply. Otherwise the log must hold everything that the first recovery
+/// found, and the entry appended since if that was acknowledged.
 std::optional<Judgement> judge_nested(const LogModel& model, const Found& found,
                                       const RecoveryRun& run, std::size_t event,
                                       const Claims& claims);

@@ -1,4 +1,4 @@
-// Finds the first state of each finding, nested crash included, so that it can be played alone.
+// Records the first state of each finding, with its nested crash, so that it can be replayed.
 #include "sim/enumerate/enumeration.h"
 
 #include <algorithm>

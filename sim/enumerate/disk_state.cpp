@@ -189,7 +189,7 @@ void DiskState::finish(const IoTrace& trace, const InFlight& done) {
         case IoKind::sync:
             make_durable(op.file, syncs_lie_ ? 0 : done.covers);
             if (spec_.traits.sync_commits_names) {
-                std::size_t covered = 0;  // number of pieces up to the last one of this file
+                std::size_t covered = 0;  // directory operations up to the last one on this file
                 for (std::size_t i = 0; i < pending_names_.size(); ++i) {
                     const NameOp& name = pending_names_[i];
                     covered =
@@ -277,7 +277,7 @@ std::uint32_t DiskState::process_fates(const IoTrace& trace, std::size_t place) 
         }
         case IoKind::sync:
         case IoKind::sync_dir:
-            return 1;  // what it should cover stays unsynced
+            return 1;  // it never happens, so its data stays unsynced
         case IoKind::create:
         case IoKind::truncate:
         case IoKind::rename:

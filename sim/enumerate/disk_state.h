@@ -1,4 +1,4 @@
-// DiskState: what is durable, what has only completed, and what is in flight, at one crash point.
+// DiskState: the durable, unsynced and in-flight operations of a disk at one crash point.
 //
 // The rules are those of env/disk.h and the simulated disk: a sync covers what had completed when
 // it was submitted, and names become durable with a sync of the directory. Unchanged contents are
@@ -24,7 +24,7 @@ struct ImageFile {
     FileId file = 0;
     ByteSpan content;  // no longer than size
     std::uint64_t size = 0;
-    std::uint64_t hash = 0;  // content_hash(content); 0: not known
+    std::uint64_t hash = 0;  // content_hash(content), if hash_known
     bool hash_known = false;
 };
 
@@ -59,7 +59,7 @@ struct NameOp {
     FileId file = 0;
 };
 
-/// The bytes that the running machine reads: the durable ones and those written since.
+/// The file's content in the page cache: the durable bytes with all later writes applied.
 Bytes cached_content(const FileState& file);
 
 /// Maps each name to its file.
@@ -69,10 +69,10 @@ void apply_name(Names& names, const NameOp& op);
 class DiskState {
 public:
     /// Sets the kind of disk for later operations; its capacity is ignored.
-    void be(const DiskSpec& spec) { spec_ = spec; }
+    void set_spec(const DiskSpec& spec) { spec_ = spec; }
     /// Starts with everything in the image durable and nothing in flight.
     void start_from(const Image& image);
-    /// The trace's buffer must outlive the state.
+    /// Applies one submission or completion. The trace's buffer must outlive the state.
     void apply(const IoTrace& trace, const IoEvent& event);
     void copy_from(const DiskState& other);
 

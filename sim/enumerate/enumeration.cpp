@@ -24,7 +24,7 @@ Enumeration::Enumeration(LogRecording& recording, const EnumerationOptions& opti
 
 EnumerationReport Enumeration::run() {
     TripOnCheck const trip;
-    disk_.be(recording_.disk);
+    disk_.set_spec(recording_.disk);
     disk_.start_from(Image{});
     if (options_.syncs_lie) {
         disk_.lie_about_syncs();
@@ -75,8 +75,8 @@ void Enumeration::visit_process_deaths() {
         std::uint64_t const hash = dead_images_.choose_all();
         ++report_.visited;
         report_.hash = broker::fold64(report_.hash, hash);
-        // This disk differs from a durable one with the same bytes, because part of it is only
-        // cached.
+        // Bypass the cache of images: this disk differs from a durable one with the same bytes,
+        // because some of them are only in the page cache.
         std::uint32_t const number =
             class_of(dead_images_.image(), hash, &dead_, options_.nested != Nested::none);
         judge(number, recording_.after_process[now_.event]);

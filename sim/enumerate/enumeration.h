@@ -1,7 +1,7 @@
 // Enumeration: runs the real recovery on the disk images of every crash point of one log.
 //
-// A state is a crash point and an image. An image that was met before is not recovered again; its
-// earlier outcome is compared with what was acknowledged at this crash point. If the surviving
+// A state is a crash point and an image. An image that was seen before is not recovered again; its
+// cached outcome is compared with what was acknowledged at this crash point. If the surviving
 // sectors form a simple pattern (none, all, prefix, suffix, all but one, only one), the recovery
 // itself is also crashed, once at each of its own crash points.
 #pragma once
@@ -29,7 +29,7 @@ struct EnumerationOptions {
 
 struct EnumerationReport {
     std::uint64_t crash_points = 0;         // crash points of the recorded trace
-    std::set<std::size_t> sampled;          // of them, those with only some subsets visited
+    std::set<std::size_t> sampled;          // crash points at which not every subset was visited
     std::uint64_t nested_crash_points = 0;  // crash points inside recoveries
     std::uint64_t visited = 0;              // states visited, including nested ones
     std::uint64_t nested = 0;               // nested states visited
@@ -59,8 +59,9 @@ private:
     /// The outcome of an image: of its recovery, and of the recoveries after nested crashes.
     struct Class {
         std::uint32_t outcome = 0;
-        std::vector<std::uint32_t> nested;     // outcomes of crashes before the log was open
-        std::vector<Finding> nested_findings;  // wrong at every crash point
+        std::vector<std::uint32_t> nested;  // outcomes of crashes before the log was open
+        /// Findings that do not depend on the first crash point.
+        std::vector<Finding> nested_findings;
         friend auto operator<=>(const Class&, const Class&) = default;
     };
 
@@ -79,7 +80,8 @@ private:
 
     bool visit(CrashImages& images, std::uint64_t hash, bool shaped) override;
     void visit_process_deaths();
-    /// claims: those at the crash point being visited.
+    /// Judges the class with this number, and records its finding. claims: those at the current
+    /// crash point.
     void judge(std::uint32_t number, const Claims& claims);
     std::uint32_t class_of(const Image& image, std::uint64_t hash, const DiskState* start,
                            bool nested);
@@ -109,7 +111,7 @@ private:
     std::map<std::uint64_t, std::uint32_t> known_outcomes_;  // by a hash of the whole outcome
     std::vector<std::int8_t> verdicts_;                      // verdict of each class under claims_
     std::optional<Claims> claims_;
-    Claims nested_claims_;  // for a power loss inside the recovery, after any first crash
+    Claims nested_claims_;  // the claims that apply after a power loss inside the recovery
 
     CrashState now_;  // state of the current image, without its choice
 };

@@ -46,7 +46,8 @@ bool CrashImages::visit_all(ImageVisitor& visitor, Families families) {
             return false;
         }
     }
-    for (std::size_t omitted = 0; !in_order && omitted + 1 < count; ++omitted) {  // last: a prefix
+    // Omitting the last one is a prefix.
+    for (std::size_t omitted = 0; !in_order && omitted + 1 < count; ++omitted) {
         for (std::size_t i = 0; i < count; ++i) {
             survive[i] = i == omitted ? 0 : 1;
         }
@@ -140,8 +141,8 @@ bool CrashImages::visit_sizes(ImageVisitor& visitor, bool shaped) {
     return visitor.visit(*this, hash_now(), shaped);
 }
 
-/// The sector that was being written when power failed is one of the incomplete ones in flight; if
-/// it has several units, the first of them is torn.
+/// Visits the images in which one sector was being written when power failed. Each lost unit in
+/// flight is torn in turn, or only the first one if the subsets are sampled.
 bool CrashImages::visit_torn(ImageVisitor& visitor, bool shaped) {
     bool const every = unsynced_sectors() <= exhaustive_units_max;
     for (std::size_t i = 0; i < units_.size(); ++i) {

@@ -1,4 +1,4 @@
-// IoTrace: the disk operations of one log, and when each one completed. Names are numbers.
+// IoTrace: the disk operations of one log, and when each one completed. File names are interned.
 #pragma once
 
 #include "broker_core/env/disk.h"
@@ -23,8 +23,8 @@ class NameTable {
 public:
     NameId id_of(std::string_view name);
     [[nodiscard]] const std::string& text(NameId name) const { return rows_[name].text; }
-    /// Whether a recovery reads the content of a file with this name. Of a temporary file it only
-    /// sees that the file exists.
+    /// Whether a recovery reads the content of a file with this name. It never reads temporary
+    /// files.
     [[nodiscard]] bool is_read(NameId name) const { return rows_[name].is_read; }
     [[nodiscard]] std::uint64_t hash(NameId name) const { return rows_[name].hash; }
 
@@ -78,7 +78,8 @@ private:
     Bytes data_;
 };
 
-/// "write p0-01.log at 512, 344 bytes". The file is shown by the name with which it was created.
+/// For example "write p0-01.log at 512, 344 bytes". A file is shown by the name with which it was
+/// created.
 std::string text_of(const IoTrace& trace, const IoOp& op, const NameTable& names);
 
 }  // namespace brokersim::enumeration

@@ -198,7 +198,7 @@ std::string LogModel::text_of(ItemId item) const {
                        items_[item].term.value());
 }
 
-std::optional<Judgement> LogModel::judge_itself(const Found& found) const {
+std::optional<Judgement> LogModel::judge_contents(const Found& found) const {
     if (found.refusal != nullptr) {
         return Judgement{Finding::crashloop, found.refusal};
     }
@@ -244,7 +244,7 @@ std::optional<Judgement> LogModel::judge(const Found& found, const Claims& claim
     if (allows(found, claims)) {
         return std::nullopt;
     }
-    if (std::optional<Judgement> const itself = judge_itself(found)) {
+    if (std::optional<Judgement> const itself = judge_contents(found)) {
         return itself;
     }
     if (std::optional<Judgement> const vote = judge_vote(found, claims)) {
@@ -285,7 +285,7 @@ std::optional<Judgement> LogModel::judge(const Found& found, const Claims& claim
 
 std::optional<Judgement> LogModel::judge_again(const Found& found, const Found& expected,
                                                ItemId extra, bool may, bool must) const {
-    if (std::optional<Judgement> const itself = judge_itself(found)) {
+    if (std::optional<Judgement> const itself = judge_contents(found)) {
         return itself;
     }
     if (found.hard_state != expected.hard_state || found.last_term > found.hard_state.term) {

@@ -1,10 +1,10 @@
 // LogModel: what a recovery may find, given the operations on a log and what it acknowledged.
 //
-// The log is a list of states, one per append and truncation. A crash may leave the state after the
-// first k operations, for any k that is not below what was acknowledged: no acknowledged entry is
-// lost, no truncated entry returns after its truncation was acknowledged, and no entry is skipped.
-// The same holds for term and vote. A promise in this file is what the log acknowledged or reported
-// as durable.
+// The model keeps a list of the log's states, one per append and truncation. A crash may leave the
+// state after the first k operations, for any k that covers all acknowledged operations: no
+// acknowledged entry is lost, no truncated entry returns after its truncation was acknowledged, and
+// no entry is skipped. The same holds for term and vote. To "promise" means here that the log
+// acknowledged an operation or reported it as durable.
 #pragma once
 
 #include "broker_core/base/hard_state.h"
@@ -26,14 +26,14 @@ using broker::HardState;
 using broker::LogIndex;
 using broker::Term;
 
-/// What is wrong with the result of a recovery.
+/// The ways in which the result of a recovery can be wrong.
 enum class Finding : std::uint8_t {
     lost_acked,   // an acknowledged entry is gone, or another one has its index
     phantom,      // an entry that was never appended
     offset_gap,   // a gap between entries
     resurrected,  // an entry is back that was truncated or that an earlier recovery lacked
     torn_batch,   // an entry without its whole payload
-    double_vote,  // a term or vote that is older than the durable one, unknown, or below the log's
+    double_vote,  // a term or vote that is stale or was never stored, or a term below the log's
     crashloop,    // the log refuses a legal image, or its recovery never ends
 };
 inline constexpr std::size_t finding_count = 7;
@@ -63,12 +63,14 @@ struct Found {
     std::vector<ItemId> items;  // entries after the base
     HardState hard_state;
     Term last_term;
-    std::uint64_t fingerprint = 0;  // of base and items
+    std::uint64_t fingerprint = 0;  // a hash of base, base_term and items
 
     friend bool operator==(const Found&, const Found&) = default;
 };
 
-/// What was acknowledged at one crash point, as ranges of what a recovery may find.
+/// The results that a recovery may have at one crash point, as inclusive ranges of log states, hard
+/// states and snapshot indexes. Each range runs from the last acknowledged one to the last one
+/// begun.
 struct Claims {
     std::uint32_t state_least = 0;
     std::uint32_t state_most = 0;
@@ -95,7 +97,8 @@ public:
     void store(const HardState& state);
     void write_base(LogIndex index);
 
-    // What the log acknowledges: entries up to `index`, and every operation before them.
+    // Acknowledgements of the log. promise() covers the entries up to `index`, and every operation
+    // before them.
     void promise(LogIndex index);
     void promise_all();
     void promise_vote(const HardState& state);
@@ -111,25 +114,25 @@ public:
     /// items().size() on.
     [[nodiscard]] ItemId identify(const broker::wal::RecoveredEntry& entry,
                                   std::span<const Item> extras) const;
-    /// The result of booting, as ids and numbers.
+    /// Converts the result of a boot to a Found. extras: as in identify().
     [[nodiscard]] Found describe(const broker::wal::Booted& booted,
                                  std::span<const Item> extras) const;
     /// The content of the snapshot that replaces the log up to `index`.
     static Bytes snapshot_of(LogIndex index, Term term);
 
-    /// What is wrong with `found`; nothing if it is allowed.
+    /// Returns the finding, or nullopt if the claims allow `found`.
     [[nodiscard]] std::optional<Judgement> judge(const Found& found, const Claims& claims) const;
-    /// The same check without a text, for speed.
+    /// Whether the claims allow `found`. Faster than judge(), since it builds no text.
     [[nodiscard]] bool allows(const Found& found, const Claims& claims) const;
-    /// Judges a recovery that had to find exactly the log `expected`, and perhaps the entry `extra`
-    /// that was appended since; `must`: it has to be there.
+    /// Judges a later recovery, which must find exactly the log `expected` plus perhaps the entry
+    /// `extra` that was appended since. may: `extra` is allowed. must: `extra` is required.
     [[nodiscard]] std::optional<Judgement> judge_again(const Found& found, const Found& expected,
                                                        ItemId extra, bool may, bool must) const;
 
 private:
     using State = std::vector<ItemId>;
 
-    [[nodiscard]] std::optional<Judgement> judge_itself(const Found& found) const;
+    [[nodiscard]] std::optional<Judgement> judge_contents(const Found& found) const;
     [[nodiscard]] std::optional<Judgement> judge_vote(const Found& found,
                                                       const Claims& claims) const;
     [[nodiscard]] std::string text_of(ItemId item) const;
@@ -139,12 +142,13 @@ private:
     std::vector<std::vector<ItemId>> by_index_;  // all entries that an index ever had
     std::vector<State> states_;
     std::vector<std::uint32_t> appended_at_;  // state in which the entry was appended, by index - 1
-    std::uint32_t promised_ = 0;              // number of the state
+    std::uint32_t promised_ = 0;              // index of the last acknowledged state
     std::vector<HardState> votes_;
     std::uint32_t vote_promised_ = 0;
     LogIndex base_least_;
     LogIndex base_most_;
-    // Of each state after base 0 and after base_most_, computed on demand as in describe().
+    // The fingerprint of each state, as describe() computes it: [0] without a snapshot, [1] with
+    // the snapshot at base_most_. Filled on demand.
     mutable std::vector<std::uint64_t> fingerprints_[2];
 };
 

@@ -27,19 +27,20 @@ DiskSpec spec_of(const RunConfig& config) {
     return DiskSpec{traits_of(disk.profile), 0, disk.sector};
 }
 
-/// Notes what the log claims to hold, beside the trace of its I/O.
+/// Records the log's acknowledgements as claims, alongside the trace of its I/O.
 class ClaimNotes {
 public:
     explicit ClaimNotes(LogRecording& recording) : recording_{recording} {}
 
-    /// For stories: what happens before the next event of the trace.
+    /// Adds a line for StatePlayer::story(), placed before the next event of the trace.
     void note(std::string text) {
         recording_.notes.push_back(
             LogRecording::Note{recording_.trace.events().size(), std::move(text)});
     }
     /// The entries from `first` on were truncated.
     void on_truncated(LogIndex first) { acked_ = std::min(acked_, first.previous()); }
-    /// Takes the output of the log. vote: as it was stored last. compacted: a base was begun.
+    /// Takes the log's output, and turns its acknowledgements into promises of the model. vote: the
+    /// last one stored. compacted: a compaction has begun.
     void listen(broker::wal::Wal& log, BrokerId vote, bool compacted) {
         broker::wal::Wal::Output output;
         log.take(output);
@@ -73,7 +74,7 @@ public:
             recording_.model.promise_all();
         }
     }
-    /// The claims hold from the last event of the trace on.
+    /// Stores the model's current claims for the crash points since the last call.
     void stamp() {
         Claims const power = recording_.model.claims();
         Claims process = power;
@@ -82,7 +83,8 @@ public:
             acknowledged.promise(acked_);
             process = acknowledged.claims();
         }
-        // Between two events of one step nothing can be promised yet that its end promises.
+        // The promises of a step hold only at its end. Crash points inside the step keep the
+        // previous lower bounds.
         std::size_t const count = recording_.trace.events().size() + 1;
         Claims between_power =
             recording_.after_power.empty() ? Claims{} : recording_.after_power.back();
@@ -125,8 +127,8 @@ public:
         for (const Batch& batch : batches_) {
             recording_.records += batch.records;
         }
-        // With one broker it is the leader; else it follows two leaders, of which the second
-        // truncates.
+        // A single broker is the leader. In a cluster, the broker follows two leaders, and the
+        // second one truncates its log.
         cuts_at_ = config_.brokers > 1 ? batches_.size() / 2 : batches_.size() + 1;
         log_.emplace(config_.tuning.wal, recorded_identity, PartitionId{}, recording_disk_, ops_,
                      probes_);
@@ -154,8 +156,8 @@ private:
             if (!log_->open() || log_->idle()) {
                 return false;
             }
-            // Flushes, as a broker that stops does. If the log then submits nothing, it never
-            // becomes idle.
+            // Flush, as a stopping broker does. If the log then submits nothing, it will never
+            // become idle.
             std::size_t const before = recording_.trace.events().size();
             log_->flush();
             finish();
@@ -221,7 +223,7 @@ private:
         std::uint64_t const most = std::min(cut_entries_max, last - 1);
         LogIndex const first{last - random_.below(most)};
         if (first <= recording_.model.claims().base_most) {
-            return;  // committed
+            return;  // the entry is in the snapshot, so it is committed
         }
         Term const next = term_.next();
         HardState const state{next, BrokerId{}};

@@ -21,7 +21,7 @@
 namespace brokersim::enumeration {
 
 inline constexpr std::uint64_t records_max = 64;
-inline constexpr std::uint64_t groups_max = 4;    // of client batches
+inline constexpr std::uint64_t groups_max = 4;    // group commits that contain client batches
 inline constexpr std::uint64_t segments_max = 3;  // including the one that booting creates
 
 struct LogRecording {
@@ -39,19 +39,19 @@ struct LogRecording {
         std::size_t event = 0;  // before this event of the trace
         std::string text;
     };
-    std::vector<Note> notes;  // operations and acknowledgements of the log, for stories
+    std::vector<Note> notes;  // operations and acknowledgements, for StatePlayer::story()
     std::uint64_t records = 0;
     std::uint64_t groups = 0;
     std::uint64_t segments = 0;
-    RunWatch* watch = nullptr;  // sees each recovery from its images as one event
+    RunWatch* watch = nullptr;  // is told of each recovery as if it were a run with one event
 };
 
 inline constexpr broker::wal::DiskIdentity recorded_identity{
     broker::ClusterId{1}, broker::BrokerId{1}, broker::DiskUuid{1}};
 
 /// Records a log. One that never becomes idle is recorded as far as it gets; its recoveries will
-/// show why. Errors: why the scenario is too large, as a sentence. Throws CheckTripped if a CHECK
-/// of the log fails.
+/// show why. The error is a message that says why the scenario is too large. Throws CheckTripped if
+/// a CHECK of the log fails.
 tl::expected<LogRecording, std::string> record_log(const RunConfig& config);
 
 }  // namespace brokersim::enumeration

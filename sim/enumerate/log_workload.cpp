@@ -1,4 +1,4 @@
-// Draws the batches, and reads frames just far enough to tell whose entry they hold.
+// Draws the batches, and parses frames just enough to tell client entries from control entries.
 #include "sim/enumerate/log_workload.h"
 
 #include "broker_core/wal/frame.h"

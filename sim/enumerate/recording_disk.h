@@ -46,7 +46,8 @@ private:
     IoTrace& trace_;
     NameTable& names_;
     std::vector<std::uint32_t> in_flight_;  // indexes into the trace's operations
-    std::vector<std::pair<broker::FileHandle, std::uint64_t>> reopened_;  // and their sizes
+    /// With their sizes when reopened.
+    std::vector<std::pair<broker::FileHandle, std::uint64_t>> reopened_;
 };
 
 }  // namespace brokersim::enumeration

@@ -6,7 +6,7 @@
 namespace brokersim::enumeration {
 namespace {
 
-constexpr std::uint64_t appended_bytes = 40;  // if its index never had an entry
+constexpr std::uint64_t appended_bytes = 40;  // payload size, unless this index had an entry before
 
 }  // namespace
 
@@ -15,7 +15,7 @@ RecoveryRun::RecoveryRun(LogRecording& recording, std::uint64_t seed)
       fork_{recording.names},
       second_fork_{recording.names},
       images_{recording.names, seed, recording.disk} {
-    state_.be(recording.disk);
+    state_.set_spec(recording.disk);
 }
 
 const Outcome& RecoveryRun::run(const Image& image, const DiskState* start) {
@@ -86,7 +86,8 @@ void RecoveryRun::bring_up() {
 void RecoveryRun::append_group() {
     LogIndex const index = log_->last_index().next();
     std::size_t size = appended_bytes;  // never 0, so that the entries of two runs differ
-    // As long as the earlier entry at this index, so that leftover bytes would line up after it.
+    // Use the size of the earlier entry at this index, so that stale frames would line up after the
+    // new one.
     for (const Item& item : recording_.model.items()) {
         if (item.index == index) {
             size = std::max<std::size_t>(item.payload.size(), 1);

@@ -1,7 +1,7 @@
 // RecoveryRun: runs the broker's recovery on one image, appends a group, and recovers again.
 //
-// The second recovery finds entries that come back: what the first one truncated must not return
-// after the log has grown over that place. It runs only on what is durable by then.
+// The second recovery detects resurrected entries: entries that the first one truncated must not
+// return after the log has grown over their place. It sees only the data that is durable by then.
 #pragma once
 
 #include "sim/enumerate/crash_images.h"
@@ -13,10 +13,11 @@
 
 namespace brokersim::enumeration {
 
-/// The outcome of one image.
+/// The results of the two recoveries of one image.
 struct Outcome {
     Found first;
-    /// Of the second recovery; it does not depend on earlier claims.
+    /// The finding of the second recovery, if any. It does not depend on the claims of the crash
+    /// point.
     std::optional<Finding> later;
     std::string later_text;
 };
@@ -30,12 +31,12 @@ struct Marks {
 
 class RecoveryRun {
 public:
-    /// seed: for the images at the run's own crash points.
+    /// seed: for the images of crashes inside the recovery.
     RecoveryRun(LogRecording& recording, std::uint64_t seed);
 
-    /// Recovers, appends, syncs and recovers again. start: after the death of a process, the disk
-    /// with its cached and pending data; nullptr: the whole image is durable. The image must not
-    /// change meanwhile.
+    /// Recovers, appends, syncs and recovers again. start: after a process crash, the disk with its
+    /// unsynced data; nullptr: the whole image is durable. The image must not change during the
+    /// call.
     const Outcome& run(const Image& image, const DiskState* start);
 
     // For crashes inside the run; valid until the next run.
@@ -48,7 +49,8 @@ public:
     [[nodiscard]] ItemId appended_item() const {
         return static_cast<ItemId>(recording_.model.items().size() + extras_.size() - 1);
     }
-    /// Lets the images of the next runs contain what the last run of `outer` appended.
+    /// Makes later runs accept the entry that the last run of `outer` appended, for images of
+    /// crashes inside that run.
     void follow(const RecoveryRun& outer) {
         inherited_ = outer.extras_;
         follows_ = true;

@@ -101,7 +101,7 @@ public:
     }
     DiskState state() const {
         DiskState made;
-        made.be(spec);
+        made.set_spec(spec);
         made.start_from(Image{});
         for (const IoEvent& event : trace.events()) {
             made.apply(trace, event);
