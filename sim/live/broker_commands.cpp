@@ -28,7 +28,7 @@ std::string with_numbers(std::string pattern, const BrokerAddress& broker) {
     return pattern;
 }
 
-/// Whether a fault of this kind may do that to brokers.
+/// Whether the fault may apply this action to brokers.
 bool acts(const Element& element, std::string_view action) {
     using K = FaultKind;
     auto const is_one_of = [&element](std::initializer_list<K> kinds) {

@@ -1,4 +1,4 @@
-// The commands of a user that play faults on brokers which run already.
+// The user's shell commands (`--on`) that inject faults into an existing cluster.
 #pragma once
 
 #include "faults/fault.h"
@@ -13,27 +13,27 @@
 
 namespace brokersim {
 
-/// Where a broker of the cluster is, as its metadata says.
+/// A broker's id and address, from the cluster's metadata.
 struct BrokerAddress {
     std::int32_t id = 0;
     std::string host;
     int port = 0;
 };
 
-/// "kill", "stop", "start", "pause", "resume" with the command of each; {node}, {host} and {port}
-/// stand for the broker.
+/// Maps each action ("kill", "stop", "start", "pause", "resume") to its command, in which {node},
+/// {host} and {port} stand for the broker.
 using BrokerCommands = std::map<std::string, std::string, std::less<>>;
 
-/// Throws LiveError if one is not ACTION=COMMAND.
+/// Parses the values of `--on`. Throws LiveError if one is not ACTION=COMMAND.
 BrokerCommands parse_commands(const std::vector<std::string>& texts);
-/// The host is the value of a variable. Node and port are digits in the text, where they may be
-/// part of a variable's name or of a sum.
+/// Fills in a command for the shell. The host is passed in an environment variable. Node and port
+/// are inserted as digits, so they can be part of a variable's name or of an arithmetic expression.
 ShellScript script_for(const std::string& pattern, const BrokerAddress& broker);
-/// For people to read: with the host in its place.
+/// Fills in a command for display only, with the host inserted literally.
 std::string command_for(const std::string& pattern, const BrokerAddress& broker);
 
-/// The commands that these faults may run, a line for each action and broker. Throws LiveError if
-/// one is missing.
+/// Lists the commands that the plan may run, a line for each action and broker. Throws LiveError if
+/// the plan needs an action that has no command.
 std::string commands_text(const std::vector<Element>& plan, const BrokerCommands& commands,
                           const std::vector<BrokerAddress>& brokers);
 

@@ -23,9 +23,9 @@ BrokerSocket::BrokerSocket(const BrokerAddress& broker) {
     }
     for (const addrinfo* one = found; one != nullptr && !is_connected(); one = one->ai_next) {
         socket_ = ::socket(one->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
-        timeval const patience{2, 0};
+        timeval const timeout{2, 0};
         for (int const option : {SO_SNDTIMEO, SO_RCVTIMEO}) {
-            ::setsockopt(socket_, SOL_SOCKET, option, &patience, sizeof patience);
+            ::setsockopt(socket_, SOL_SOCKET, option, &timeout, sizeof timeout);
         }
         if (::connect(socket_, one->ai_addr, one->ai_addrlen) != 0) {
             ::close(std::exchange(socket_, -1));

@@ -1,4 +1,4 @@
-// BrokerSocket: a connection that shows whether one process of a foreign broker runs.
+// BrokerSocket: a raw connection that tests whether a broker of an existing cluster responds.
 #pragma once
 
 #include "sim/live/broker_commands.h"
@@ -14,9 +14,11 @@ public:
     ~BrokerSocket();
 
     [[nodiscard]] bool is_connected() const { return socket_ >= 0; }
-    /// Whether the broker answers ApiVersions. A port forwarder accepts connections without one.
+    /// Whether the broker answers ApiVersions. Connecting is not enough: a port forwarder accepts
+    /// connections even if the broker is down.
     [[nodiscard]] bool answers() const;
-    /// The same in two steps. ask() returns whether the request has left.
+    /// answers() in two steps: ask() returns whether the request was sent, and has_answer() polls
+    /// without blocking.
     bool ask() const;
     [[nodiscard]] bool has_answer() const;
 

@@ -1,4 +1,4 @@
-// Brokers: the broker processes of a live run, wherever they are. Brokers are 0-based.
+// Brokers: controls the broker processes of a live run, local or remote. Brokers are 0-based.
 #pragma once
 
 #include "broker_core/base/probes.h"
@@ -10,12 +10,12 @@
 
 namespace brokersim {
 
-/// What can be seen of a broker from outside.
+/// The state of a broker as observed from outside.
 struct BrokerState {
     bool accepts_clients = false;
-    broker::Probes probes;             // all zero if nothing counts them
-    std::optional<std::string> ended;  // how its process ended; nothing: it runs
-    bool ended_well = false;           // with exit code 0
+    broker::Probes probes;             // all zero unless the broker reports its probes
+    std::optional<std::string> ended;  // how its process ended; nullopt: it still runs
+    bool ended_well = false;           // it ended with exit code 0
 };
 
 class Brokers {
@@ -25,7 +25,7 @@ public:
     Brokers& operator=(const Brokers&) = delete;
     virtual ~Brokers() = default;
 
-    // Each throws LiveError if it cannot be done.
+    // Each of these throws LiveError if the action fails.
     virtual void start(std::uint32_t broker) = 0;
     /// SIGTERM.
     virtual void stop(std::uint32_t broker) = 0;
@@ -34,13 +34,13 @@ public:
     virtual void pause(std::uint32_t broker) = 0;
     virtual void resume(std::uint32_t broker) = 0;
 
-    /// Where the functions above wait for a command, they call `work` again and again, which rests
-    /// between its calls and may throw LiveError. Empty: they only wait.
+    /// Sets a callback that the functions above call in a loop while they wait for a command. It
+    /// must sleep briefly itself, and may throw LiveError. If it is empty, they only wait.
     virtual void during_commands(std::function<void()> /*work*/) {}
 
-    /// Of the last process that was started.
+    /// The state of the broker's most recently started process.
     virtual BrokerState look(std::uint32_t broker) = 0;
-    /// Where clients begin: HOST:PORT, separated by commas.
+    /// The bootstrap addresses for clients: HOST:PORT, separated by commas.
     [[nodiscard]] virtual std::string addresses() const = 0;
 };
 

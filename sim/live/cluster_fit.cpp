@@ -1,4 +1,4 @@
-// Brokers, topics, roles and rates of a run, as the cluster allows them.
+// Adapts the brokers, topics, fault targets and message rates of a run to the cluster.
 #include "sim/live/cluster_fit.h"
 
 #include "broker_core/base/hash.h"
@@ -12,7 +12,7 @@
 namespace brokersim {
 namespace {
 
-/// The run on one topic of the user. Roles of partitions that it lacks wrap around.
+/// Replaces the run's topics by the user's one topic. Partition numbers in targets wrap around.
 void fit_to_topic(RunConfig& config, const std::string& name, std::uint32_t partitions) {
     config.topics.resize(1);
     config.topics.front().name = name;

@@ -1,4 +1,4 @@
-// Fits a run to a cluster that runs already.
+// Adapts a run's configuration to an existing cluster.
 #pragma once
 
 #include "scenarios/src/draw/run_config.h"
@@ -10,7 +10,7 @@ namespace brokersim {
 
 struct ClusterShape {
     std::uint32_t brokers = 0;
-    std::string topic;  // of the user; empty: the run has topics of its own
+    std::string topic;  // the value of --topic; empty: the run creates its own topics
     std::uint32_t topic_partitions = 0;
     std::uint64_t rate = 1;  // messages per second at most
 };

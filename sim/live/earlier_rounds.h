@@ -1,7 +1,8 @@
 // EarlierRounds: the rounds of a command that have written to the same topic (`--topic`).
 //
-// The history of a round leaves their records out, as it leaves out control records; any other
-// record is still a PHANTOM. Instead, each final read is compared with the one before it.
+// The history of a round omits the records of earlier rounds, as it omits control records; any
+// other record is still a PHANTOM. To check those records, each final read is compared with the one
+// before it.
 #pragma once
 
 #include "scenarios/src/draw/run_config.h"
@@ -24,29 +25,31 @@ struct FinalLog {
     std::int64_t start = 0;
     std::vector<Record> records;
 };
-/// By the label of the partition; only those that were read to their end.
+/// By partition label. Contains only partitions that were read to their end.
 using FinalLogs = std::map<std::string, FinalLog>;
 
 class EarlierRounds {
 public:
-    /// The partition was empty before the first round, and ended at this offset. Default: 0.
+    /// Sets the offset at which the empty partition ended before the first round. The default is 0.
     void begin_at(const std::string& partition, std::int64_t offset) {
         logs_[partition].start = offset;
     }
     void add(const RunConfig& round, FinalLogs logs);
     [[nodiscard]] bool wrote(broker::ByteSpan value) const;
-    /// Reports their records that have left their offsets (B2), unless the log start has passed
-    /// them, and new copies (B4): in another partition, or of an idempotent producer.
+    /// Reports records of earlier rounds that are no longer at their offsets (B2), unless the log
+    /// start has passed them. Also reports new copies (B4), if they are in another partition or
+    /// from an idempotent producer.
     void compare(const FinalLogs& logs, Violations& violations) const;
-    /// Their records that the log start has passed since the last round.
+    /// The number of records of earlier rounds that the log start has passed since the last round.
     [[nodiscard]] std::int64_t deleted(const FinalLogs& logs) const;
     /// How far all log starts have advanced since the last round, or since begin_at().
     [[nodiscard]] std::int64_t deleted_offsets(const FinalLogs& logs) const;
 
 private:
-    /// Whether the last read of any partition found it.
+    /// Whether the previous final read found the message in any partition.
     [[nodiscard]] bool was_read(const MessageIdentity& message) const;
-    /// Of other producers, a late retry may still arrive after their round.
+    /// Whether the message's producer was idempotent. A late retry of any other producer may still
+    /// add a copy after its round.
     [[nodiscard]] bool is_idempotent(const MessageIdentity& message) const;
 
     std::map<std::uint64_t, std::vector<ProducerConfig>> producers_;  // by run id

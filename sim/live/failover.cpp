@@ -1,4 +1,4 @@
-// Looks at the targets of the script, and at the expected probes.
+// Classifies a scenario by the targets of its scripted faults and by the probes that it expects.
 #include "sim/live/failover.h"
 
 #include "broker_core/base/probes.h"

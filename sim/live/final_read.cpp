@@ -1,4 +1,4 @@
-// Asks for the ends of each partition, then reads at least up to them.
+// Asks for the start and end offsets of each partition, then reads at least up to the end.
 #include "sim/live/final_read.h"
 
 #include "sim/live/live_clients.h"
@@ -36,7 +36,7 @@ FinalRead::~FinalRead() {
     for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
         Partition& partition = partitions_[info.id.value()];
         if (partition.ends.valid()) {
-            partition.ends.wait();  // at most its time-out
+            partition.ends.wait();  // bounded by the request's timeout
         } else if (partition.is_consumed) {
             rd_kafka_consume_stop(topics_[info.topic].get(), info.index);
         }
@@ -55,12 +55,12 @@ void FinalRead::on_vanished(std::uint32_t partition) {
 void FinalRead::ask(std::uint32_t partition) {
     const broker::PartitionInfo& info = setting_.topics.partition(broker::PartitionId{partition});
     const std::string& topic = setting_.topics.topics()[info.topic].name;
-    // librdkafka offers it only as a call that waits, and the answer passes the proxies of this
-    // thread.
+    // librdkafka offers only a blocking call for this. It needs its own thread, because the
+    // response passes through the proxies, which this thread serves.
     partitions_[partition].ends =
         std::async(std::launch::async, [client = client_.get(), topic, index = info.index,
-                                        patience_ms = partitions_[partition].patience_ms] {
-            LogEnds const ends = ask_ends(client, topic, index, patience_ms);
+                                        timeout_ms = partitions_[partition].timeout_ms] {
+            LogEnds const ends = ask_ends(client, topic, index, timeout_ms);
             if (ends.error != RD_KAFKA_RESP_ERR_NO_ERROR) {
                 std::this_thread::sleep_for(retry_after);
             }
@@ -71,8 +71,8 @@ void FinalRead::ask(std::uint32_t partition) {
 void FinalRead::start(std::uint32_t partition, const LogEnds& ends) {
     Partition& read = partitions_[partition];
     if (ends.error != RD_KAFKA_RESP_ERR_NO_ERROR) {
-        constexpr int patience_max_ms = 16'000;
-        read.patience_ms = std::min(2 * read.patience_ms, patience_max_ms);
+        constexpr int timeout_max_ms = 16'000;
+        read.timeout_ms = std::min(2 * read.timeout_ms, timeout_max_ms);
         read.error = fmt::format("no broker names its offsets ({})", rd_kafka_err2name(ends.error));
         return;
     }

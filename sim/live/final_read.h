@@ -1,4 +1,4 @@
-// FinalRead: reads every partition from its start to its end once all is quiet.
+// FinalRead: reads every partition from its start to its end after the cluster has settled.
 #pragma once
 
 #include "sim/clients/recorder.h"
@@ -22,30 +22,31 @@ public:
     FinalRead& operator=(const FinalRead&) = delete;
     ~FinalRead();
 
-    /// The history says why the partition was not read. Requires: work() has not been called.
+    /// Skips a partition, and records `why` in the history. Call it before the first work().
     void leave_out(std::uint32_t partition, std::string why);
-    /// The partition counts as empty, whatever was read of it.
+    /// Records the partition as empty, whatever was read from it.
     void on_vanished(std::uint32_t partition);
-    /// Reads on; returns whether nothing is left to read.
+    /// Continues reading without blocking. Returns whether nothing is left to read.
     bool work();
     /// Whether every partition was read to its end.
     [[nodiscard]] bool is_complete() const;
-    /// Writes a drain of each partition into the history, or the failure of it.
+    /// Records the final read of each partition in the history, or its failure.
     void record(Recorder& recorder) const;
     [[nodiscard]] FinalLogs logs() const;
 
 private:
     enum class Progress : std::uint8_t { open, complete, left_out, vanished };
     struct Partition {
-        std::future<LogEnds> ends;  // being asked for
-        std::int64_t start = -1;    // unknown
+        std::future<LogEnds> ends;  // the pending request for the start and end offsets
+        std::int64_t start = -1;    // -1: not known yet
         std::int64_t end = -1;
-        int patience_ms = 1'000;  // for the ends
+        int timeout_ms = 1'000;  // timeout of that request; doubles after each failure
         Progress progress = Progress::open;
         bool is_consumed = false;
-        std::string error = "no answer in time";                      // why it is not complete
-        std::vector<std::pair<std::int64_t, broker::Bytes>> records;  // not of earlier rounds
-        std::vector<FinalLog::Record> messages;                       // of all rounds
+        std::string error = "no answer in time";  // why it is not complete
+        /// Without those of earlier rounds.
+        std::vector<std::pair<std::int64_t, broker::Bytes>> records;
+        std::vector<FinalLog::Record> messages;  // including those of earlier rounds
         std::vector<std::int64_t> corrupt;
     };
     void ask(std::uint32_t partition);

@@ -25,7 +25,8 @@ public:
     std::string text;
 };
 
-/// Why clients learn nothing there. trouble: what librdkafka said last; empty: nothing.
+/// Explains why the cluster gave no metadata. trouble: librdkafka's last error; empty if there was
+/// none.
 std::string why_silent(const std::string& trouble) {
     auto const says = [&trouble](std::string_view words) {
         return trouble.find(words) != std::string::npos;
@@ -44,7 +45,8 @@ std::string why_silent(const std::string& trouble) {
     return trouble.substr(begin, trouble.find(" (after ", begin) - begin);
 }
 
-/// These values reach the user's commands, and the programs that those start.
+/// Rejects invalid metadata, since these values reach the user's commands and the programs that
+/// those start.
 void check_address(const BrokerAddress& broker) {
     if (!is_host(broker.host)) {
         throw LiveError{
@@ -78,7 +80,7 @@ bool survives(const BrokerSocket& socket) {
 }
 
 std::unique_ptr<BrokerSocket> ask_paused(const BrokerAddress& broker) {
-    // Threads of the broker may run on until one of them has handled the signal.
+    // The broker's threads may keep running until one of them has handled the signal.
     std::this_thread::sleep_for(std::chrono::milliseconds{200});
     auto socket = std::make_unique<BrokerSocket>(broker);
     socket->ask();
@@ -93,16 +95,16 @@ bool is_ready(const std::future<T>& future) {
 }  // namespace
 
 std::vector<BrokerAddress> brokers_of(const std::string& cluster, const std::string& topic) {
-    constexpr int patience_ms = 5'000;
+    constexpr int timeout_ms = 5'000;
     LastTrouble trouble;
     KafkaClient const client =
         connect_kafka(RD_KAFKA_PRODUCER, cluster, "brokersim-look", {}, &trouble);
-    // Without a topic, librdkafka would ask for all. It need not exist.
+    // Without a topic, librdkafka would ask for all topics. The named one need not exist.
     KafkaTopic const handle{rd_kafka_topic_new(
         client.get(), topic.empty() ? "brokersim-look" : topic.c_str(), nullptr)};
     const struct rd_kafka_metadata* answer = nullptr;
     rd_kafka_resp_err_t const error =
-        rd_kafka_metadata(client.get(), 0, handle.get(), &answer, patience_ms);
+        rd_kafka_metadata(client.get(), 0, handle.get(), &answer, timeout_ms);
     rd_kafka_poll(client.get(), 0);
     if (error != RD_KAFKA_RESP_ERR_NO_ERROR) {
         throw LiveError{ExitCode::environment, fmt::format("no Kafka broker answers at {}: {}",
@@ -122,7 +124,7 @@ std::vector<BrokerAddress> brokers_of(const std::string& cluster, const std::str
 
 void ForeignBrokers::wait_for(ShellCommand& shell) const {
     using namespace std::chrono_literals;
-    if (!work_) {  // the round is over, and its user waits
+    if (!work_) {  // cleanup after the round: use a short timeout, since the user is waiting
         shell.exit_code_within(1min);
         return;
     }
@@ -172,7 +174,7 @@ void ForeignBrokers::act(std::string_view action, std::uint32_t broker,
 
 void ForeignBrokers::start(std::uint32_t broker) {
     State& state = states_[broker];
-    if (state.life == State::Life::down) {  // else it ran before this program came
+    if (state.life == State::Life::down) {  // otherwise it is running already
         act("start", broker, [&state] { state.life = State::Life::starts; });
     }
 }
@@ -180,7 +182,8 @@ void ForeignBrokers::start(std::uint32_t broker) {
 void ForeignBrokers::end(std::string_view action, std::uint32_t broker) {
     State& state = states_[broker];
     state.life = State::Life::doubtful;
-    // Opened now, since a later connection might reach a process that a supervisor has restarted.
+    // Connect before the command: a later connection might reach a process that a supervisor has
+    // restarted.
     auto socket = std::async(std::launch::async,
                              [&] { return std::make_unique<BrokerSocket>(brokers_[broker]); });
     act(action, broker, [&] { retire(std::exchange(state, State{.life = State::Life::down})); });
@@ -209,7 +212,7 @@ void ForeignBrokers::kill(std::uint32_t broker) {
 
 void ForeignBrokers::pause(std::uint32_t broker) {
     State& state = states_[broker];
-    if (state.life != State::Life::down) {  // else the round has yet to see that its stop is over
+    if (state.life != State::Life::down) {  // otherwise its stop ended just now
         state.is_paused = true;
         retire(State{.probe = std::move(state.probe)});
         act("pause", broker, [] {});
@@ -227,14 +230,14 @@ void ForeignBrokers::await_resumed(std::uint32_t broker) const {
         std::this_thread::sleep_for(50ms);  // a port forwarder closes the connection at once
         return true;
     };
-    auto const patience = std::max(15s, std::chrono::ceil<std::chrono::seconds>(recovery_wait_));
-    auto const until = std::chrono::steady_clock::now() + patience;
+    auto const timeout = std::max(15s, std::chrono::ceil<std::chrono::seconds>(recovery_wait_));
+    auto const until = std::chrono::steady_clock::now() + timeout;
     while (work_during(is_frozen)) {
         if (std::chrono::steady_clock::now() > until) {
             throw LiveError{ExitCode::environment,
                             fmt::format("broker {} does not answer {} s after its resume command; "
                                         "--recovery-wait allows more time",
-                                        brokers_[broker].id, patience.count())};
+                                        brokers_[broker].id, timeout.count())};
         }
     }
 }

@@ -1,4 +1,4 @@
-// ForeignBrokers: a cluster that runs already. Its operator's commands play the faults.
+// ForeignBrokers: an existing cluster, in which the user's shell commands inject the faults.
 #pragma once
 
 #include "sim/engine/trace.h"
@@ -17,8 +17,8 @@
 
 namespace brokersim {
 
-/// The brokers that this address names, by id. Throws LiveError if no Kafka broker answers, or
-/// if a broker has an impossible id or address. topic: of the user; may be empty.
+/// The brokers in the cluster's metadata, sorted by id. Throws LiveError if no Kafka broker
+/// answers, or if a broker has an invalid id or address. topic: the value of --topic; may be empty.
 std::vector<BrokerAddress> brokers_of(const std::string& cluster, const std::string& topic);
 
 class ForeignBrokers final : public Brokers {
@@ -34,7 +34,8 @@ public:
           states_(brokers_.size()) {}
     ForeignBrokers(const ForeignBrokers&) = delete;
     ForeignBrokers& operator=(const ForeignBrokers&) = delete;
-    /// Starts and resumes the brokers that a command of ours has left down, such as after Ctrl-C.
+    /// Starts or resumes the brokers that our commands have left down or paused, such as after
+    /// Ctrl-C.
     ~ForeignBrokers() override;
 
     // Brokers
@@ -48,15 +49,15 @@ public:
     [[nodiscard]] std::string addresses() const override { return cluster_; }
 
 private:
-    /// What commands of ours have done to a broker.
+    /// The state into which our commands have put a broker.
     struct State {
-        /// starts: it does not answer yet. doubtful: a kill or stop has failed or was
-        /// interrupted.
+        /// starts: it was started, but does not answer yet. doubtful: a kill or stop has failed or
+        /// was interrupted.
         enum class Life : std::uint8_t { serves, starts, doubtful, down } life = Life::serves;
         bool is_paused = false;  // also if the pause has failed or was interrupted
         bool owes_stop = false;  // a paused process would never end, so its stop waits for resume
         bool may_be_paused = false;  // it has not answered since its resume
-        std::future<bool> accepts;   // a request, while it starts
+        std::future<bool> accepts;   // the pending check of whether a starting broker answers
         /// A connection with a request that the paused broker must not answer.
         std::future<std::unique_ptr<BrokerSocket>> probe;
     };
@@ -64,14 +65,16 @@ private:
     /// Runs the command for an action, and calls `done` if that succeeds. Throws LiveError if it
     /// fails, or if the round is interrupted meanwhile.
     void act(std::string_view action, std::uint32_t broker, const std::function<void()>& done);
-    /// Works until the shell has ended, or has taken too long.
+    /// Runs the work_ callback until the command has ended or timed out.
     void wait_for(ShellCommand& shell) const;
-    /// Works until another thread has the result of this question.
+    /// Evaluates `question` in another thread, runs the work_ callback meanwhile, and returns the
+    /// result.
     [[nodiscard]] bool work_during(const std::function<bool()>& question) const;
     /// Throws LiveError if the broker keeps accepting connections without answering.
     void await_resumed(std::uint32_t broker) const;
     void end(std::string_view action, std::uint32_t broker);
-    /// Keeps the questions of a former state, since a future waits for its thread when it ends.
+    /// Keeps a replaced state until its futures are ready, since destroying one would block on its
+    /// thread.
     void retire(State state);
     void restore(std::uint32_t broker);
 

@@ -1,4 +1,4 @@
-// Administration through librdkafka, whose calls wait for the cluster.
+// Topic administration through librdkafka. All calls block until the cluster answers.
 #include "sim/live/foreign_topics.h"
 
 #include "sim/live/kafka.h"
@@ -16,7 +16,7 @@
 namespace brokersim {
 namespace {
 
-constexpr int patience_ms = 30'000;
+constexpr int timeout_ms = 30'000;
 
 struct EventClose {
     void operator()(rd_kafka_event_t* event) const { rd_kafka_event_destroy(event); }
@@ -27,7 +27,7 @@ struct EventClose {
 /// Waits for the answer of an administrative request.
 std::unique_ptr<rd_kafka_event_t, EventClose> answer_of(rd_kafka_queue_t* queue) {
     std::unique_ptr<rd_kafka_event_t, EventClose> event{
-        rd_kafka_queue_poll(queue, patience_ms + 5'000)};
+        rd_kafka_queue_poll(queue, timeout_ms + 5'000)};
     if (event == nullptr) {
         throw LiveError{ExitCode::environment,
                         "the cluster did not create or delete topics in time; --topic names one "
@@ -57,7 +57,7 @@ void check(const rd_kafka_topic_result_t* const* results, std::size_t count, con
 template <class Request>
 rd_kafka_resp_err_t await_leader(const Request& request) {
     using namespace std::chrono;
-    auto const until = steady_clock::now() + std::chrono::milliseconds{patience_ms};
+    auto const until = steady_clock::now() + std::chrono::milliseconds{timeout_ms};
     for (;; std::this_thread::sleep_for(100ms)) {
         rd_kafka_resp_err_t const error = request();
         bool const is_transient = error == RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE ||
@@ -74,7 +74,7 @@ int count_partitions(rd_kafka_t* client, const std::string& topic) {
     int partitions = 0;
     rd_kafka_resp_err_t const error = await_leader([&] {
         const struct rd_kafka_metadata* answer = nullptr;
-        rd_kafka_resp_err_t code = rd_kafka_metadata(client, 0, handle.get(), &answer, patience_ms);
+        rd_kafka_resp_err_t code = rd_kafka_metadata(client, 0, handle.get(), &answer, timeout_ms);
         if (answer != nullptr) {
             if (answer->topic_cnt == 1) {
                 code = answer->topics[0].err;
@@ -104,7 +104,7 @@ std::optional<std::int64_t> first_record(const std::string& cluster, const std::
                                              {{"enable.partition.eof", "true"}});
     KafkaTopic const handle{rd_kafka_topic_new(client.get(), topic.c_str(), nullptr)};
     rd_kafka_consume_start(handle.get(), partition, start);
-    KafkaMessage const message{rd_kafka_consume(handle.get(), partition, patience_ms)};
+    KafkaMessage const message{rd_kafka_consume(handle.get(), partition, timeout_ms)};
     rd_kafka_consume_stop(handle.get(), partition);
     if (message == nullptr || (message->err != RD_KAFKA_RESP_ERR_NO_ERROR &&
                                message->err != RD_KAFKA_RESP_ERR__PARTITION_EOF)) {
@@ -121,7 +121,7 @@ std::optional<std::int64_t> first_record(const std::string& cluster, const std::
 
 std::map<std::string, std::int64_t> kafka_settings(const broker::TopicConfig& topic,
                                                    std::uint64_t segment_bytes) {
-    constexpr std::uint64_t segment_bytes_min = 1U << 20U;  // that Kafka 4 accepts
+    constexpr std::uint64_t segment_bytes_min = 1U << 20U;  // the least that Kafka 4 accepts
     constexpr std::int64_t segment_ms_min = 1'000;
     constexpr std::int64_t ns_per_ms = 1'000'000;
     constexpr std::int64_t unlimited = -1;
@@ -146,7 +146,8 @@ std::map<std::string, std::int64_t> kafka_settings(const broker::TopicConfig& to
         settings["segment.ms"] = std::max(ms, segment_ms_min);
     }
     if (topic.retention_bytes > 0 && topic.retention_bytes < segment_bytes_min) {
-        settings["segment.ms"] = segment_ms_min;  // no segment that is full would be small enough
+        // Roll by time: a full segment would exceed retention.bytes.
+        settings["segment.ms"] = segment_ms_min;
     }
     return settings;
 }
@@ -203,7 +204,7 @@ std::vector<std::int64_t> ends_of_empty(const std::string& cluster, const std::s
     for (std::int32_t partition = 0; partition < partitions; ++partition) {
         LogEnds log;
         rd_kafka_resp_err_t const error = await_leader([&] {
-            log = ask_ends(client.get(), topic, partition, patience_ms);
+            log = ask_ends(client.get(), topic, partition, timeout_ms);
             return log.error;
         });
         if (error != RD_KAFKA_RESP_ERR_NO_ERROR) {

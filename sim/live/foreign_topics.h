@@ -1,4 +1,4 @@
-// The topics of a live run on a cluster that runs already.
+// Creates, deletes and inspects the topics of a live run on an existing cluster.
 #pragma once
 
 #include "broker_core/broker/topics.h"
@@ -10,15 +10,15 @@
 
 namespace brokersim {
 
-/// The settings with which a Kafka topic behaves as this one does in a simulated run.
-/// segment_bytes: of the scenario's logs.
+/// The Kafka topic settings that make a real topic behave like the simulated one. segment_bytes:
+/// the scenario's wal.segment_bytes.
 std::map<std::string, std::int64_t> kafka_settings(const broker::TopicConfig& topic,
                                                    std::uint64_t segment_bytes);
 
-/// Creates them with those settings. Throws LiveError.
+/// Creates the topics with kafka_settings(). Throws LiveError.
 void create_topics(const std::string& cluster, const std::vector<broker::TopicConfig>& topics,
                    std::uint64_t segment_bytes);
-/// A topic that is gone already counts as deleted. Throws LiveError.
+/// Deletes the topics; one that is already gone counts as deleted. Throws LiveError.
 void delete_topics(const std::string& cluster, const std::vector<broker::TopicConfig>& topics);
 
 /// The end offset of each partition of an existing topic. Throws LiveError if there is no topic of

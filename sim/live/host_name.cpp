@@ -1,4 +1,4 @@
-// Names by RFC 1123, section 2.1, which include IPv4 addresses; zones of IPv6 by RFC 4007.
+// Host names follow RFC 1123, section 2.1, which covers IPv4 addresses; IPv6 zones follow RFC 4007.
 #include "sim/live/host_name.h"
 
 #include <algorithm>

@@ -1,12 +1,12 @@
-// Which hosts a cluster may advertise.
+// Validates the host names that a cluster advertises.
 #pragma once
 
 #include <string_view>
 
 namespace brokersim {
 
-/// Whether it is an IP address or a DNS name. As resolvers do, it accepts underscores, which the
-/// names of containers have. No such text looks like an option or has a meaning for a shell.
+/// Whether the text is an IP address or a DNS name. Like resolvers, it accepts underscores, which
+/// occur in container names. No accepted text looks like an option or has a meaning for a shell.
 bool is_host(std::string_view text);
 
 }  // namespace brokersim

@@ -57,7 +57,7 @@ private:
         return taken;
     }
 
-    /// Copies this text if it comes next.
+    /// If the remaining input starts with `text`, copies it to the output and returns true.
     bool passes(std::string_view text) {
         bool const is_next = rest_.starts_with(text);
         out_ += take(is_next ? text.size() : 0);
@@ -82,7 +82,8 @@ private:
         }
     }
 
-    /// false: the next character is an ordinary one.
+    /// Copies the next token if the shell treats it specially. Returns false for an ordinary
+    /// character.
     bool step_with_meaning() {
         bool const is_unquoted = places_.back() != Place::double_quotes;
         bool const begins_word =
@@ -138,7 +139,7 @@ private:
     std::string_view host_;
     std::string out_;
     std::vector<Place> places_{Place::command};  // the innermost one is last
-    std::vector<HereDocument> announced_;        // their lines follow the present line
+    std::vector<HereDocument> announced_;  // here-documents whose bodies follow the current line
 };
 
 }  // namespace

@@ -17,7 +17,7 @@ void on_delivery(rd_kafka_t* client, const rd_kafka_message_t* message, void* op
     static_cast<KafkaReports*>(opaque)->delivered(*message);
 }
 
-/// object: may be nullptr.
+/// The member `key` of a JSON object; nullptr if it is missing or `object` is nullptr.
 const reports::JsonValue* member_of(const reports::JsonValue* object, const reports::JsonKey& key) {
     return object != nullptr && object->is_object() ? object->find(key) : nullptr;
 }
@@ -26,7 +26,8 @@ std::int64_t integer_or(const reports::JsonValue* value, std::int64_t otherwise)
     return value != nullptr && value->is_integer() ? value->integer() : otherwise;
 }
 
-/// `txretries` of the brokers would not do: it leaves out produce requests.
+/// Extracts the producer's counters. The per-broker `txretries` is of no use, because it omits
+/// produce requests.
 int on_statistics(rd_kafka_t* client, char* text, std::size_t size, void* opaque) {
     (void)client;
     reports::FlatJson document;
@@ -43,7 +44,7 @@ int on_statistics(rd_kafka_t* client, char* text, std::size_t size, void* opaque
 
 void on_error(rd_kafka_t* client, int code, const char* reason, void* opaque) {
     (void)client;
-    if (code != RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN) {  // which follows the reason and hides it
+    if (code != RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN) {  // that one would hide the real reason
         static_cast<KafkaReports*>(opaque)->troubled(reason);
     }
 }
@@ -71,7 +72,7 @@ KafkaClient connect_kafka(rd_kafka_type_t type, const std::string& brokers, cons
     KafkaSettings all = {{"bootstrap.servers", brokers},
                          {"client.id", name},
                          {"allow.auto.create.topics", "false"},
-                         // A broker that is back must not wait for its clients.
+                         // Reconnect quickly to a broker that has restarted.
                          {"reconnect.backoff.ms", "50"},
                          {"reconnect.backoff.max.ms", "500"},
                          {"topic.metadata.refresh.fast.interval.ms", "50"}};
@@ -107,14 +108,15 @@ std::vector<KafkaTopic> topics_of(rd_kafka_t* client, const broker::Topics& topi
 }
 
 // rd_kafka_query_watermark_offsets() of librdkafka 2.0 ignores its timeout once a broker has closed
-// the connection. A look-up of these two special times sends the same requests.
+// the connection. Looking up the special timestamps for "earliest" and "latest" sends the same
+// requests.
 LogEnds ask_ends(rd_kafka_t* client, const std::string& topic, std::int32_t partition,
-                 int patience_ms) {
+                 int timeout_ms) {
     LogEnds ends;
     auto const offset_at = [&](std::int64_t time) {
         rd_kafka_topic_partition_list_t* const list = rd_kafka_topic_partition_list_new(1);
         rd_kafka_topic_partition_list_add(list, topic.c_str(), partition)->offset = time;
-        rd_kafka_resp_err_t const error = rd_kafka_offsets_for_times(client, list, patience_ms);
+        rd_kafka_resp_err_t const error = rd_kafka_offsets_for_times(client, list, timeout_ms);
         ends.error = error != RD_KAFKA_RESP_ERR_NO_ERROR ? error : list->elems->err;
         std::int64_t const offset = list->elems->offset;
         rd_kafka_topic_partition_list_destroy(list);

@@ -1,4 +1,4 @@
-// The parts of librdkafka that live runs use, with owners.
+// RAII handles and helpers for the parts of librdkafka that live runs use.
 #pragma once
 
 #include "broker_core/broker/topics.h"
@@ -27,18 +27,18 @@ using KafkaMessage = std::unique_ptr<rd_kafka_message_t, KafkaClose>;
 
 using KafkaSettings = std::vector<std::pair<const char*, std::string>>;
 
-/// Receives what a client reports, during rd_kafka_poll().
+/// Receives librdkafka's callbacks, during rd_kafka_poll().
 class KafkaReports {
 public:
     KafkaReports() = default;
     KafkaReports(const KafkaReports&) = delete;
     KafkaReports& operator=(const KafkaReports&) = delete;
     virtual ~KafkaReports() = default;
-    /// The fate of a message that was sent.
+    /// The delivery report of a message.
     virtual void delivered(const rd_kafka_message_t& message) { (void)message; }
-    /// Comes every `statistics.interval.ms`.
+    /// The producer's statistics, every `statistics.interval.ms`.
     virtual void counted(const ProducerStatistics& statistics) { (void)statistics; }
-    /// Why a connection failed; the client goes on by itself.
+    /// A connection failed for this reason; the client reconnects by itself.
     virtual void troubled(const char* why) { (void)why; }
 };
 
@@ -51,15 +51,17 @@ KafkaClient connect_kafka(rd_kafka_type_t type, const std::string& brokers, cons
 std::vector<KafkaTopic> topics_of(rd_kafka_t* client, const broker::Topics& topics);
 
 struct LogEnds {
-    rd_kafka_resp_err_t error = RD_KAFKA_RESP_ERR_NO_ERROR;  // else the offsets mean nothing
+    /// The offsets are valid only without an error.
+    rd_kafka_resp_err_t error = RD_KAFKA_RESP_ERR_NO_ERROR;
     std::int64_t start = -1;
     std::int64_t end = -1;
 };
-/// Asks the partition's leader for both. Blocks, for each of them at most so long.
+/// Asks the partition's leader for its start and end offsets. Blocks for at most `timeout_ms` for
+/// each.
 LogEnds ask_ends(rd_kafka_t* client, const std::string& topic, std::int32_t partition,
-                 int patience_ms);
+                 int timeout_ms);
 
-/// Milliseconds, at least 1.
+/// Formats a duration as whole milliseconds, at least 1, for a setting of librdkafka.
 std::string milliseconds(std::int64_t nanoseconds);
 
 }  // namespace brokersim

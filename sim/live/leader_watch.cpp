@@ -1,4 +1,4 @@
-// A thread of its own, because librdkafka offers metadata only through a call that waits.
+// Polls in a thread of its own, because librdkafka offers metadata only through a blocking call.
 #include "sim/live/leader_watch.h"
 
 #include <algorithm>
@@ -8,9 +8,10 @@
 namespace brokersim {
 namespace {
 
-// A silent broker blinds the watch for so long, so only a slow cluster gets more than the least.
-constexpr int patience_min_ms = 500;
-constexpr int patience_max_ms = 2000;
+// The timeout of a metadata request. An unresponsive broker blocks the watch for that long, so the
+// timeout grows only while the cluster has never answered in time.
+constexpr int timeout_min_ms = 500;
+constexpr int timeout_max_ms = 2000;
 constexpr std::chrono::milliseconds look_every{40};
 
 }  // namespace
@@ -54,10 +55,10 @@ PartitionHolders LeaderWatch::holders_of(const PartitionMetadata& partition) con
 }
 
 void LeaderWatch::watch() {
-    int patience_ms = patience_min_ms;
+    int timeout_ms = timeout_min_ms;
     bool has_answered = false;
     while (!stops_) {
-        if (auto const answer = metadata_.ask(patience_ms)) {
+        if (auto const answer = metadata_.ask(timeout_ms)) {
             std::vector<PartitionHolders> found;
             for (const PartitionMetadata& partition : *answer) {
                 found.push_back(holders_of(partition));
@@ -66,7 +67,7 @@ void LeaderWatch::watch() {
             holders_ = std::move(found);
             has_answered = true;
         } else if (!has_answered) {
-            patience_ms = std::min(2 * patience_ms, patience_max_ms);
+            timeout_ms = std::min(2 * timeout_ms, timeout_max_ms);
         }
         std::this_thread::sleep_for(look_every);
     }

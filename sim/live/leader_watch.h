@@ -1,4 +1,4 @@
-// LeaderWatch: asks the cluster again and again which brokers lead and hold each partition.
+// LeaderWatch: polls the cluster's metadata for the leader and the replicas of each partition.
 #pragma once
 
 #include "broker_core/broker/topics.h"
@@ -13,25 +13,26 @@
 
 namespace brokersim {
 
-/// Of one partition, as any broker says. Brokers are their places in `ids`.
+/// The metadata of one partition, from whichever broker answered. Brokers are indexes into
+/// LeaderWatch's `ids`.
 struct PartitionHolders {
-    std::optional<std::uint32_t> leader;  // nothing: none
+    std::optional<std::uint32_t> leader;  // nullopt: no leader, or an unknown one
     std::vector<std::uint32_t> replicas;
-    std::optional<std::int32_t> unknown_leader;  // its id, which `ids` lacks
-    bool is_denied = false;                      // that broker knows no such partition
+    std::optional<std::int32_t> unknown_leader;  // the leader's id, if `ids` lacks it
+    bool is_denied = false;                      // the answering broker knows no such partition
 };
 
 class LeaderWatch {
 public:
-    /// topics: whose names the cluster knows. addresses: HOST:PORT, separated by commas. ids: that
-    /// the cluster gives to its brokers.
+    /// topics: must exist on the cluster. addresses: HOST:PORT, separated by commas. ids: the
+    /// cluster's broker ids of n1, n2, ..
     LeaderWatch(const broker::Topics& topics, const std::string& addresses,
                 std::vector<std::int32_t> ids);
     LeaderWatch(const LeaderWatch&) = delete;
     LeaderWatch& operator=(const LeaderWatch&) = delete;
     ~LeaderWatch();
 
-    /// By partition id.
+    /// The latest metadata, by partition id.
     [[nodiscard]] std::vector<PartitionHolders> holders() const;
 
 private:

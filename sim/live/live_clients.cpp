@@ -19,14 +19,15 @@ namespace {
 
 constexpr int queue_max = 50'000;  // messages; librdkafka accepts twice as many
 
-/// A message's partition and number, in the pointer that librdkafka hands back with its fate.
-void* marked(std::uint32_t partition, std::uint32_t sequence) {
+/// Packs a message's partition and sequence into the opaque pointer that librdkafka returns in its
+/// delivery report.
+void* to_opaque(std::uint32_t partition, std::uint32_t sequence) {
     static_assert(sizeof(void*) == sizeof(std::uint64_t));
     return reinterpret_cast<void*>(std::uint64_t{partition} << 32U | sequence);
 }
 
-/// What librdkafka calls the time after which it gives up a request and closes its connection. It
-/// checks once a second, and accepts at most five minutes.
+/// The librdkafka setting for the time after which it abandons a request and closes the connection.
+/// It checks once a second, and accepts at most five minutes.
 KafkaSettings::value_type socket_timeout(Duration timeout) {
     Duration const possible =
         std::clamp(timeout, Duration{1'000'000'000}, Duration{300'000'000'000});
@@ -36,7 +37,7 @@ KafkaSettings::value_type socket_timeout(Duration timeout) {
 KafkaSettings settings_of(const ProducerConfig& config) {
     constexpr std::array acks = {"0", "1", "all"};
     constexpr std::array codecs = {"none", "gzip", "snappy", "lz4", "zstd"};
-    constexpr std::uint32_t idempotent_max = 5;  // requests in flight whose order brokers can check
+    constexpr std::uint32_t idempotent_max = 5;  // the most in-flight requests for idempotence
     std::uint32_t const in_flight =
         config.idempotent ? std::min(config.max_in_flight, idempotent_max) : config.max_in_flight;
     // librdkafka wants the delivery timeout to exceed the linger.
@@ -60,7 +61,8 @@ KafkaSettings settings_of(const ProducerConfig& config) {
             {"statistics.interval.ms", "250"}};
 }
 
-/// A response to a fetch may be far larger than a produce request.
+/// The consumers' request timeout: ten times that of the producers, since a fetch response may be
+/// far larger than a produce request.
 Duration fetch_timeout(const RunConfig& config) {
     Duration longest{1'000'000'000};
     for (const ProducerConfig& producer : config.producers) {
@@ -145,7 +147,7 @@ void LiveProducer::hand_over(std::uint32_t partition) {
                    config_.payload_content);
     Duration const age{config_.record_age.draw(age_random_)};
     const broker::PartitionInfo& info = setting_.topics.partition(broker::PartitionId{partition});
-    // Noted before librdkafka has it: its own threads may send it at once.
+    // Record the send first: librdkafka's threads may transmit the message at once.
     Observations::Message const name{number_, partition, next_sequence_};
     observations_.sent(setting_.now_ns(), name);
     std::array<rd_kafka_vu_t, 6> message{};
@@ -161,7 +163,7 @@ void LiveProducer::hand_over(std::uint32_t partition) {
     message[4].vtype = RD_KAFKA_VTYPE_TIMESTAMP;
     message[4].u.i64 = shown_ms(config_.timestamps, wall_clock() - age);
     message[5].vtype = RD_KAFKA_VTYPE_OPAQUE;
-    message[5].u.ptr = marked(partition, next_sequence_);
+    message[5].u.ptr = to_opaque(partition, next_sequence_);
     rd_kafka_error_t* const refused =
         rd_kafka_produceva(client_.get(), message.data(), message.size());
     if (refused != nullptr) {
@@ -244,7 +246,7 @@ LiveConsumer::LiveConsumer(const Setting& setting, const std::string& brokers, s
     client_ = connect_kafka(
         RD_KAFKA_CONSUMER, brokers, name_of_client(client),
         {{"check.crcs", "true"},
-         {"auto.offset.reset", "error"},  // else librdkafka skips records without a word
+         {"auto.offset.reset", "error"},  // else librdkafka skips records silently
          socket_timeout(fetch_timeout(setting.config)),
          {"fetch.min.bytes", std::to_string(setting.config.fetch_min_bytes)},
          {"fetch.wait.max.ms", "100"},
@@ -277,7 +279,8 @@ void LiveConsumer::work() {
     }
 }
 
-/// librdkafka goes on by itself after other errors than these.
+/// Handles a record, a bad checksum or an offset out of range. librdkafka recovers from other
+/// errors by itself.
 void LiveConsumer::take(const rd_kafka_message_t& message) {
     auto const partition =
         setting_.topics.find(rd_kafka_topic_name(message.rkt), message.partition);
@@ -287,8 +290,9 @@ void LiveConsumer::take(const rd_kafka_message_t& message) {
     bool const corrupt = message.err == RD_KAFKA_RESP_ERR__BAD_MSG;
     Position& position = positions_[partition->value()];
     if (message.err == RD_KAFKA_RESP_ERR_NO_ERROR || corrupt) {
-        // Only retention may put a consumer's offset out of range. Else the judge sees the jump
-        // back; the round itself reports a log start that has moved.
+        // Record the reset as a seek, unless it moved the consumer back in a scenario without
+        // retention: the judge must see that jump. A log start that has moved is reported by the
+        // round itself.
         if (position.is_reset &&
             (deletes_records(setting_.config) || message.offset > position.offset)) {
             observations_.sought(setting_.now_ns(), client_number_, partition->value());
@@ -306,7 +310,7 @@ void LiveConsumer::take(const rd_kafka_message_t& message) {
 }
 
 // -------------------------------------------------------------------------------------------------
-// All of them
+// All clients together
 
 LiveClients::LiveClients(const Setting& setting, const KafkaBrokers& brokers, Proxies* proxies,
                          Announcements& announcements, Observations& observations)
@@ -335,7 +339,8 @@ void LiveClients::work() {
             announcements_.tell("producer_expired", 0, expired);
         }
         std::uint64_t const acknowledged = producer->take_acknowledged();
-        if (proxies_ == nullptr && acknowledged > 0) {  // else brokerd counts what it answers
+        // Otherwise brokerd's own probes report acks.
+        if (proxies_ == nullptr && acknowledged > 0) {
             announcements_.tell("ack_sent", 0, acknowledged);
             if (producer->acks() == ProducerAcks::all) {
                 announcements_.tell("ack_all_sent", 0, acknowledged);

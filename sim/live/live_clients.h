@@ -1,7 +1,7 @@
 // LiveClients: the producers and consumers of a live run, as clients of librdkafka.
 //
-// They are those that the scenario draws, with the same settings. librdkafka works in threads of
-// its own; everything here happens in work(), called by the loop of the run.
+// The scenario determines their number and settings, as in a simulated run. librdkafka uses threads
+// of its own; the code here runs only in the thread of LiveLoop, which calls work().
 #pragma once
 
 #include "sim/faults/client_control.h"
@@ -26,10 +26,10 @@ class Proxies;
 /// How clients find and name the brokers of a cluster.
 struct KafkaBrokers {
     std::string addresses;          // HOST:PORT, separated by commas
-    std::vector<std::int32_t> ids;  // that the cluster gives to n1, n2, ..
+    std::vector<std::int32_t> ids;  // the cluster's broker ids of n1, n2, ..
 };
 
-/// One producer, and the messages that its queue did not accept yet.
+/// One producer, with a backlog of the messages that do not fit into librdkafka's queue yet.
 class LiveProducer final : public KafkaReports {
 public:
     LiveProducer(const Setting& setting, std::uint32_t number, const ProducerConfig& config,
@@ -38,7 +38,7 @@ public:
 
     void send(std::uint32_t partition);
     void work();
-    /// Ends all unanswered messages without an acknowledgement; their reports follow in work().
+    /// Abandons all unanswered messages; their delivery reports follow in work().
     void give_up();
     [[nodiscard]] bool has_unanswered() const;
     [[nodiscard]] bool awaits(std::uint32_t partition) const { return open_[partition] > 0; }
@@ -48,14 +48,14 @@ public:
     }
     /// Messages given up after their delivery timeout, since the last call.
     std::uint64_t take_expired() { return std::exchange(expired_, 0); }
-    /// Messages that a broker has acknowledged since the last call; with acks=0 none does.
+    /// Messages that a broker has acknowledged since the last call; always 0 with acks=0.
     std::uint64_t take_acknowledged() { return std::exchange(acknowledged_, 0); }
-    /// Adds its messages that ended without an acknowledgement.
+    /// Adds the counts of this producer's failed messages to `outcome`.
     void count_failures(RunOutcome& outcome) const {
         outcome.failed += failed_;
         outcome.too_large += too_large_;
     }
-    /// Why librdkafka refuses all further messages; empty: it does not.
+    /// The error after which librdkafka refuses all further messages; empty if there is none.
     [[nodiscard]] std::string fatal_error() const;
     [[nodiscard]] ProducerAcks acks() const { return config_.acks; }
 
@@ -79,7 +79,7 @@ private:
     broker::Random age_random_;
     KafkaClient client_;
     std::vector<KafkaTopic> topics_;
-    std::deque<std::uint32_t> waiting_;  // partitions
+    std::deque<std::uint32_t> waiting_;  // the backlog: the partition of each message
     std::vector<std::uint64_t> open_;    // unanswered messages, by partition
     std::vector<std::uint64_t> stored_;  // messages that succeeded, by partition
     std::uint32_t next_sequence_ = 0;
@@ -109,8 +109,8 @@ private:
     std::vector<KafkaTopic> topics_;
     KafkaQueue queue_;
     struct Position {
-        std::int64_t offset = -1;  // of the last record
-        bool is_reset = false;     // since then
+        std::int64_t offset = -1;  // the offset of the last record read
+        bool is_reset = false;     // the consumer has restarted at the log start since that record
     };
     std::vector<Position> positions_;  // by partition
 };
@@ -127,16 +127,18 @@ public:
     [[nodiscard]] bool awaits(std::uint32_t partition) const {
         return first_awaiting(partition) != 0;
     }
-    /// The first producer with such a message, from 1; 0: there is none.
+    /// The number (from 1) of the first producer with an unanswered message to this partition; 0:
+    /// none.
     [[nodiscard]] std::uint32_t first_awaiting(std::uint32_t partition) const;
     [[nodiscard]] std::uint64_t acknowledged_in(std::uint32_t partition) const;
-    /// As LiveProducer::give_up(), of all.
+    /// Abandons the unanswered messages of all producers.
     void give_up();
-    /// The harness's own producer, with the number after the last one of the workload.
+    /// The harness's own producer, which writes to each partition after the faults. It is numbered
+    /// after the workload's producers.
     [[nodiscard]] LiveProducer& settler() { return *producers_.back(); }
-    /// Of the producers of the workload.
+    /// Adds the failed messages of the workload's producers to `outcome`.
     void count_failures(RunOutcome& outcome) const;
-    /// That of the first producer with one; else empty.
+    /// The fatal error of the first producer that has one; empty if none has.
     [[nodiscard]] std::string fatal_error() const;
     void stop_consumers() { consumers_.clear(); }
 

@@ -1,4 +1,4 @@
-// What clients, processes and their probes show of a cluster.
+// Derives the cluster's state from metadata, process states and probe counts.
 #include "sim/live/live_cluster.h"
 
 #include "broker_core/posix/machine_tuning.h"
@@ -67,7 +67,7 @@ void LiveCluster::look(const LeaderWatch& watch) {
             leader_changes_ += last && last != leader ? 1U : 0U;
         }
         holders_[partition].leader = leader;
-        if (!now[partition].replicas.empty()) {  // a partition without a leader names none
+        if (!now[partition].replicas.empty()) {  // leaderless partitions list no replicas
             holders_[partition].replicas = std::move(now[partition].replicas);
         }
     }
@@ -148,7 +148,8 @@ std::uint32_t LiveCluster::in_flight(std::uint32_t host, std::uint32_t kinds) co
     if (hosts_[host].state == LiveHost::State::stopping) {
         found |= bit_of(ArmOn::shutdown);
     }
-    // From outside, open requests are the only sign of all other kinds.
+    // For all other kinds of work, unanswered requests are the only sign that is visible from
+    // outside.
     if ((kinds & ~of_process) != 0 && is_up(host) && has_requests_()) {
         found |= ~of_process;
     }

@@ -18,16 +18,17 @@ class FaultEngine;
 
 class LiveCluster final : public ClusterView {
 public:
-    /// events: receives changes of leaders. has_requests: whether a client waits for an answer.
+    /// events: receives leader changes. has_requests: returns whether any client waits for a
+    /// response.
     LiveCluster(const Setting& setting, const LiveHosts& hosts, std::vector<LiveEvent>& events,
                 FaultEngine& faults, std::function<bool()> has_requests);
 
-    /// Takes over which broker leads which partition.
+    /// Copies the watch's latest leaders and replicas, and reports leader changes.
     void look(const LeaderWatch& leaders);
     void look(const VanishWatch& watch);
     [[nodiscard]] bool has_vanished(std::uint32_t partition) const { return vanished_[partition]; }
     [[nodiscard]] bool has_any_vanished() const;
-    /// How often another broker has taken a partition over.
+    /// How often the leadership of a partition has moved to another broker.
     [[nodiscard]] std::uint64_t leader_changes() const { return leader_changes_; }
     /// A partition that exists and has no leader, if there is one.
     [[nodiscard]] std::optional<broker::PartitionId> leaderless() const;
@@ -86,7 +87,8 @@ private:
     std::function<bool()> has_requests_;
     // By partition.
     std::vector<PartitionHolders> holders_;
-    std::vector<std::optional<std::uint32_t>> last_leaders_;  // also while there is none
+    /// Kept while the partition has no leader.
+    std::vector<std::optional<std::uint32_t>> last_leaders_;
     std::vector<bool> vanished_;
     std::uint64_t leader_changes_ = 0;
 };

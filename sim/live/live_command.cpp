@@ -1,4 +1,4 @@
-// Rounds of live runs: where their brokers come from, and what is kept of them.
+// Plays the rounds of each scenario: sets up their brokers, prints results and keeps their files.
 #include "sim/live/live_command.h"
 
 #include "broker_core/base/hash.h"
@@ -35,11 +35,11 @@ namespace {
 /// Where the brokers of all rounds come from.
 struct Source {
     LivePlace place = LivePlace::local;
-    std::string executable;              // local
-    std::vector<BrokerAddress> brokers;  // of the cluster
+    std::string executable;              // the brokerd to start, for LivePlace::local
+    std::vector<BrokerAddress> brokers;  // for LivePlace::cluster
     BrokerCommands commands;
-    std::uint32_t topic_partitions = 0;  // of a given topic
-    EarlierRounds earlier;               // that wrote to it
+    std::uint32_t topic_partitions = 0;  // the partition count of --topic
+    EarlierRounds earlier;               // the rounds that have written to --topic
     bool is_unusable = false;  // a round has left the cluster in a state that is unknown or unfit
 };
 
@@ -75,14 +75,15 @@ public:
         first_seed_ = command.seed.value_or(0);
     }
 
-    /// What the first round would do; other rounds differ in their random choices.
+    /// The adapted configuration of the first round; other rounds differ in their random choices.
     [[nodiscard]] Adapted first() const { return adapted(seeds().front()); }
 
     ExitCode play() {
         remove_old_rounds();
         std::vector<std::uint64_t> const all = seeds();
         std::vector<std::thread> threads;
-        // On one cluster, a round would suffer the faults of the others without knowing of them.
+        // Rounds on a shared cluster must not overlap: each would suffer the faults of the others
+        // without knowing of them.
         std::uint64_t const jobs = source_.place == LivePlace::cluster ? 1 : command_.jobs;
         for (std::uint64_t i = 0; i < std::min<std::uint64_t>(jobs, all.size()); ++i) {
             threads.emplace_back([this, &all] {
@@ -101,7 +102,7 @@ public:
     }
     /// How many rounds came to a verdict.
     [[nodiscard]] std::uint64_t played() const { return outcome_.runs; }
-    /// That the brokers of all rounds reached.
+    /// The probe counts, summed over the brokers of all rounds.
     [[nodiscard]] const broker::Probes& probes() const { return probes_; }
     [[nodiscard]] std::string summary(ExitCode code) const {
         std::string text =
@@ -163,8 +164,8 @@ private:
         stage.proxies = std::make_unique<Proxies>(setting, std::move(on_arrival));
         auto brokers = std::make_unique<LocalBrokers>(setting, *stage.proxies, source_.executable,
                                                       folder, adapted.flags);
-        stage.watch_addresses = brokers->addresses_behind();
-        stage.ports = brokers->ports_behind();
+        stage.watch_addresses = brokers->direct_addresses();
+        stage.ports = brokers->direct_ports();
         stage.brokers = std::move(brokers);
         stage.ids.resize(setting.config.brokers);
         std::iota(stage.ids.begin(), stage.ids.end(), 1);
@@ -243,7 +244,8 @@ private:
         return text;
     }
 
-    /// A further fault could take the majority from a cluster that still lacks a broker.
+    /// Ends all rounds if the cluster has not recovered or --topic has vanished. A further fault
+    /// could take the majority from a cluster that still lacks a broker.
     void end_if_unfit(const LiveOutcome& played) {
         bool const lacks_topic = played.has_vanished && !command_.topic.empty();
         if (source_.place == LivePlace::cluster && (lacks_topic || !played.has_recovered)) {
@@ -254,7 +256,7 @@ private:
         }
     }
 
-    /// The result of a round that machines cannot play.
+    /// The void result of a round whose scenario real machines cannot play.
     LiveOutcome refused(const Adapted& plan, std::uint64_t seed) const {
         LiveOutcome outcome;
         outcome.result.scenario = scenario_.name;
@@ -319,7 +321,7 @@ private:
     }
 
     void remove_old_rounds() const {
-        std::error_code ignored;  // a round reports it if it cannot have its folder
+        std::error_code ignored;  // a round fails later if it cannot create its folder
         for (const auto& entry :
              std::filesystem::directory_iterator{command_.out + "/" + scenario_.name, ignored}) {
             std::string const name = entry.path().filename().string();
@@ -329,7 +331,8 @@ private:
         }
     }
 
-    /// The brokers' data, which is large; their logs stay.
+    /// Removes the brokers' data folders, which are large, and their probe files. Their text logs
+    /// stay.
     static void remove_data(const std::string& folder) {
         std::error_code ignored;  // data that stays only takes space
         for (const auto& entry : std::filesystem::directory_iterator{folder, ignored}) {
@@ -342,7 +345,7 @@ private:
     void fail(ExitCode code, const std::string& text) {
         std::scoped_lock const lock{mutex_};
         if (!failed_.exchange(true)) {
-            if (source_.place == LivePlace::cluster) {  // else other threads read it
+            if (source_.place == LivePlace::cluster) {  // local rounds read this from other threads
                 source_.is_unusable = true;
             }
             code_ = signal_.asked() ? signal_.exit_code() : code;
@@ -361,11 +364,12 @@ private:
     ExitCode code_ = ExitCode::ok;
     ScenarioOutcome outcome_;
     LiveSums sums_;
-    std::uint64_t without_failover_ = 0;  // rounds
+    std::uint64_t without_failover_ = 0;  // rounds that should have had a failover and had none
     broker::Probes probes_;
 };
 
-/// Brokers of the user do not have the bug that a scenario plants, so nothing may be found there.
+/// The user's own brokers lack the scenario's planted bug, so the scenario must pass on them
+/// instead of finding it.
 void expect_of_users_brokers(const LiveCommand& command, Scenario& scenario) {
     if (scenario.plant.empty() || (command.brokerd.empty() && command.cluster.empty())) {
         return;
@@ -432,7 +436,7 @@ ExitCode play_scenario(const LiveCommand& command, Scenario scenario, Source& so
     }
     ExitCode const code = rounds.play();
     if (rounds.played() == 0) {
-        return code;  // why is said already
+        return code;  // the reason has been printed already
     }
     say(rounds.summary(code));
     probes.add(rounds.probes());
@@ -448,7 +452,7 @@ ExitCode live_command(const LiveCommand& command) {
     try {
         StopSignal signal;
         if (!command.cluster.empty()) {
-            signal.catch_lost_output();  // which must not leave the user's broker down
+            signal.catch_lost_output();  // a closed stdout must not leave the user's broker down
         }
         std::vector<Scenario> const scenarios = load_all(command);
         Source source = source_of(command);

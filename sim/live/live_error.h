@@ -1,4 +1,4 @@
-// LiveError: why a live run cannot go on, in words for its user.
+// LiveError: the reason why a live run cannot continue, as a message for the user.
 #pragma once
 
 #include "sim/process/exit_code.h"
@@ -14,7 +14,7 @@ struct LiveError : std::runtime_error {
     LiveError(ExitCode why, const std::string& text) : std::runtime_error{text}, code{why} {}
 
     ExitCode code;
-    std::string timeline;  // of the round so far, if it had begun
+    std::string timeline;  // the round's timeline so far; empty if the round had not begun
 };
 
 }  // namespace brokersim

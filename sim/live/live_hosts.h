@@ -12,24 +12,24 @@ namespace brokersim {
 
 struct LiveHost {
     enum class State : std::uint8_t { down, up, stopping } state = State::down;
-    bool failed = false;  // it ended by itself, and is not started again
+    bool failed = false;  // it exited unexpectedly, and stays down until the faults end
     std::uint32_t incarnation = 0;
-    BrokerState seen;  // of the last process
+    BrokerState seen;  // the last observed state of its latest process
     Activity activity;
-    std::vector<std::uint32_t> pauses;  // elements that hold it
+    std::vector<std::uint32_t> pauses;  // the plan elements that keep it paused
     std::vector<NodeLife> ended;        // its former processes
 
     [[nodiscard]] bool serves() const { return state == State::up && seen.accepts_clients; }
 };
 using LiveHosts = std::vector<LiveHost>;  // 0-based
 
-/// Crashes, restarts and changes of leaders, as the judge must know them.
+/// A crash, restart or leader change, to be recorded in the history for the judge.
 struct LiveEvent {
     enum class Kind : std::uint8_t { crash, restart, leader } kind;
     std::int64_t time_ns = 0;
     std::uint32_t node = 0;  // from 1
     std::uint32_t partition = 0;
-    bool is_only_replica = false;  // leader
+    bool is_only_replica = false;  // for Kind::leader: the partition has no other replica
 };
 
 }  // namespace brokersim

@@ -1,4 +1,4 @@
-// One turn of a live run: the work that is due, then what processes and clients have to say.
+// One iteration of a live run: plays the work that is due, then polls processes and clients.
 #include "sim/live/live_loop.h"
 
 #include "sim/live/live_error.h"
@@ -12,7 +12,7 @@
 namespace brokersim {
 namespace {
 
-constexpr Duration turn_max{2'000'000};  // clients and processes are looked at this often
+constexpr Duration turn_max{2'000'000};  // the polling interval for clients and processes
 
 bool is_next_message(const Work& work) {
     return work.kind == WorkKind::phase && work.target == Workload::step_produces;
@@ -74,7 +74,7 @@ void LiveLoop::turn_during_command() {
         Work const work = parts_.scheduler.pop();
         if (is_next_message(work)) {
             play_step(work);
-        } else {  // the last message of a step has just triggered it
+        } else {  // triggered just now by a step's last message; defer it
             parts_.scheduler.push(now + Duration{1}, work);
         }
     }
@@ -89,7 +89,7 @@ void LiveLoop::play_until(Time now) {
     }
     while (parts_.scheduler.next_time() <= now) {
         Work const work = parts_.scheduler.pop();
-        parts_.trace.event(0, parts_.scheduler.now(), 0);  // the time of the next lines
+        parts_.trace.event(0, parts_.scheduler.now(), 0);  // sets the timestamp of the next lines
         if (work.kind == WorkKind::fault_fire || work.kind == WorkKind::fault_end) {
             play_fault(work);
         } else if (work.kind == WorkKind::node_start) {
@@ -154,8 +154,9 @@ void LiveLoop::poll_clients() {
     }
 }
 
-// Without proxies, nothing sees the bytes that reach a broker. But every message goes to all
-// replicas of its partition.
+// Marks pauses as effective on a cluster without proxies, where the bytes that reach a broker
+// cannot be seen. An unanswered message stands in for them, since it goes to all replicas of its
+// partition.
 void LiveLoop::note_paused_replicas() {
     auto const is_paused = [](const LiveHost& host) { return !host.pauses.empty(); };
     if (std::ranges::none_of(parts_.hosts, is_paused)) {

@@ -1,8 +1,8 @@
 // LiveLoop: plays scheduled work in real time, and polls processes, clients and proxies.
 //
-// A command of the user may take many seconds to stop or start a broker. The clients go on
-// meanwhile, since a stop under load is what the run is to test. The scenario's schedule waits:
-// faults keep their order and their distances, and an outage lasts as long as the scenario says.
+// A command of the user may take many seconds to stop or start a broker. The clients keep running
+// meanwhile, since a stop under load is what the run is meant to test. The scenario's schedule is
+// suspended: faults keep their order and spacing, and an outage lasts as long as the scenario says.
 #pragma once
 
 #include "sim/live/leader_watch.h"
@@ -21,11 +21,11 @@ public:
     LiveLoop& operator=(const LiveLoop&) = delete;
     ~LiveLoop();
 
-    /// Turns until the condition holds, and returns whether it did in time. The time that commands
-    /// take does not count. Throws LiveError.
+    /// Runs the loop until the condition holds, and returns whether it did within `timeout`. Time
+    /// spent in the user's commands does not count. Throws LiveError.
     template <class Condition>
-    bool wait_for(Duration patience, Condition holds) {
-        Time const until = scenario_time() + patience;
+    bool wait_for(Duration timeout, Condition holds) {
+        Time const until = scenario_time() + timeout;
         while (!holds()) {
             if (scenario_time() >= until) {
                 return false;
@@ -34,7 +34,7 @@ public:
         }
         return true;
     }
-    /// Waits until the limit allows a message of the harness, and counts it.
+    /// Runs the loop until --rate allows another message, and counts one message of the harness.
     void wait_to_send();
 
     void watch_leaders();
@@ -48,7 +48,8 @@ private:
     [[nodiscard]] Time real_time() const;
     [[nodiscard]] Time scenario_time() const { return parts_.scheduler.now() - in_commands_; }
     void turn();
-    /// Is called inside a fault, so it must not play another one.
+    /// One iteration while a user's command runs. It is called from inside a fault, so it must not
+    /// play another one.
     void turn_during_command();
     void play_until(Time now);
     void play_fault(const Work& work);

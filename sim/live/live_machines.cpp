@@ -1,4 +1,4 @@
-// SIGSTOP and SIGCONT; everything else about machines needs simulated ones.
+// Pauses and resumes brokers. All other machine faults need the simulator.
 #include "sim/live/live_machines.h"
 
 #include "sim/faults/fault_engine.h"
@@ -17,7 +17,7 @@ void LiveMachines::on_arrival(std::uint32_t index) {
 }
 
 bool LiveMachines::pause(std::uint32_t index, Time until, std::uint32_t element) {
-    (void)until;  // the engine ends it
+    (void)until;  // the fault engine calls end_pause()
     LiveHost& host = hosts_[index];
     if (host.state == LiveHost::State::down) {
         return false;

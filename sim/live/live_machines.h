@@ -1,4 +1,4 @@
-// LiveMachines: pauses and continues the processes of real brokers.
+// LiveMachines: pauses and resumes the processes of real brokers.
 #pragma once
 
 #include "sim/faults/machine_control.h"
@@ -16,7 +16,8 @@ public:
     LiveMachines(const Setting& setting, Brokers& brokers, LiveHosts& hosts, FaultEngine& faults)
         : setting_{setting}, brokers_{brokers}, hosts_{hosts}, faults_{faults} {}
 
-    /// Bytes reached a broker: it has to keep them waiting if it is paused.
+    /// Bytes have reached a broker. If it is paused, they have to wait, so its pauses are marked as
+    /// effective.
     void on_arrival(std::uint32_t host);
 
     // MachineControl

@@ -1,4 +1,4 @@
-// LiveParts: the parts of a live run, and which of them knows which.
+// LiveParts: owns the components of a live run, and wires them together.
 #pragma once
 
 #include "sim/faults/fault_engine.h"
@@ -59,7 +59,7 @@ struct LiveParts {
     broker::Topics topics;
     Trace trace;
     Scheduler scheduler;
-    VirtualNetwork network;  // its links; no message travels in it
+    VirtualNetwork network;  // only its link table is used; it carries no messages
     Recorder recorder;
     Setting setting;
     NoDisks no_disks;

@@ -1,4 +1,5 @@
-// The lives of broker processes, as the fault engine and the judge must know them.
+// Tracks starts and exits of broker processes, and reports them to the fault engine and the
+// history.
 #include "sim/live/live_processes.h"
 
 #include "sim/faults/fault_engine.h"
@@ -95,7 +96,7 @@ std::vector<NodeLife> LiveProcesses::lives() const {
     return lives;
 }
 
-void LiveProcesses::forgive() {
+void LiveProcesses::allow_restarts() {
     for (LiveHost& host : hosts_) {
         host.failed = false;
     }
@@ -148,7 +149,7 @@ bool LiveProcesses::crash(std::uint32_t index, CrashKind kind, CrashShape shape)
         return false;
     }
     brokers_.kill(index);
-    host.seen.probes = brokers_.look(index).probes;  // its last ones
+    host.seen.probes = brokers_.look(index).probes;  // the final counts
     announcements_.look(index, host.incarnation, host.seen.probes);
     events_.push_back(LiveEvent{LiveEvent::Kind::crash, setting_.now_ns(), index + 1});
     setting_.trace.line([&] { return fmt::format("n{}/{} SIGKILL", index + 1, host.incarnation); });

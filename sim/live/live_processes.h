@@ -21,16 +21,16 @@ public:
                   std::vector<LiveEvent>& events, FaultEngine& faults,
                   Announcements& announcements);
 
-    /// Looks at every process: which ended, which serves, which probes it reached.
+    /// Polls every process: whether it has ended, whether it serves, and which probes it has hit.
     void look();
-    /// Brokers that ended by themselves may start again.
-    void forgive();
+    /// Allows brokers that exited unexpectedly to start again.
+    void allow_restarts();
     /// Starts every broker that is down.
     void start_all();
-    /// Tells every broker to stop in good order.
+    /// Asks every broker to stop gracefully.
     void stop_all();
 
-    /// Brokers that ended without being told to.
+    /// An R24 violation for each broker that exited unasked, or uncleanly after SIGTERM.
     [[nodiscard]] const Violations& violations() const { return violations_; }
     [[nodiscard]] std::vector<NodeLife> lives() const;
 

@@ -23,7 +23,7 @@ namespace {
 using broker::posix::duration_text;
 
 constexpr Duration second{1'000'000'000};
-constexpr Duration stop_patience = second * 30;
+constexpr Duration stop_timeout = second * 30;
 constexpr std::string_view wait_hint = "; --recovery-wait allows more time";
 
 class Timeline final : public TraceSink {
@@ -39,7 +39,7 @@ private:
     std::string text_;
 };
 
-/// Whether it is a rolling restart that the scenario's script has begun, and that goes on.
+/// Whether the fault is a scripted rolling restart that is still in progress.
 bool is_scripted_roll(const ElementState& state) {
     return state.active && state.element.scripted &&
            state.element.kind == FaultKind::rolling_restart;
@@ -60,7 +60,7 @@ public:
         read();
         if (parts_.stage.is_own) {
             parts_.processes.stop_all();
-            loop_.wait_for(stop_patience, [this] { return parts_.cluster.all_down(); });
+            loop_.wait_for(stop_timeout, [this] { return parts_.cluster.all_down(); });
         }
         return judge();
     }
@@ -75,7 +75,7 @@ private:
 
     void warm_up() {
         enter(Phase::warm_up, "start");
-        Duration const start_patience = std::max(round_.patience(), LiveRound::usual_patience);
+        Duration const start_timeout = std::max(round_.timeout(), LiveRound::default_timeout);
         for (std::size_t i = 0; i < parts_.stage.ids.size(); ++i) {
             if (std::int32_t const id = parts_.stage.ids[i]; std::cmp_not_equal(id, i + 1)) {
                 parts_.trace.line([&] { return fmt::format("n{} is broker {}", i + 1, id); });
@@ -85,24 +85,24 @@ private:
             parts_.scheduler.push(Time{} + start.at,
                                   Work{WorkKind::node_start, start.broker - 1, 0, 0});
         }
-        if (!loop_.wait_for(start_patience, [this] {
+        if (!loop_.wait_for(start_timeout, [this] {
                 return parts_.cluster.all_serve() || !parts_.processes.violations().list().empty();
             })) {
             throw LiveError{
                 ExitCode::environment,
                 fmt::format("the brokers did not accept clients within {}; their logs say why",
-                            duration_text(start_patience))};
+                            duration_text(start_timeout))};
         }
         if (const std::vector<Violation>& ended = parts_.processes.violations().list();
             !ended.empty()) {
             throw LiveError{ExitCode::environment, ended.front().text};
         }
         loop_.watch_leaders();
-        if (!loop_.wait_for(start_patience, [this] { return !parts_.cluster.leaderless(); })) {
+        if (!loop_.wait_for(start_timeout, [this] { return !parts_.cluster.leaderless(); })) {
             throw LiveError{ExitCode::environment,
                             fmt::format("{} has no leader {} after the start",
                                         parts_.topics.label(*parts_.cluster.leaderless()),
-                                        duration_text(start_patience))};
+                                        duration_text(start_timeout))};
         }
         loop_.watch_for_vanishing();
         changes_in_warm_up_ = parts_.cluster.leader_changes();
@@ -119,14 +119,14 @@ private:
                     !parts_.clients.has_unanswered());
         });
         // Real brokers take longer to start than simulated ones.
-        Duration const patience = round_.patience() * parts_.config.brokers;
-        bool const has_rolled = loop_.wait_for(patience, [this] {
+        Duration const timeout = round_.timeout() * parts_.config.brokers;
+        bool const has_rolled = loop_.wait_for(timeout, [this] {
             return parts_.cluster.has_any_vanished() ||
                    std::ranges::none_of(parts_.faults.elements(), is_scripted_roll);
         });
         if (!has_rolled) {
-            doubts_.push_back(fmt::format("the rolling restart did not end within {}{}",
-                                          duration_text(patience), wait_hint));
+            inconclusive_reasons_.push_back(fmt::format(
+                "the rolling restart did not end within {}{}", duration_text(timeout), wait_hint));
         }
     }
 
@@ -137,13 +137,13 @@ private:
         if (parts_.stage.proxies != nullptr) {
             parts_.stage.proxies->end_delays();
         }
-        parts_.processes.forgive();
+        parts_.processes.allow_restarts();
         std::optional<Stuck> const stuck = settling_.settle();
         has_recovered_ = !stuck;
         if (parts_.stage.is_own) {
             stuck_ = stuck;
-        } else if (stuck) {  // nothing says how long another cluster may take
-            doubts_.push_back(stuck->text + std::string{wait_hint});
+        } else if (stuck) {  // an existing cluster has no known bound on its recovery time
+            inconclusive_reasons_.push_back(stuck->text + std::string{wait_hint});
         }
     }
 
@@ -152,14 +152,15 @@ private:
         parts_.clients.stop_consumers();
         FinalRead last{parts_.setting, parts_.stage.brokers->addresses(),
                        clients_of(parts_.config) - 1, round_.earlier};
-        // A round that is stuck fails anyway, and its logs help to see why.
+        // Skip unsettled partitions, unless the round is stuck: it then fails anyway, and the logs
+        // help to see why.
         for (std::uint32_t i = 0; i < parts_.cluster.partitions() && !stuck_; ++i) {
             if (!settling_.is_settled(i)) {
                 last.leave_out(i, "it acknowledged no fresh message after the faults");
             }
         }
-        Duration const patience = round_.patience() * 2;
-        if (!loop_.wait_for(patience, [&] {
+        Duration const timeout = round_.timeout() * 2;
+        if (!loop_.wait_for(timeout, [&] {
                 for (std::uint32_t i = 0; i < parts_.cluster.partitions(); ++i) {
                     if (parts_.cluster.has_vanished(i)) {
                         last.on_vanished(i);
@@ -167,11 +168,11 @@ private:
                 }
                 return last.work();
             })) {
-            doubts_.push_back(fmt::format("the final read did not end within {}{}",
-                                          duration_text(patience), wait_hint));
+            inconclusive_reasons_.push_back(fmt::format("the final read did not end within {}{}",
+                                                        duration_text(timeout), wait_hint));
         }
         loop_.stop_watching();
-        if (!loop_.wait_for(LiveRound::usual_patience,
+        if (!loop_.wait_for(LiveRound::default_timeout,
                             [this] { return parts_.observations.is_current(); })) {
             throw LiveError{ExitCode::environment, "librdkafka reports no statistics"};
         }
@@ -231,17 +232,18 @@ private:
         }
         decide(result, Ending{drained_, balanced, false, false});
         if (!deleted.empty()) {
-            doubts_.push_back(deleted +
-                              "; they are lost, unless the cluster's own retention explains it");
+            inconclusive_reasons_.push_back(
+                deleted + "; they are lost, unless the cluster's own retention explains it");
         } else if (std::string why = why_workload_failed(result, history); !why.empty()) {
-            doubts_.push_back(std::move(why));
+            inconclusive_reasons_.push_back(std::move(why));
         }
         judge_failover(outcome);
-        if (!doubts_.empty() && result.verdict != RunVerdict::fail) {
+        if (!inconclusive_reasons_.empty() && result.verdict != RunVerdict::fail) {
             result.verdict =
                 result.verdict == RunVerdict::pass ? RunVerdict::inconclusive : result.verdict;
-            result.inconclusive_reasons.insert(result.inconclusive_reasons.begin(), doubts_.begin(),
-                                               doubts_.end());
+            result.inconclusive_reasons.insert(result.inconclusive_reasons.begin(),
+                                               inconclusive_reasons_.begin(),
+                                               inconclusive_reasons_.end());
         }
         outcome.has_recovered = has_recovered_;
         outcome.has_vanished = parts_.cluster.has_any_vanished();
@@ -280,13 +282,14 @@ private:
             return;
         }
         outcome.had_failover = parts_.cluster.leader_changes() > changes_in_warm_up_;
-        // Brokers of this program count their probes, which the scenario's expectation is about.
+        // With local brokers, the scenario's expected probes already check this.
         if (!*outcome.had_failover && failover == Failover::expected && !parts_.stage.is_own) {
-            doubts_.emplace_back("the scenario expects a failover, and none happened");
+            inconclusive_reasons_.emplace_back(
+                "the scenario expects a failover, and none happened");
         }
     }
 
-    /// Empty: the workload was played well enough for a verdict.
+    /// Why too little of the workload succeeded for a verdict; empty if enough did.
     [[nodiscard]] std::string why_workload_failed(const RunResult& result,
                                                   const reports::History& history) const {
         if (std::string fatal = parts_.clients.fatal_error(); !fatal.empty()) {
@@ -300,7 +303,9 @@ private:
                             parts_.stage.is_own);
     }
 
-    /// The judge excuses every message below the log start. Empty: the scenario does so, too.
+    /// Describes records that the brokers deleted although the scenario has no retention or
+    /// deletion; empty if there are none. The judge cannot report them, since it excuses every
+    /// message below the log start.
     [[nodiscard]] std::string unasked_deletion(const reports::Sums& sums) const {
         if (deletes_records(parts_.config)) {
             return "";
@@ -322,8 +327,9 @@ private:
     LiveLoop loop_;
     Settling settling_;
     std::optional<Stuck> stuck_;
-    std::vector<std::string> doubts_;       // each makes the round inconclusive, unless it fails
-    std::uint64_t changes_in_warm_up_ = 0;  // of leaders
+    std::vector<std::string>
+        inconclusive_reasons_;              // each makes the round inconclusive, unless it fails
+    std::uint64_t changes_in_warm_up_ = 0;  // leader changes before the run phase
     bool has_recovered_ = true;
     bool drained_ = false;
     FinalLogs logs_;

@@ -1,7 +1,7 @@
 // LiveRun: one round of a scenario on real brokers with real clients.
 //
-// The same fault engine, workload and judge as in a simulated run; processes, sockets and clients
-// are real. The scheduler holds what is due, and time is that of this machine.
+// It uses the same fault engine, workload and judge as a simulated run; processes, sockets and
+// clients are real. The scheduler holds the pending work, and follows this machine's clock.
 #pragma once
 
 #include "sim/live/earlier_rounds.h"
@@ -22,14 +22,14 @@ namespace brokersim {
 class Brokers;
 class Proxies;
 
-/// Whose brokers a round uses, and how clients reach them.
+/// The brokers that a round uses, and how clients reach them.
 struct LiveStage {
     std::unique_ptr<Proxies> proxies;  // nullptr: clients reach the brokers directly
     std::unique_ptr<Brokers> brokers;
-    std::string watch_addresses;            // where the round itself asks for leaders
-    std::vector<std::int32_t> ids;          // that the cluster gives to the brokers
-    std::vector<std::uint16_t> ports;       // of brokers on this machine, past the proxies
-    std::vector<std::string> each_address;  // of the brokers of a cluster, which may lose topics
+    std::string watch_addresses;       // where the round polls metadata, bypassing any proxies
+    std::vector<std::int32_t> ids;     // the cluster's broker ids of n1, n2, ..
+    std::vector<std::uint16_t> ports;  // the local brokers' own client ports, bypassing the proxies
+    std::vector<std::string> each_address;  // HOST:PORT of each broker of an existing cluster
     /// This program has configured and started the brokers, and stops them at the end.
     bool is_own = true;
     SendLimit limit{UINT64_MAX};
@@ -40,14 +40,15 @@ struct LiveRound {
     std::uint64_t seed;
     const Adapted& adapted;
     const EarlierRounds& earlier;
-    /// Makes the stage once the parts that it needs exist. on_arrival: for its proxies.
+    /// Creates the round's brokers and proxies. on_arrival: the proxies call it when bytes reach a
+    /// broker.
     std::function<LiveStage(const Setting&, std::function<void(std::uint32_t)> on_arrival)> build;
     std::function<bool()> interrupted;
-    std::optional<Duration> recovery_wait;  // of the user
+    std::optional<Duration> recovery_wait;  // the value of --recovery-wait
 
-    /// How long a step of the cluster's recovery may take.
-    [[nodiscard]] Duration patience() const { return recovery_wait.value_or(usual_patience); }
-    static constexpr Duration usual_patience{60'000'000'000};
+    /// The timeout for each stage of the cluster's recovery.
+    [[nodiscard]] Duration timeout() const { return recovery_wait.value_or(default_timeout); }
+    static constexpr Duration default_timeout{60'000'000'000};
 };
 
 struct LiveOutcome {
@@ -57,8 +58,8 @@ struct LiveOutcome {
     FinalLogs logs;
     /// Whether a leader changed, if the scenario is about a failover.
     std::optional<bool> had_failover;
-    bool has_recovered = true;  // in time after the faults
-    bool has_vanished = false;  // a partition
+    bool has_recovered = true;  // the cluster recovered in time after the faults
+    bool has_vanished = false;  // a partition has vanished from the cluster
 };
 
 /// Plays the round and judges it. Throws LiveError if it cannot be played.

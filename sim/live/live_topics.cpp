@@ -1,4 +1,4 @@
-// AlterPartitionReassignments, which librdkafka does not offer, over a socket of its own.
+// Sends AlterPartitionReassignments, which librdkafka does not offer, over a raw socket.
 #include "sim/live/live_topics.h"
 
 #include "broker_core/protocol/frame.h"
@@ -22,14 +22,14 @@ namespace {
 using broker::Bytes;
 using broker::ByteSpan;
 
-constexpr timeval patience{0, 500'000};  // a broker answers such a request at once
+constexpr timeval timeout{0, 500'000};  // a broker answers such a request at once
 constexpr std::size_t answer_max = 1U << 16U;
 
 class Socket {
 public:
     Socket() : number_{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)} {
-        ::setsockopt(number_, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
-        ::setsockopt(number_, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience);
+        ::setsockopt(number_, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout);
+        ::setsockopt(number_, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout);
     }
     Socket(const Socket&) = delete;
     Socket& operator=(const Socket&) = delete;
@@ -40,7 +40,7 @@ private:
     int number_;
 };
 
-/// Sends a request to a broker on this machine. Returns the answer without its length; empty: none
+/// Sends a request to a local broker. Returns the response without its length prefix; empty if none
 /// came in time.
 Bytes ask(std::uint16_t port, const Bytes& request) {
     Socket const socket;

@@ -1,5 +1,5 @@
-// LiveTopics: the administrator of a live run. It changes which brokers hold a partition, as a
-// client of Kafka does: brokerd takes no other request about topics.
+// LiveTopics: the administrator of a live run. It reassigns partitions through the Kafka protocol;
+// brokerd accepts no other request about topics.
 #pragma once
 
 #include "broker_core/broker/topics.h"
@@ -15,8 +15,8 @@ namespace brokersim {
 
 class LiveTopics final : public TopicControl {
 public:
-    /// topics: all exist from the beginning to the end. ports: where the brokers on this machine
-    /// accept clients, past the proxies.
+    /// topics: all exist throughout the run. ports: the local brokers' own client ports, bypassing
+    /// the proxies.
     LiveTopics(const broker::Topics& topics, std::vector<std::uint16_t> ports,
                const LiveHosts& hosts);
 

@@ -1,4 +1,4 @@
-// Ports, command lines and lives of the brokers of a live run.
+// Chooses ports and command lines for local brokers, and controls their processes.
 #include "sim/live/local_brokers.h"
 
 #include "broker_core/posix/topic_flag.h"
@@ -18,8 +18,8 @@ std::string local_address(std::uint16_t port) {
     return fmt::format("127.0.0.1:{}", port);
 }
 
-/// The last line of a log, as part of a sentence.
-std::string last_words(const std::string& path) {
+/// The last line of a log file, formatted as `, after "LINE"`; empty if there is none.
+std::string last_log_line(const std::string& path) {
     TextInput log{path};
     std::string last;
     for (std::string line; std::getline(log, line);) {
@@ -47,7 +47,7 @@ LocalBrokers::LocalBrokers(const Setting& setting, Proxies& proxies, std::string
                  "--listen-brokers",
                  local_address(local.port_for_brokers)};
         for (std::uint32_t other = 0; other < locals_.size(); ++other) {
-            // It reaches each of the others through a proxy of their own.
+            // Each broker reaches each other broker through a separate proxy port.
             std::uint16_t const port =
                 other == i ? local.port_for_brokers
                            : proxies.open(i, other, locals_[other].port_for_brokers);
@@ -109,10 +109,10 @@ void LocalBrokers::resume(std::uint32_t broker) {
 
 BrokerState LocalBrokers::look(std::uint32_t broker) {
     BrokerProcess& process = *locals_[broker].process;
-    // In this order, so that the counts of a process that has ended are its last ones.
+    // Check for the exit first, so that the probe counts of an ended process are final.
     std::optional<std::string> ended = process.ended();
     if (ended && !process.ended_well()) {
-        *ended += last_words(path_of(broker, ".log"));
+        *ended += last_log_line(path_of(broker, ".log"));
     }
     const broker::posix::Watched& seen = process.look();
     return BrokerState{seen.accepts_clients != 0, seen.probes, std::move(ended),
@@ -127,7 +127,7 @@ std::string LocalBrokers::addresses() const {
     return all;
 }
 
-std::string LocalBrokers::addresses_behind() const {
+std::string LocalBrokers::direct_addresses() const {
     std::string all;
     for (const Local& local : locals_) {
         all += (all.empty() ? "" : ",") + local_address(local.port_for_clients);
@@ -135,7 +135,7 @@ std::string LocalBrokers::addresses_behind() const {
     return all;
 }
 
-std::vector<std::uint16_t> LocalBrokers::ports_behind() const {
+std::vector<std::uint16_t> LocalBrokers::direct_ports() const {
     std::vector<std::uint16_t> ports;
     for (const Local& local : locals_) {
         ports.push_back(local.port_for_clients);

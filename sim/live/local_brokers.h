@@ -30,27 +30,27 @@ public:
     BrokerState look(std::uint32_t broker) override;
     [[nodiscard]] std::string addresses() const override;
 
-    /// Where programs of this run that no fault concerns reach the brokers: without proxies.
-    [[nodiscard]] std::string addresses_behind() const;
-    [[nodiscard]] std::vector<std::uint16_t> ports_behind() const;
-    /// Removes what the brokers stored.
+    /// The brokers' own client addresses, which bypass the proxies and so all network faults.
+    [[nodiscard]] std::string direct_addresses() const;
+    [[nodiscard]] std::vector<std::uint16_t> direct_ports() const;
+    /// Removes the brokers' data folders and probe files.
     void remove_data() const;
 
 private:
     struct Local {
         std::vector<std::string> command;
-        std::uint16_t port_for_clients = 0;  // its own
+        std::uint16_t port_for_clients = 0;  // the broker's own port, behind its proxy
         std::uint16_t port_for_brokers = 0;
-        std::uint16_t proxy = 0;  // clients reach it there
+        std::uint16_t proxy = 0;  // the proxy port to which clients connect
         std::uint32_t starts = 0;
-        std::unique_ptr<BrokerProcess> process;  // the last one
+        std::unique_ptr<BrokerProcess> process;  // the most recently started process
     };
     std::uint16_t reserve_port();
     void choose_ports(Proxies& proxies);
     [[nodiscard]] std::string path_of(std::uint32_t broker, const std::string& what) const;
 
     std::string folder_;
-    std::vector<broker::posix::Listener> reservations_;  // they outlast each broker's restarts
+    std::vector<broker::posix::Listener> reservations_;  // keep the ports reserved across restarts
     std::vector<Local> locals_;
 };
 

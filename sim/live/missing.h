@@ -1,5 +1,5 @@
-// What a live run lacks: simulated disks. playable.h keeps every fault that needs them out of the
-// plan, so a call that asks for one is a bug here.
+// Stand-ins for what only a simulation has, such as simulated disks. playable.h keeps every fault
+// that needs them out of the plan, so any call is a bug in the harness.
 #pragma once
 
 #include "sim/faults/disk_control.h"

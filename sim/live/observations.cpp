@@ -1,4 +1,4 @@
-// Turns what clients saw into the ops of a history.
+// Turns the clients' observations into the operations of a history.
 #include "sim/live/observations.h"
 
 #include <fmt/core.h>
@@ -31,13 +31,14 @@ void Observations::done(std::int64_t time_ns, const Message& message, const Deli
         Kind::done, message.producer, message.partition, time_ns, reports::unless_negative(offset),
         recorder_.message(message.producer + 1, message.sequence), message.sequence});
     if (node && producer.acks == reports::Acks::one) {
-        on_lone_ack(time_ns, message.partition, *node);
+        on_acks1_ack(time_ns, message.partition, *node);
     }
 }
 
-/// An isolated leader acknowledges with acks=1 until it notices its successor, and those messages
-/// are legally lost (T05). Clients cannot see it step down, but that follows its last ack.
-void Observations::on_lone_ack(std::int64_t time_ns, std::uint32_t partition, std::uint32_t node) {
+/// An isolated leader keeps acknowledging acks=1 messages until it notices its successor, and those
+/// are legally lost (scenario t05-leader-change-uncommitted). Clients cannot see it step down, so a
+/// leader change is recorded after its last acknowledgement.
+void Observations::on_acks1_ack(std::int64_t time_ns, std::uint32_t partition, std::uint32_t node) {
     Leadership& leadership = leaderships_[partition];
     if (node == leadership.node) {
         return;
@@ -84,10 +85,10 @@ void Observations::happened(const LiveEvent& event) {
 void Observations::on_leader(const LiveEvent& event) {
     Leadership& leadership = leaderships_[event.partition];
     if (event.node == leadership.node && event.is_only_replica && leadership.is_only_replica) {
-        return;  // no other broker can have led in between (T04)
+        return;  // no other broker can have led in between
     }
     if (auto const early = leadership.deposed.find(event.node); early != leadership.deposed.end()) {
-        seen_[early->second].kind = Kind::withdrawn;  // its acks came before the metadata
+        seen_[early->second].kind = Kind::withdrawn;  // not deposed: its acks preceded the metadata
     }
     leadership = {event.node, event.is_only_replica, {}};
     seen_.push_back(Seen{Kind::leader, event.node, event.partition, event.time_ns});
@@ -95,7 +96,8 @@ void Observations::on_leader(const LiveEvent& event) {
 
 void Observations::on_crash(const LiveEvent& event) {
     seen_.push_back(Seen{Kind::crash, event.node, 0, event.time_ns});
-    // Metadata may never show a successor that leads only briefly.
+    // Record a leader change for each replicated partition that it led: metadata may never show a
+    // successor that leads only briefly.
     for (const auto& [partition, leadership] : leaderships_) {
         if (leadership.node == event.node && !leadership.is_only_replica) {
             seen_.push_back(Seen{Kind::leader, event.node, partition, event.time_ns});

@@ -31,14 +31,15 @@ public:
         std::uint32_t sequence;
     };
     void sent(std::int64_t time_ns, const Message& message);
-    /// offset: of a stored message, if known. node: that acknowledged it, from 1.
+    /// Records a delivery report. offset: where the message was stored, if known. node: the broker
+    /// that acknowledged it, from 1.
     void done(std::int64_t time_ns, const Message& message, const DeliveryReport& report,
               std::int64_t offset = -1, std::optional<std::uint32_t> node = {});
     void counted(std::uint32_t producer, const ProducerStatistics& statistics);
-    /// value: as the consumer received it; nullptr: its checksum was wrong.
+    /// Records a record that a consumer received. value: nullptr if its checksum was wrong.
     void read(std::int64_t time_ns, std::uint32_t client, std::uint32_t partition,
               std::int64_t offset, const broker::ByteSpan* value);
-    /// The consumer goes on at the log start.
+    /// Records that the consumer restarted at the log start.
     void sought(std::int64_t time_ns, std::uint32_t client, std::uint32_t partition);
     void happened(const LiveEvent& event);
 
@@ -70,7 +71,7 @@ private:
         std::int64_t time_ns = 0;
         std::int64_t offset = reports::absent;
         reports::ValueId value = reports::no_value;
-        std::uint32_t sequence = 0;  // of a producer's message
+        std::uint32_t sequence = 0;  // for `sent` and `done`: the message's number
     };
     struct Producer {
         reports::Acks acks;
@@ -78,13 +79,14 @@ private:
         ResendBounds bounds;
     };
     struct Leadership {
-        std::uint32_t node = 0;  // as the cluster's metadata says
+        std::uint32_t node = 0;  // the leader according to the cluster's metadata
         bool is_only_replica = false;
-        /// By node: the place in `seen_` where another leader has stepped down.
+        /// By node, for brokers other than `node` that acknowledged a message: the index in `seen_`
+        /// of the leader change that stands for their stepping down.
         std::map<std::uint32_t, std::size_t> deposed;
     };
 
-    void on_lone_ack(std::int64_t time_ns, std::uint32_t partition, std::uint32_t node);
+    void on_acks1_ack(std::int64_t time_ns, std::uint32_t partition, std::uint32_t node);
     void on_leader(const LiveEvent& event);
     void on_crash(const LiveEvent& event);
     void record(const Seen& seen) const;

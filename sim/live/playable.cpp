@@ -1,4 +1,4 @@
-// Goes through the plan, the settings and the topics of a run.
+// Checks the plan, the tuning, the topics and the clients of a run for what cannot be played live.
 #include "sim/live/playable.h"
 
 #include "broker_core/base/probes.h"
@@ -25,15 +25,15 @@ constexpr std::array with_proxies = {
     FaultKind::partition, FaultKind::flap,  FaultKind::client_partition, FaultKind::delay,
     FaultKind::slow_link, FaultKind::clog,  FaultKind::bandwidth,        FaultKind::reset,
     FaultKind::half_open, FaultKind::refuse};
-/// A request of Kafka's administrators says which brokers hold a partition.
+/// Faults that are played through Kafka's AlterPartitionReassignments request.
 constexpr std::array with_reassignments = {FaultKind::add_voter, FaultKind::remove_voter,
                                            FaultKind::replace_voter, FaultKind::joint_change};
-/// Events of the simulation that clients, processes or the run itself show, besides the probes.
+/// The events, besides probes, that a live run can observe.
 constexpr std::array<std::string_view, 7> visible_events = {
     "node_up",     "node_down", "node_recovered",  "fault_started",
     "fault_ended", "step_done", "producer_expired"};
 
-/// Probes that clients see, too, if it does not matter which broker it is.
+/// Probes that clients can observe too, as long as the trigger names no particular broker.
 constexpr std::array<std::string_view, 2> answers = {"ack_sent", "ack_all_sent"};
 
 template <std::size_t N, class T>
@@ -53,7 +53,7 @@ bool is_visible(const Trigger& trigger, LivePlace place) {
            (broker::probe_named(event).has_value() && place == LivePlace::local);
 }
 
-/// Whether only clients show the event, and not on which broker it happened.
+/// Whether only clients observe the event, so that the broker on which it happened is unknown.
 bool hides_source(std::string_view event, LivePlace place) {
     return event == "producer_expired" || (contains(answers, event) && place != LivePlace::local);
 }
@@ -136,7 +136,7 @@ public:
     }
     void take_topics() {
         const broker::BrokerTuning& usual = adapted_.config.tuning.broker;
-        // Those that an administrator would create during the run.
+        // Drop the topics that an administrator would create during the run.
         std::erase_if(adapted_.config.topics,
                       [](const broker::TopicConfig& topic) { return topic.created_later; });
         for (broker::TopicConfig& topic : adapted_.config.topics) {
@@ -154,14 +154,14 @@ public:
         }
     }
     void take_knobs(const TuningSpec& tuning) {
-        constexpr std::uint64_t least = 1U << 20U;  // bytes that brokerd accepts
+        constexpr std::uint64_t least = 1U << 20U;  // the smallest segment that brokerd accepts
         const broker::WalTuning& wal = adapted_.config.tuning.wal;
         for (const TuningSpec::Knob& knob : tuning.knobs) {
             if (knob.name == "wal.segment_bytes") {
                 if (wal.segment_bytes < least) {
                     note("wal.segment_bytes is 1MiB, the least that brokerd accepts");
                 }
-            } else if (!knob.name.starts_with("partition.retention_")) {  // a setting of topics
+            } else if (!knob.name.starts_with("partition.retention_")) {  // set per topic instead
                 note(fmt::format("{} keeps the value that brokerd has", knob.name));
             }
         }
@@ -172,7 +172,8 @@ public:
             adapted_.flags.emplace_back("--any-first-sequence");
         }
     }
-    /// Names the settings that only simulated clients have, if any seed can draw them.
+    /// Adds a note for each workload setting that only simulated clients support, if any seed can
+    /// draw it.
     void take_clients(const WorkloadSpec& workload) {
         auto const has_contact = [](const StepSpec& step) { return step.via.has_value(); };
         std::pair<bool, const char*> const differences[] = {

@@ -1,4 +1,4 @@
-// What of a scenario real machines can play, and what only a simulation can.
+// Adapts a scenario to real machines, and lists the parts that only a simulation can play.
 #pragma once
 
 #include "scenarios/src/draw/run_config.h"
@@ -16,17 +16,17 @@ struct Obstacle {
 };
 
 struct Adapted {
-    RunConfig config;  // without what cannot be played
-    std::vector<Obstacle>
-        obstacles;                   // that no `without` names: the run would prove less than asked
-    std::vector<std::string> notes;  // what is played in another way
-    std::vector<std::string> flags;  // of every brokerd
-    bool lacks_faults = false;       // `without` has left out at least one
+    RunConfig config;                 // without what cannot be played
+    std::vector<Obstacle> obstacles;  // those that --without does not waive
+    std::vector<std::string> notes;   // what is left out or played differently
+    std::vector<std::string> flags;   // extra flags for every brokerd
+    bool lacks_faults = false;        // --without has removed at least one fault
 };
 
-/// where: "local", or "cluster" for brokers that run already. without: words of obstacles, or
-/// "simulated" for all.
+/// Where the brokers are: started by this program, or in an existing cluster.
 enum class LivePlace : std::uint8_t { local, cluster };
+/// Removes from `config` what real machines cannot play. without: the words of the obstacles to
+/// waive, or "simulated" for all.
 Adapted adapt_to_machines(const Scenario& scenario, RunConfig config, LivePlace place,
                           const std::vector<std::string>& without);
 

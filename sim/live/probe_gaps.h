@@ -1,4 +1,4 @@
-// States that real brokers reach and simulated ones do not: holes of the simulation.
+// Finds gaps in the simulation: probes that real brokers reach and simulated ones do not.
 #pragma once
 
 #include "broker_core/base/probes.h"
@@ -7,9 +7,8 @@
 
 namespace brokersim {
 
-/// against: SCENARIO[:SEEDS], which is simulated. real: all probes that live rounds reached.
-/// Returns a line that names the probes missing there. Throws LiveError if there is no such
-/// scenario.
+/// Simulates `against` (SCENARIO[:SEEDS]), and returns a line that names the probes in `real` that
+/// no simulated run reached. Throws LiveError if there is no such scenario.
 std::string gaps_line(const broker::Probes& real, const std::string& against);
 
 }  // namespace brokersim

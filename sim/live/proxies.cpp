@@ -22,7 +22,7 @@
 namespace brokersim {
 namespace {
 
-constexpr std::size_t held_max = 1U << 20U;  // per direction; then its source has to wait
+constexpr std::size_t held_max = 1U << 20U;  // bytes buffered per direction before reading stops
 constexpr std::string_view client_prefix = "brokersim-";
 
 sockaddr_in loopback(std::uint16_t port) {
@@ -33,13 +33,13 @@ sockaddr_in loopback(std::uint16_t port) {
     return address;
 }
 
-void send_at_once(int socket) {
+void set_no_delay(int socket) {
     int const yes = 1;
     ::setsockopt(socket, IPPROTO_TCP, TCP_NODELAY, &yes, sizeof yes);
 }
 
-/// Closes with a reset, as a broken connection ends.
-void break_off(int socket) {
+/// Closes the socket with a TCP reset.
+void close_with_reset(int socket) {
     if (socket >= 0) {
         linger const at_once{1, 0};
         ::setsockopt(socket, SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
@@ -84,17 +84,17 @@ Proxies::Proxies(const Setting& setting, std::function<void(std::uint32_t)> on_a
              setting.scheduler, setting.network.links()} {}
 
 Proxies::~Proxies() {
-    for (const Passage& passage : passages_) {
-        close_if_open(passage.near);
-        close_if_open(passage.far);
+    for (const Relay& relay : relays_) {
+        close_if_open(relay.near);
+        close_if_open(relay.far);
     }
-    for (const Door& door : doors_) {
-        ::close(door.socket);
+    for (const Listener& listener : listeners_) {
+        ::close(listener.socket);
     }
 }
 
 std::uint16_t Proxies::open(std::optional<std::uint32_t> from, std::uint32_t broker,
-                            std::uint16_t behind) {
+                            std::uint16_t target_port) {
     int const socket = ::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     sockaddr_in address = loopback(0);
     socklen_t size = sizeof address;
@@ -107,7 +107,7 @@ std::uint16_t Proxies::open(std::optional<std::uint32_t> from, std::uint32_t bro
         throw LiveError{ExitCode::environment,
                         fmt::format("no port for a proxy: {}", std::strerror(why))};
     }
-    doors_.push_back(Door{socket, from, broker, behind});
+    listeners_.push_back(Listener{socket, from, broker, target_port});
     return ntohs(address.sin_port);
 }
 
@@ -123,13 +123,13 @@ std::uint32_t Proxies::ends_of(const Flow& flow) const {
 bool Proxies::is_held(const Flow& flow) {
     Links& links = setting_.network.links();
     bool held = links.stops(flow.from, flow.to, 0);
-    if (held && !flow.parcels.empty()) {
+    if (held && !flow.chunks.empty()) {
         links.mark_cut(flow.from, flow.to, 0);
     }
     for (const MessageFault& fault : links.faults()) {
         if (fault.kind == FaultKind::clog && fault.strikes(ends_of(flow), 0)) {
             held = true;
-            if (!flow.parcels.empty()) {
+            if (!flow.chunks.empty()) {
                 links.mark_effective(fault.element);
             }
         }
@@ -137,7 +137,7 @@ bool Proxies::is_held(const Flow& flow) {
     return held;
 }
 
-void Proxies::pass(Flow& flow, std::string_view bytes) {
+void Proxies::enqueue(Flow& flow, std::string_view bytes) {
     Links& links = setting_.network.links();
     std::uint32_t const ends = ends_of(flow);
     links.count_wanted(flow.from, flow.to);
@@ -159,70 +159,69 @@ void Proxies::pass(Flow& flow, std::string_view bytes) {
             links.mark_effective(fault.element);
         }
     }
-    due = flow.parcels.empty() ? due : std::max(due, flow.parcels.back().due);
+    due = flow.chunks.empty() ? due : std::max(due, flow.chunks.back().due);
     flow.held += bytes.size();
-    flow.parcels.push_back(Parcel{due, std::string{bytes}});
+    flow.chunks.push_back(Chunk{due, std::string{bytes}});
 }
 
-void Proxies::identify(Passage& passage, std::string_view bytes) {
-    passage.first += bytes;
-    std::optional<std::string_view> const id = client_id_of(passage.first);
+void Proxies::identify(Relay& relay, std::string_view bytes) {
+    relay.first += bytes;
+    std::optional<std::string_view> const id = client_id_of(relay.first);
     if (!id) {
         return;
     }
-    std::uint32_t const own = clients_of(setting_.config) - 1;  // the harness's own
+    std::uint32_t const own = clients_of(setting_.config) - 1;  // for unknown client ids
     std::uint32_t client = own;
     if (id->starts_with(client_prefix)) {
         std::from_chars(id->data() + client_prefix.size(), id->data() + id->size(), client);
         client = std::min(client, own);
     }
     std::uint32_t const member = setting_.network.links().client_member(client);
-    passage.there.from = member;
-    passage.back.to = member;
-    passage.known = true;
-    pass(passage.there, std::exchange(passage.first, {}));
+    relay.upstream.from = member;
+    relay.downstream.to = member;
+    relay.known = true;
+    enqueue(relay.upstream, std::exchange(relay.first, {}));
 }
 
 // -------------------------------------------------------------------------------------------------
 // Sockets
 
-void Proxies::accept_at(const Door& door) {
-    int const near = ::accept4(door.socket, nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
+void Proxies::accept_at(const Listener& listener) {
+    int const near = ::accept4(listener.socket, nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
     if (near < 0) {
         return;
     }
     Links& links = setting_.network.links();
     for (MessageFault& fault : links.faults()) {
-        if (!door.from && fault.kind == FaultKind::refuse &&
-            fault.strikes(broker_bit(door.broker), 0)) {
+        if (!listener.from && fault.kind == FaultKind::refuse &&
+            fault.strikes(broker_bit(listener.broker), 0)) {
             ++fault.chances;
             links.mark_effective(fault.element);
-            break_off(near);
+            close_with_reset(near);
             return;
         }
     }
-    send_at_once(near);
-    Passage passage{.door = &door, .near = near};
-    std::uint32_t const from = door.from.value_or(0);
-    passage.known = door.from.has_value();
-    passage.there.from = passage.back.to = from;
-    passage.there.to = passage.back.from = door.broker;
-    passages_.push_back(std::move(passage));
+    set_no_delay(near);
+    Relay relay{.listener = &listener, .near = near};
+    std::uint32_t const from = listener.from.value_or(0);
+    relay.known = listener.from.has_value();
+    relay.upstream.from = relay.downstream.to = from;
+    relay.upstream.to = relay.downstream.from = listener.broker;
+    relays_.push_back(std::move(relay));
 }
 
-bool Proxies::reach_broker(Passage& passage) {
-    passage.far = ::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    if (passage.far < 0) {
+bool Proxies::connect_to_broker(Relay& relay) {
+    relay.far = ::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    if (relay.far < 0) {
         return false;
     }
-    send_at_once(passage.far);
-    sockaddr_in const address = loopback(passage.door->behind);
-    return ::connect(passage.far, reinterpret_cast<const sockaddr*>(&address), sizeof address) ==
-               0 ||
+    set_no_delay(relay.far);
+    sockaddr_in const address = loopback(relay.listener->target_port);
+    return ::connect(relay.far, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0 ||
            errno == EINPROGRESS;
 }
 
-void Proxies::take(int socket, Passage& passage, Flow& flow) {
+void Proxies::receive(int socket, Relay& relay, Flow& flow) {
     std::array<char, 65536> bytes;
     ssize_t const count = ::recv(socket, bytes.data(), bytes.size(), 0);
     if (count < 0 && (errno == EAGAIN || errno == EINTR)) {
@@ -233,22 +232,22 @@ void Proxies::take(int socket, Passage& passage, Flow& flow) {
         return;
     }
     std::string_view const taken{bytes.data(), static_cast<std::size_t>(count)};
-    bool const asks = &flow == &passage.there;
-    passage.awaits = asks;
-    if (asks && !passage.known) {
-        identify(passage, taken);
+    bool const asks = &flow == &relay.upstream;
+    relay.awaits = asks;
+    if (asks && !relay.known) {
+        identify(relay, taken);
     } else {
-        pass(flow, taken);
+        enqueue(flow, taken);
     }
 }
 
-bool Proxies::give(int socket, Flow& flow) {
+bool Proxies::forward(int socket, Flow& flow) {
     flow.congested = false;
-    while (!flow.parcels.empty() && flow.parcels.front().due <= setting_.now()) {
-        const Parcel& parcel = flow.parcels.front();
-        std::size_t const left = parcel.bytes.size() - flow.sent;
+    while (!flow.chunks.empty() && flow.chunks.front().due <= setting_.now()) {
+        const Chunk& chunk = flow.chunks.front();
+        std::size_t const left = chunk.bytes.size() - flow.sent;
         ssize_t const count =
-            ::send(socket, parcel.bytes.data() + flow.sent, left, MSG_NOSIGNAL | MSG_DONTWAIT);
+            ::send(socket, chunk.bytes.data() + flow.sent, left, MSG_NOSIGNAL | MSG_DONTWAIT);
         if (count < 0 && (errno == EAGAIN || errno == ENOTCONN)) {
             flow.congested = true;
             return true;
@@ -257,130 +256,131 @@ bool Proxies::give(int socket, Flow& flow) {
             return errno == EINTR;
         }
         flow.sent += static_cast<std::size_t>(count);
-        if (flow.sent == parcel.bytes.size()) {
-            flow.held -= parcel.bytes.size();
+        if (flow.sent == chunk.bytes.size()) {
+            flow.held -= chunk.bytes.size();
             flow.sent = 0;
-            flow.parcels.pop_front();
+            flow.chunks.pop_front();
         }
     }
     return true;
 }
 
-bool Proxies::serve(Passage& passage, const pollfd& near, const pollfd& far) {
-    if (passage.silent) {
-        return true;  // until the run ends: no side may learn of it
+bool Proxies::serve(Relay& relay, const pollfd& near, const pollfd& far) {
+    if (relay.silent) {
+        return true;  // stays open until the run ends, since neither side may notice
     }
     if (near.revents != 0) {
-        take(passage.near, passage, passage.there);
+        receive(relay.near, relay, relay.upstream);
     }
     if (far.revents != 0) {
-        take(passage.far, passage, passage.back);
+        receive(relay.far, relay, relay.downstream);
     }
-    for (Flow* const flow : {&passage.there, &passage.back}) {
-        if (!passage.known || is_held(*flow)) {
+    for (Flow* const flow : {&relay.upstream, &relay.downstream}) {
+        if (!relay.known || is_held(*flow)) {
             continue;
         }
-        bool const due = !flow->parcels.empty() && flow->parcels.front().due <= setting_.now();
-        bool const to_broker = flow == &passage.there;
+        bool const due = !flow->chunks.empty() && flow->chunks.front().due <= setting_.now();
+        bool const to_broker = flow == &relay.upstream;
         if (due && to_broker) {
-            on_arrival_(passage.door->broker);
-            if (passage.far < 0 && !reach_broker(passage)) {
+            on_arrival_(relay.listener->broker);
+            if (relay.far < 0 && !connect_to_broker(relay)) {
                 return false;
             }
         }
-        if (due && !give(to_broker ? passage.far : passage.near, *flow)) {
+        if (due && !forward(to_broker ? relay.far : relay.near, *flow)) {
             return false;
         }
-        if (flow->ended && flow->parcels.empty()) {
+        if (flow->ended && flow->chunks.empty()) {
             return false;  // one side has closed it, and the other one has received everything
         }
     }
-    return passage.known || !passage.there.ended;
+    return relay.known || !relay.upstream.ended;
 }
 
-Duration Proxies::until_due(Duration patience) const {
-    for (const Passage& passage : passages_) {
-        if (passage.silent) {
+Duration Proxies::until_due(Duration timeout) const {
+    for (const Relay& relay : relays_) {
+        if (relay.silent) {
             continue;
         }
-        for (const Flow* const flow : {&passage.there, &passage.back}) {
-            if (!flow->parcels.empty() && !flow->congested &&
-                flow->parcels.front().due > setting_.now()) {
-                patience = std::min(patience, flow->parcels.front().due - setting_.now());
+        for (const Flow* const flow : {&relay.upstream, &relay.downstream}) {
+            if (!flow->chunks.empty() && !flow->congested &&
+                flow->chunks.front().due > setting_.now()) {
+                timeout = std::min(timeout, flow->chunks.front().due - setting_.now());
             }
         }
     }
-    return patience;
+    return timeout;
 }
 
-void Proxies::work(Duration patience) {
+void Proxies::work(Duration timeout) {
     std::vector<pollfd> polled;
-    for (const Door& door : doors_) {
-        polled.push_back(pollfd{door.socket, POLLIN, 0});
+    for (const Listener& listener : listeners_) {
+        polled.push_back(pollfd{listener.socket, POLLIN, 0});
     }
-    // A descriptor that nothing is wanted of is left out: its end would wake us again and again.
+    // Omit a descriptor that is neither read nor written: its hang-up would wake poll() again and
+    // again.
     auto const add = [&polled](int socket, const Flow& from_it, const Flow& to_it) {
         bool const reads = !from_it.ended && from_it.held < held_max;
         auto const events =
             static_cast<short>((reads ? POLLIN : 0) | (to_it.congested ? POLLOUT : 0));
         polled.push_back(pollfd{events == 0 ? -1 : socket, events, 0});
     };
-    for (const Passage& passage : passages_) {
-        if (passage.silent) {
+    for (const Relay& relay : relays_) {
+        if (relay.silent) {
             polled.insert(polled.end(), 2, pollfd{-1, 0, 0});
             continue;
         }
-        add(passage.near, passage.there, passage.back);
-        add(passage.far, passage.back, passage.there);
+        add(relay.near, relay.upstream, relay.downstream);
+        add(relay.far, relay.downstream, relay.upstream);
     }
     constexpr std::int64_t second = 1'000'000'000;
-    std::int64_t const wait = std::max<std::int64_t>(until_due(patience).nanoseconds(), 0);
+    std::int64_t const wait = std::max<std::int64_t>(until_due(timeout).nanoseconds(), 0);
     timespec const limit{wait / second, wait % second};
     ::ppoll(polled.data(), polled.size(), &limit, nullptr);
 
-    std::size_t at = doors_.size();
-    for (auto passage = passages_.begin(); passage != passages_.end(); at += 2) {
-        if (serve(*passage, polled[at], polled[at + 1])) {
-            ++passage;
+    std::size_t at = listeners_.size();
+    for (auto relay = relays_.begin(); relay != relays_.end(); at += 2) {
+        if (serve(*relay, polled[at], polled[at + 1])) {
+            ++relay;
             continue;
         }
-        close_if_open(passage->near);
-        close_if_open(passage->far);
-        passage = passages_.erase(passage);
+        close_if_open(relay->near);
+        close_if_open(relay->far);
+        relay = relays_.erase(relay);
     }
     std::size_t place = 0;
-    for (const Door& door : doors_) {
+    for (const Listener& listener : listeners_) {
         if (polled[place++].revents != 0) {
-            accept_at(door);
+            accept_at(listener);
         }
     }
 }
 
 void Proxies::end_delays() {
-    for (Passage& passage : passages_) {
-        for (Flow* const flow : {&passage.there, &passage.back}) {
+    for (Relay& relay : relays_) {
+        for (Flow* const flow : {&relay.upstream, &relay.downstream}) {
             flow->lane_free = setting_.now();
-            for (Parcel& parcel : flow->parcels) {
-                parcel.due = setting_.now();
+            for (Chunk& chunk : flow->chunks) {
+                chunk.due = setting_.now();
             }
         }
     }
 }
 
-bool Proxies::is_asked_by(std::uint32_t client, const Passage& passage) const {
+bool Proxies::is_asked_by(std::uint32_t client, const Relay& relay) const {
     // An answer that has reached the proxy may not have reached the client, and with pipelining
     // further requests may be in flight behind it.
     bool const in_flight =
-        passage.awaits || !passage.there.parcels.empty() || !passage.back.parcels.empty();
-    return passage.known && in_flight && !passage.silent &&
-           passage.there.from == setting_.network.links().client_member(client);
+        relay.awaits || !relay.upstream.chunks.empty() || !relay.downstream.chunks.empty();
+    return relay.known && in_flight && !relay.silent &&
+           relay.upstream.from == setting_.network.links().client_member(client);
 }
 
 std::uint32_t Proxies::silence(std::uint32_t client) {
     std::uint32_t silent = 0;
-    for (Passage& passage : passages_) {
-        if (is_asked_by(client, passage)) {
-            passage.silent = true;
+    for (Relay& relay : relays_) {
+        if (is_asked_by(client, relay)) {
+            relay.silent = true;
             ++silent;
         }
     }
@@ -389,11 +389,11 @@ std::uint32_t Proxies::silence(std::uint32_t client) {
 
 std::uint32_t Proxies::reset(std::uint32_t client) {
     std::uint32_t broken = 0;
-    std::erase_if(passages_, [&](const Passage& passage) {
-        bool const hit = is_asked_by(client, passage);
+    std::erase_if(relays_, [&](const Relay& relay) {
+        bool const hit = is_asked_by(client, relay);
         if (hit) {
-            break_off(passage.near);
-            break_off(passage.far);
+            close_with_reset(relay.near);
+            close_with_reset(relay.far);
             ++broken;
         }
         return hit;

@@ -1,5 +1,5 @@
-// Proxies: every connection of a live run passes them, so that cuts, delays and resets reach real
-// sockets.
+// Proxies: TCP proxies between all clients and brokers of a live run, which apply cuts, delays and
+// resets to real sockets.
 //
 // The fault engine changes the same table of links as in a simulated run; here real bytes obey it.
 // Each broker reaches every other one through a port of its own. Clients share one port per broker,
@@ -27,81 +27,82 @@ std::string name_of_client(std::uint32_t client);
 
 class Proxies {
 public:
-    /// on_arrival: bytes reached this broker (0-based).
+    /// on_arrival: called with a broker (0-based) when bytes reach it.
     Proxies(const Setting& setting, std::function<void(std::uint32_t)> on_arrival);
     Proxies(const Proxies&) = delete;
     Proxies& operator=(const Proxies&) = delete;
     ~Proxies();
 
-    /// Opens the port through which `from`, a broker, reaches `broker`; nullopt: clients do.
-    /// behind: where the broker itself listens, on this machine. Throws LiveError.
+    /// Opens a proxy port through which the broker `from` reaches `broker`, and returns it. If
+    /// `from` is nullopt, the port is for clients. target_port: where `broker` itself listens on
+    /// this machine. Throws LiveError.
     std::uint16_t open(std::optional<std::uint32_t> from, std::uint32_t broker,
-                       std::uint16_t behind);
+                       std::uint16_t target_port);
 
-    /// Passes on what the links allow. Waits for something to do, at most `patience`.
-    void work(Duration patience);
+    /// Waits at most `timeout` for socket activity, then forwards the bytes that the links allow.
+    void work(Duration timeout);
     /// Breaks the connections of a client that wait for an answer; returns how many.
     std::uint32_t reset(std::uint32_t client);
-    /// Passes nothing on such connections any more, not even that one side closes; returns how
-    /// many.
+    /// Makes the connections on which the client waits for a response half-open: nothing is
+    /// forwarded any more, not even a close. Returns how many.
     std::uint32_t silence(std::uint32_t client);
-    /// Passes on all bytes that faults have delayed, since they hold up their whole connection.
+    /// Makes all delayed bytes due now, since they hold up their whole connection.
     void end_delays();
 
 private:
-    struct Door {
+    struct Listener {
         int socket;
         std::optional<std::uint32_t> from;
         std::uint32_t broker;
-        std::uint16_t behind;
+        std::uint16_t target_port;
     };
-    struct Parcel {
+    struct Chunk {
         Time due;
         std::string bytes;
     };
     /// One direction of a connection.
     struct Flow {
-        std::uint32_t from = 0;  // members of the network
+        std::uint32_t from = 0;  // indexes into the link table, which has brokers and clients
         std::uint32_t to = 0;
-        std::deque<Parcel> parcels;
-        std::size_t sent = 0;    // bytes of the first parcel
-        std::size_t held = 0;    // bytes of all
-        Time lane_free;          // when a narrow link has passed the last parcel
+        std::deque<Chunk> chunks;
+        std::size_t sent = 0;    // bytes of the first chunk that are already forwarded
+        std::size_t held = 0;    // the total size of the chunks
+        Time lane_free;          // when a bandwidth limit will have let the last chunk through
         bool ended = false;      // its source has closed the connection
-        bool congested = false;  // its target accepts nothing at present
+        bool congested = false;  // the target's socket is not writable yet
     };
-    struct Passage {
-        const Door* door;
-        int near;           // to the side that connected
-        int far = -1;       // to the broker; -1: nothing was passed on yet
-        std::string first;  // of a client, until its name is complete
+    struct Relay {
+        const Listener* listener;
+        int near;           // the socket to the side that connected
+        int far = -1;       // the socket to the broker; -1 until the first bytes are forwarded
+        std::string first;  // a client's first bytes, buffered until its client id is complete
         bool known = false;
-        bool awaits = false;  // it asked something, and nothing came back since
+        bool awaits = false;  // a request was received, and no response since
         bool silent = false;  // a half-open connection
-        Flow there;
-        Flow back;
+        Flow upstream;
+        Flow downstream;
     };
 
-    void accept_at(const Door& door);
-    void take(int socket, Passage& passage, Flow& flow);
-    /// Each returns false if the connection is over.
-    bool serve(Passage& passage, const pollfd& near, const pollfd& far);
-    bool give(int socket, Flow& flow);
-    bool reach_broker(Passage& passage);
-    void pass(Flow& flow, std::string_view bytes);
-    void identify(Passage& passage, std::string_view bytes);
-    /// Whether this client waits for an answer on it.
-    [[nodiscard]] bool is_asked_by(std::uint32_t client, const Passage& passage) const;
-    /// Whether a cut holds the flow back now.
+    void accept_at(const Listener& listener);
+    void receive(int socket, Relay& relay, Flow& flow);
+    /// Each of these three returns false if the connection has ended.
+    bool serve(Relay& relay, const pollfd& near, const pollfd& far);
+    bool forward(int socket, Flow& flow);
+    bool connect_to_broker(Relay& relay);
+    void enqueue(Flow& flow, std::string_view bytes);
+    void identify(Relay& relay, std::string_view bytes);
+    /// Whether the connection belongs to this client, and has a request or response in flight.
+    [[nodiscard]] bool is_asked_by(std::uint32_t client, const Relay& relay) const;
+    /// Whether a partition or a clog fault blocks the flow now.
     bool is_held(const Flow& flow);
     [[nodiscard]] std::uint32_t ends_of(const Flow& flow) const;
-    [[nodiscard]] Duration until_due(Duration patience) const;
+    [[nodiscard]] Duration until_due(Duration timeout) const;
 
     Setting setting_;
     std::function<void(std::uint32_t)> on_arrival_;
     TravelTimes times_;
-    std::list<Door> doors_;
-    std::list<Passage> passages_;
+    std::list<Listener> listeners_;
+    std::list<Relay> relays_;
 };
 
 }  // namespace brokersim

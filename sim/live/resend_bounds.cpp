@@ -1,4 +1,4 @@
-// Bounds from the total of transmissions, from latencies, and from changes of the epoch.
+// Derives the bounds from the total of transmissions, from latencies, and from epoch changes.
 #include "sim/live/resend_bounds.h"
 
 #include <algorithm>
@@ -30,7 +30,7 @@ void ResendBounds::on_statistics(const ProducerStatistics& statistics) {
     latest_ = {statistics.transmissions, latest_.ids_assigned + new_ids, epoch};
 }
 
-std::uint64_t ResendBounds::unexplained() const {
+std::uint64_t ResendBounds::total_resends_max() const {
     return transmissions_max() - std::min(transmissions_max(), acknowledged_);
 }
 
@@ -46,7 +46,7 @@ std::uint32_t ResendBounds::attempts_max(std::uint32_t message) const {
         std::clamp<std::int64_t>(retry_backoff_.nanoseconds() / 5 * 4, 1, 800'000'000);
     auto const pauses =
         static_cast<std::uint64_t>(messages_[message].delivery.latency.nanoseconds() / pause_ns);
-    return static_cast<std::uint32_t>(1 + std::min({unexplained(), pauses, resends_max}));
+    return static_cast<std::uint32_t>(1 + std::min({total_resends_max(), pauses, resends_max}));
 }
 
 std::uint32_t ResendBounds::epochs_max(std::uint32_t message) const {
@@ -60,7 +60,7 @@ reports::OpType ResendBounds::outcome(std::uint32_t message) const {
         case DeliveryReport::Result::acknowledged:
             return reports::OpType::ok;
         case DeliveryReport::Result::given_up:
-            return unexplained() == 0 ? reports::OpType::fail : reports::OpType::info;
+            return total_resends_max() == 0 ? reports::OpType::fail : reports::OpType::info;
         case DeliveryReport::Result::refused:
             return attempts_max(message) == 1 ? reports::OpType::fail : reports::OpType::info;
         case DeliveryReport::Result::unknown:

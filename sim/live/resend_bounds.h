@@ -17,21 +17,22 @@ namespace brokersim {
 struct ProducerStatistics {
     std::uint64_t transmissions = 0;  // messages in produce requests, resent ones included
     std::int64_t ids_assigned = 0;    // producer ids
-    std::int64_t epoch = -1;          // under the latest of them; -1: it has none now
+    std::int64_t epoch = -1;          // the epoch of the latest producer id; -1: none at present
 };
 
-/// The end of a message according to librdkafka.
+/// The outcome of a message according to librdkafka.
 struct DeliveryReport {
     enum class Result : std::uint8_t {
         acknowledged,
         unknown,
-        /// It counts as not stored, but may have got NOT_LEADER_OR_FOLLOWER or KAFKA_STORAGE_ERROR,
-        /// which a broker also answers for batches that it has appended.
+        /// librdkafka reports it as not stored, but an attempt may have failed with
+        /// NOT_LEADER_OR_FOLLOWER or KAFKA_STORAGE_ERROR, which a broker also returns for batches
+        /// that it has appended.
         given_up,
         refused,  // at once by the client, or by a broker that did not append the last attempt
     };
     Result result = Result::unknown;
-    broker::Duration latency;  // since the producer got the message
+    broker::Duration latency;  // from the produce call to the delivery report
     bool partition_vanished = false;
 };
 
@@ -46,28 +47,32 @@ public:
 
     /// Whether the statistics cover every delivery so far. The bounds below require that.
     [[nodiscard]] bool is_current() const { return changes_.size() >= reports_needed_; }
-    /// Of all messages together, which is far less than the sum of their bounds.
+    /// An upper bound on the transmissions of all messages together. It is far lower than the sum
+    /// of their attempts_max().
     [[nodiscard]] std::uint64_t transmissions_max() const {
         return has_lost_count_ ? UINT64_MAX : latest_.transmissions;
     }
     [[nodiscard]] std::uint32_t attempts_max(std::uint32_t message) const;
-    /// Under how many pairs of producer id and epoch the producer can have sent it. Brokers
-    /// recognise a retry only under the same pair (T18).
+    /// An upper bound on the pairs of producer id and epoch under which the message was sent.
+    /// Brokers recognise a retry only under the same pair (scenario t18-naive-epoch-bump).
     [[nodiscard]] std::uint32_t epochs_max(std::uint32_t message) const;
-    /// ok; fail if no attempt can have been appended; else info.
+    /// The outcome for the history: ok if acknowledged, fail if no attempt can have been appended,
+    /// else info (unknown).
     [[nodiscard]] reports::OpType outcome(std::uint32_t message) const;
 
 private:
     struct Message {
         DeliveryReport delivery{.latency = broker::Duration{INT64_MAX}};
-        // How many statistics had come at its send, and how many cover its delivery.
+        // The number of statistics reports received before the send, and the number needed to cover
+        // the delivery.
         std::uint32_t reports_before = 0;
         std::uint32_t reports_after = UINT32_MAX;
     };
 
-    /// Transmissions besides the first one of each message that is known to have had one.
-    [[nodiscard]] std::uint64_t unexplained() const;
-    /// How often the producer had changed its id or epoch, according to so many statistics.
+    /// An upper bound on resends: all transmissions minus one for each acknowledged message.
+    [[nodiscard]] std::uint64_t total_resends_max() const;
+    /// How often the producer had changed its id or epoch, according to the first `reports`
+    /// statistics reports.
     [[nodiscard]] std::int64_t changes_by(std::size_t reports) const;
 
     broker::Duration retry_backoff_;
@@ -76,7 +81,8 @@ private:
     ProducerStatistics latest_;
     std::size_t reports_needed_ = 0;
     std::uint64_t acknowledged_ = 0;
-    /// The total of librdkafka is too low once metadata has lacked a partition.
+    /// Whether librdkafka's count of transmissions is too low, as happens once metadata has lacked
+    /// a partition.
     bool has_lost_count_ = false;
 };
 

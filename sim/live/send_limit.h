@@ -1,4 +1,4 @@
-// SendLimit: at most so many new messages in any second (`--rate`).
+// SendLimit: limits the number of new messages in any one-second window (`--rate`).
 #pragma once
 
 #include "broker_core/base/time.h"
@@ -13,7 +13,8 @@ public:
     /// per_second: at least 1.
     explicit SendLimit(std::uint64_t per_second) : per_second_{per_second} {}
 
-    /// The earliest time for the next message, also on a schedule that lags behind count().
+    /// The earliest time at which the next message may be sent. It is also valid for a scheduler
+    /// clock that lags behind the times given to count().
     [[nodiscard]] broker::Time next() const {
         return sent_.size() < per_second_ ? broker::Time{} : sent_.front() + second;
     }
@@ -28,7 +29,7 @@ private:
     static constexpr broker::Duration second{1'000'000'000};
 
     std::uint64_t per_second_;
-    std::deque<broker::Time> sent_;  // the last per_second_ messages
+    std::deque<broker::Time> sent_;  // the send times of the last per_second_ messages
 };
 
 }  // namespace brokersim

@@ -1,4 +1,4 @@
-// Brokers, leaders, open messages, and then a fresh message in every partition.
+// Waits for brokers, leaders and pending messages, then writes a fresh message to every partition.
 #include "sim/live/settling.h"
 
 #include "broker_core/posix/amount.h"
@@ -13,16 +13,16 @@ namespace {
 using broker::operator""_s;
 using broker::posix::duration_text;
 
-constexpr Duration last_chance = 10_s;  // after another wait has run out
+constexpr Duration last_chance = 10_s;  // the timeout once an earlier wait has timed out
 
 }  // namespace
 
 std::optional<Stuck> Settling::settle() {
     std::optional<Stuck> const unrecovered = await_recovery();
     give_up();
-    Duration const patience = round_.patience();
+    Duration const timeout = round_.timeout();
     std::optional<Stuck> const unwritten =
-        write_everywhere(unrecovered ? std::min(patience, last_chance) : patience);
+        write_everywhere(unrecovered ? std::min(timeout, last_chance) : timeout);
     give_up();
     return unrecovered ? unrecovered : unwritten;
 }
@@ -32,7 +32,7 @@ std::optional<Stuck> Settling::await_recovery() {
     for (const ProducerConfig& producer : parts_.config.producers) {
         delivery = std::max(delivery, producer.delivery_timeout);
     }
-    Duration const for_producers = round_.patience() + delivery;
+    Duration const for_producers = round_.timeout() + delivery;
     Duration const for_brokers = round_.recovery_wait.value_or(for_producers);
     auto const have_brokers = [this] {
         parts_.processes.start_all();  // also those that were still stopping
@@ -60,14 +60,14 @@ std::optional<Stuck> Settling::await_recovery() {
                                    waiting_producer(), when)};
 }
 
-/// A message that was refused is followed by another.
-std::optional<Stuck> Settling::write_everywhere(Duration patience) {
+/// Sends a fresh acks=all message to each partition, and sends another one if it is refused.
+std::optional<Stuck> Settling::write_everywhere(Duration timeout) {
     LiveProducer& settler = parts_.clients.settler();
     auto const is_done = [&](const broker::PartitionInfo& info) {
         return is_settled(info.id.value()) || parts_.cluster.has_vanished(info.id.value());
     };
     auto const are_done = [&] { return std::ranges::all_of(parts_.topics.partitions(), is_done); };
-    for (Duration waited; waited < patience; waited = waited + 1_s) {
+    for (Duration waited; waited < timeout; waited = waited + 1_s) {
         for (const broker::PartitionInfo& info : parts_.topics.partitions()) {
             if (!is_done(info) && !settler.awaits(info.id.value())) {
                 loop_.wait_to_send();
@@ -79,7 +79,7 @@ std::optional<Stuck> Settling::write_everywhere(Duration patience) {
         }
     }
     return Stuck{"L2",
-                 "a fresh acks=all message was not acknowledged within " + duration_text(patience)};
+                 "a fresh acks=all message was not acknowledged within " + duration_text(timeout)};
 }
 
 void Settling::give_up() {

@@ -15,19 +15,19 @@ public:
     Settling(const LiveRound& round, LiveParts& parts, LiveLoop& loop)
         : round_{round}, parts_{parts}, loop_{loop} {}
 
-    /// Returns the first wait that ran out. No message is acknowledged afterwards, which the final
-    /// read could miss. Throws LiveError.
+    /// Returns the first wait that timed out, or nullopt. Afterwards no further message is
+    /// acknowledged, so the final read cannot miss one. Throws LiveError.
     std::optional<Stuck> settle();
-    /// Whether the partition has acknowledged a fresh acks=all message, or has to refuse it. Else
-    /// its high watermark may still be below acknowledged messages.
+    /// Whether the partition has acknowledged a fresh acks=all message, or has too few voters to
+    /// accept one. Until then its high watermark may still be below acknowledged messages.
     [[nodiscard]] bool is_settled(std::uint32_t partition) const;
 
 private:
     std::optional<Stuck> await_recovery();
-    std::optional<Stuck> write_everywhere(Duration patience);
+    std::optional<Stuck> write_everywhere(Duration timeout);
     void give_up();
     [[nodiscard]] bool has_recovered() const;
-    /// From 1; 0: no producer waits for an answer.
+    /// The number (from 1) of a producer that waits for a response; 0: none does.
     [[nodiscard]] std::uint32_t waiting_producer() const;
     [[nodiscard]] bool lacks_voters(std::uint32_t partition) const;
 

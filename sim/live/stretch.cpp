@@ -1,4 +1,4 @@
-// Visits the times of a run.
+// Multiplies each duration in a run's configuration.
 #include "sim/live/stretch.h"
 
 #include <algorithm>
@@ -13,7 +13,7 @@ constexpr Duration stretched_max{3650LL * 24 * 3600 * 1'000'000'000};
 struct Stretcher {
     double factor;
 
-    /// Times that stand for "not given" or "unlimited" stay.
+    /// Leaves values that stand for "not given" or "unlimited" unchanged.
     void operator()(Duration& time) const {
         if (time > Duration{} && time < stretched_max) {
             time = Duration{static_cast<std::int64_t>(

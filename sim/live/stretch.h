@@ -5,9 +5,9 @@
 
 namespace brokersim {
 
-/// Multiplies when faults and steps begin, how long they last, the time between messages, the
-/// producers' timeouts, the retention times and the length of the run phase. The numbers of
-/// messages and the latencies of the network stay. Requires: factor >= 1.
+/// Multiplies by `factor` the start times and durations of faults and steps, the time between
+/// messages, the producers' timeouts, the retention times and the length of the run phase. Message
+/// counts and network latencies stay unchanged. Requires: factor >= 1.
 void stretch(RunConfig& config, double factor);
 
 }  // namespace brokersim

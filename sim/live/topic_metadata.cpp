@@ -26,13 +26,13 @@ TopicMetadata::TopicMetadata(const broker::Topics& topics, const std::string& ad
     : topics_{topics},
       client_{connect_kafka(
           RD_KAFKA_PRODUCER, addresses, "brokersim-watch",
-          // Else a broker that stays silent keeps the connection for a minute.
+          // Otherwise an unresponsive broker would block the connection for a minute.
           {{"socket.timeout.ms", "2000"}, {"api.version.request.timeout.ms", "2000"}})},
       handles_{topics_of(client_.get(), topics)} {}
 
-std::optional<std::vector<PartitionMetadata>> TopicMetadata::ask(int patience_ms) const {
+std::optional<std::vector<PartitionMetadata>> TopicMetadata::ask(int timeout_ms) const {
     const struct rd_kafka_metadata* answer = nullptr;
-    if (rd_kafka_metadata(client_.get(), 0, nullptr, &answer, patience_ms) !=
+    if (rd_kafka_metadata(client_.get(), 0, nullptr, &answer, timeout_ms) !=
         RD_KAFKA_RESP_ERR_NO_ERROR) {
         return std::nullopt;
     }

@@ -13,9 +13,9 @@ namespace brokersim {
 
 /// One broker's view of a partition. Brokers are named by the cluster's ids.
 struct PartitionMetadata {
-    std::int32_t leader = -1;  // none
+    std::int32_t leader = -1;  // -1: no leader
     std::vector<std::int32_t> replicas;
-    bool is_denied = false;  // the broker knows its cluster, and no such partition in it
+    bool is_denied = false;  // the broker has current metadata, and it lacks this partition
 };
 
 class TopicMetadata {
@@ -23,13 +23,13 @@ public:
     /// addresses: HOST:PORT, separated by commas.
     TopicMetadata(const broker::Topics& topics, const std::string& addresses);
 
-    /// By partition id; nothing: no broker has answered in time. Blocks.
-    [[nodiscard]] std::optional<std::vector<PartitionMetadata>> ask(int patience_ms) const;
+    /// Fetches the metadata, by partition id; nullopt if no broker answers in time. Blocks.
+    [[nodiscard]] std::optional<std::vector<PartitionMetadata>> ask(int timeout_ms) const;
 
 private:
     const broker::Topics& topics_;
     KafkaClient client_;
-    std::vector<KafkaTopic> handles_;  // librdkafka asks for the topics that have one
+    std::vector<KafkaTopic> handles_;  // librdkafka requests only topics that have a handle
 };
 
 }  // namespace brokersim

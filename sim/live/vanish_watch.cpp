@@ -1,4 +1,4 @@
-// Asks each broker by itself, in a thread of its own.
+// Asks each broker separately, in a background thread.
 #include "sim/live/vanish_watch.h"
 
 #include "sim/live/live_error.h"
@@ -14,7 +14,8 @@ namespace {
 constexpr int answer_within_ms = 4'000;  // for a connection, the versions and the metadata
 constexpr std::chrono::milliseconds ask_every{250};
 
-/// A client chooses the broker that it asks, but a new one knows only this address.
+/// Asks one particular broker. librdkafka chooses the broker for a metadata request, so this uses a
+/// new client that knows only this address.
 std::optional<std::vector<PartitionMetadata>> ask_one(const broker::Topics& topics,
                                                       const std::string& address) {
     try {

@@ -1,7 +1,8 @@
 // VanishWatch: finds the partitions that a cluster no longer has.
 //
-// One answer proves nothing, because a broker that has just started may have stale metadata. A
-// partition has vanished once every broker has denied it, without a break, for `denied_for`.
+// One response proves nothing, because a broker that has just started may have stale metadata. A
+// partition has vanished once every broker has reported it as unknown, without a break, for
+// `denied_for`.
 #pragma once
 
 #include "broker_core/broker/topics.h"
@@ -20,15 +21,15 @@ class VanishWatch {
 public:
     static constexpr std::chrono::seconds denied_for{10};
 
-    /// It asks the brokers only while `leaders` reports a denial. brokers: HOST:PORT of each one.
-    /// Requires: all partitions have existed, and there is a broker.
+    /// Polls the brokers only while `leaders` reports an unknown partition. brokers: HOST:PORT of
+    /// each one. Requires that all partitions have existed, and that `brokers` is not empty.
     VanishWatch(const broker::Topics& topics, const LeaderWatch& leaders,
                 std::vector<std::string> brokers);
     VanishWatch(const VanishWatch&) = delete;
     VanishWatch& operator=(const VanishWatch&) = delete;
     ~VanishWatch();
 
-    /// By partition id. One that has vanished stays so.
+    /// Whether each partition has vanished, by partition id. Once true, it stays true.
     [[nodiscard]] std::vector<bool> vanished() const;
 
 private:
