@@ -1,4 +1,4 @@
-// Collects the calls that the compiler added.
+// Implements the compiler's coverage callback, and the table that it fills.
 #include "sim/locate/coverage.h"
 
 #include <link.h>
@@ -18,15 +18,16 @@ void __sanitizer_cov_trace_pc();
 namespace brokersim {
 namespace {
 
-// Calls return at least this far apart.
+// A lower bound on the distance in bytes between the return addresses of two calls.
 constexpr std::uintptr_t return_distance = 4;
 
-/// Its arrays never grow: the functions of a container may themselves be compiled with the calls.
+/// The arrays are sized once and never grow: container functions may themselves be instrumented,
+/// and would re-enter the callback.
 struct Table {
     std::vector<Block> numbers;             // by address / return_distance; 0: it never ran
     std::vector<std::uintptr_t> addresses;  // by number, from 1
-    std::vector<std::uint32_t> rounds;      // by number: when it ran last
-    std::vector<Block> covered;             // in this round
+    std::vector<std::uint32_t> rounds;      // by number: the last round in which the block ran
+    std::vector<Block> covered;  // the blocks that ran since begin_coverage(), which starts a round
     Block known = 0;
     std::uint32_t round = 0;
     std::size_t count = 0;
@@ -51,7 +52,7 @@ void note(std::uintptr_t address) {
     }
 }
 
-/// How far the program was moved when it was loaded.
+/// The offset at which the executable was loaded (ASLR).
 std::uintptr_t load_offset() {
     std::uintptr_t offset = 0;
     dl_iterate_phdr(
@@ -88,7 +89,8 @@ std::span<const Block> covered_blocks() {
 }
 
 std::uint64_t address_of(Block block) {
-    // The call returns behind the instruction that belongs to the block.
+    // The return address is just after the call, so subtract one to get an address inside the
+    // block.
     return table.addresses[block + 1] - load_offset() - 1;
 }
 

@@ -1,8 +1,8 @@
 // Coverage: which basic blocks of the broker ran.
 //
-// Only builds with BROKERSIM_LOCATE know it (preset `locate`): there, the compiler adds a call to
-// every basic block of broker_core/. That call knows no object, so the blocks are collected in one
-// place for the whole process.
+// Coverage exists only in builds with BROKERSIM_LOCATE (preset `locate`), where the compiler adds a
+// callback to every basic block of broker_core/. The callback has no context argument, so the
+// blocks are collected in one table for the whole process.
 #pragma once
 
 #include <cstdint>
@@ -17,9 +17,9 @@ using Block = std::uint32_t;
 bool has_coverage();
 /// Forgets which blocks ran before.
 void begin_coverage();
-/// The blocks that ran since then, each once.
+/// The blocks that ran since begin_coverage(), each once.
 std::span<const Block> covered_blocks();
-/// Where the code of the block is in the executable file, as its symbols have it.
+/// The block's address in the executable file, as addr2line expects it.
 std::uint64_t address_of(Block block);
 
 }  // namespace brokersim

@@ -1,4 +1,4 @@
-// Runs seeds, and each one of interest once more to see which code its steps run.
+// Runs seeds, and replays the relevant ones with a recorder of the code that each step runs.
 #include "sim/locate/locate.h"
 
 #include "reports/results/groups.h"
@@ -17,11 +17,12 @@ FailurePlace place_of(const RunResult& result) {
             return {violation.event, violation.node};
         }
     }
-    // Only the clients or the end of the run show it.
+    // No invariant was violated at an event: only the clients or the end of the run show the
+    // failure.
     return {result.diagnosis.event > 0 ? result.diagnosis.event : result.events, 0};
 }
 
-/// Looks at one run after the other.
+/// Plays the seeds in order, and collects the coverage of failing and passing runs.
 class Search {
 public:
     explicit Search(const LocateOptions& options) : options_{options}, plan_{options.plan} {}
@@ -33,7 +34,8 @@ public:
             }
             look_at(seed);
         }
-        // If every run fails, what the brokers do after the failures must do as their usual steps.
+        // If every run fails, use the failing runs in full as the baseline, including their steps
+        // after the failure.
         for (std::size_t i = 0; passes_ == 0 && i < failures_.size(); ++i) {
             record(failures_[i].seed, failures_[i].plan, FailurePlace{});
         }
@@ -60,7 +62,7 @@ private:
         RunResult const result = options_.run(seed, once);
         ++located_.runs;
         if (result.ended_by_watch) {
-            return;  // it exceeds the scenario's limit of time, and would do so again
+            return;  // it exceeded the time limit, and a replay would, too
         }
         if (result.verdict != RunVerdict::fail) {
             if (passes_ < options_.passes) {

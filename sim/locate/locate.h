@@ -14,24 +14,25 @@
 namespace brokersim {
 
 struct LocateOptions {
-    /// run_once() with the limits of the caller.
+    /// Plays one seed: run_once() with the caller's time limits.
     std::function<RunResult(std::uint64_t seed, const RunOptions& options)> run;
     std::vector<std::uint64_t> seeds;  // the first that fails decides which failures count
-    std::uint64_t failures = 12;       // enough of them
-    std::uint64_t passes = 10;         // enough runs to know what the brokers usually do
-    std::function<bool()> stops;       // asked before each run; true: that is enough
-    const std::vector<Element>* plan = nullptr;  // of the first seed; nullptr: drawn
+    std::uint64_t failures = 12;       // stop after this many failures of the same group
+    std::uint64_t passes = 10;         // passing runs to record as the baseline
+    std::function<bool()> stops;       // called before each seed; true ends the search
+    const std::vector<Element>* plan = nullptr;  // the first seed's plan; nullptr: draw it
 };
 
 struct Located {
-    std::string group;       // of the failures: reports/results/groups.h
-    std::uint64_t seed = 0;  // of the first failure
+    std::string group;       // the failures' signature group (reports/results/groups.h)
+    std::uint64_t seed = 0;  // the seed of the first failure
     std::uint64_t runs = 0;
     std::uint64_t failures = 0;
     std::vector<SuspectFunction> functions;  // the most suspicious one first
 };
 
-/// Needs has_coverage(). Error: a message.
+/// Runs the seeds and ranks the broker's functions. Requires has_coverage(). The error is a message
+/// for the user.
 tl::expected<Located, std::string> locate(const LocateOptions& options);
 
 }  // namespace brokersim

@@ -97,7 +97,7 @@ void StepRecorder::on_node(std::uint32_t node, std::uint32_t /*incarnation*/, No
         }
         begin_step(WorkKind::node_start, 1);
     } else if (change == NodeChange::broke) {
-        end_step(node);  // a CHECK failed within the step
+        end_step(node);  // the node has stopped after a fatal disk error
     }
 }
 

@@ -11,8 +11,8 @@
 
 namespace brokersim {
 
-/// What a step handled: the kind of event, and of the message or request in it. Steps of different
-/// kinds run different code.
+/// Classifies a step by the kind of its event, and of the message or request in it. Steps of
+/// different kinds run different code.
 using StepKind = std::uint32_t;
 
 struct CoveredStep {
@@ -20,23 +20,24 @@ struct CoveredStep {
     std::vector<Block> blocks;
 };
 
-/// How often each block runs in the steps of each kind.
+/// The baseline: how often each block runs in the steps of each kind.
 class UsualCode {
 public:
     void add(const CoveredStep& step);
-    /// The share of the steps of that kind in which the block runs, with a little doubt: neither 0
-    /// nor 1.
+    /// The fraction of the steps of that kind in which the block runs, smoothed so that it is never
+    /// 0 or 1.
     [[nodiscard]] double share(StepKind kind, Block block) const;
 
 private:
     struct Steps {
         std::uint64_t count = 0;
-        std::vector<std::uint32_t> with;  // by block
+        std::vector<std::uint32_t> with;  // by block: the number of steps in which it ran
     };
     std::map<StepKind, Steps> kinds_;
 };
 
-/// Where a run began to fail. node: from 1; 0: not known, all of them count.
+/// Where a run began to fail. node: from 1; 0 if unknown, in which case the steps of all nodes
+/// count.
 struct FailurePlace {
     std::uint64_t event = UINT64_MAX;
     std::uint32_t node = 0;
@@ -51,8 +52,8 @@ public:
     StepRecorder(UsualCode& usual, const FailurePlace& failure)
         : usual_{usual}, failure_{failure} {}
 
-    /// The last steps up to the failure, the newest one first; the last of them is the start of the
-    /// process, since a broker goes on with what it recovered.
+    /// The last steps up to the failure, the newest one first. The final element is the start of
+    /// the process, since a bug in recovery can show much later.
     [[nodiscard]] std::deque<CoveredStep> last_steps() const;
 
     void on_event(std::uint64_t number, Time time, const Work& work) override;

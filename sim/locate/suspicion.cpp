@@ -1,4 +1,4 @@
-// The surprise of each block, and from blocks to functions.
+// Computes the surprisal of each block, and aggregates blocks into functions.
 #include "sim/locate/suspicion.h"
 
 #include <algorithm>
@@ -9,11 +9,12 @@
 namespace brokersim {
 namespace {
 
-// A bug shows at once or some steps later. Short windows favour what ran last.
+// Window lengths in steps before the failure. A bug shows at once or some steps later; the short
+// windows favour the code that ran last.
 constexpr std::size_t windows[] = {1, 2, 3, 4, 6, 8, 12, 16, StepRecorder::steps_kept};
 
-/// A function is as suspicious as the mean of so many of its lines, so that one rare branch does
-/// not decide.
+/// A function's score is the mean of its top lines, this many, so that one rare branch does not
+/// decide.
 constexpr std::size_t lines_of_function = 3;
 
 }  // namespace
@@ -27,7 +28,7 @@ void Suspicion::add(const std::deque<CoveredStep>& steps, const UsualCode& usual
         }
     }
     for (const auto& [block, age] : newest) {
-        double absent = 1;  // the chance that such steps do without the block
+        double absent = 1;  // the baseline probability that no step in the window runs the block
         double bits = 0;
         std::size_t from = 0;
         for (std::size_t const window : windows) {
@@ -68,7 +69,7 @@ std::vector<SuspectFunction> rank_functions(const std::vector<double>& bits,
         for (const auto& [line, of_line] : lines) {
             best.emplace_back(of_line, line);
         }
-        // Of lines that always run together, the first: the last is often a closing brace.
+        // Among lines with equal scores prefer the first, since the last is often a closing brace.
         std::sort(best.begin(), best.end(), [](const auto& a, const auto& b) {
             return a.first != b.first ? a.first > b.first : a.second < b.second;
         });

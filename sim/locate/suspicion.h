@@ -16,7 +16,8 @@ public:
     /// steps: the last ones before a failure, the newest one first.
     void add(const std::deque<CoveredStep>& steps, const UsualCode& usual);
 
-    /// By block: how surprising it is that the block ran before the failures, in bits, on average.
+    /// By block: the surprisal, in bits, of its running just before a failure, averaged over the
+    /// failures.
     [[nodiscard]] std::vector<double> of_blocks() const;
 
 private:
@@ -26,8 +27,8 @@ private:
 
 /// A place in the sources of the broker.
 struct CodePlace {
-    std::string function;  // empty: of no function of a broker's source file
-    std::string file;      // broker_core/wal/wal.cpp
+    std::string function;  // empty: the address is in no function of a broker source file
+    std::string file;      // such as broker_core/wal/wal.cpp
     std::uint32_t line = 0;
 };
 
@@ -36,7 +37,7 @@ struct SuspectFunction {
     double bits = 0;
 };
 
-/// Functions by falling suspicion. places: of each block.
+/// Ranks the functions, the most suspicious one first. bits and places are indexed by block.
 std::vector<SuspectFunction> rank_functions(const std::vector<double>& bits,
                                             const std::vector<CodePlace>& places);
 

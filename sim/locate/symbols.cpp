@@ -37,7 +37,7 @@ std::string short_name(std::string name) {
     return name.substr(name.rfind(' ', template_arguments) + 1);
 }
 
-/// Nothing if the line is not of a source file of the broker.
+/// Parses one frame of addr2line's output; nullopt if it is not in a .cpp file of the broker.
 std::optional<CodePlace> frame_of(const std::string& function, std::string_view at) {
     std::size_t const begin = at.rfind(broker_sources);
     std::size_t const colon = at.rfind(':');
@@ -59,7 +59,7 @@ public:
         at->second.first = std::min(at->second.first, place.line);
         at->second.second = std::max(at->second.second, place.line);
     }
-    /// The smallest one around the line; empty: none.
+    /// The name of the smallest function that spans the line; empty if there is none.
     [[nodiscard]] std::string around(const CodePlace& place) const {
         std::string found;
         std::uint32_t least = UINT32_MAX;
@@ -115,7 +115,7 @@ std::vector<CodePlace> parse_places(const std::string& printed) {
 
 tl::expected<std::vector<CodePlace>, std::string> places_of(
     const std::string& executable, const std::vector<std::uint64_t>& addresses) {
-    constexpr std::size_t at_once = 4096;  // what a command line may hold
+    constexpr std::size_t at_once = 4096;  // addresses per call, to fit on a command line
     std::string printed;
     for (std::size_t first = 0; first < addresses.size(); first += at_once) {
         std::vector<std::string> command = {"addr2line", "-a", "-f", "-C", "-i", "-e", executable};
