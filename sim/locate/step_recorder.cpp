@@ -26,10 +26,12 @@ double UsualCode::share(StepKind kind, Block block) const {
 
 void StepRecorder::begin_step(WorkKind kind, std::uint8_t detail) {
     step_.kind = (static_cast<StepKind>(kind) << 8U) | detail;
+    is_in_step_ = true;
     begin_coverage();
 }
 
 void StepRecorder::end_step(std::uint32_t node) {
+    is_in_step_ = false;
     if (event_ > failure_.event) {
         return;
     }
@@ -96,8 +98,8 @@ void StepRecorder::on_node(std::uint32_t node, std::uint32_t /*incarnation*/, No
             start_ = step_;
         }
         begin_step(WorkKind::node_start, 1);
-    } else if (change == NodeChange::broke) {
-        end_step(node);  // the node has stopped after a fatal disk error
+    } else if (change == NodeChange::crashed && event_ == failure_.event && is_in_step_) {
+        end_step(node);  // a failed CHECK aborts the step, so on_step() does not follow
     }
 }
 

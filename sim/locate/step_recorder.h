@@ -73,6 +73,7 @@ private:
     FailurePlace failure_;
     std::uint64_t event_ = 0;
     CoveredStep step_;
+    bool is_in_step_ = false;  // step_ has begun and is not recorded yet
     std::deque<CoveredStep> last_;
     CoveredStep start_;
     /// By link: the kind of each message on it, in the order of sending.

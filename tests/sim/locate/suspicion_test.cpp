@@ -99,4 +99,19 @@ TEST_CASE("locate: addresses become functions of the broker's source files", "[s
     CHECK(places[4].function.empty());
 }
 
+TEST_CASE("locate: the step that a failed CHECK aborts is the newest step of the failure") {
+    UsualCode usual;
+    StepRecorder recorder{usual, FailurePlace{.event = 5, .node = 1}};
+    recorder.on_event(3, Time{}, Work{});
+    recorder.on_node(1, 1, NodeChange::crashed);  // an injected crash is no step
+    CHECK(recorder.last_steps().size() == 1);     // only the start of the process
+
+    recorder.on_event(5, Time{}, Work{});
+    recorder.on_disk(1, 2);
+    recorder.on_node(1, 2, NodeChange::crashed);
+    std::deque<CoveredStep> const steps = recorder.last_steps();
+    REQUIRE(steps.size() == 2);
+    CHECK(steps.front().kind == static_cast<StepKind>(WorkKind::disk_done) << 8U);
+}
+
 }  // namespace brokersim
