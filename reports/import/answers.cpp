@@ -1,5 +1,6 @@
-// A word such as "ok" means the same everywhere. What true, 1, 200 or an empty cell mean depends on
-// the name of the column and on its other answers; an unknown word is decided by offsets, or asked.
+// A word such as "ok" means the same everywhere. The meaning of true, 1, 200 or an empty cell
+// depends on the column's name and its other cells. For an unknown word the offsets decide, or
+// `check` asks the user.
 #include "reports/import/answers.h"
 
 #include "files/alike.h"
@@ -16,14 +17,15 @@
 namespace brokersim::reports::lists {
 namespace {
 
-/// An answer without the marks that --sent-columns reads as something else.
+/// The cell without the characters that are syntax in the value of --sent-columns.
 std::string as_option_word(std::string_view cell) {
     std::string word{unquoted(cell)};
     std::erase_if(word, [](char c) { return c == ',' || c == '=' || c == '\''; });
     return word;
 }
 
-/// The numberings that a column of answers may use, each as its test for success.
+/// The numeric conventions that an answer column may follow (error codes, booleans, HTTP status,
+/// offsets), each as a predicate that is true for a success.
 std::vector<bool (*)(std::int64_t)> numberings_of(const Column& column, const std::string& name,
                                                   bool names_errors, bool names_success) {
     auto* const error_codes = +[](std::int64_t number) { return number == 0; };
@@ -43,7 +45,7 @@ std::vector<bool (*)(std::int64_t)> numberings_of(const Column& column, const st
     bool const all_differ = numbers.size() == count && count > 2;
     constexpr std::size_t error_codes_max = 10;
     if (contains_any(name, "timeout") && !numbers.empty() && numbers.back() > 1) {
-        return {error_codes, offsets};  // they may be durations
+        return {error_codes, offsets};  // the numbers may be durations
     }
     if (names_errors || numbers.empty() || (numbers.back() == 0 && !names_success)) {
         return {error_codes};
@@ -63,6 +65,7 @@ std::vector<bool (*)(std::int64_t)> numberings_of(const Column& column, const st
             numbers.back() == 2 ? librdkafka_status : error_codes};
 }
 
+/// Classifies every distinct cell of one answer column.
 class AnswerColumn {
 public:
     AnswerColumn(const Column& column, const std::vector<std::string>& success_words)
@@ -75,7 +78,7 @@ public:
                          contains_any(name_, "ack ok success deliver");
         numberings_ = numberings_of(column, name_, names_errors_, names_success_);
         for (const std::string& word : success_words) {
-            told_.insert(folded(as_option_word(word)));
+            success_words_.insert(folded(as_option_word(word)));
         }
         std::unordered_map<std::string_view, Word> words;
         for (std::string_view const cell : column.cells) {
@@ -89,12 +92,12 @@ public:
             if (word == Word::none || word == Word::nothing) {
                 empty_cells_.insert(cell);
             } else {
-                answers_[cell] = as_told(cell, of_word(cell, word));
+                answers_[cell] = apply_success_words(cell, answer_of_word(cell, word));
                 has_success = has_success || answers_[cell] == Answer::stored;
             }
         }
         for (std::string_view const cell : empty_cells_) {
-            answers_[cell] = as_told(cell, of_empty(words[cell], has_success));
+            answers_[cell] = apply_success_words(cell, answer_of_empty(words[cell], has_success));
         }
     }
 
@@ -102,29 +105,31 @@ public:
     [[nodiscard]] bool is_empty(std::size_t row) const {
         return empty_cells_.contains(column_.cells[row]);
     }
-    /// Such as the word "sent" in each line of a log, but not "ok" under a heading.
+    /// Whether the column has one value that tells nothing, such as "sent" in each line of a log.
+    /// "ok" under a heading does tell something.
     [[nodiscard]] bool says_nothing() const {
         return answers_.size() == 1 && answer(0) != Answer::aborted &&
                !(has_strong_words_ && !name_.empty());
     }
 
 private:
-    /// If the user names the successes, the other unknown answers are failures.
-    [[nodiscard]] Answer as_told(std::string_view cell, Answer answer) const {
-        return told_.empty()                                  ? answer
-               : told_.contains(folded(as_option_word(cell))) ? Answer::stored
-               : answer == Answer::unknown                    ? Answer::failed
-                                                              : answer;
+    /// Applies the success words of --sent-columns. If there are any, all other unknown answers are
+    /// failures.
+    [[nodiscard]] Answer apply_success_words(std::string_view cell, Answer answer) const {
+        return success_words_.empty()                                  ? answer
+               : success_words_.contains(folded(as_option_word(cell))) ? Answer::stored
+               : answer == Answer::unknown                             ? Answer::failed
+                                                                       : answer;
     }
 
-    [[nodiscard]] Answer of_empty(Word word, bool has_success) const {
+    [[nodiscard]] Answer answer_of_empty(Word word, bool has_success) const {
         return names_errors_ || (name_.empty() && !has_success) ? Answer::stored
                : !has_success                                   ? Answer::unknown
                : word == Word::none                             ? Answer::open
                                                                 : Answer::failed;
     }
 
-    [[nodiscard]] Answer of_truth(bool is_true) const {
+    [[nodiscard]] Answer answer_of_boolean(bool is_true) const {
         if (contains_any(name_, "abort commit") && is_true == names_errors_) {
             return Answer::aborted;
         }
@@ -136,7 +141,7 @@ private:
                                                    : Answer::failed;
     }
 
-    [[nodiscard]] Answer of_word(std::string_view cell, Word word) const {
+    [[nodiscard]] Answer answer_of_word(std::string_view cell, Word word) const {
         if (auto const number = plain_number(unquoted(cell)); number >= 0) {
             auto const successes = std::ranges::count_if(
                 numberings_, [&](auto* is_success) { return is_success(*number); });
@@ -149,15 +154,15 @@ private:
         if (word == Word::stored || is_time_of_ack || (word == Word::sent && !has_strong_words_)) {
             return Answer::stored;
         }
-        return word == Word::yes || word == Word::no ? of_truth(word == Word::yes)
+        return word == Word::yes || word == Word::no ? answer_of_boolean(word == Word::yes)
                : word == Word::failed                ? Answer::failed
                : word == Word::aborted               ? Answer::aborted
                                                      : Answer::unknown;
     }
 
     const Column& column_;
-    std::string name_;  // folded
-    std::set<std::string> told_;
+    std::string name_;  // normalised by folded()
+    std::set<std::string> success_words_;
     std::vector<bool (*)(std::int64_t)> numberings_;
     std::unordered_map<std::string_view, Answer> answers_;  // by cell
     std::set<std::string_view> empty_cells_;
@@ -166,10 +171,11 @@ private:
     bool has_strong_words_ = false;
 };
 
-/// By the index of their column.
+/// Keyed by column index.
 using AnswerColumns = std::map<std::size_t, AnswerColumn>;
 
-/// The answer of a row, and the column that gives it. An empty cell says less than one beside it.
+/// Combines the answer columns of a row into one answer, and returns the column that decided.
+/// Non-empty cells override empty ones; cells that disagree give Answer::unknown.
 std::pair<Answer, std::size_t> combined(const AnswerColumns& columns, std::size_t row) {
     std::optional<std::pair<Answer, std::size_t>> found;
     for (const auto& [index, column] : columns) {
@@ -237,7 +243,8 @@ Answers read_answers(const Table& table, const Reading& reading,
         answers.by_row.push_back(contradicts ? Answer::open : answer);
     }
     if (offsets.empty()) {
-        // One unknown word for all messages acknowledges none, which the report says.
+        // If all rows have the same unknown word, no message counts as acknowledged; the report
+        // says so.
         if (unknown.size() == table.lines.size() && std::ranges::all_of(columns, says_nothing)) {
             std::ranges::fill(answers.by_row, Answer::failed);
         }

@@ -1,4 +1,4 @@
-// The outcome of each sent message, by the answers of its list.
+// Decides from the answer columns of the sent list whether the broker stored each message.
 #pragma once
 
 #include "reports/import/columns.h"
@@ -7,22 +7,23 @@ namespace brokersim::reports::lists {
 
 enum class Answer : std::uint8_t {
     stored,
-    failed,   // or not answered: the message may be in the log or not
-    aborted,  // with its transaction
-    open,     // stored or failed: None beside ok is no error, or no answer
-    unknown,  // only the user can tell
+    failed,   // failed or unanswered: the message may or may not be in the log
+    aborted,  // its transaction was aborted
+    open,     // ambiguous: None in a column that also has ok means either no error or no reply
+    unknown,  // an unrecognised answer: `check` must ask the user
 };
 
 struct Answers {
     std::vector<Answer> by_row;
-    /// About the first answer whose meaning is unknown; empty: there is none.
+    /// The question to ask about an unrecognised answer; empty if all answers are recognised.
     std::string question;
-    /// Offsets decided what several different answers mean. One of them may be an abort.
+    /// Several different answers count as successes only because offsets accompany them. One of
+    /// them may really mean an abort.
     bool is_by_offsets = false;
 };
 
-/// offsets: by row; empty if the list has none. Without a column of answers, a message is stored
-/// unless its offset is missing.
+/// offsets: one per row; empty if the list has none. If the list has no answer column, a message
+/// counts as stored unless its offset is missing.
 [[nodiscard]] Answers read_answers(const Table& table, const Reading& reading,
                                    std::span<const std::int64_t> offsets);
 

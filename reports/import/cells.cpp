@@ -1,5 +1,5 @@
-// Reads numbers without rounding, and looks answers up in vocabularies. A word that no vocabulary
-// has means nothing here: `check` asks for it.
+// Parses numbers without rounding, and looks answers up in word lists. An unlisted word is
+// Word::unknown, and `check` may ask the user about it.
 #include "reports/import/cells.h"
 
 #include "files/alike.h"
@@ -26,12 +26,12 @@ constexpr std::string_view no_words =
     "false f no n off nein non nee nao nie faux falso falsch onwaar нет ложь 否 いいえ ✗ ✘ ✖ ❌ ❎ "
     "👎";
 constexpr std::string_view negations = "not no never without didn wasn nicht kein keine ohne pas";
-/// These do not change a success, as in "ok after 12 ms".
+/// Words that may accompany a success without changing its meaning, as in "ok after 12 ms".
 constexpr std::string_view filler_words =
     "the message record in after at on by to was is has been and all offset partition broker "
     "brokers leader http code status received ms us s seconds retries attempts retry attempt "
     "created sent accepted";
-// The following are compared with all letters and digits of an answer, joined.
+// The lists below are matched against an answer with its spaces and punctuation removed.
 constexpr std::string_view no_error_names =
     "noerror noerrors noerr errnoerror errornone errorcodenone errorsnone errcodenone errornull "
     "errornil errorcode0 errorcodenoerror error0 errors0 err0 0errors 0error errno0 errorfalse "
@@ -72,7 +72,7 @@ Word word_of_phrase(const std::vector<std::string>& words) {
         return Word::aborted;
     }
     if (contains_any(joined, error_parts)) {
-        // "ok after a timeout" and "no timeout" leave it open, unlike "ack timeout".
+        // "ok after a timeout" and "no timeout" are ambiguous; "ack timeout" is a failure.
         const std::string& first = words.front();
         bool const names_class =
             contains_any(first, "exception") || (first.ends_with("error") && first != "error");
@@ -132,7 +132,7 @@ std::optional<std::int64_t> formatted_number(std::string_view cell) {
 std::optional<PartitionCell> partition_cell(std::string_view cell) {
     std::string_view topic;
     std::optional<std::int64_t> number = formatted_number(cell);
-    if (!number && (says_no_place(cell) || cell.ends_with("--1") || cell.ends_with("[-1]"))) {
+    if (!number && (is_placeholder(cell) || cell.ends_with("--1") || cell.ends_with("[-1]"))) {
         return PartitionCell{};
     }
     if (!number) {
@@ -167,7 +167,7 @@ Word word_of(std::string_view cell) {
     return text.empty() ? Word::nothing : word_of_phrase(words_in(text));
 }
 
-bool says_no_place(std::string_view cell) {
+bool is_placeholder(std::string_view cell) {
     Word const word =
         has_digit(cell) && cell.find(' ') == cell.npos ? Word::unknown : word_of(cell);
     return word == Word::none || word == Word::nothing || word == Word::failed;

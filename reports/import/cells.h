@@ -1,4 +1,4 @@
-// Parses one cell beside a payload: a number, a partition, or a word of an answer.
+// Parses the cells that accompany a payload: numbers, partitions and answer words.
 #pragma once
 
 #include <cstdint>
@@ -9,23 +9,25 @@
 
 namespace brokersim::reports::lists {
 
-/// 12, -1, and 12.0 as pandas prints it.
+/// Parses an integer: 12, -1, or 12.0 as pandas prints it.
 [[nodiscard]] std::optional<std::int64_t> plain_number(std::string_view cell);
-/// Also 1.2E+01, and 1,200 with any mark between the thousands, as spreadsheets print them.
+/// Like plain_number(), but also parses spreadsheet forms: 1.2E+01, and 1,200 with any thousands
+/// separator.
 [[nodiscard]] std::optional<std::int64_t> formatted_number(std::string_view cell);
 
 struct PartitionCell {
-    std::string_view topic;    // empty: the cell names none
+    std::string_view topic;    // empty if the cell names no topic
     std::int32_t number = -1;  // negative: the message got no partition
 };
-/// Reads 0, orders-0 and orders [0].
+/// Parses the forms "0", "orders-0" and "orders [0]".
 [[nodiscard]] std::optional<PartitionCell> partition_cell(std::string_view cell);
 
+/// The meaning of an answer cell, taken by itself.
 enum class Word : std::uint8_t {
     stored,
-    sent,  // stored, unless other answers of its column say more
+    sent,  // counts as stored, unless its column also has words such as "acked"
     failed,
-    aborted,  // with its transaction
+    aborted,  // the transaction was aborted
     yes,
     no,
     none,     // None, null: no error, or no answer
@@ -34,12 +36,13 @@ enum class Word : std::uint8_t {
     unknown,
 };
 [[nodiscard]] Word word_of(std::string_view cell);
-/// Whether a cell under "partition" or "offset" says that the message has none.
-[[nodiscard]] bool says_no_place(std::string_view cell);
+/// Whether a partition or offset cell holds a placeholder (None, N/A, an error) instead of a
+/// number.
+[[nodiscard]] bool is_placeholder(std::string_view cell);
 
-/// The words of a folded text.
+/// Splits a text that folded() has normalised into its words.
 [[nodiscard]] std::vector<std::string> words_in(std::string_view text);
-/// vocabulary: words between blanks.
+/// vocabulary: a space-separated list of words.
 [[nodiscard]] bool is_in(std::string_view vocabulary, std::string_view word);
 [[nodiscard]] bool contains_any(std::string_view text, std::string_view vocabulary);
 

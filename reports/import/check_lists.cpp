@@ -1,4 +1,4 @@
-// Judges each pair of readings that fits, and asks if their verdicts differ.
+// Judges every plausible pair of readings, and asks the user to choose if their verdicts differ.
 #include "reports/import/check_lists.h"
 
 #include "files/alike.h"
@@ -108,7 +108,7 @@ tl::expected<ListVerdict, Question> check_texts(const ListCheck& check, std::str
                                             : "a question";
         results.try_emplace(result, &pair, std::move(outcome));
     }
-    // A reading with cells that make no sense does not fit, if another one makes sense of them.
+    // Discard readings with unintelligible cells if another reading makes sense of the lists.
     if (knows_answers) {
         results.erase(unknown_answers);
     }

@@ -1,8 +1,9 @@
-// `brokersim check --csv SENT RECEIVED`: judges the two lists that people have of a run.
+// `brokersim check --csv SENT RECEIVED`: judges a run from lists of sent and received messages.
 //
-// The way of the data: formats.h reads a text as tables, columns.h gives their columns roles,
-// detection.h keeps the pairs of readings that fit, messages.h and verdict.h judge each pair, and
-// list_report.h words the verdict. If the pairs get different verdicts, `check` gives none.
+// Data flow: formats.h parses a text into tables, columns.h assigns roles to their columns,
+// detection.h picks the plausible pairs of readings, messages.h and verdict.h judge each pair, and
+// list_report.h prints the verdict. If the pairs get different verdicts, `check` gives none and
+// asks the user for the formats.
 #pragma once
 
 #include "reports/import/verdict.h"

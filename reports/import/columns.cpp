@@ -1,5 +1,5 @@
-// Profiles each column once. Without names, numbers are partitions and offsets in Kafka's order,
-// and known words are answers.
+// Computes statistics for each column once. Without a heading, numeric columns are taken for
+// partition and offset, in that order, and columns of known words for answers.
 #include "reports/import/columns.h"
 
 #include "files/alike.h"
@@ -40,7 +40,7 @@ struct Profile {
             } else if (texts.size() < texts_max && std::ranges::count(texts, cell) == 0) {
                 texts.push_back(cell);
                 words.push_back(cell.find_first_of("{[") == 0 ? Word::unknown : word_of(cell));
-                first_text = first_text || says_no_place(cell) ? first_text : row;
+                first_text = first_text || is_placeholder(cell) ? first_text : row;
             }
         }
         low = std::min(low, high);
@@ -52,7 +52,8 @@ struct Profile {
     [[nodiscard]] bool repeats() const {
         return (is_numeric() ? range() : texts.size()) <= rows / 2 && texts.size() < texts_max;
     }
-    /// Milliseconds since 1970 are as dense as offsets; finer times are not.
+    /// Whether the column holds timestamps. Epoch milliseconds are recognised by their magnitude;
+    /// finer units must also be too sparse to be offsets.
     [[nodiscard]] bool has_times() const {
         constexpr std::int64_t milliseconds = 100'000'000'000;
         return is_numeric()
@@ -66,7 +67,7 @@ struct Profile {
         return numbers == 0 && !has_times() && texts.size() < texts_max &&
                (repeats() || std::ranges::none_of(texts, has_digit));
     }
-    /// How many different cells it has at most, or texts_max.
+    /// An upper bound on the number of distinct cells, capped at texts_max.
     [[nodiscard]] std::size_t variety() const {
         return std::min(texts.size() + std::min(numbers, range()), texts_max);
     }
@@ -81,9 +82,10 @@ struct Profile {
     std::int64_t high = 0;
     bool has_negative = false;
     bool rises_by_one = true;
-    std::vector<std::string_view> texts;    // the first different cells that are no numbers
-    std::vector<Word> words;                // of these
-    std::optional<std::size_t> first_text;  // the first row that could not be one of a place
+    std::vector<std::string_view> texts;  // the first distinct non-numeric cells
+    std::vector<Word> words;              // word_of() each of `texts`
+    /// The first row whose cell cannot be a partition or an offset.
+    std::optional<std::size_t> first_text;
 };
 
 class RoleFinder {
@@ -114,7 +116,8 @@ private:
         return std::ranges::any_of(named_, &std::optional<Role>::has_value);
     }
 
-    /// Whether a key or an id tells messages apart that the column named "value" does not.
+    /// Whether this column, such as a key or an id, distinguishes messages that the column named
+    /// "value" does not.
     [[nodiscard]] bool may_be_id(std::size_t column) const {
         const Profile& id = profiles_[column];
         const Profile& value = profiles_[static_cast<std::size_t>(
@@ -124,8 +127,9 @@ private:
                id.variety() >= value.variety() + (side_ == Side::sent ? 1 : 0);
     }
 
-    /// Numbers are messages only at the end of a consumer's line, or if no other column can be and
-    /// they do not stand between two other numbers.
+    /// Whether this column may hold the payloads. A numeric column may only if it is the last one
+    /// of the received list, or if no other column qualifies and it is not between two numeric
+    /// columns.
     [[nodiscard]] bool may_hold_messages(std::size_t column) const {
         if (names(Role::value)) {
             return named_[column] == Role::value || may_be_id(column);
@@ -134,26 +138,26 @@ private:
             (side_ == Side::received && column + 1 == named_.size())) {
             return !named_[column];
         }
-        auto const is_place = [](const Profile& one) {
+        auto const is_position = [](const Profile& one) {
             return one.is_numeric() && !one.has_times();
         };
         auto const at = profiles_.begin() + static_cast<std::ptrdiff_t>(column);
         // Beside partitions and offsets, a text may be a topic or a key.
-        bool const has_places = std::ranges::count_if(profiles_, is_place) > 2;
+        bool const has_positions = std::ranges::count_if(profiles_, is_position) > 2;
         return std::ranges::all_of(
                    profiles_,
                    [&](const Profile& one) {
                        return one.is_numeric() || one.has_times() ||
                               (one.has_answers() && (one.repeats() || one.texts.size() < 4)) ||
-                              (has_places && (one.repeats() || at + 1 == profiles_.end()));
+                              (has_positions && (one.repeats() || at + 1 == profiles_.end()));
                    }) &&
-               (std::none_of(profiles_.begin(), at, is_place) ||
-                std::none_of(at + 1, profiles_.end(), is_place));
+               (std::none_of(profiles_.begin(), at, is_position) ||
+                std::none_of(at + 1, profiles_.end(), is_position));
     }
 
     [[nodiscard]] bool holds_answers(std::size_t column) const {
         const Profile& profile = profiles_[column];
-        if (side_ == Side::received) {  // only to notice that the lists are swapped, or share them
+        if (side_ == Side::received) {  // only to detect swapped lists, or a column that both have
             return profile.has_answers() && (named_[column] || !profile.has(Word::unknown));
         }
         return named_[column] || profile.has(Word::aborted) ||
@@ -181,7 +185,7 @@ private:
             }
             found.columns.push_back({role, table_.columns[i].name});
         }
-        find_places(numeric, found);
+        find_positions(numeric, found);
         for (std::size_t i = 0; i < named_.size(); ++i) {
             found.skips_text = found.skips_text || (found.columns[i].role == Role::other &&
                                                     !named_[i] && !profiles_[i].has_times());
@@ -190,8 +194,9 @@ private:
         return found;
     }
 
-    void find_places(std::vector<std::size_t> numeric, Reading& found) const {
-        // pandas and nl number the rows. A consumer's list may well begin with the offsets.
+    void find_positions(std::vector<std::size_t> numeric, Reading& found) const {
+        // Skip the row numbers that pandas and nl add. In the received list, a first column that
+        // counts from 0 may be the offsets instead.
         if (!numeric.empty() && numeric.front() == 0 && profiles_[0].rises_by_one &&
             profiles_[0].low <= 1 && numeric.size() != 2 &&
             (numeric.size() > 2 || side_ == Side::sent || profiles_[0].low == 1)) {
@@ -246,7 +251,7 @@ private:
     const Table& table_;
     Side side_;
     std::vector<Profile> profiles_;           // by column
-    std::vector<std::optional<Role>> named_;  // likewise
+    std::vector<std::optional<Role>> named_;  // by column: the role that its name implies
 };
 
 OrMisfit<std::vector<Reading>> reading_by_option(const Table& table, const Format& format,

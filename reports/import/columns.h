@@ -1,4 +1,4 @@
-// Gives the columns of a table their roles: by an option, else by their names, else by their cells.
+// Assigns roles to a table's columns: from an option, else from the heading, else from the cells.
 #pragma once
 
 #include "reports/import/formats.h"
@@ -10,37 +10,37 @@ enum class Side : std::uint8_t { sent, received };
 
 struct ColumnRole {
     Role role = Role::other;
-    std::string name = {};  // of the column; empty in an option: columns count in their order
+    std::string name = {};  // the column's name; empty in an option that lists the columns in order
 
     friend bool operator==(const ColumnRole&, const ColumnRole&) = default;
 };
 
 /// The value of --sent-columns or --received-columns.
 struct ColumnsOption {
-    std::vector<ColumnRole> columns;         // empty: nothing
+    std::vector<ColumnRole> columns;         // empty if the option was not given
     std::vector<std::string> success_words;  // answers that mean that the message was stored
 };
 /// Reads "partition,offset,value", "value,-,answer=done=saved" and "value:order,answer:state=done".
 [[nodiscard]] tl::expected<ColumnsOption, std::string> parse_columns(std::string_view text);
 
-/// One way to read a list.
+/// One interpretation of a list: a format, and a role for each column.
 struct Reading {
     enum class Origin : std::uint8_t { cells, names, option };
 
     Format format;
     std::vector<ColumnRole> columns;
-    Origin origin = Origin::cells;  // of the roles
+    Origin origin = Origin::cells;  // where the roles come from
     std::vector<std::string> success_words = {};
-    bool skips_text = false;  // the cells do not say what some column beside the messages is
-    /// A column with a few different cells, in a list without answers.
+    bool skips_text = false;  // a column was ignored, or given a role, on weak evidence
+    /// In a list without an answer column: a column with few distinct values, which may be one.
     std::optional<std::size_t> possible_answers = {};
 
     [[nodiscard]] std::optional<std::size_t> column_of(Role role) const;
     [[nodiscard]] bool has(Role role) const { return column_of(role).has_value(); }
     void ignore(Role role);
-    /// "value, -, answer (csv:,)"
+    /// Describes the reading for a report: "value, -, answer (format csv:,)".
     [[nodiscard]] std::string in_words() const;
-    /// The options that select this reading, for a shell.
+    /// The shell-quoted command-line options that select this reading.
     [[nodiscard]] std::string options(Side side) const;
 };
 

@@ -90,7 +90,7 @@ bool add_split_row(Table& table, std::string_view line, std::uint32_t number, co
     for (std::size_t column = 0; column < cells.size(); ++column) {
         table.set(column, cells[column]);
     }
-    // An editor removes the blank before an empty payload.
+    // Accept a missing last cell: editors strip the trailing space before an empty payload.
     return is_whole || (separator == " " && !cells[layout.before - 1].empty());
 }
 
@@ -98,7 +98,7 @@ bool is_border(std::string_view line) {
     return line.find("--") != line.npos && line.find_first_not_of("+-|: ") == line.npos;
 }
 
-/// "(4 rows)" or "4 rows in set (0.00 sec)"
+/// Whether the line is the footer of psql or mysql: "(4 rows)" or "4 rows in set (0.00 sec)".
 bool is_row_count(std::string_view line) {
     line.remove_prefix(line.starts_with('(') ? 1 : 0);
     std::size_t const end = line.find(" row");
@@ -148,9 +148,8 @@ OrMisfit<Table> read_split(std::string_view text, const Layout& layout) {
     if (table.columns.size() == 1 && layout.argument != " " &&
         !has_digit(table.columns[0].cells[0])) {
         split_line(table.columns[0].cells[0], layout.argument, columns_max, cells);
-        if (cells.size() > 1 && count_sure_names(cells) > 0) {
-            table.columns[0].cells[0] =
-                "value";  // the heading of a file whose rows are the payloads
+        if (cells.size() > 1 && count_heading_names(cells) > 0) {
+            table.columns[0].cells[0] = "value";  // each whole row is a payload
         }
     }
     return take_heading(std::move(table));

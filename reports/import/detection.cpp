@@ -2,7 +2,7 @@
 #include "reports/import/detection.h"
 
 #include "files/escape.h"
-#include "reports/import/doubts.h"
+#include "reports/import/input_warnings.h"
 
 #include <fmt/format.h>
 
@@ -24,13 +24,14 @@ struct Candidate {
     Reading reading;
     std::size_t messages = 0;
     std::size_t distinct = 0;
-    std::vector<Fingerprint> prints = {};  // of each different message, by hash
-    bool lacks_offsets = false;            // some rows have none, as failed sends have
-    bool may_be_offsets = false;  // numbers before another column are taken for the messages
+    std::vector<Fingerprint> fingerprints = {};  // one per distinct message, sorted by hash
+    bool lacks_offsets = false;                  // some rows have no offset, as after a failed send
+    /// The payload column is numeric and not last, so it may really hold offsets.
+    bool may_be_offsets = false;
 
     std::vector<std::string> last_messages = {};  // without quotes and escapes
 
-    /// Whether the other reading takes a part of these messages, and not just another column.
+    /// Whether the other reading's messages are substrings of these, rather than another column.
     [[nodiscard]] bool contains(const Candidate& other) const {
         constexpr std::size_t compared_bytes = 100;
         for (std::size_t i = 0; i < std::min(last_messages.size(), other.last_messages.size());
@@ -42,13 +43,14 @@ struct Candidate {
         }
         return true;
     }
-    /// Whether it takes a word that most lines share for the message, and skips the rest.
+    /// Whether the reading takes a word that most lines share for the message, and ignores the rest
+    /// of the line.
     [[nodiscard]] bool is_fragment() const {
         return reading.skips_text && (distinct < 2 || 4 * distinct <= messages);
     }
 };
 
-/// Equal for readings that give the same messages, places and answers.
+/// A hash that is equal for readings that give the same messages, positions and answers.
 std::size_t digest_of(const Table& table, const Reading& reading) {
     std::size_t digest = static_cast<std::size_t>(reading.origin);
     for (std::size_t i = 0; i < reading.columns.size(); ++i) {
@@ -65,11 +67,11 @@ Candidate candidate_of(const Table& table, Reading reading) {
     Candidate candidate{std::move(reading)};
     if (auto const column = candidate.reading.column_of(Role::value)) {
         const auto& cells = table.columns[*column].cells;
-        candidate.prints.reserve(cells.size());
+        candidate.fingerprints.reserve(cells.size());
         for (std::string_view const cell : cells) {
             if (!cell.empty()) {
                 auto const quotes = static_cast<std::size_t>(std::ranges::count(cell, '"'));
-                candidate.prints.push_back(
+                candidate.fingerprints.push_back(
                     {std::hash<std::string_view>{}(cell), cell.size() - quotes});
             }
         }
@@ -84,14 +86,16 @@ Candidate candidate_of(const Table& table, Reading reading) {
     if (auto const column = candidate.reading.column_of(Role::offset)) {
         candidate.lacks_offsets = !std::ranges::all_of(table.columns[*column].cells, is_digits);
     }
-    candidate.messages = candidate.prints.size();
-    std::ranges::sort(candidate.prints, {}, &Fingerprint::hash);
-    candidate.prints.erase(std::ranges::unique(candidate.prints).begin(), candidate.prints.end());
-    candidate.distinct = candidate.prints.size();
+    candidate.messages = candidate.fingerprints.size();
+    std::ranges::sort(candidate.fingerprints, {}, &Fingerprint::hash);
+    candidate.fingerprints.erase(std::ranges::unique(candidate.fingerprints).begin(),
+                                 candidate.fingerprints.end());
+    candidate.distinct = candidate.fingerprints.size();
     return candidate;
 }
 
-/// Visits each different reading. Returns the misfit that came latest in the list, in words.
+/// Visits each distinct reading of a list. Returns the error of the format that parsed furthest
+/// into the list, if that is worth reporting.
 std::string for_each_candidate(const Source& source, Side side,
                                const std::function<void(Candidate)>& visit) {
     std::set<std::size_t> digests;
@@ -103,7 +107,8 @@ std::string for_each_candidate(const Source& source, Side side,
             latest = {readings.error().line, in_words(readings.error(), format, side)};
         }
         for (Reading& reading : std::move(readings).value_or(std::vector<Reading>{})) {
-            constexpr std::size_t cells_max = 5;  // more in a single line are a row of messages
+            // A lone line with more cells is a row of messages.
+            constexpr std::size_t cells_max = 5;
             bool const is_one_line = table->lines.size() == 1 && reading.skips_text &&
                                      reading.origin == Reading::Origin::cells &&
                                      table->columns.size() > cells_max;
@@ -112,7 +117,7 @@ std::string for_each_candidate(const Source& source, Side side,
             }
         }
     });
-    // Most formats fail in the first line, which says nothing.
+    // Most formats fail in line 1, so an error there is not worth reporting.
     if (latest && (latest->line > 1 || (digests.empty() && (!source.format.name.empty() ||
                                                             source.format.is_counted)))) {
         return latest->text;
@@ -124,6 +129,7 @@ std::string for_each_candidate(const Source& source, Side side,
                            : "";
 }
 
+/// How well a reading of the sent list matches a reading of the received list.
 struct Fit {
     const Candidate* sent;
     const Candidate* received;
@@ -132,14 +138,15 @@ struct Fit {
     std::size_t foreign = 0;
     int named_lists = 0;
     bool has_offsets = false;  // in the second list
-    bool names_places = false;
+    bool has_named_positions = false;
 
     [[nodiscard]] bool beats(const Fit& other) const {
-        if ((names_places && !other.has_offsets) || (other.names_places && !has_offsets)) {
-            return names_places;
+        if ((has_named_positions && !other.has_offsets) ||
+            (other.has_named_positions && !has_offsets)) {
+            return has_named_positions;
         }
-        // A consumer never gets the line of a failed send, so it cannot show that line to be
-        // payload.
+        // A consumer never receives a failed send, so matches on whole lines do not prove that the
+        // lines of failed sends are payloads too.
         bool const hides_failures =
             other.sent->lacks_offsets && !sent->reading.has(Role::offset) && bytes > other.bytes;
         return !hides_failures && (bytes == other.bytes || received->contains(*other.received)) &&
@@ -150,11 +157,11 @@ struct Fit {
 
 Fit fit_of(const Candidate& sent, const Candidate& received) {
     Fit fit{&sent, &received};
-    auto other = received.prints.begin();
-    for (const auto& print : sent.prints) {
-        other = std::find_if(other, received.prints.end(),
+    auto other = received.fingerprints.begin();
+    for (const auto& print : sent.fingerprints) {
+        other = std::find_if(other, received.fingerprints.end(),
                              [&](auto one) { return one.hash >= print.hash; });
-        if (other != received.prints.end() && *other == print) {
+        if (other != received.fingerprints.end() && *other == print) {
             ++fit.common;
             fit.bytes += print.size;
         }
@@ -164,13 +171,14 @@ Fit fit_of(const Candidate& sent, const Candidate& received) {
         fit.named_lists += reading->origin == Reading::Origin::cells ? 0 : 1;
     }
     fit.has_offsets = received.reading.has(Role::offset);
-    fit.names_places = fit.named_lists > 0 && fit.has_offsets &&
-                       received.reading.has(Role::partition) && sent.reading.has(Role::offset);
+    fit.has_named_positions = fit.named_lists > 0 && fit.has_offsets &&
+                              received.reading.has(Role::partition) &&
+                              sent.reading.has(Role::offset);
     return fit;
 }
 
-/// The reading of a list that no other list can confirm: the one with the most roles, among those
-/// that keep most messages apart.
+/// Picks a reading when the other list cannot confirm one. Prefers readings that distinguish many
+/// messages, then those with named columns, then those with answers.
 const Reading& likeliest(const std::deque<Candidate>& candidates) {
     std::size_t const most =
         std::ranges::max_element(candidates, {}, &Candidate::distinct)->distinct;
@@ -183,8 +191,9 @@ const Reading& likeliest(const std::deque<Candidate>& candidates) {
         ->reading;
 }
 
-/// A consumer does not see the answers of a producer, so a column of answers that both lists name
-/// may be a part of the payload. It is one if they have the same columns.
+/// Adds the pair, and resolves answer columns that both lists name. A consumer never sees a
+/// producer's answers, so such a column may be part of the payload, and both variants are added. If
+/// the lists have identical columns, it certainly is.
 void add_pairs_of(ReadingPair pair, std::vector<ReadingPair>& pairs) {
     ReadingPair without = pair;
     for (ColumnRole& column : without.sent.columns) {
@@ -218,11 +227,12 @@ tl::expected<std::vector<ReadingPair>, std::string> detect(const Source& sent,
                 if (fit.common > 0 &&
                     !(one.is_fragment() && other.is_fragment() && fit.named_lists == 0)) {
                     fits.push_back(fit);
-                    // Offsets match numbered messages even if the log has lost most of these.
+                    // Do not count offsets: they match numbered messages even if the log has lost
+                    // most of those messages.
                     most = std::max(most, one.may_be_offsets ? 0 : fit.common);
                 }
             }
-            one.prints = decltype(one.prints){};
+            one.fingerprints = decltype(one.fingerprints){};
         });
     if (first.empty() || second.empty()) {
         return tl::unexpected{first.empty() ? first_misfit : second_misfit};
@@ -231,7 +241,7 @@ tl::expected<std::vector<ReadingPair>, std::string> detect(const Source& sent,
         return one.messages == 0 &&
                (one.reading.origin != Reading::Origin::cells || one.reading.columns.size() < 2);
     };
-    auto const is_told = [](const Source& source) {
+    auto const is_specified = [](const Source& source) {
         return !source.format.name.empty() || !source.columns.columns.empty();
     };
     if (auto const empty = std::ranges::find_if(first, is_empty);
@@ -242,7 +252,7 @@ tl::expected<std::vector<ReadingPair>, std::string> detect(const Source& sent,
         empty != second.end() && most <= 1) {
         return std::vector<ReadingPair>{{likeliest(first), empty->reading}};
     }
-    if (fits.empty() && is_told(sent) && is_told(received)) {
+    if (fits.empty() && is_specified(sent) && is_specified(received)) {
         return std::vector<ReadingPair>{{likeliest(first), likeliest(second)}};
     }
     if (fits.empty()) {

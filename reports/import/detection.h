@@ -1,20 +1,21 @@
-// Chooses among the formats by what two lists have in common.
+// Detects the formats of two lists by the messages that they have in common.
 //
-// Every reading of the first list is paired with every reading of the second. A pair fits if its
-// lists share a message. It is dropped if
-//   1. another pair shares more than twice as many messages: the rest is chance;
-//   2. it has no offsets, and another pair has places in both lists, named in at least one;
-//   3. its messages are parts of those of another pair, which shares as many and has no more
-//      foreign ones. What a consumer received is payload, so it has looked into the payload;
-//   4. another pair shares the same messages, and knows the columns of more lists by their names.
-// All pairs that remain are judged.
+// Every reading of the sent list is paired with every reading of the received list. A pair is a
+// candidate if its lists share a message. A candidate is dropped if
+//   1. another pair shares more than twice as many messages, so its own matches are coincidence;
+//   2. it has no offsets, and another pair has offsets in both lists and column names in at least
+//      one;
+//   3. its messages are substrings of those of another pair, which shares at least as many messages
+//      and has no more unsent ones: this pair has split the payload;
+//   4. another pair shares the same messages, and has column names for more of its lists.
+// All remaining pairs are judged.
 #pragma once
 
 #include "reports/import/columns.h"
 
 namespace brokersim::reports::lists {
 
-/// The text of a list, and what the user says about it.
+/// The text of a list, with the user's format and column options for it.
 struct Source {
     std::string_view text;
     FormatOption format;
@@ -26,7 +27,7 @@ struct ReadingPair {
     Reading received;
 };
 
-/// The pairs that remain, the plainest first. The error says why there is none.
+/// Returns the remaining pairs, simplest format first, or the reason why no pair fits.
 [[nodiscard]] tl::expected<std::vector<ReadingPair>, std::string> detect(const Source& sent,
                                                                          const Source& received);
 

@@ -1,4 +1,4 @@
-// Proposes layouts by the first lines of a list. The readers then decide on all of it.
+// Proposes layouts from the first lines of a list. The readers then check them against all lines.
 #include "reports/import/formats.h"
 
 #include "files/alike.h"
@@ -20,7 +20,7 @@ struct Sample {
 
     std::string separator;
     bool has_quotes;                                       // anywhere in the list
-    std::vector<std::vector<std::string_view>> rows = {};  // by their number of cells
+    std::vector<std::vector<std::string_view>> rows = {};  // sorted by their number of cells
     std::vector<std::string_view> last_cells = {};
     std::vector<std::string_view> first = {};
     std::vector<std::string_view> heading = {};
@@ -32,7 +32,8 @@ struct Sample {
             split_line(line, separator, columns_max, rows.emplace_back());
             last_cells.push_back(line.substr(line.rfind(separator) + 1));
             if (rows.size() <= heading_rows && heading.empty() && !has_digit(line) &&
-                2 * count_sure_names(rows.back()) > std::max<std::size_t>(rows.back().size(), 2)) {
+                2 * count_heading_names(rows.back()) >
+                    std::max<std::size_t>(rows.back().size(), 2)) {
                 heading = rows.back();
             }
         }
@@ -53,7 +54,7 @@ struct FormatRow {
     std::string_view argument;
     std::string_view summary;
     OrMisfit<Table> (*read)(std::string_view, const Layout&);
-    /// records: if it fits, separators mean nothing. cells: the argument is a separator.
+    /// records: if this format fits, no later one is tried. cells: the argument is a separator.
     Kind kind;
     /// The layouts that detection tries; nullptr: the format has one layout.
     Layouts (*layouts)(const Sample&, const FormatOption&) = nullptr;
@@ -62,7 +63,7 @@ struct FormatRow {
 namespace {
 
 Layouts csv_layouts(const Sample& sample, const FormatOption& option) {
-    // Without quotes, one column is a list of lines, and blanks separate words.
+    // Without quotes, `lines` already covers one column, and `words` covers space-separated cells.
     bool const is_likely = sample.usual_cells() > 1 ? sample.has_quotes || sample.separator != " "
                                                     : sample.has_quotes && option.name.empty() &&
                                                           is_in(", \t", sample.separator);
@@ -83,11 +84,12 @@ Layouts split_layouts(const Sample& sample, const FormatOption& option) {
             layouts.push_back({sample.separator, i, sample.heading.size() - 1 - i});
         }
     }
-    // Whole lines below a heading: the rows of a file may be the payloads.
-    if (count_sure_names(sample.first) > 0 && std::ranges::count(sample.first, "offset") == 0) {
+    // Also try whole lines below a heading: each row of the file may be one payload.
+    if (count_heading_names(sample.first) > 0 && std::ranges::count(sample.first, "offset") == 0) {
         layouts.push_back({sample.separator, 0, 0});
     }
-    // Numbers and answers follow a payload, unlike the last word of a sentence.
+    // Allow columns after the payload only if the last cells look like numbers or answers, rather
+    // than like the last words of sentences.
     std::set<std::string_view> words(sample.last_cells.begin(), sample.last_cells.end());
     bool const ends_in_column =
         2 * words.size() <= sample.rows.size() + 2 || std::ranges::any_of(words, is_digits) ||
@@ -111,7 +113,7 @@ Layouts words_layouts(const Sample& sample, const FormatOption& option) {
     Layouts layouts;
     for (std::size_t const cells :
          std::set{sample.usual_cells(), sample.rows.empty() ? 1 : sample.rows.front().size()}) {
-        // After nothing but numbers, only the last cell can be a text, and `split` reads that.
+        // If all cells but the last are numbers, the `split` format already covers this layout.
         bool const has_early_text = std::ranges::any_of(sample.rows, [&](const auto& row) {
             return row.size() < cells ||
                    !std::all_of(row.begin(), row.begin() + static_cast<std::ptrdiff_t>(cells - 1),
@@ -128,7 +130,7 @@ Layouts console_layouts(const Sample& sample, const FormatOption& /*option*/) {
     return {{sample.separator, 0}, {sample.separator, 1}, {sample.separator, 2}};
 }
 
-/// Each name in the first lines that may be that of the payload.
+/// One layout for each field name in the first lines that may denote the payload.
 Layouts pairs_layouts(const Sample& sample, const FormatOption& option) {
     if (!option.argument.empty()) {
         return {{option.argument}};
@@ -187,7 +189,8 @@ bool is_allowed(const FormatRow& row, const FormatOption& option) {
     return option.name.empty() || option.name == row.name || is_tsv;
 }
 
-/// A heading with known names decides the separator.
+/// One sample per candidate separator; only one if a heading with known names decides the
+/// separator.
 std::vector<Sample> samples_of(std::string_view text, const FormatOption& option) {
     if (!option.argument.empty()) {
         return {{text, option.argument}};
@@ -221,14 +224,14 @@ void remove_quotes(Table& table) {
     }
 }
 
-/// text: already expanded if the option says counted.
+/// text: if the option says `counted`, expand_counts() has already been applied.
 void try_formats(std::string_view text, const FormatOption& option,
                  const std::function<void(const Format&, OrMisfit<Table>&)>& visit) {
     std::vector<Sample> const samples = samples_of(text, option);
     std::vector<Sample> const by_blanks{{text, " "}};
 
     std::set<std::pair<std::string, std::size_t>>
-        regular;  // separators and columns: csv has read the same cells
+        regular;  // (separator, column count) that csv has already read: skip them
     bool has_records = false;
     auto const attempt = [&](const FormatRow& row, const Layout& layout) {
         if (regular.contains({layout.argument, layout.before + 1 + layout.after})) {
@@ -243,7 +246,8 @@ void try_formats(std::string_view text, const FormatOption& option,
             has_records ||
             (table && (table->has_names || table->columns.size() > 1 || text.starts_with('[')) &&
              (row.kind == records || row.name == "console"));
-        // The quotes of one column may be a part of the payloads; those of several are not.
+        // If one column is quoted, the quotes may belong to the payloads, so try both ways. If
+        // several are, strip them.
         auto const quoted = table && option.name.empty() ? count_quoted_columns(*table) : 0;
         if (!format.is_quoted && quoted < 2) {
             visit(format, table);
@@ -268,7 +272,8 @@ void try_formats(std::string_view text, const FormatOption& option,
     }
 }
 
-/// `uniq -c` aligns its counts to the right: GNU's in seven places, BSD's in four.
+/// Whether the text looks like output of `uniq -c`, which right-aligns its counts: GNU to a width
+/// of 7, BSD to 4.
 bool looks_counted(std::string_view text) {
     Lines lines{text};
     std::string_view const line = lines.next() ? lines.text() : "";
@@ -358,7 +363,7 @@ void for_each_table(std::string_view text, const FormatOption& option,
             OrMisfit<Table> failure = tl::unexpected{expanded.error()};
             visit({&*std::ranges::find(format_rows, "lines", &FormatRow::name), {}, true}, failure);
         }
-        // Seven places are GNU's alone; four may as well be an aligned column of offsets.
+        // A width of 7 can only be GNU uniq; a width of 4 may also be an aligned column of offsets.
         if (option.is_counted || (text.find(' ', text.find_first_not_of(' ')) == 7 &&
                                   (expanded || !expanded.error().text.starts_with("no count")))) {
             return;

@@ -13,12 +13,12 @@ struct FormatRow;
 struct Format {
     const FormatRow* row = nullptr;
     Layout layout = {};
-    bool is_counted = false;  // by `uniq -c`, around the format
-    bool is_quoted = false;   // quotes of any kind around a cell are no part of it
+    bool is_counted = false;  // the list is the output of `uniq -c` on lines of this format
+    bool is_quoted = false;   // quotes of any kind around a cell are stripped
 
-    /// As an option names it: "split:,", "counted:lines".
+    /// The format as an option spells it: "split:,", "counted:lines".
     [[nodiscard]] std::string name() const;
-    /// Whether columns are best named by their fields, and not by their order.
+    /// Whether the format has named fields, so that options should select columns by name.
     [[nodiscard]] bool has_fields() const;
     /// Whether the format allows the messages to be in this column.
     [[nodiscard]] bool may_hold_messages(std::size_t column) const;
@@ -39,7 +39,8 @@ struct FormatOption {
 /// One line for each format.
 [[nodiscard]] std::string formats_help();
 
-/// Reads the list in each format that the option allows. A table lives only during its visit.
+/// Parses the list in each format that the option allows. A table is valid only during the call of
+/// `visit`.
 void for_each_table(std::string_view text, const FormatOption& option,
                     const std::function<void(const Format&, OrMisfit<Table>&)>& visit);
 

@@ -11,7 +11,7 @@
 namespace brokersim::reports::lists {
 namespace {
 
-/// By role.
+/// The words of column names, indexed by Role.
 constexpr std::array<std::string_view, 6> name_words{
     "key time timestamp date zeit heure hora",
     "value payload message msg id data body content nachricht wert inhalt valeur contenu mensaje "
@@ -57,7 +57,7 @@ std::optional<std::size_t> find_heading(const Table& table) {
         if (has_number(cells)) {
             break;
         }
-        if (std::size_t const names = count_sure_names(cells); names > most) {
+        if (std::size_t const names = count_heading_names(cells); names > most) {
             best = row;
             most = names;
         }
@@ -66,13 +66,13 @@ std::optional<std::size_t> find_heading(const Table& table) {
         return best;
     }
     Row const first = row_of(table, 0);
-    bool const is_heading =
-        std::ranges::none_of(first, has_digit) &&
-        (count_sure_names(first) > 0 || std::ranges::any_of(table.columns, has_text_above_numbers));
+    bool const is_heading = std::ranges::none_of(first, has_digit) &&
+                            (count_heading_names(first) > 0 ||
+                             std::ranges::any_of(table.columns, has_text_above_numbers));
     return is_heading ? std::optional<std::size_t>{0} : std::nullopt;
 }
 
-/// Whether the last row is one that a spreadsheet adds: "Total", or only the number of rows.
+/// Whether the last row is a spreadsheet's footer: "Total", or just the number of rows.
 bool ends_in_sums(const Table& table, std::size_t records) {
     Row const last = row_of(table, table.lines.size() - 1);
     Row const before = row_of(table, table.lines.size() - 2);
@@ -117,7 +117,7 @@ std::optional<Role> role_of_name(std::string_view name) {
     return role;
 }
 
-std::size_t count_sure_names(std::span<const std::string_view> cells) {
+std::size_t count_heading_names(std::span<const std::string_view> cells) {
     return static_cast<std::size_t>(std::ranges::count_if(
         cells, [](auto cell) { return role_of_name(cell) && word_of(cell) == Word::unknown; }));
 }

@@ -1,4 +1,4 @@
-// The roles that columns can have, and the names that say so.
+// The roles that columns can have, and the column names that imply them.
 #pragma once
 
 #include "reports/import/table.h"
@@ -10,18 +10,19 @@ namespace brokersim::reports::lists {
 
 enum class Role : std::uint8_t { other, value, topic, partition, offset, answer };
 
-/// The role of a name such as "Kafka offset", "message_id" or "errorCode"; nullopt if it is
-/// unknown. The key of a record and times are known, as Role::other.
+/// The role of a column named, say, "Kafka offset", "message_id" or "errorCode"; nullopt for an
+/// unknown name. Record keys and timestamps are known names with Role::other.
 [[nodiscard]] std::optional<Role> role_of_name(std::string_view name);
 
-/// How many cells are known names that no answer could be: "offset", but not "timeout".
-[[nodiscard]] std::size_t count_sure_names(std::span<const std::string_view> cells);
+/// Counts the cells that are known column names and cannot be answers: "offset", but not "timeout".
+[[nodiscard]] std::size_t count_heading_names(std::span<const std::string_view> cells);
 
-/// The rows in which a heading may stand; those above it are titles.
+/// The heading must be among this many first rows; rows above it are titles.
 inline constexpr std::size_t heading_rows = 10;
 
-/// Names the columns by the heading, if the table has one, and removes the rows that are no
-/// records: titles, repeated headings and sums. Refuses rows that have other columns than the rest.
+/// Names the columns from the heading, if the table has one, and removes rows that are not records:
+/// titles, repeated headings and totals. Fails if a row has more cells than the heading or than
+/// most rows.
 [[nodiscard]] OrMisfit<Table> take_heading(Table table);
 
 }  // namespace brokersim::reports::lists

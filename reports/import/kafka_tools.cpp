@@ -22,8 +22,8 @@ std::string_view last_cell(const Table& table, std::string_view name) {
     return column == nullptr ? std::string_view{} : column->cells.back();
 }
 
-/// Matches records against the format string of `kcat -f`: the fields before the payload from the
-/// left, those behind it from the right, and the payload is all that remains.
+/// Matches records against the format string of `kcat -f`. Fields before the payload are matched
+/// from the left, fields after it from the right, and the payload is whatever remains.
 class KcatPattern {
 public:
     static OrMisfit<KcatPattern> parse(std::string_view format) {
@@ -49,7 +49,7 @@ public:
             } else if (format[at] == '%' || (format[at] == '\\' && next != '\0')) {
                 ++at;
                 pattern.texts_.back() += next == 't' ? '\t' : next == 'n' ? '\n' : next;
-                // The reader of files has turned \r\n into \n.
+                // Drop \r: read_text() has already turned \r\n into \n.
                 pattern.texts_.back().resize(pattern.texts_.back().size() - (next == 'r' ? 1 : 0));
             } else {
                 pattern.texts_.back() += format[at];
@@ -63,8 +63,8 @@ public:
         return pattern;
     }
 
-    /// Fills the last row with the record that begins the text. Returns the end of the record, or
-    /// nullptr.
+    /// Fills the table's last row from the record at the start of `text`. Returns the end of the
+    /// record, or nullptr if it does not match.
     const char* match(std::string_view text, Table& table) const {
         std::int64_t key_size = -1;
         std::int64_t payload_size = -1;
@@ -97,7 +97,7 @@ public:
     }
 
 private:
-    static constexpr std::string_view letters = "stkhpoSKT";  // numbers from p on
+    static constexpr std::string_view letters = "stkhpoSKT";  // p and later letters are numeric
     static constexpr std::array<std::string_view, letters.size()> names{
         "value", "topic", "key", "headers", "partition", "offset", "size", "keysize", "timestamp"};
 
@@ -131,8 +131,8 @@ private:
         return record_end;
     }
 
-    std::string fields_;                  // their letters
-    std::vector<std::string> texts_{""};  // before each field, and behind the last one
+    std::string fields_;                  // the letter of each % field
+    std::vector<std::string> texts_{""};  // the literal text before each field, and after the last
 };
 
 }  // namespace
@@ -175,7 +175,8 @@ OrMisfit<Table> read_console(std::string_view text, const Layout& layout) {
         "Offset:",     "Delivery:",      "Epoch:"};
     constexpr std::array<std::string_view, 7> names{
         "timestamp", "timestamp", "timestamp", "partition", "offset", "delivery", "epoch"};
-    // The first record says which labels were asked for: a later payload may look like one.
+    // Only the first record decides which labels are present: a later payload may look like a
+    // label.
     std::vector<std::string_view> cells;
     std::vector<std::string_view> columns;
     auto const label_of = [&](std::string_view& cell) {
@@ -224,7 +225,7 @@ OrMisfit<Table> read_verifiable(std::string_view text, const Layout& /*layout*/)
     std::vector<std::string_view> seen;  // by row
     for (Lines lines{text}; lines.next();) {
         if (!lines.text().starts_with('{')) {
-            continue;  // the tools' own log
+            continue;  // a log line of the tool, not an event
         }
         if (!add_json_row(table, lines.text(), lines.number()) ||
             std::ranges::count(events, last_cell(table, "name")) == 0) {

@@ -1,4 +1,4 @@
-// Names the first messages of each finding, and says what would decide an open verdict.
+// Lists the first messages of each finding, and says how to settle an inconclusive verdict.
 #include "reports/import/list_report.h"
 
 #include "broker_core/base/append_text.h"
@@ -15,7 +15,7 @@ namespace {
 
 using broker::append_text;
 
-/// "a, b, c and 7 more", numbers by size.
+/// The first affected messages, as "a, b, c and 7 more". Numbers are sorted numerically.
 std::string first_values(const Judgement& judgement, Code code) {
     constexpr std::size_t most = 10;
     std::vector<std::string> values;
@@ -135,7 +135,7 @@ std::vector<std::string> conclusions(const ListCheck& check, const ListVerdict& 
 /// Lines about how the lists were read.
 std::string reading_hints(const ListCheck& check, const ListVerdict& verdict) {
     std::string text;
-    if (verdict.judgement.verdict == Verdict::inconclusive && verdict.may_hide_places) {
+    if (verdict.judgement.verdict == Verdict::inconclusive && verdict.may_hide_positions) {
         text +=
             "\nWhole lines were compared. If numbers in them are places, name the columns, as in"
             "\n--sent-columns=partition,offset,value --received-columns=partition,offset,value";
@@ -151,7 +151,7 @@ std::string reading_hints(const ListCheck& check, const ListVerdict& verdict) {
     }
     for (auto const& [list, path] :
          {std::pair{&verdict.sent, &check.sent.path}, {&verdict.received, &check.received.path}}) {
-        if (list->ignores_places) {
+        if (list->ignores_positions) {
             append_text(text, "\nnumbers in {} look like offsets, but do not fit the messages",
                         visible(*path));
         }

@@ -1,4 +1,4 @@
-// The report of `check --csv` for people.
+// The human-readable report of `check --csv`.
 #pragma once
 
 #include "reports/import/check_lists.h"

@@ -1,8 +1,8 @@
-// Turns rows into messages, then tests their places against each other and completes them.
+// Turns rows into messages, cross-checks their partitions and offsets, and fills in missing ones.
 #include "reports/import/messages.h"
 
 #include "reports/import/cells.h"
-#include "reports/import/doubts.h"
+#include "reports/import/input_warnings.h"
 
 #include <fmt/format.h>
 
@@ -22,13 +22,13 @@ OrMisfit<std::vector<std::int64_t>> offsets_of(const Table& table, const Reading
         return offsets;
     }
     const auto& cells = table.columns[*column].cells;
-    // 1.000 is 1000 beside 999, but 1 if all cells have three decimals.
+    // "1.000" means 1000 in a column that also has "999", but 1 if all cells have three decimals.
     bool const has_decimals = std::ranges::all_of(
-        cells, [](auto cell) { return cell.ends_with(".000") || says_no_place(cell); });
+        cells, [](auto cell) { return cell.ends_with(".000") || is_placeholder(cell); });
     for (std::string_view cell : cells) {
         cell.remove_suffix(has_decimals && cell.ends_with(".000") ? 4 : 0);
         auto const number = formatted_number(cell);
-        if (!number && !says_no_place(cell)) {
+        if (!number && !is_placeholder(cell)) {
             return misfit(table.lines[offsets.size()],
                           fmt::format("{} in column {} is no offset: write whole numbers up to {}",
                                       cited(cell), *column + 1, offset_max));
@@ -58,7 +58,7 @@ OrMisfit<List> list_of(const Table& table, const Reading& reading, Side side, Li
     auto const values = reading.column_of(Role::value);
     auto const topics = reading.column_of(Role::topic);
     auto const partitions = reading.column_of(Role::partition);
-    // As GROUP BY prints it. A second copy is enough to keep the lists from passing.
+    // Output of SQL's GROUP BY with a count. Adding one extra copy is enough to prevent a pass.
     bool const has_counts = side == Side::received && table.columns.size() == 2 &&
                             is_in("count cnt times", table.columns[1 - *values].name);
     list.messages.reserve(table.lines.size());
@@ -68,7 +68,8 @@ OrMisfit<List> list_of(const Table& table, const Reading& reading, Side side, Li
             return misfit(table.lines[row], cited(cell(partitions, row)) + " is no partition");
         }
         std::string_view value = cell(values, row);
-        // A row that ends before its message, or lacks that field, is a record only by its offset.
+        // A row without a payload is an empty message if it has an offset, or if its payload cell
+        // exists and another cell is filled.
         if (value.empty() &&
             ((!offsets->empty() && (*offsets)[row] != absent) ||
              (value.data() != nullptr && std::ranges::any_of(table.columns, [&](const Column& one) {
@@ -88,9 +89,10 @@ OrMisfit<List> list_of(const Table& table, const Reading& reading, Side side, Li
     return list;
 }
 
-/// A row with other cells and no message is a tombstone or an empty payload, if the first list has
-/// such rows and the second one can show them. Else nothing tells it from an empty line.
-void settle_empty_rows(Lists& lists) {
+/// Keeps rows with an empty payload as messages (tombstones) if the sent list has such rows and the
+/// received list has more than one column. Otherwise they cannot be told from blank lines, and are
+/// removed.
+void resolve_empty_rows(Lists& lists) {
     ValueId const empty = lists.names.value(empty_payload);
     auto const was_sent = [&](ValueId value) {
         return std::ranges::count(lists.sent.messages, value, &Message::value) > 0;
@@ -112,8 +114,8 @@ void settle_empty_rows(Lists& lists) {
     }
 }
 
-/// Whether over a tenth of the messages share their place with another one. A truncated log does
-/// that, but so do numbers that are no offsets, and several topics or partitions.
+/// Whether over a tenth of the messages share their position with another message. A truncated log
+/// causes that, but so do numbers that are not offsets, and several unnamed topics or partitions.
 bool has_clashes(const List& list, const std::vector<std::uint32_t>& times_sent) {
     std::vector<std::tuple<std::int64_t, std::int32_t, TextId, ValueId>> places;
     places.reserve(list.has_offsets ? list.messages.size() : 0);
@@ -127,7 +129,8 @@ bool has_clashes(const List& list, const std::vector<std::uint32_t>& times_sent)
     for (std::size_t i = 1; i < places.size(); ++i) {
         auto other = places[i - 1];
         std::get<3>(other) = std::get<3>(places[i]);
-        // Without partitions, equal payloads of two partitions look like one that came again.
+        // Without partitions, equal payloads at the same offset of two partitions look like one
+        // redelivered record.
         bool const may_differ = places[i - 1] != places[i] ||
                                 (!list.has_partitions && times_sent[std::get<3>(other)] > 1);
         clashes += other == places[i] && may_differ ? 1U : 0U;
@@ -135,11 +138,11 @@ bool has_clashes(const List& list, const std::vector<std::uint32_t>& times_sent)
     return 10 * clashes > list.messages.size();
 }
 
-/// Among the messages that were sent once, how many more have equal places in both lists than
-/// different ones.
+/// For the messages that were sent once: the number with the same position in both lists, minus the
+/// number with different positions.
 std::ptrdiff_t agreement(const Lists& lists) {
     std::vector<const Message*> sent(lists.names.value_count());
-    Message const repeated;  // has no place
+    Message const repeated;  // sentinel without a position
     for (const Message& message : lists.sent.messages) {
         sent[message.value] = sent[message.value] == nullptr ? &message : &repeated;
     }
@@ -155,10 +158,10 @@ std::ptrdiff_t agreement(const Lists& lists) {
     return balance;
 }
 
-void drop_places(List& list) {
-    list.ignores_places = list.has_offsets;
+void drop_positions(List& list) {
+    list.ignores_positions = list.has_offsets;
     list.has_offsets = list.has_partitions = false;
-    // A named offset is still an acknowledgement; a gap among other numbers may be a failure.
+    // Under a heading, a missing offset still means a failed send. In a guessed column it only may.
     bool const was_answer =
         list.reading.origin == Reading::Origin::cells && !list.reading.has(Role::answer);
     for (Message& message : list.messages) {
@@ -167,7 +170,7 @@ void drop_places(List& list) {
     }
 }
 
-std::string ask_for_places(const List& list, Side side, std::string_view what) {
+std::string ask_about_positions(const List& list, Side side, std::string_view what) {
     Reading without = list.reading;
     without.ignore(Role::partition);
     without.ignore(Role::offset);
@@ -177,10 +180,11 @@ std::string ask_for_places(const List& list, Side side, std::string_view what) {
         what, without.options(side), list.reading.options(side));
 }
 
-/// Drops a lone column of numbers that cannot be places. Asks about a pair of them.
-std::optional<std::string> test_places(Lists& lists) {
+/// Checks that the partitions and offsets are plausible. Drops a single implausible column; returns
+/// a question for the user about an implausible pair of columns.
+std::optional<std::string> check_positions(Lists& lists) {
     bool const knows_topics = lists.topics.size() > 1;
-    auto const is_told = [](const List& list) {
+    auto const is_specified = [](const List& list) {
         return list.reading.origin == Reading::Origin::option && list.has_offsets &&
                list.has_partitions;
     };
@@ -194,9 +198,10 @@ std::optional<std::string> test_places(Lists& lists) {
             agreement(lists) < (list->has_offsets ? 0 : 1)) {
             const List& other = side == Side::sent ? lists.received : lists.sent;
             if (is_lone(*list)) {
-                drop_places(*list);
+                drop_positions(*list);
             } else if (!is_lone(other) || other.reading.origin != Reading::Origin::cells) {
-                return ask_for_places(*list, side, "the lists name other places for most messages");
+                return ask_about_positions(*list, side,
+                                           "the lists name other places for most messages");
             }
         }
     }
@@ -205,22 +210,22 @@ std::optional<std::string> test_places(Lists& lists) {
         ++times_sent[message.value];
     }
     for (auto const& [list, side] : sides) {
-        bool const is_trusted =
-            !is_lone(*list) && (knows_topics || is_told(lists.sent) || is_told(lists.received));
+        bool const is_trusted = !is_lone(*list) && (knows_topics || is_specified(lists.sent) ||
+                                                    is_specified(lists.received));
         if (!is_trusted && has_clashes(*list, times_sent)) {
             if (!is_lone(*list)) {
-                return ask_for_places(*list, side, "many offsets have several messages");
+                return ask_about_positions(*list, side, "many offsets have several messages");
             }
-            drop_places(*list);
+            drop_positions(*list);
         }
     }
     return std::nullopt;
 }
 
-/// Gives each message that lacks a field the one that the other list has for it. Equal payloads are
-/// told apart by their offsets, and else take turns; acknowledged messages come first.
+/// Fills in `field` for each message of `list` that lacks it, from the same message in `other`.
+/// Equal payloads are matched by offset first, then one to one, acknowledged messages first.
 template <class Field>
-void take_over(List& list, const List& other, Field Message::* field, Field unknown) {
+void fill_from_other_list(List& list, const List& other, Field Message::* field, Field unknown) {
     std::vector<Message*> takers;
     for (Message& message : list.messages) {
         if (message.*field == unknown) {
@@ -256,7 +261,7 @@ void take_over(List& list, const List& other, Field Message::* field, Field unkn
         std::ranges::sort(offers, {}, [&](const Message* one) {
             return std::tuple{key_of(one), !taken(one), one->answer, one->*field, one->offset, one};
         });
-        // A record that was delivered again has only one turn.
+        // A redelivered record is matched only once.
         offers.erase(std::ranges::unique(offers,
                                          [&](auto* a, auto* b) {
                                              return a->offset != absent && a->offset == b->offset &&
@@ -279,7 +284,8 @@ void take_over(List& list, const List& other, Field Message::* field, Field unkn
     }
 }
 
-/// One topic needs no name, and names that the lists do not share are none, such as "p" of "p0".
+/// Reconciles the topic names of both lists. Names are dropped if there is only one topic, and from
+/// one list if the other shares none of them, such as a "p" parsed from "p0".
 void share_topics(Lists& lists) {
     std::array<std::set<TextId>, 2> topics;
     for (std::size_t i = 0; i < topics.size(); ++i) {
@@ -304,8 +310,8 @@ void share_topics(Lists& lists) {
         }
     }
     if (!is_single) {
-        take_over(lists.sent, lists.received, &Message::topic, TextId{0});
-        take_over(lists.received, lists.sent, &Message::topic, TextId{0});
+        fill_from_other_list(lists.sent, lists.received, &Message::topic, TextId{0});
+        fill_from_other_list(lists.received, lists.sent, &Message::topic, TextId{0});
     }
 }
 
@@ -326,13 +332,13 @@ tl::expected<Lists, Question> read_messages(const Source& sent, const Source& re
         }
         *list = std::move(*read);
     }
-    settle_empty_rows(lists);
+    resolve_empty_rows(lists);
     share_topics(lists);
-    if (auto question = test_places(lists)) {
+    if (auto question = check_positions(lists)) {
         return tl::unexpected{Question{std::move(*question)}};
     }
-    take_over(lists.sent, lists.received, &Message::partition, -1);
-    take_over(lists.received, lists.sent, &Message::partition, -1);
+    fill_from_other_list(lists.sent, lists.received, &Message::partition, -1);
+    fill_from_other_list(lists.received, lists.sent, &Message::partition, -1);
     return lists;
 }
 

@@ -1,4 +1,5 @@
-// The messages of two lists, each with its place in a log as far as the lists tell.
+// The messages of both lists, each with its position (partition and offset) where the lists give
+// it.
 #pragma once
 
 #include "reports/history/history.h"
@@ -18,11 +19,11 @@ struct Message {
 struct List {
     Reading reading;
     std::vector<Message> messages = {};
-    std::size_t empty_rows = 0;   // without a message
-    bool has_offsets = false;     // that are places
-    bool has_partitions = false;  // likewise
-    bool ignores_places = false;  // its numbers cannot be the places of these messages
-    bool is_unfinished = false;   // as Table::is_unfinished
+    std::size_t empty_rows = 0;  // rows without a message
+    bool has_offsets = false;  // the list has an offset column that passed the plausibility checks
+    bool has_partitions = false;     // the same for a partition column
+    bool ignores_positions = false;  // its offset column failed those checks and is ignored
+    bool is_unfinished = false;      // see Table::is_unfinished
 };
 
 struct Lists {
@@ -30,7 +31,7 @@ struct Lists {
     Texts topics;
     List sent;
     List received;
-    Answers answers;  // without by_row
+    Answers answers;  // by_row is empty: its values have moved into the messages
     std::string warning;
 };
 
@@ -41,8 +42,9 @@ struct Question {
     Kind kind = Kind::other;
 };
 
-/// Reads both lists in these readings. Numbers that cannot be places are dropped or asked for. A
-/// message takes the topic and the partition that its list lacks from the other list.
+/// Parses both lists with the given readings. Drops, or asks about, numbers that cannot be
+/// partitions and offsets. If one list lacks a message's topic or partition, copies it from the
+/// other list.
 [[nodiscard]] tl::expected<Lists, Question> read_messages(const Source& sent,
                                                           const Source& received,
                                                           const ReadingPair& pair);

@@ -100,7 +100,7 @@ def is_control(record: Any) -> bool:
 
 def drain_partition(reader: KafkaConsumer, place: TopicPartition, before: int) -> None:
     reader.assign([place])
-    # A log that was lost meanwhile has begun again below `before`.
+    # If the log was lost meanwhile, it has restarted at an offset below `before`.
     own = min(before, lowest_acked(place).value)
     beginning, end = reader.beginning_offsets([place])[place], reader.end_offsets([place])[place]
     start, records = max(beginning, min(own, end)), []
@@ -116,7 +116,7 @@ def drain_partition(reader: KafkaConsumer, place: TopicPartition, before: int) -
 def drain(brokers: str, topic: str, before: dict[TopicPartition, int]) -> None:
     """before: the ends of the partitions before the first send(); older records are not read."""
     reader = connect(KafkaConsumer, brokers, enable_auto_commit=False,
-                     auto_offset_reset="none")  # else it would jump to the end in silence
+                     auto_offset_reset="none")  # otherwise it would silently jump to the end
     numbers = reader.partitions_for_topic(topic) or sys.exit(f"topic {topic} no longer exists")
     places = [TopicPartition(topic, each) for each in sorted(numbers)]
     for place in sorted(before):

@@ -41,8 +41,8 @@ std::size_t closing_quote(std::string_view text, std::size_t at) {
     return npos;
 }
 
-/// The position of the first `mark` outside of quotes and brackets, else the size of the text; npos
-/// if a quote or a bracket before it is not balanced.
+/// The position of the first `mark` outside quotes and brackets, or text.size() if there is none;
+/// npos if quotes or brackets before it are unbalanced.
 std::size_t find_outside(std::string_view text, char mark) {
     std::size_t depth = 0;
     for (std::size_t at = 0; at < text.size(); ++at) {
@@ -111,7 +111,8 @@ bool add_record(Table& table, std::string_view record, std::uint32_t line, Diale
     });
 }
 
-/// The items of [..] and of {"records": [{..}]}; the document itself if it is one record.
+/// The elements of a top-level array [..] or of {"records": [{..}]}; otherwise the document itself,
+/// as one record.
 std::string_view records_in(std::string_view document) {
     std::string_view array = document;
     if (document.starts_with('{') && document.ends_with('}')) {
@@ -151,7 +152,7 @@ OrMisfit<Table> read_records(std::string_view text, Dialect dialect) {
 }
 
 /// Appends the words and pairs of a line as a row. Returns the number of pairs; npos if a name
-/// stands twice.
+/// occurs twice.
 std::size_t add_pairs(Table& table, std::string_view line, std::string_view last_name) {
     std::size_t pairs = 0;
     for (line = trimmed(line); !line.empty(); line = trimmed(line)) {
@@ -160,7 +161,7 @@ std::size_t add_pairs(Table& table, std::string_view line, std::string_view last
         // The examples of Kafka's Java client print "offset = 0, ".
         bool const is_spaced = rest.starts_with(" = ") || rest == " =";
         rest.remove_prefix(is_spaced ? 1 : 0);
-        // The padding of Base64 makes no pair.
+        // Do not mistake Base64 padding for the = of a pair.
         bool const is_pair = !name.empty() && rest.starts_with('=') &&
                              ((rest.size() > 1 && !is_one_of(rest[1], " =")) || role_of_name(name));
         name = is_pair ? name : "";
@@ -181,7 +182,7 @@ std::size_t add_pairs(Table& table, std::string_view line, std::string_view last
     return pairs;
 }
 
-/// Takes the given number of hexadecimal digits from the text.
+/// Consumes the given number of hexadecimal digits from `text` and returns their value.
 char32_t take_hex(std::string_view& text, std::size_t digits) {
     std::uint32_t code = 0;
     std::string_view const hex = text.substr(0, digits);

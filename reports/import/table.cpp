@@ -1,4 +1,4 @@
-// Stores cells by column, and skips the lines that tools print beside their records.
+// Stores cells by column, and skips the status lines that tools print between their records.
 #include "reports/import/table.h"
 
 #include "files/alike.h"
@@ -108,7 +108,7 @@ bool Table::set(std::size_t column, std::string_view cell) {
 }
 
 bool Table::set(std::string_view name, std::string_view cell) {
-    // A cell without a name takes the next free column that has none.
+    // An unnamed cell goes to the next unnamed column that is still free in this row.
     auto const known = std::ranges::find_if(columns, [&](const Column& column) {
         return column.name == name && (!name.empty() || column.cells.back().data() == nullptr);
     });

@@ -1,4 +1,4 @@
-// The rows and columns that the reader of a format makes of a list, and the lines that it reads.
+// The table that a format's reader produces from a list, and an iterator over the list's lines.
 #pragma once
 
 #include <tl/expected.hpp>
@@ -29,7 +29,7 @@ using OrMisfit = tl::expected<T, Misfit>;
 [[nodiscard]] std::string_view trimmed(std::string_view text);
 [[nodiscard]] bool has_digit(std::string_view text);
 [[nodiscard]] bool is_digits(std::string_view text);
-/// The text in quotes, shortened and safe for a console.
+/// Quotes a text for an error message, shortened and safe to print on a terminal.
 [[nodiscard]] std::string cited(std::string_view text);
 
 /// Iterates over the lines of a list.
@@ -40,13 +40,13 @@ public:
     /// Moves to the next line that may hold a record: skips blank lines, the status lines of kcat
     /// and of the console consumer, Excel's `sep=`, and a Markdown fence around the list.
     bool next();
-    /// Moves to the very next line.
+    /// Moves to the next line, without skipping any.
     bool next_raw();
-    /// Continues with the line behind the one that contains `place`.
+    /// Advances until the current line is the one that contains `place`.
     void skip_through(const char* place);
 
     [[nodiscard]] std::string_view text() const { return line_; }
-    /// The current line and all text behind it.
+    /// The current line and all text after it.
     [[nodiscard]] std::string_view rest() const { return {line_.begin(), rest_.end()}; }
     [[nodiscard]] std::uint32_t number() const { return number_; }
 
@@ -57,27 +57,29 @@ private:
 };
 
 struct Column {
-    std::string name;                     // empty: it has none
-    std::vector<std::string_view> cells;  // by row; a missing cell has no data()
+    std::string name;                     // empty if the column has no name
+    std::vector<std::string_view> cells;  // by row; data() is null for a missing cell
 };
 
 /// Cells are views into the list, or into the table's own memory if the reader decoded them.
 class Table {
 public:
     std::vector<Column> columns;
-    std::vector<std::uint32_t> lines;  // by row
+    std::vector<std::uint32_t> lines;  // the line number of each row
     bool has_names = false;
-    bool is_unfinished = false;           // the producer ended before it had logged all its sends
-    std::unique_ptr<std::string> source;  // if the cells are views into another text than the list
+    bool is_unfinished = false;  // the producer ended before it had logged all its sends
+    /// Owns the text that the cells point into, if that is not the list itself.
+    std::unique_ptr<std::string> source;
 
-    /// Reserves a row for each line of the text, in all columns to come.
+    /// Reserves one row per line of `text`, also in columns that are added later.
     void expect_lines_of(std::string_view text);
     void add_row(std::uint32_t line);
-    /// Sets a cell of the last row. Returns false beyond columns_max, or if the cell is set.
+    /// Sets a cell of the last row. Returns false beyond columns_max, or if the cell was already
+    /// set.
     bool set(std::size_t column, std::string_view cell);
     bool set(std::string_view name, std::string_view cell);
     void erase_rows(const std::function<bool(std::size_t row)>& is_erased);
-    /// A copy that lives as long as the table.
+    /// Returns a copy of `text` that lives as long as the table.
     std::string_view keep(std::string_view text);
 
 private:

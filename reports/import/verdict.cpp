@@ -1,9 +1,9 @@
-// Gives every received line a place in a log, writes sends and reads as a history, and asks where
-// the verdict would rest on a guess.
+// Gives every received line a position in a log, builds a history of sends and reads, and asks the
+// user wherever the verdict would rest on a guess.
 #include "reports/import/verdict.h"
 
 #include "reports/history/equal_payloads.h"
-#include "reports/import/doubts.h"
+#include "reports/import/input_warnings.h"
 #include "reports/judge/judge.h"
 
 #include <fmt/format.h>
@@ -30,13 +30,14 @@ public:
                            .unknown = {Choice::yes, Choice::yes, Choice::yes}};
     }
 
-    /// Takes the messages of the lists. again: gets the messages that were received more often than
-    /// the log shows.
+    /// Builds the history, moving the messages out of the lists. `again` receives a finding for
+    /// each message without an offset that was received more often than it was sent.
     History build(std::vector<Finding>& again) {
         std::vector<Message> sent = std::move(lists_.sent.messages);
         std::vector<Message> received = std::move(lists_.received.messages);
         complete_partitions(sent, received);
-        // Programs send one id to several topics.
+        // The same payload may be sent to several topics, so the topic is part of a message's
+        // identity.
         auto const id_of = [](const Message& one) { return std::pair{one.value, one.topic}; };
         std::ranges::stable_sort(sent, {}, id_of);
         std::ranges::stable_sort(received, {}, id_of);
@@ -66,9 +67,10 @@ public:
     }
 
 private:
-    /// A message without a partition is in the only one of its topic; else its offset is no place.
+    /// Assigns a message without a partition to its topic's only partition. If the topic has
+    /// several, discards the message's offset, which is then meaningless.
     void complete_partitions(std::span<Message> sent, std::span<Message> received) {
-        std::map<TextId, std::set<std::int32_t>> partitions;  // by topic; 0: of all
+        std::map<TextId, std::set<std::int32_t>> partitions;  // by topic; topic 0: all topics
         for (std::span<Message> const messages : {received, sent}) {
             for (const Message& message : messages) {
                 if (message.partition >= 0) {
@@ -90,7 +92,8 @@ private:
         any_record_ = received.empty() ? Message{} : received.front();
     }
 
-    /// partition: negative for messages without a place, which stand apart in no known order.
+    /// The history key of a partition. A negative partition gives a separate key for messages
+    /// without a position, whose order is unknown.
     KeyId key_of(TextId topic, std::int32_t partition) {
         auto const [entry, is_new] = keys_.try_emplace({topic, partition});
         if (is_new) {
@@ -101,31 +104,32 @@ private:
         return entry->second;
     }
 
-    /// All lines with one payload and topic.
+    /// Adds all sends and reads of one payload in one topic.
     void add_message(std::span<const Message> sends, std::span<const Message> reads,
                      std::vector<Finding>& again) {
-        // A lone column of numbers that nothing names or confirms may hold keys, so an equal number
-        // does not prove a second delivery.
+        // A single unnamed numeric column that the other list does not confirm may hold record
+        // keys, so a repeated number does not prove a redelivery.
         bool const may_have_keys = reads.size() > sends.size() && reads.size() > 1 &&
                                    !lists_.sent.has_offsets && !lists_.received.has_partitions &&
                                    lists_.received.reading.origin == Reading::Origin::cells &&
                                    reads.front().offset == reads.back().offset;
-        bool const reads_have_places = lists_.received.has_offsets && !may_have_keys &&
-                                       std::ranges::count(reads, absent, &Message::offset) == 0;
-        std::vector<std::pair<KeyId, std::int64_t>> acked_places;
+        bool const reads_have_positions = lists_.received.has_offsets && !may_have_keys &&
+                                          std::ranges::count(reads, absent, &Message::offset) == 0;
+        std::vector<std::pair<KeyId, std::int64_t>> acked_positions;
         for (const Message& send : sends) {
-            bool const is_placed = send.answer == Answer::stored && send.offset != absent &&
-                                   (reads_have_places || !lists_.received.has_offsets);
-            // A record of any partition may have replaced a missing message without a place.
-            bool const is_anywhere = known_.is_compacted && reads.empty() && !is_placed &&
+            bool const has_position = send.answer == Answer::stored && send.offset != absent &&
+                                      (reads_have_positions || !lists_.received.has_offsets);
+            // In a compacted topic, a record of any partition may have superseded a missing message
+            // whose position is unknown.
+            bool const is_anywhere = known_.is_compacted && reads.empty() && !has_position &&
                                      (send.topic == 0 || send.topic == any_record_.topic) &&
-                                     (send.partition < 0 || !reads_have_places);
+                                     (send.partition < 0 || !reads_have_positions);
             const Message& place = is_anywhere ? any_record_ : send;
             SendMop const mop{
-                key_of(place.topic, reads_have_places || is_placed ? place.partition : -1),
-                send.value, is_placed ? send.offset : absent};
-            if (is_placed && !reads_have_places) {
-                acked_places.emplace_back(mop.key, mop.offset);
+                key_of(place.topic, reads_have_positions || has_position ? place.partition : -1),
+                send.value, has_position ? send.offset : absent};
+            if (has_position && !reads_have_positions) {
+                acked_positions.emplace_back(mop.key, mop.offset);
             }
             bool const is_invisible = send.answer == Answer::aborted && known_.is_read_committed;
             history_.send_done(absent, producer_,
@@ -137,10 +141,11 @@ private:
         }
         for (std::size_t i = 0; i < reads.size(); ++i) {
             const Message& read = reads[i];
-            if (reads_have_places) {
+            if (reads_have_positions) {
                 records_.emplace_back(key_of(read.topic, read.partition), read.offset, read.value);
-            } else if (i < acked_places.size()) {
-                records_.emplace_back(acked_places[i].first, acked_places[i].second, read.value);
+            } else if (i < acked_positions.size()) {
+                records_.emplace_back(acked_positions[i].first, acked_positions[i].second,
+                                      read.value);
             } else if (i < std::max<std::size_t>(sends.size(), 1)) {
                 records_.emplace_back(key_of(read.topic, -1), next_offset_++, read.value);
             } else if (i + 1 == reads.size()) {
@@ -184,7 +189,7 @@ private:
     Message any_record_;
     std::map<std::pair<TextId, std::int32_t>, KeyId> keys_;  // by topic and partition
     std::vector<std::tuple<KeyId, std::int64_t, ValueId>> records_;
-    std::int64_t next_offset_ = 0;  // for records without a place
+    std::int64_t next_offset_ = 0;  // made-up offsets for records without a position
 };
 
 std::size_t count_distinct(const Lists& lists) {
@@ -195,15 +200,15 @@ std::size_t count_distinct(const Lists& lists) {
     return static_cast<std::size_t>(std::ranges::count(is_read, true));
 }
 
-/// Whether whole lines were compared that begin with a number and a separator.
-bool may_hide_places(const Lists& lists) {
+/// Whether whole lines were compared although they begin with a number and a separator.
+bool may_hide_positions(const Lists& lists) {
     std::string const line = lists.names.value_text(lists.sent.messages.front().value);
     std::size_t const end = line.find_first_of(" \t,;|");
     return lists.sent.reading.columns.size() == 1 && lists.received.reading.columns.size() == 1 &&
            end != line.npos && is_digits(line.substr(0, end));
 }
 
-/// A question that prevents any verdict.
+/// A question that the user must answer before the lists can be judged at all.
 std::optional<Question> question_before(const Lists& lists, const Assumptions& known) {
     if (lists.sent.messages.empty()) {
         return Question{"the first list has no messages"};
@@ -216,8 +221,8 @@ std::optional<Question> question_before(const Lists& lists, const Assumptions& k
             "If the order is right, add " +
             without.options(Side::received)};
     }
-    if (auto doubt = known.is_as_written ? std::nullopt : doubt_messages(lists)) {
-        return Question{std::move(*doubt)};
+    if (auto mistake = known.is_as_written ? std::nullopt : find_input_mistake(lists)) {
+        return Question{std::move(*mistake)};
     }
     if (std::ranges::count(lists.sent.messages, Answer::unknown, &Message::answer) > 0) {
         return Question{lists.answers.question, Question::Kind::answers};
@@ -274,9 +279,9 @@ tl::expected<ListVerdict, Question> judge_lists(Lists lists, const Assumptions& 
                        .received_count = lists.received.messages.size(),
                        .distinct = count_distinct(lists),
                        .names_topics = lists.topics.size() > 1,
-                       .may_hide_places = may_hide_places(lists),
+                       .may_hide_positions = may_hide_positions(lists),
                        .question = lists.answers.question,
-                       .warning = warning_about(lists)};
+                       .warning = input_warning(lists)};
     auto const aborted = std::ranges::count(lists.sent.messages, Answer::aborted, &Message::answer);
     std::vector<Finding> again;
     History const history = HistoryBuilder{lists, known, result}.build(again);
@@ -285,7 +290,7 @@ tl::expected<ListVerdict, Question> judge_lists(Lists lists, const Assumptions& 
         throw std::logic_error{judged.error().text};
     }
     Judgement& judgement = result.judgement = std::move(*judged);
-    // Lists have no polls.
+    // Lists do not record polls, so rules about polls do not apply.
     std::erase_if(judgement.anomalies, [](const Finding& finding) {
         return finding.code == Code::poll_skip || finding.code == Code::poll_nonmonotonic;
     });

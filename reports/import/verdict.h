@@ -1,11 +1,11 @@
 // Judges the messages of two lists.
 //
-// The lists become a history without times, retries and rebalances, and the judge decides. What
-// they do not know is never held against the broker:
+// The lists are converted to a history without times, retries and rebalances, and the judge
+// decides. Information that the lists lack is never held against the broker:
 //   - A message that was not received is lost if its partition was read below and above its offset,
-//     or if the user says that the lists are complete; else it is only named.
-//   - A message at two offsets is a duplicate if the producer was idempotent; else a retry explains
-//     it. Without offsets it may as well have been delivered twice.
+//     or if the user says that the lists are complete. Otherwise it is only reported.
+//   - A message at two offsets is a duplicate if the producer was idempotent; otherwise a retry
+//     explains it. Without offsets it may also have been delivered twice.
 #pragma once
 
 #include "reports/import/messages.h"
@@ -15,10 +15,10 @@ namespace brokersim::reports::lists {
 
 /// Facts about the run that only the user knows.
 struct Assumptions {
-    bool is_complete = false;        // all that was written was read
-    bool is_idempotent = false;      // the producer
-    bool is_compacted = false;       // the topic
-    bool is_as_written = false;      // no program changed the messages: alike ones are different
+    bool is_complete = false;    // the consumer read everything that was written
+    bool is_idempotent = false;  // the producer was idempotent
+    bool is_compacted = false;   // the topic is compacted
+    bool is_as_written = false;  // no program altered the lists, so similar messages are different
     bool is_read_committed = false;  // the consumer must not get aborted messages
 };
 
@@ -26,15 +26,15 @@ struct Assumptions {
 struct ListVerdict {
     Judgement judgement;
     List sent;      // without its messages
-    List received;  // likewise
+    List received;  // without its messages
     std::size_t sent_count = 0;
     std::size_t received_count = 0;
     std::size_t distinct = 0;     // different messages that were received
     std::size_t redelivered = 0;  // lines that repeat a record at its offset
-    std::size_t open = 0;         // missing messages whose answer may be a success or none
+    std::size_t open = 0;         // missing messages with Answer::open
     bool names_topics = false;
-    bool may_hide_places = false;  // whole lines were compared, and they begin with numbers
-    std::string question = {};     // about an unknown answer, if the list has no other
+    bool may_hide_positions = false;  // whole lines were compared, and they begin with numbers
+    std::string question = {};        // about an unknown answer, if every row has that same answer
     std::string warning = {};
 };
 

@@ -1,5 +1,5 @@
 // Compares the messages that only one of the lists has.
-#include "reports/import/doubts.h"
+#include "reports/import/input_warnings.h"
 
 #include "files/alike.h"
 #include "files/escape.h"
@@ -15,13 +15,13 @@ namespace brokersim::reports::lists {
 namespace {
 
 using Values = std::vector<std::string>;
-using Doubt = std::optional<std::string>;
+using Mistake = std::optional<std::string>;
 
 std::string_view ordinal(Side side) {
     return side == Side::sent ? "first" : "second";
 }
 
-/// The different messages of a list that the other one lacks, in their order.
+/// The distinct messages of `list` that `other` lacks, in list order.
 Values only_in(const List& list, const List& other, const Names& names) {
     std::vector<bool> is_known(names.value_count());
     for (const Message& message : other.messages) {
@@ -43,8 +43,8 @@ std::string not_utf8(std::string_view text) {
            "WINDOWS-1252 -t UTF-8`";
 }
 
-/// Finds a first or last line that is unlike the messages: a heading, a sum or a remark.
-Doubt doubt_ends(const List& list, const Values& only, const Names& names, Side side) {
+/// Finds a first or last line that is unlike the messages: a heading, a total or a remark.
+Mistake find_stray_line(const List& list, const Values& only, const Names& names, Side side) {
     std::size_t const count = list.messages.size();
     if (count < 3 || only.empty()) {
         return std::nullopt;
@@ -72,13 +72,13 @@ Doubt doubt_ends(const List& list, const Values& only, const Names& names, Side 
         bool const is_sum =
             end > 0 && std::ranges::count(words, std::to_string(count - 1)) > 0 &&
             contains_any(folded(text(end)), "total sum count rows lines records messages gesamt");
-        bool const lacks_place =
+        bool const lacks_position =
             side == Side::received && list.messages[neighbour].offset != absent;
         bool const has_names =
             end == 0 && words.size() > 1 && words.size() < 5 && !has_digit(text(end)) &&
             std::ranges::any_of(
                 words, [](auto& word) { return role_of_name(word) == Role::value; });
-        if (is_unlike || is_sum || lacks_place || has_names) {
+        if (is_unlike || is_sum || lacks_position || has_names) {
             return fmt::format(
                 "{} in the {} line of the {} list: is it a heading, a sum or a remark? Then remove "
                 "the line. If it is a message, add --as-written",
@@ -88,8 +88,9 @@ Doubt doubt_ends(const List& list, const Values& only, const Names& names, Side 
     return std::nullopt;
 }
 
-/// Finds a text that a spreadsheet has made of a message, if the other list has none such.
-Doubt doubt_spreadsheet(const Values& own, const Values& other) {
+/// Finds a message in `own` that a spreadsheet has rounded or turned into a date, provided that
+/// `other` has no message of that form.
+Mistake find_spreadsheet_damage(const Values& own, const Values& other) {
     static const std::regex rounded{R"(.*\d[.,]\d+E\+(1[1-9]|[2-9]\d).*)"};
     static const std::regex date{
         R"(\d{1,2}[-. ]+[A-Za-z]{3}([-. ]+\d{2,4})?|[A-Za-z]{3}[- ]\d\d|4\d{4}|)"
@@ -117,8 +118,9 @@ Doubt doubt_spreadsheet(const Values& own, const Values& other) {
     return std::nullopt;
 }
 
-/// Finds a text in a code page whose ASCII characters are those of a text in UTF-8.
-Doubt doubt_encoding(const Values& own, const Values& other) {
+/// Finds a non-UTF-8 message in `own` that has the same ASCII characters as a UTF-8 message in
+/// `other`.
+Mistake find_encoding_mismatch(const Values& own, const Values& other) {
     auto const ascii_of = [](std::string text) {
         std::erase_if(text, [](char c) { return static_cast<unsigned char>(c) >= 0x80; });
         return text;
@@ -133,11 +135,11 @@ Doubt doubt_encoding(const Values& own, const Values& other) {
     auto const found = std::ranges::find_if(own, [&](const std::string& value) {
         return !is_utf8(value) && std::ranges::binary_search(known, ascii_of(value));
     });
-    return found == own.end() ? Doubt{} : not_utf8(*found);
+    return found == own.end() ? Mistake{} : not_utf8(*found);
 }
 
-/// Finds a text that is the beginning or the end of one in the other list, up to a separator.
-Doubt doubt_cut(Values parts, Values wholes) {
+/// Finds a message in `parts` that is a prefix or suffix of one in `wholes`, cut at a separator.
+Mistake find_cut_message(Values parts, Values wholes) {
     auto const reverse = [](std::string& text) { std::ranges::reverse(text); };
     for (bool const is_reversed : {false, true}) {
         std::ranges::sort(wholes);
@@ -161,9 +163,9 @@ Doubt doubt_cut(Values parts, Values wholes) {
     return std::nullopt;
 }
 
-/// Finds records of several lines: only every second or third line was sent, or many lines with a
-/// label that detection skipped were not.
-Doubt doubt_stride(const Lists& lists) {
+/// Detects received records that span several lines: only every n-th line is a sent message, or
+/// detection ignored a label and over a quarter of the lines match no sent message.
+Mistake find_multiline_records(const Lists& lists) {
     std::vector<bool> is_sent(lists.names.value_count());
     for (const Message& message : lists.sent.messages) {
         is_sent[message.value] = true;
@@ -192,9 +194,9 @@ Doubt doubt_stride(const Lists& lists) {
         count, lines);
 }
 
-Doubt doubt_spelling(const Values& sent, const Values& received) {
-    for (auto* const doubt : {doubt_encoding, doubt_spreadsheet}) {
-        for (const Doubt& found : {doubt(sent, received), doubt(received, sent)}) {
+Mistake find_altered_message(const Values& sent, const Values& received) {
+    for (auto* const find : {find_encoding_mismatch, find_spreadsheet_damage}) {
+        for (const Mistake& found : {find(sent, received), find(received, sent)}) {
             if (found) {
                 return found;
             }
@@ -220,27 +222,28 @@ std::string in_words(const Misfit& wrong, const Format& format, Side side) {
                        wrong.line == 0 ? "" : fmt::format("line {}: ", wrong.line), wrong.text);
 }
 
-std::optional<std::string> doubt_messages(const Lists& lists) {
+std::optional<std::string> find_input_mistake(const Lists& lists) {
     Values const sent = only_in(lists.sent, lists.received, lists.names);
     Values const received = only_in(lists.received, lists.sent, lists.names);
-    Doubt doubt;
+    Mistake mistake;
     if (!sent.empty() && !received.empty()) {
-        doubt = doubt_spelling(sent, received);
-        doubt = doubt ? doubt : doubt_cut(sent, received);
-        doubt = doubt ? doubt : doubt_cut(received, sent);
+        mistake = find_altered_message(sent, received);
+        mistake = mistake ? mistake : find_cut_message(sent, received);
+        mistake = mistake ? mistake : find_cut_message(received, sent);
     }
-    if (doubt) {
-        return *doubt +
+    if (mistake) {
+        return *mistake +
                ". If no program touched them, add --as-written: then these are different messages";
     }
     if (!lists.received.messages.empty()) {
-        doubt = doubt_ends(lists.sent, sent, lists.names, Side::sent);
+        mistake = find_stray_line(lists.sent, sent, lists.names, Side::sent);
     }
-    doubt = doubt ? doubt : doubt_stride(lists);
-    return doubt ? doubt : doubt_ends(lists.received, received, lists.names, Side::received);
+    mistake = mistake ? mistake : find_multiline_records(lists);
+    return mistake ? mistake
+                   : find_stray_line(lists.received, received, lists.names, Side::received);
 }
 
-std::string warning_about(const Lists& lists) {
+std::string input_warning(const Lists& lists) {
     if (lists.received.messages.empty()) {
         return "the second list has no messages; if its reader failed, read the topic again";
     }
@@ -262,7 +265,7 @@ std::string why_nothing_is_common(std::string_view sent, std::string_view receiv
         }
         return lines;
     };
-    return doubt_spelling(first_lines(sent), first_lines(received))
+    return find_altered_message(first_lines(sent), first_lines(received))
         .value_or(
             "the two lists have no message in common. Either they are of different runs, or "
             "their formats are not found: name them with --sent-format and "
