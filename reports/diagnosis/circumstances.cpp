@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::size_t probes_max = 4;
 
-std::string_view occasion_words(std::string_view during) {
+std::string_view event_kind_words(std::string_view during) {
     return during == "disk"       ? "handled a disk completion"
            : during == "datagram" ? "handled a datagram"
            : during == "request"  ? "handled a request"
@@ -22,7 +22,7 @@ std::string_view occasion_words(std::string_view during) {
                                   : "made a step";
 }
 
-/// The probes that the broker reached in one event, the rarest of the run first.
+/// The probes that the broker reached in one event, starting with those hit least often in the run.
 std::vector<std::string_view> probes_at(const Timeline& timeline, std::uint32_t node,
                                         std::uint64_t event) {
     std::array<std::uint64_t, broker::probe_count> steps{};
@@ -50,7 +50,7 @@ std::string step_words(const Timeline& timeline, const Failure& failure) {
     if (failure.node == 0 || failure.event == 0) {
         return "";
     }
-    std::string text = fmt::format("n{} {}", failure.node, occasion_words(failure.during));
+    std::string text = fmt::format("n{} {}", failure.node, event_kind_words(failure.during));
     auto const last = std::find_if(
         timeline.probe_hits.rbegin(), timeline.probe_hits.rend(), [&](const ProbeHit& hit) {
             return hit.node == failure.node && hit.event <= failure.event;

@@ -14,7 +14,7 @@
 namespace brokersim::reports {
 namespace {
 
-/// By message: whether it is in the list.
+/// A bitmap, indexed by message, of the messages in the list.
 std::vector<bool> members_of(const Timeline& timeline, const std::vector<std::uint32_t>& messages) {
     std::vector<bool> members(timeline.messages.size(), false);
     for (std::uint32_t const message : messages) {
@@ -23,7 +23,7 @@ std::vector<bool> members_of(const Timeline& timeline, const std::vector<std::ui
     return members;
 }
 
-/// Removes repetitions, and keeps the order.
+/// Removes duplicates and keeps the order.
 void keep_first_of_each(const Timeline& timeline, std::vector<std::uint32_t>& messages) {
     std::vector<bool> seen(timeline.messages.size(), false);
     std::erase_if(messages, [&](std::uint32_t message) {
@@ -33,7 +33,8 @@ void keep_first_of_each(const Timeline& timeline, std::vector<std::uint32_t>& me
     });
 }
 
-/// Messages of the entry that the violation names, as last appended by that broker, else by any.
+/// The messages in the log entry that the violation names, as last appended by the violating broker
+/// or, failing that, by any broker.
 std::vector<std::uint32_t> messages_of_entry(const Timeline& timeline, const Failure& failure) {
     std::vector<std::uint32_t> own;
     std::vector<std::uint32_t> of_any;
@@ -55,7 +56,8 @@ std::vector<std::uint32_t> messages_of_entry(const Timeline& timeline, const Fai
     return own.empty() ? of_any : own;
 }
 
-/// Messages of the event of the violation: those acknowledged there, else all that it touched.
+/// The messages involved in the violation: those of the entry that it names, else those
+/// acknowledged in its event, else all that the event touched.
 std::vector<std::uint32_t> messages_at(const Timeline& timeline, const Failure& failure) {
     if (failure.index > 0) {
         return messages_of_entry(timeline, failure);
@@ -80,7 +82,7 @@ bool is_about_storage(std::string_view id) {
     return is_one_of(id, {"LOST_ACKED", "READ_THEN_LOST", "B2", "R16", "R7", "B1", "B9", "R17",
                           "ACK_BEFORE_DURABLE"});
 }
-/// Whether a broker counts an entry that is not on its own disk.
+/// Whether the violation is that a broker relies on an entry that is not on its own disk.
 bool is_about_own_disk(const Failure& failure) {
     return failure.index > 0 && (failure.violated == "R25" || failure.detail == "append");
 }
@@ -119,24 +121,24 @@ std::string_view cause_of_rule(std::string_view id) {
 }
 
 /// The most important change that the broker made in the event of the violation.
-std::string_view deed_of(const Timeline& timeline, const Failure& failure) {
+std::string_view state_change_of(const Timeline& timeline, const Failure& failure) {
     for (const Rung& rung : timeline.rungs) {
         if (rung.event == failure.event && rung.node == failure.node &&
             rung.step == Step::truncated) {
             return "cut";
         }
     }
-    std::string_view deed;
+    std::string_view state_change;
     for (const Moment& moment : timeline.moments) {
         if (moment.event != failure.event || moment.node != failure.node) {
             continue;
         }
-        deed = moment.change == Change::became_leader  ? "become_leader"
-               : moment.change == Change::stepped_down ? "step_down"
-               : moment.change == Change::serving      ? "recover"
-                                                       : deed;
+        state_change = moment.change == Change::became_leader  ? "become_leader"
+                       : moment.change == Change::stepped_down ? "step_down"
+                       : moment.change == Change::serving      ? "recover"
+                                                               : state_change;
     }
-    return deed;
+    return state_change;
 }
 
 std::optional<Rung> newest_waiting(const Timeline& timeline) {
@@ -193,17 +195,17 @@ std::string cause_of(const Timeline& timeline, const Failure& failure, const Dia
     if (std::string_view const usual = cause_of_rule(failure.violated); !usual.empty()) {
         return std::string{usual};
     }
-    std::string_view const deed = deed_of(timeline, failure);
-    return !deed.empty()             ? std::string{deed}
+    std::string_view const state_change = state_change_of(timeline, failure);
+    return !state_change.empty()     ? std::string{state_change}
            : !failure.during.empty() ? "on_" + failure.during
                                      : "other";
 }
 
 /// For failures that were found only at the end of the run: moves the diagnosis to the event at
 /// which the message was lost or duplicated.
-void place_at_the_loss(const Timeline& timeline, Diagnosis& diagnosis) {
+void locate_loss(const Timeline& timeline, Diagnosis& diagnosis) {
     Ladder const ladder = build_ladder(timeline, diagnosis.messages.front());
-    const Rung* last = ladder.promise();
+    const Rung* last = ladder.first_ack();
     for (const Copy& copy : ladder.copies) {
         for (Step const step : {Step::truncated, Step::lost}) {
             const Rung* const rung = copy.first(step);
@@ -229,19 +231,20 @@ const Moment* find_phase(const Timeline& timeline, std::string_view name) {
     return found == timeline.moments.end() ? nullptr : &*found;
 }
 
-/// For losses at which no broker dropped a copy. A message that no broker acknowledged is lost at
-/// its last request; one that was soundly acknowledged, at the drain that misses it.
-void place_a_silent_loss(const Timeline& timeline, const Failure& failure, Diagnosis& diagnosis) {
+/// Locates a loss in which no broker dropped a copy. If no broker acknowledged the message, the
+/// loss is at its last request; if it was correctly acknowledged, at the final drain that misses
+/// it.
+void locate_silent_loss(const Timeline& timeline, const Failure& failure, Diagnosis& diagnosis) {
     if (failure.violated != "LOST_ACKED" && failure.violated != "READ_THEN_LOST") {
         return;
     }
     Ladder const ladder = build_ladder(timeline, diagnosis.messages.front());
-    const Rung* const promise = ladder.promise();
+    const Rung* const first_ack = ladder.first_ack();
     const Moment* const drain = find_phase(timeline, "drain");
     if (diagnosis.event == 0 && !ladder.requests.empty()) {
         diagnosis.event = ladder.requests.back().event;
         diagnosis.time_ns = ladder.requests.back().time_ns;
-    } else if (promise != nullptr && promise->event == diagnosis.event && drain != nullptr &&
+    } else if (first_ack != nullptr && first_ack->event == diagnosis.event && drain != nullptr &&
                cause_of_loss(timeline, ladder, drain->event) == Cause::none) {
         diagnosis.event = drain->event;
         diagnosis.time_ns = drain->time_ns;
@@ -293,10 +296,9 @@ void find_context(const Timeline& timeline, Diagnosis& diagnosis) {
     }
 }
 
-/// A run that never settled fails where the settle phase gave up. It is about a message if a client
-/// still sent that one after the faults had ended.
-void place_at_the_standstill(const Timeline& timeline, const Failure& failure,
-                             Diagnosis& diagnosis) {
+/// Locates the failure of a run that never settled at the event where the settle phase gave up. If
+/// a client still sent an unanswered message after the faults had ended, that is the affected one.
+void locate_standstill(const Timeline& timeline, const Failure& failure, Diagnosis& diagnosis) {
     diagnosis.event = failure.stuck_event;
     diagnosis.time_ns = failure.stuck_ns;
     const Moment* const heal = find_phase(timeline, "heal");
@@ -306,8 +308,8 @@ void place_at_the_standstill(const Timeline& timeline, const Failure& failure,
     }
 }
 
-/// The judged message that passed a station last before the event, if possible from a producer of
-/// the `present` messages; without any, the first.
+/// Of the judged messages, returns the last one to pass a station up to `event`, preferring
+/// producers of the `present` messages. Returns the first judged message if none passed a station.
 std::uint32_t judged_before(const Timeline& timeline, std::vector<std::uint32_t> judged,
                             const std::vector<std::uint32_t>& present, std::uint64_t event) {
     judged.resize(std::min(judged.size(), explained_messages_max));  // an excerpt has no others
@@ -328,8 +330,8 @@ std::uint32_t judged_before(const Timeline& timeline, std::vector<std::uint32_t>
     return related.value_or(latest);
 }
 
-/// One event may handle sound messages along with the affected one: this puts that one first. If
-/// the rule is about none of them, a message that clients miss comes first.
+/// Moves the affected message to the front, since one event may also handle unaffected messages. If
+/// the rule is about none of the event's messages, a message that the judge names comes first.
 void put_affected_first(const Timeline& timeline, const Failure& failure,
                         const std::vector<std::uint32_t>& judged, Diagnosis& diagnosis) {
     std::vector<std::uint32_t>& messages = diagnosis.messages;
@@ -415,23 +417,23 @@ Diagnosis diagnose(const Timeline& timeline, const Failure& failure, const Judge
     diagnosis.messages.insert(diagnosis.messages.end(), judged.begin(), judged.end());
     keep_first_of_each(timeline, diagnosis.messages);
     if (failure.event == 0 && !diagnosis.messages.empty()) {
-        place_at_the_loss(timeline, diagnosis);
+        locate_loss(timeline, diagnosis);
     }
     diagnosis.cause = cause_of(timeline, failure, diagnosis);
     find_context(timeline, diagnosis);
     diagnosis.signature = signature_of(diagnosis, failure);
-    // Known findings refer to signatures, so nothing below has a part in them.
+    // Known findings are keyed by signature, so the refinements below must not change it.
     put_affected_first(timeline, failure, judged, diagnosis);
     if (failure.stuck_event > 0) {
-        place_at_the_standstill(timeline, failure, diagnosis);
+        locate_standstill(timeline, failure, diagnosis);
     } else if (failure.event == 0 && !diagnosis.messages.empty()) {
-        place_a_silent_loss(timeline, failure, diagnosis);
+        locate_silent_loss(timeline, failure, diagnosis);
     }
     if (!diagnosis.messages.empty()) {
         std::uint32_t const first = diagnosis.messages.front();
         diagnosis.is_harmless_to_clients =
             failure.event > 0 && failure.stuck_event == 0 && std::ranges::count(judged, first) == 0;
-        diagnosis.is_acked_implicitly = build_ladder(timeline, first).promise() == nullptr &&
+        diagnosis.is_acked_implicitly = build_ladder(timeline, first).first_ack() == nullptr &&
                                         is_lost_acked(timeline, judgement, first);
     }
     diagnosis.circumstances = circumstances(timeline, failure, diagnosis.event, diagnosis.time_ns);

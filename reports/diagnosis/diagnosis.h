@@ -1,19 +1,22 @@
 // Diagnosis: the message that a failure affects, the class of its cause, and the signature.
 //
-// A signature names a bug, not a run: the first violated rule / the class of its cause / the fault
-// that mattered. It is derived from the ladder of the message, and never from a text, an id, a
-// time, a seed or an address, so the same bug has the same signature in every seed that shows it in
-// the same way.
-//   cause class: never_written acked_unsynced acked_uncommitted truncated_after_commit
-//                lost_on_disk written_twice dedup_lost read_uncommitted reordered foreign
-//                stuck.STATION (the last one that an unanswered message passed), or stuck.PHASE
-//                check.FILE.FUNCTION
-//                for rules about the state of a broker: in which way it was violated
-//                ("R9/vote"), or what the broker had just done: cut, become_leader,
-//                step_down, recover; or the kind of event: on_disk, on_datagram, ..
-//   fault context: kind of the last effective fault on a broker that had the message,
-//                between its first request and the violation, if the failure does not occur without
-//                the faults of that kind; else "none". Which broker it hit does not count.
+// A signature identifies a bug, not a run. Its form is RULE/CAUSE/FAULT. It is derived from the
+// message's ladder (ladder.h), never from a text, an id, a time, a seed or an address, so a bug has
+// the same signature in every seed that shows it in the same way.
+//
+// RULE is the first violated rule.
+// CAUSE is one of:
+//   - never_written, acked_unsynced, acked_uncommitted, truncated_after_commit, lost_on_disk,
+//     written_twice, dedup_lost, read_uncommitted, reordered, foreign;
+//   - stuck.STATION (the last station that an unanswered message passed), or stuck.PHASE;
+//   - check.FILE.FUNCTION for a failed CHECK;
+//   - for rules about a broker's state: the way in which the rule was violated ("R9/vote"), else
+//     what the broker had just done (cut, become_leader, step_down, recover), else the kind of
+//     event (on_disk, on_datagram, ..).
+// FAULT is the kind of the last effective fault on a broker that had the message, between the
+// message's first request and the violation. It is "none" if there is no such fault, or if the
+// failure also occurs without faults of that kind. Which broker the fault hit does not matter.
+//
 // With a planted bug, the signature starts with its name: "NAME:R16/acked_unsynced/none".
 #pragma once
 
@@ -30,22 +33,22 @@ namespace brokersim::reports {
 
 inline constexpr int signature_version = 3;
 
-/// What is known of a failure. event, time_ns, node: of the first violation during the run; event
-/// is 0 if the first one was found only at its end.
+/// The facts of a failure. event, time_ns and node locate the first violation during the run; event
+/// is 0 if the first violation was found only at the end of the run.
 struct Failure {
     std::string mutant;
     std::string violated;  // first rule or anomaly
     std::uint64_t event = 0;
     std::int64_t time_ns = 0;
     std::uint32_t node = 0;
-    std::string place;   // of a failed check: "file.function"
-    std::string detail;  // in which way the rule was violated; empty: it has only one
+    std::string place;   // where a CHECK failed: "file.function"
+    std::string detail;  // how the rule was violated; empty if there is only one way
     std::string during;  // kind of the event: "disk", "timer"
     // The entry that the violation names; index 0: not known.
     std::uint32_t partition = 0;
     std::uint64_t index = 0;
     std::string stuck_phase;        // for a run that never settled: "settle", "run"
-    std::uint64_t stuck_event = 0;  // in which the settle phase gave up
+    std::uint64_t stuck_event = 0;  // the event in which the settle phase gave up
     std::int64_t stuck_ns = 0;
 };
 
@@ -58,12 +61,14 @@ struct Diagnosis {
     std::uint64_t event = 0;              // event of the violation or of the loss
     std::int64_t time_ns = 0;
     std::string why;  // cause_sentence(), if it was asked for
-    /// The rule is not about the messages: they only passed the broker in that event.
+    /// The rule is not about `messages`: they merely passed through the broker in that event.
     bool bystanders = false;
-    std::string circumstances;  // circumstances.h
-    std::string lanes;          // the last lines of lanes.h, up to the failure
-    std::string mechanism;      // "NAME: words", by the post-mortem; empty: it found none
-    /// No anomaly names the first message, so only an acknowledgement in `event` can be at fault.
+    std::string circumstances;  // the text of circumstances()
+    std::string lanes;          // the text of lanes_before_failure()
+    /// "NAME: description" from the post-mortem analysis; empty if it found none.
+    std::string mechanism;
+    /// No client-visible anomaly names messages[0], so its acknowledgement is suspect only if it
+    /// was sent in `event`.
     bool is_harmless_to_clients = false;
     /// LOST_ACKED names the first message, although no broker sent success for it.
     bool is_acked_implicitly = false;
@@ -73,18 +78,18 @@ struct Diagnosis {
 /// kind.
 void leave_out_fault(Diagnosis& diagnosis, const Failure& failure);
 
-/// An explanation reads the ladders of so many affected messages, since each takes a pass over the
-/// whole timeline.
+/// An explanation examines at most this many affected messages, since building each ladder takes a
+/// pass over the whole timeline.
 inline constexpr std::size_t explained_messages_max = 500;
 
-/// Whether the violation may be about the message of this rung: the rung appends the entry that the
-/// violation names, or else it is of the violation's event and broker.
+/// Whether the violation may be about this rung's message. If the violation names a log entry, the
+/// rung must append that entry; otherwise it must have the violation's event and broker.
 bool concerns(const Failure& failure, const Rung& rung);
-/// Messages that the judge's anomalies name; those of the first code come first.
+/// The messages that the judge's anomalies name, ordered by anomaly code.
 std::vector<std::uint32_t> judged_messages(const Timeline& timeline, const Judgement& judgement);
 
-/// The last request for a message without an answer. for_each_rung(visit) visits all rungs of the
-/// run in their order.
+/// The newest request whose message was never acknowledged. for_each_rung(visit) must visit all
+/// rungs of the run in order.
 template <class ForEachRung>
 std::optional<Rung> newest_unanswered(std::size_t messages, const ForEachRung& for_each_rung) {
     std::vector<bool> answered(messages, false);
@@ -100,9 +105,10 @@ std::optional<Rung> newest_unanswered(std::size_t messages, const ForEachRung& f
     return newest;
 }
 
-/// An excerpt gives the same result as the whole timeline if it has the event of the violation, and
-/// the rungs of: each message that concerns() the failure or has a rung in that event, the first
-/// explained_messages_max of the judged_messages(), and that of newest_unanswered().
+/// Diagnoses a failure. An excerpt gives the same result as the whole timeline if it contains the
+/// event of the violation and the rungs of these messages: each that concerns() the failure or has
+/// a rung in that event, the first explained_messages_max of judged_messages(), and the message of
+/// newest_unanswered().
 Diagnosis diagnose(const Timeline& timeline, const Failure& failure, const Judgement& judgement);
 
 /// The signature of a run that could not be observed to its end, because its process died or was

@@ -68,12 +68,12 @@ std::string words_of(const Rung& rung) {
     return "";
 }
 
-/// All rungs of requests and of the given copy, in the order of events. Stations that are missing
-/// appear before the ack, where they should have been.
+/// Prints `rungs` in event order. Stations that the message missed are printed before the ack,
+/// where they should have been.
 void rung_lines(std::string& text, const Timeline& timeline, const Ladder& ladder,
                 const std::vector<Rung>& rungs) {
     const TracedMessage& message = timeline.messages[ladder.message];
-    const Rung* const promise = ladder.promise();
+    const Rung* const first_ack = ladder.first_ack();
     std::uint32_t const quorum = timeline.partitions[message.partition].quorum();
     Copy const all{.rungs = rungs};
     auto const missing = [&](Step step, std::size_t needed, std::uint64_t until, bool ever) {
@@ -92,8 +92,8 @@ void rung_lines(std::string& text, const Timeline& timeline, const Ladder& ladde
         }
     };
     for (const Rung& rung : rungs) {
-        if (&rung != &rungs.front() && promise != nullptr && rung.step == Step::ack_sent &&
-            rung.event == promise->event) {
+        if (&rung != &rungs.front() && first_ack != nullptr && rung.step == Step::ack_sent &&
+            rung.event == first_ack->event) {
             missing(Step::appended, 1, rung.event, false);
             missing(Step::written, 1, rung.event, false);
             missing(Step::synced, quorum, rung.event, false);
@@ -101,7 +101,7 @@ void rung_lines(std::string& text, const Timeline& timeline, const Ladder& ladde
         }
         line(text, rung, message, words_of(rung));
     }
-    if (promise == nullptr) {
+    if (first_ack == nullptr) {
         for (Step const step : {Step::received, Step::admitted, Step::appended, Step::written,
                                 Step::synced, Step::committed, Step::ack_sent}) {
             missing(step, 1, std::numeric_limits<std::uint64_t>::max(), true);
@@ -119,7 +119,7 @@ std::vector<Rung> merged(const std::vector<Rung>& requests, const Copy& copy) {
     return all;
 }
 
-/// For a duplicated message: the requests once, then each copy by itself, then where they diverge.
+/// Prints a duplicated message: the requests once, then each copy, then where the copies diverge.
 void copies_text(std::string& text, const Timeline& timeline, const Ladder& ladder) {
     const TracedMessage& message = timeline.messages[ladder.message];
     for (const Rung& rung : ladder.requests) {
@@ -280,9 +280,9 @@ std::string cause_sentence(const Timeline& timeline, const Diagnosis& diagnosis)
         return "";
     }
     Ladder const ladder = build_ladder(timeline, diagnosis.messages.front());
-    const Rung* const promise = ladder.promise();
+    const Rung* const first_ack = ladder.first_ack();
     std::string text;
-    // A message that waits in a standstill may have legal copies.
+    // A message that a stuck cluster never answered may have legal duplicates.
     if (auto const duplicate = find_duplicate(ladder);
         duplicate && !diagnosis.cause.starts_with("stuck.")) {
         const auto& [first, second] = *duplicate;
@@ -290,13 +290,13 @@ std::string cause_sentence(const Timeline& timeline, const Diagnosis& diagnosis)
                            first.index, first.event, second.index, second.event);
     }
     if (diagnosis.is_harmless_to_clients &&
-        (promise == nullptr || promise->event != diagnosis.event)) {
+        (first_ack == nullptr || first_ack->event != diagnosis.event)) {
         text = fmt::format("at event {} the message was {}", diagnosis.event,
                            storage_text(timeline, ladder, diagnosis.event));
-    } else if (promise != nullptr) {
+    } else if (first_ack != nullptr) {
         text =
-            fmt::format("n{} sent success at event {}; by then the message was {}", promise->node,
-                        promise->event, storage_text(timeline, ladder, promise->event));
+            fmt::format("n{} sent success at event {}; by then the message was {}", first_ack->node,
+                        first_ack->event, storage_text(timeline, ladder, first_ack->event));
     } else if (const Rung* const furthest = furthest_station(ladder)) {
         text = fmt::format(
             "no broker sent success{}; the message got as far as \"{}\"{} at event {}",
@@ -325,7 +325,8 @@ struct Story {
     std::size_t others = 0;
 };
 
-/// Which step which broker took with which copy, whenever it was.
+/// The sorted (copy, step, broker, incarnation) of all rungs, to compare ladders regardless of
+/// time.
 std::vector<std::array<std::uint64_t, 4>> stations_of(const Ladder& ladder) {
     std::vector<std::array<std::uint64_t, 4>> stations;
     auto const add = [&](std::size_t copy, const std::vector<Rung>& rungs) {
@@ -342,7 +343,8 @@ std::vector<std::array<std::uint64_t, 4>> stations_of(const Ladder& ladder) {
     return stations;
 }
 
-/// At most messages_max stories that differ. rest: counts the messages of no story.
+/// Groups the messages into at most messages_max stories. `rest` receives the number of messages
+/// that belong to none of them.
 std::vector<Story> stories_of(const Timeline& timeline, const std::vector<std::uint32_t>& messages,
                               std::size_t& rest) {
     std::size_t const looked_at = std::min(messages.size(), explained_messages_max);

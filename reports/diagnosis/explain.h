@@ -10,9 +10,9 @@
 
 namespace brokersim::reports {
 
-/// The ladder of one message: a line per station with event, time, place and meaning; a station
-/// that was never passed has a line with "never". For a message that is in the log more than once:
-/// the ladder of each copy, and the first station at which they diverge.
+/// Prints the ladder of one message: a line per station with event, time, host and meaning. A
+/// station that was never passed has a line with "never". For a message that is in the log more
+/// than once, prints the ladder of each copy and the first station at which they diverge.
 std::string ladder_text(const Timeline& timeline, std::uint32_t message);
 
 /// The whole explanation of a failure: its cause, the ladders of at most three messages, and what

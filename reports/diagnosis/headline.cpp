@@ -1,4 +1,4 @@
-// Words for each anomaly, with its number.
+// The singular and plural phrase for each anomaly.
 #include "reports/diagnosis/headline.h"
 
 #include <fmt/core.h>
@@ -41,7 +41,8 @@ constexpr std::array<Words, anomaly_count> words = {{
     {"message acknowledged by a deleted topic", "messages acknowledged by a deleted topic"},
 }};
 
-/// What the settings and the faults of the run allow, such as a copy without idempotence.
+/// Describes damage that the run's settings and faults allow, such as duplicates without
+/// idempotence.
 std::string legal_damage(const Judgement& judgement) {
     std::string text;
     for (auto const& [code, verb] :

@@ -22,7 +22,7 @@ bool was_in_log(const Copy& copy, const Rung& append) {
             has = rung.step != Step::truncated && rung.step != Step::lost;
         }
     }
-    // A committed copy may have reached it within a snapshot.
+    // The leader may also have received a committed copy inside a snapshot.
     return has || (copy.index < append.index && copy.brokers(Step::committed, append.event) > 0 &&
                    copy.first(Step::appended, append.node) == nullptr);
 }
@@ -115,8 +115,8 @@ std::string_view name_of(Cause cause) {
 }
 
 Cause cause_of_loss(const Timeline& timeline, const Ladder& ladder, std::uint64_t until) {
-    const Rung* const promise = ladder.promise();
-    std::uint64_t const when = promise == nullptr ? until : std::min(promise->event, until);
+    const Rung* const first_ack = ladder.first_ack();
+    std::uint64_t const when = first_ack == nullptr ? until : std::min(first_ack->event, until);
     std::uint32_t const quorum =
         timeline.partitions[timeline.messages[ladder.message].partition].quorum();
     auto const any = [&](auto holds) {

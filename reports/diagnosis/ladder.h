@@ -1,4 +1,5 @@
-// Ladder: the stations of one message, grouped by copy, and the first station that it missed.
+// Ladder: the path of one message through the cluster, as the stations (timeline.h) that it passed,
+// grouped by log entry. The first station that it missed gives the cause of a failure.
 #pragma once
 
 #include "reports/diagnosis/timeline.h"
@@ -16,11 +17,11 @@ struct Copy {
     std::uint64_t term = 0;
     std::vector<Rung> rungs;  // rungs of this entry, ascending by event
 
-    /// The first time that a broker passed `step` with it; node 0: any broker.
+    /// The first rung at which `node` passed `step` with this copy, or nullptr; node 0: any broker.
     [[nodiscard]] const Rung* first(Step step, std::uint32_t node = 0) const;
     /// The number of brokers that passed `step` at or before `event`.
     [[nodiscard]] std::uint32_t brokers(Step step, std::uint64_t event) const;
-    /// The same, without those that have truncated or lost it since.
+    /// Like brokers(), but without the brokers that had truncated or lost the copy by `event`.
     [[nodiscard]] std::uint32_t holders(Step step, std::uint64_t event) const;
 };
 
@@ -31,17 +32,17 @@ struct Ladder {
 
     [[nodiscard]] const Rung* first(Step step) const;
     /// The first ack that a broker sent; nullptr if there was none.
-    [[nodiscard]] const Rung* promise() const { return first(Step::ack_sent); }
+    [[nodiscard]] const Rung* first_ack() const { return first(Step::ack_sent); }
 };
 
-/// The first two appends of the message that put it twice into one log. Nothing: each broker that
-/// appended it again had lost, or never got, the earlier copies.
+/// The first two appends that put the message twice into one log. nullopt if each broker that
+/// appended it again had lost, or never received, the earlier copies.
 std::optional<std::pair<Rung, Rung>> find_duplicate(const Ladder& ladder);
 
 Ladder build_ladder(const Timeline& timeline, std::uint32_t message);
 
-/// What the ladder shows to be wrong, at the moment of the first ack (or, without one, at the end
-/// of the run).
+/// The defect that a ladder shows at the time of the first ack or, without an ack, at the end of
+/// the run.
 enum class Cause : std::uint8_t {
     none,                    // no station is missing
     never_written,           // acknowledged, but no broker ever wrote it

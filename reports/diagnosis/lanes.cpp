@@ -16,7 +16,7 @@ constexpr std::string_view violated_word = "VIOLATED ";
 struct Lane {
     bool up = false;
     bool serving = false;
-    std::uint32_t leads = 0;  // partitions
+    std::uint32_t leads = 0;  // number of partitions that the broker leads
     std::uint32_t paused = 0;
     std::uint32_t cut = 0;
     // Active faults under which the broker keeps running.
@@ -30,7 +30,8 @@ struct Lane {
         leads = 0;
     }
 
-    /// The counter for a fault on this broker; nullptr if a symbol of its own shows the fault.
+    /// The counter that tracks this kind of fault; nullptr if there is none, as for a crash, which
+    /// the broker's state shows.
     std::uint32_t* count_of(const Fault& fault) {
         return fault.kind == "pause" || fault.kind == "suspend" ? &paused
                : fault.kind == "partition"                      ? &cut
@@ -40,7 +41,7 @@ struct Lane {
                                                                 : nullptr;
     }
 
-    [[nodiscard]] char ailment() const {
+    [[nodiscard]] char fault_symbol() const {
         int const kinds = (disk > 0 ? 1 : 0) + (network > 0 ? 1 : 0) + (clock > 0 ? 1 : 0);
         return kinds > 1 ? '*' : disk > 0 ? 'd' : network > 0 ? 'n' : clock > 0 ? 'c' : ' ';
     }
@@ -85,12 +86,12 @@ private:
     void row(std::uint64_t event, std::int64_t time_ns, std::string_view mark, std::uint64_t term,
              const std::string& triple, std::string_view note) {
         std::string lanes;
-        std::string ailments;
+        std::string fault_symbols;
         for (const Lane& lane : lanes_) {
             lanes += lane.symbol();
-            ailments += lane.ailment();
+            fault_symbols += lane.fault_symbol();
         }
-        lanes += " " + ailments;
+        lanes += " " + fault_symbols;
         broker::append_text(text_, "{:>8}  {:>12}  {:<4} {:<{}}  {:>4}  {:<20} {}\n", event,
                             seconds_text(time_ns), mark, lanes, width(),
                             term == 0 ? "" : fmt::format("{}", term), triple, note);

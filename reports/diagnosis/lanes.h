@@ -1,9 +1,9 @@
-// Lanes: a run as text, one line per state change, one column per broker.
+// Lanes: a run as text, one line per state change, one column per broker with its state:
 //
 //   /  leads some partition    \  follows    ^  recovers    #  down    =  paused    ~  cut off
-// After the lanes, again with a column per broker, active faults:
+// The lanes are followed by another column per broker, with its active faults:
 //   d  its disk    n  its network    c  its clock    *  several of these
-// The triple is commit/sync/append of the line's partition on its broker.
+// commit/sync/append are the log indexes of the line's partition on the line's broker.
 #pragma once
 
 #include "reports/diagnosis/timeline.h"
@@ -26,8 +26,8 @@ struct LaneFilter {
 
 std::string lanes_text(const Timeline& timeline, const LaneFilter& filter);
 
-/// The heading and the few lines that end with the first broken rule, which is only named. Empty if
-/// none broke.
+/// The heading and the last few lines up to the first violated rule, without the violation's
+/// details. Empty if no rule was violated.
 std::string lanes_before_failure(const Timeline& timeline);
 
 }  // namespace brokersim::reports

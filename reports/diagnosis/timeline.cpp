@@ -18,7 +18,8 @@ bool read_number(std::string_view text, std::uint32_t& number) {
 
 using Identity = std::pair<std::uint32_t, std::uint32_t>;  // producer, sequence
 
-/// Of the name "PRODUCER/SEQUENCE" or "RUN/PRODUCER/SEQUENCE"; nothing for another run.
+/// Parses "PRODUCER/SEQUENCE" or "RUN/PRODUCER/SEQUENCE"; nullopt if it is malformed or names
+/// another run.
 std::optional<Identity> identity_of(std::string_view name, std::string_view run) {
     std::size_t const last = name.rfind('/');
     if (last == std::string_view::npos) {

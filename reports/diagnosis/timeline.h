@@ -1,7 +1,7 @@
 // Timeline: what happened to every message and every broker of one run, as plain data.
 //
-// An observer of the run appends to it. Explain, signatures, lanes, exports and the report read
-// only this, so none of them needs the simulator.
+// An observer of the run appends to it. Explanations, signatures, lanes, exports and the report
+// read only the timeline, so none of them needs the simulator.
 #pragma once
 
 #include <cstdint>
@@ -13,42 +13,42 @@
 
 namespace brokersim::reports {
 
-/// The stations of a message, in the order in which a correct run passes them, then its possible
-/// ends.
+/// The stations (stages) of a message, in the order in which a correct run passes them, followed by
+/// the two ways in which a copy can disappear.
 enum class Step : std::uint8_t {
-    sent,       // a request with it left the producer
+    sent,       // the producer sent a request with the message
     received,   // a broker took that request from the network
-    admitted,   // it passed the broker's checks and is about to enter the log
-    appended,   // its entry joined a broker's log in memory
-    written,    // the write of its entry completed on that broker's disk
-    synced,     // a sync covers it, so it survives a power loss there
-    committed,  // that broker knows that it is committed
+    admitted,   // the message passed the broker's checks and is about to enter the log
+    appended,   // a broker appended the message's entry to its in-memory log
+    written,    // the write of the entry completed on that broker's disk
+    synced,     // a sync covers the entry, so it survives a power loss of that broker
+    committed,  // that broker knows that the entry is committed
     ack_sent,   // a broker sent the producer a success
     acked,      // the producer received the success
-    truncated,  // a broker truncated its entry
-    lost,       // a broker's entry did not survive a crash, or what struck its disk meanwhile
+    truncated,  // a broker truncated the entry
+    lost,       // the entry did not survive a broker's crash, or a disk fault meanwhile
 };
 inline constexpr std::size_t step_count = 11;
 /// "sent", "received", and so on.
 std::string_view name_of(Step step);
 
-/// One station of one message. Events count from 1; times are virtual nanoseconds.
+/// Records that one message passed one station. Events count from 1; times are virtual nanoseconds.
 struct Rung {
     Step step = Step::sent;
     std::uint64_t event = 0;
     std::int64_t time_ns = 0;
     std::uint32_t message = 0;      // index into Timeline::messages
     std::uint32_t node = 0;         // broker from 1; 0: the producer
-    std::uint32_t incarnation = 0;  // of the broker
+    std::uint32_t incarnation = 0;  // which start of that broker
     std::uint32_t partition = 0;    // index into Timeline::partitions
-    std::uint64_t index = 0;        // of its entry in the partition's log; 0: not about an entry
+    std::uint64_t index = 0;        // log index of the message's entry; 0: not about an entry
     std::uint64_t term = 0;
-    std::int64_t offset = -1;     // ack_sent, acked: of the message; -1: the response has none
-    std::uint32_t attempt = 0;    // sent: from 1
+    std::int64_t offset = -1;   // ack_sent, acked: the message's offset; -1: the response has none
+    std::uint32_t attempt = 0;  // sent: the number of the attempt, from 1
     std::uint32_t to_broker = 0;  // sent, acked: the broker that the request went to
 };
 
-/// A message of this run: its producer, and its number there.
+/// A message of this run, identified by its producer and its sequence number.
 struct TracedMessage {
     std::uint32_t producer = 0;  // from 1
     std::uint32_t sequence = 0;  // from 0
@@ -59,11 +59,11 @@ struct TracedMessage {
 
 struct Partition {
     std::string label;           // "orders/0"
-    std::uint32_t replicas = 1;  // brokers that hold it; a majority of them must agree
+    std::uint32_t replicas = 1;  // the replication factor
     [[nodiscard]] std::uint32_t quorum() const { return replicas / 2 + 1; }
 };
 
-/// What changed at a broker, or in its environment.
+/// A kind of state change at a broker or in its environment.
 enum class Change : std::uint8_t {
     phase,          // a phase of the run began: `text`
     started,        // an incarnation of a broker started
@@ -72,10 +72,10 @@ enum class Change : std::uint8_t {
     lost_power,     // the broker's machine lost power
     stopped,        // the broker stopped on request
     broke,          // the broker stopped after an error
-    became_leader,  // of `partition` in `term`
-    stepped_down,   // it no longer leads `partition`
-    serving,        // it has recovered its log of `partition`
-    committed,      // the broker knows more of `partition` to be committed
+    became_leader,  // the broker became leader of `partition` in `term`
+    stepped_down,   // the broker no longer leads `partition`
+    serving,        // the broker has recovered its log of `partition`
+    committed,      // the broker's commit index of `partition` advanced
     fault_began,    // fault `fault` started
     fault_ended,    // fault `fault` ended
     violation,      // a rule was violated: `text`
@@ -88,6 +88,7 @@ constexpr bool ends_life(Change change) {
            change == Change::broke;
 }
 
+/// One state change, with its time and broker.
 struct Moment {
     Change change = Change::phase;
     std::uint64_t event = 0;
@@ -96,7 +97,7 @@ struct Moment {
     std::uint32_t incarnation = 0;
     std::uint32_t partition = 0;
     std::uint64_t term = 0;
-    std::uint64_t committed = 0;  // ends of the partition on that broker, if known
+    std::uint64_t committed = 0;  // this and the next two: log indexes on that broker, if known
     std::uint64_t synced = 0;
     std::uint64_t appended = 0;
     std::uint32_t fault = 0;  // index into Timeline::faults
@@ -113,19 +114,19 @@ struct Fault {
     std::int64_t end_ns = -1;  // -1: it never ended
     bool effective = false;
     std::string group;     // "process", "disk", "network", "clock", ..
-    bool instant = false;  // it was over as soon as it began: a crash, or one without a target
+    bool instant = false;  // over as soon as it began: a crash, or a fault without a target
     std::vector<std::uint32_t> cut_off;  // brokers that a partition keeps from a majority; from 1
-    std::string target;  // "n1,n3": `nodes`, or the brokers that it chose after it began
+    std::string target;  // "n1,n3": `nodes`, or the brokers that the fault chose later
 };
 
-/// What a message on the network carries.
+/// The type of a network message.
 enum class Cargo : std::uint8_t {
     produce,          // a request with records
     produce_reply,    // its response
     append,           // entries from the leader
     append_reply,     // a follower confirms or rejects them
     heartbeat,        // from the leader
-    heartbeat_reply,  // and back
+    heartbeat_reply,  // the follower's response
     vote,             // a candidate asks for a vote
     vote_reply,
     snapshot,
@@ -145,27 +146,28 @@ struct Flight {
     std::uint32_t from = 0;
     std::uint32_t to = 0;
     std::uint64_t sent_event = 0;
-    std::uint64_t event = 0;  // in which it arrived; 0: it never did
+    std::uint64_t event = 0;  // the event in which it arrived; 0: it never did
     std::int64_t sent_ns = 0;
     std::int64_t time_ns = 0;
     std::uint32_t partition = 0;
-    std::uint64_t term = 0;   // of the sender
-    std::uint64_t first = 0;  // append: its entries; append_reply: the last matching one
+    std::uint64_t term = 0;  // the sender's term
+    /// first..last: an append's entries; last: also an append_reply's match index.
+    std::uint64_t first = 0;
     std::uint64_t last = 0;
-    bool refused = false;  // of replies
+    bool refused = false;  // a reply that rejects its request
 
     [[nodiscard]] bool is_heartbeat() const {
         return cargo == Cargo::heartbeat || cargo == Cargo::heartbeat_reply;
     }
 };
 
-/// The disk of a broker has more of a partition's log than before.
+/// Records that a broker's disk has written or synced more of a partition's log.
 struct DiskStep {
     std::uint64_t event = 0;
     std::int64_t time_ns = 0;
     std::uint32_t node = 0;
     std::uint32_t partition = 0;
-    std::uint64_t written = 0;  // index of the last entry that is written, and that is synced
+    std::uint64_t written = 0;  // index of the last written entry
     std::uint64_t synced = 0;
 };
 
@@ -176,31 +178,33 @@ struct ProbeHit {
     std::uint32_t probe = 0;  // index into broker::probe_names
 };
 
-/// So many events on each side of a failure are near it.
+/// An event is near a failure if it is at most this many events before or after it.
 inline constexpr std::uint64_t near_events = 10'000;
 
 struct Timeline {
-    /// An excerpt of a long run has all messages and faults, and all moments but `committed`. It
-    /// has the rungs of some messages, each with all of its rungs. It has the other rows of the
-    /// events `from` to `to`, and a sample of the commits and disk steps of the rest.
+    /// Describes a partial timeline of a long run. An excerpt has all messages, all faults, and all
+    /// moments except Change::committed. It has all rungs of selected messages. The remaining rows
+    /// are complete for the events `from` to `to`; outside them, commits and disk steps are
+    /// sampled.
     struct Excerpt {
         std::uint64_t from = 0;
         std::uint64_t to = 0;
-        std::vector<std::uint64_t> omitted_hits;  // by probe
-        bool is_quiet = false;  // little happened: only heartbeats and probe hits are missing
+        std::vector<std::uint64_t> omitted_hits;  // by probe: the number of hits that were left out
+        /// So little happened that only heartbeats and probe hits are left out.
+        bool is_quiet = false;
 
         [[nodiscard]] bool has(std::uint64_t event) const { return event >= from && event <= to; }
     };
 
     std::uint32_t brokers = 0;
-    std::string run;  // the run part of message names
+    std::string run;  // RUN in message names of the form RUN/PRODUCER/SEQUENCE
     std::vector<Partition> partitions;
     std::vector<TracedMessage> messages;
     std::vector<Rung> rungs;      // ascending by event
     std::vector<Moment> moments;  // ascending by event
     std::vector<Fault> faults;
-    std::vector<Flight> flights;       // ascending by sent_event; empty unless asked for
-    std::vector<DiskStep> disk_steps;  // ascending by event; the same
+    std::vector<Flight> flights;       // ascending by sent_event; recorded only on request
+    std::vector<DiskStep> disk_steps;  // ascending by event; recorded only on request
     std::uint64_t events = 0;
     std::vector<ProbeHit> probe_hits;  // ascending by event
     std::optional<Excerpt> excerpt;    // none: the whole run
@@ -216,7 +220,7 @@ struct Timeline {
     [[nodiscard]] std::string message_id(std::uint32_t message) const;
 };
 
-/// Timeline::find() for many names.
+/// A sorted index that answers Timeline::find() quickly, for looking up many names.
 class MessageIndex {
 public:
     explicit MessageIndex(const Timeline& timeline);
@@ -224,11 +228,11 @@ public:
 
 private:
     std::string run_;
-    /// Producer and sequence, then the message; ascending.
+    /// Sorted pairs of (producer, sequence) and message index.
     std::vector<std::pair<std::pair<std::uint32_t, std::uint32_t>, std::uint32_t>> messages_;
 };
 
-/// "6.004 s" with microseconds: "6.004183 s".
+/// Formats a time as seconds with six decimals: "6.004183 s".
 std::string seconds_text(std::int64_t nanoseconds);
 
 }  // namespace brokersim::reports
