@@ -1,4 +1,4 @@
-// Joins the failures of first symptoms, the most frequent one first, until none joins another.
+// Merges clusters of failures, largest first, until no more merge.
 #include "reports/results/bugs.h"
 
 #include "reports/results/groups.h"
@@ -17,10 +17,10 @@ bool has_one(const std::vector<std::string>& names, const std::set<std::string>&
 
 struct Bug {
     std::string name;                                   // its most frequent first symptom
-    std::map<std::string, std::size_t> first_symptoms;  // and their numbers of failures
+    std::map<std::string, std::size_t> first_symptoms;  // the number of failures for each
     std::vector<const SeedResult*> failures;
-    /// The first symptoms of at least a fifth of its failures. A rare one that has joined must not
-    /// draw another bug after it. Stored, because every pair of bugs reads them.
+    /// The first symptoms of at least a fifth of the failures. Rare symptoms are left out so that
+    /// they do not pull in further bugs. Cached, because every comparison of two bugs reads them.
     std::set<std::string> usual_symptoms;
 
     void take(Bug other) {
@@ -33,7 +33,7 @@ struct Bug {
             }
         }
     }
-    /// How many of its runs show one of these symptoms. loosely: or resemble one.
+    /// Counts the failures that show one of these symptoms or, if `loosely`, show or resemble one.
     [[nodiscard]] std::size_t showing(const std::set<std::string>& symptoms, bool loosely) const {
         return static_cast<std::size_t>(
             std::ranges::count_if(failures, [&](const SeedResult* seed) {
@@ -61,7 +61,7 @@ bool is_variant(const Bug& large, const Bug& small) {
            (15 * few <= many && large.showing(of_small, false) >= 2 * few);
 }
 
-/// The evidence that two bugs are one, by the cases of bugs.h; 0: none.
+/// A score for the evidence that two bugs are one, by the rules in bugs.h; 0: no evidence.
 double likeness(const Bug& large, const Bug& small) {
     std::size_t const many = large.failures.size();
     std::size_t const few = small.failures.size();
@@ -73,7 +73,7 @@ double likeness(const Bug& large, const Bug& small) {
     std::size_t const to_large = small.showing(large.usual_symptoms, true);
     std::size_t const to_small = large.showing(of_small, false);
     if (to_large == 0 && large.showing(of_small, true) == 0) {
-        return 0;  // they share no symptom, as most pairs
+        return 0;  // they share no symptom, like most pairs
     }
     std::set<std::string> of_large = large.usual_symptoms;
     bool const is_mutual = 2 * small.showing(of_large, false) > few && 2 * to_small > many;
@@ -93,7 +93,7 @@ double likeness(const Bug& large, const Bug& small) {
     return is_variant(large, small) ? 0.25 : 0;
 }
 
-/// Lets each bug join the larger one that is most like it.
+/// One pass that merges each bug into the most similar larger one, if any.
 std::vector<Bug> join_once(std::vector<Bug> bugs) {
     std::stable_sort(bugs.begin(), bugs.end(), [](const Bug& a, const Bug& b) {
         return a.failures.size() > b.failures.size();

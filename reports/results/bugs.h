@@ -1,21 +1,23 @@
-// Bugs: the failures of one campaign that probably have one cause.
+// Bugs: clusters the failures of one campaign by their probable cause.
 //
-// Failures with the same first symptom are one bug. That symptom is the mechanism which the
-// post-mortem of the run found (sim/oracle/post_mortem/mechanism.h), or else the first broken rule.
-// How a bug shows first depends on the run, and its other symptoms often follow in the same run. So
-// the failures of two first symptoms are one bug, too, if
-//  - the runs of each show the other's symptom: most of each, or three quarters and a quarter; or
-//  - one has at most half the failures of the other, and half of its runs show the other's symptom,
-//    or some do and the other's runs show its own at least half as often as it stands first; or
-//  - one has at most a fifteenth of the failures of the other, whose runs show its symptom twice as
-//    often as it stands first.
-// The other mechanisms that explain a run's first violation are those that the run resembles. They
-// count as its symptoms in the second half of the second case. A rarer bug also joins another if
-//  - it has at most a quarter of the failures and half of its runs resemble the other, or a third
-//    and three quarters; or
-//  - it has at most half of them and resembles nothing, and three quarters of the other's runs
-//    resemble it: it is the general form of the other's mechanism.
-// A frequent bug can so hide a rare one that leads to its symptom, until it is fixed: lists of
+// Failures with the same first symptom are one bug. The first symptom is the mechanism that the
+// run's post-mortem found (sim/oracle/post_mortem/mechanism.h), or else the first violated rule.
+// Which symptom of a bug comes first varies between runs, and the others often follow in the same
+// run. So two clusters are merged as well. With L the larger cluster and S the smaller, they merge
+// if
+//   1. most runs of each show the other's symptom, or 3/4 of S's runs and 1/4 of L's do; or
+//   2. S is at most half as large as L, and half of its runs show L's symptom; or
+//   3. S is at most half as large as L, some of its runs show or resemble L's symptom, and the runs
+//      of L that show or resemble S's symptom number at least half of S; or
+//   4. S is at most 1/15 as large as L, and the runs of L that show S's symptom number at least
+//      twice S; or
+//   5. half of S's runs show or resemble L's symptom and S is at most 1/4 as large as L, or 3/4 of
+//      them do and S is at most 1/3 as large; or
+//   6. S is at most half as large as L and resembles nothing, and 3/4 of L's runs resemble S's
+//      symptom: S is the general form of L's mechanism.
+// A run "resembles" the other mechanisms that could also explain its first violation.
+//
+// A frequent bug can therefore hide a rare one with the same symptom until it is fixed. Lists of
 // findings still name every signature.
 #pragma once
 
@@ -27,13 +29,13 @@
 
 namespace brokersim::reports {
 
-/// "short_write_ignored", "R9.vote". The group of its signature (groups.h) for a failure of an
-/// older campaign, for one that ended its process, and for one with a planted bug, whose cause is
-/// known.
+/// The first symptom of a failure, such as "short_write_ignored" or "R9.vote". Falls back to
+/// group_of() its signature if it has no symptoms (an older campaign, or a run that killed its
+/// process) or has a planted bug, whose cause is known.
 std::string first_symptom(const SeedResult& failure);
 
-/// For the first symptom of each failure: the most frequent one of its bug. The order of the
-/// failures does not matter.
+/// Maps each first symptom to the name of its bug, which is that bug's most frequent first symptom.
+/// The order of the failures does not matter.
 std::map<std::string, std::string> bugs_of(const std::vector<const SeedResult*>& failures);
 
 }  // namespace brokersim::reports

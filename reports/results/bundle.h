@@ -25,7 +25,7 @@ namespace brokersim::reports {
 struct Repro {
     struct PlanElement {
         std::string json;    // the fault as an element of a script
-        bool drawn = false;  // drawn at random, so it may find no target
+        bool drawn = false;  // drawn at random, so the fault may find no target
     };
     struct FaultRow {
         std::string id;
@@ -39,7 +39,7 @@ struct Repro {
     std::string scenario_json;  // resolved, complete
     std::string scenario_hash;
     std::uint64_t seed = 0;
-    std::string source;  // hash of the sources; below, their commit
+    std::string source;  // hash of the sources
     std::string commit;
     bool dirty = false;
     std::string build;  // compiler and flags
@@ -60,14 +60,14 @@ struct Repro {
     std::vector<FaultRow> faults;
 };
 
-/// The same JSON with normalised spacing, for comparing.
+/// Reformats JSON without whitespace, so that two texts can be compared.
 std::string canonical_json(std::string_view json);
-/// Requires a Repro::scenario_json that has a workload.
+/// Removes a key from the workload of a Repro::scenario_json, which must have a workload.
 std::string without_workload_key(std::string_view scenario_json, const std::string& key);
 
 std::string to_json(const Repro& repro);
-/// Comments are allowed. Errors: what follows "FILE:", as "3:5: a comma is missing" or a sentence,
-/// also if the file has another version of the format.
+/// Parses repro.json; comments are allowed. Fails on another version of the format, too. An error
+/// text is meant to follow "FILE:", as in "3:5: a comma is missing".
 tl::expected<Repro, std::string> parse_repro(std::string_view json);
 
 /// One row of trace.hash.
@@ -77,10 +77,10 @@ struct EventMark {
     std::uint32_t target = 0;  // stored in 24 bits
     std::int64_t time_ns = 0;
 };
-/// The most events that are written, 16 bytes each.
+/// trace.hash stores at most this many events, 16 bytes each.
 inline constexpr std::size_t event_marks_max = 400'000;
 std::string encode_marks(const std::vector<EventMark>& marks);
-/// Empty if `bytes` is not such a file.
+/// Decodes trace.hash; empty if `bytes` is not such a file.
 std::vector<EventMark> decode_marks(std::string_view bytes);
 
 }  // namespace brokersim::reports

@@ -12,8 +12,8 @@ bool is_one_of(std::string_view rule, const std::array<std::string_view, size>& 
     return std::find(rules.begin(), rules.end(), rule) != rules.end();
 }
 
-constexpr std::array<std::string_view, 4> look_at_disks = {"R7", "R16", "R17", "R25"};
-constexpr std::array<std::string_view, 4> wait_for_recovery = {"L1", "L2", "L3", "L9"};
+constexpr std::array<std::string_view, 4> durability_rules = {"R7", "R16", "R17", "R25"};
+constexpr std::array<std::string_view, 4> recovery_rules = {"L1", "L2", "L3", "L9"};
 
 }  // namespace
 
@@ -30,15 +30,15 @@ std::string group_of(std::string_view signature) {
     std::string_view const rule = rest.substr(0, first);
     std::string_view const cause = rest.substr(first + 1, last - first - 1);
     std::string group{name};
-    if (cause == "never_written" && is_one_of(rule, look_at_disks)) {
+    if (cause == "never_written" && is_one_of(rule, durability_rules)) {
         return group.append(cause);
     }
-    if (cause.starts_with("stuck.") && is_one_of(rule, wait_for_recovery)) {
+    if (cause.starts_with("stuck.") && is_one_of(rule, recovery_rules)) {
         return group.append("stuck");
     }
     group.append(rule);
-    bool const is_occasion = cause.starts_with("on_") || cause.starts_with("hang.");
-    return is_occasion ? group : group.append("/").append(cause);
+    bool const is_event_kind = cause.starts_with("on_") || cause.starts_with("hang.");
+    return is_event_kind ? group : group.append("/").append(cause);
 }
 
 }  // namespace brokersim::reports

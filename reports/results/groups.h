@@ -1,8 +1,9 @@
-// Groups: signatures that probably name one bug.
+// Signature groups: sets of signatures that probably belong to one bug.
 //
 // A signature says how a bug showed first, and one bug shows in several ways: under other faults,
-// at another kind of event, or to another rule that looks at the same fact. Known findings refer to
-// signatures, so those stay as they are. bugs.h tells bugs apart by more than signatures.
+// at another kind of event, or to another rule that checks the same fact. Known findings are keyed
+// by signature, so signatures stay as they are. bugs.h clusters failures by more than their
+// signatures.
 #pragma once
 
 #include <string>
@@ -10,9 +11,10 @@
 
 namespace brokersim::reports {
 
-/// "R20/on_disk/clog" and "R20/on_datagram/none" are both in "R20"; a planted bug's name stays in
-/// front. Leaves out the fault and the kind of event. An entry that was never written, and a
-/// cluster that does not recover, are each one group whichever rule noticed.
+/// The group of a signature: drops the fault and the kind of event, so "R20/on_disk/clog" and
+/// "R20/on_datagram/none" are both in "R20". A planted bug's name stays in front. All signatures of
+/// an entry that was never written form one group, whichever rule noticed it; so do those of a
+/// cluster that does not recover.
 std::string group_of(std::string_view signature);
 
 }  // namespace brokersim::reports

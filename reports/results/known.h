@@ -11,7 +11,7 @@ struct KnownFinding {
     std::string issue;
     std::string until;  // "2026-03-31": the last day on which it is tolerated
     std::string note;
-    std::string scenario = {};  // the one that showed it; empty: not named
+    std::string scenario = {};  // the scenario that showed it; empty: not given
 
     [[nodiscard]] bool has_expired(std::string_view today) const { return until < today; }
 };

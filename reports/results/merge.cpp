@@ -19,7 +19,7 @@ void Merge::add_file(std::string_view name, std::string_view text) {
     std::size_t number = 0;
     std::string ending;
     while (!text.empty()) {
-        // The last line may lack its end: whether it is whole shows when it is read.
+        // The last line may lack its newline; parsing it shows whether it is complete.
         std::size_t const end = text.find('\n');
         bool const last = end == std::string_view::npos;
         std::string_view const line = text.substr(0, end);
@@ -86,7 +86,7 @@ void Merge::add_trouble(const Trouble& trouble) {
 
 void Merge::add_recheck(const Recheck& recheck) {
     auto const [at, is_new] = rechecks_.emplace(recheck.chunk, recheck);
-    // One difference is enough, whatever else was or will be read.
+    // A recheck that differs always wins, whatever the order in which files are read.
     bool const tells_more =
         !recheck.equal && (at->second.equal || recheck.detail < at->second.detail);
     if (!is_new && tells_more) {

@@ -1,9 +1,9 @@
 // Merge: combines many result files, in any order, even if a file is read more than once.
 //
 // A chunk counts once, by its number; a second result for it is compared with the first, which also
-// checks determinism. A last line that a kill cut off is counted and ignored. A chunk without its
-// own line does not count, even if some of its seeds have lines: it runs again. Any other line that
-// cannot be read is damage, and is refused by name.
+// checks determinism. A last line that a kill cut off (a torn line) is counted and ignored. A chunk
+// without a "chunk" line does not count, even if some of its seeds have lines: it runs again. Any
+// other unreadable line is reported as damaged, with its file and line number.
 #pragma once
 
 #include "reports/results/results.h"
@@ -18,13 +18,14 @@
 
 namespace brokersim::reports {
 
-/// Whether a seed counts as a finding. If it failed as its scenario expects, only with a planted
-/// bug.
+/// Whether a seed counts as a finding: it failed, and either its scenario does not expect that or
+/// it has a planted bug.
 [[nodiscard]] inline bool is_finding(const SeedResult& seed) {
     return seed.verdict == "fail" && (!seed.expected || !seed.mutant.empty());
 }
 
-/// Whether the run cannot be observed, because it ended its process, was stopped, or was only slow.
+/// Whether the run cannot be observed in a replay, because it killed its process, was stopped, or
+/// exceeded the wall-clock limit.
 [[nodiscard]] inline bool is_unseen(const SeedResult& seed) {
     return seed.trace_hash == 0 || seed.signature.find("/hang.wall_limit/") != std::string::npos;
 }
@@ -37,40 +38,42 @@ struct SignatureRow {
     bool planted = false;  // found only in scenarios that plant a bug and expect it
     std::uint64_t seeds = 0;
     std::vector<SeedResult> shortest;  // at most four seeds, by events, then by seed
-    bool shares_signature = false;     // with a row of another symptom
+    bool shares_signature = false;     // another row has the same signature and a different symptom
 };
-/// The signature, and the symptom if that tells it from another row: "R7/x/none, R7.y".
+/// The row's signature, plus its symptom if another row shares the signature: "R7/x/none, R7.y".
 std::string title_of(const SignatureRow& row);
 
-/// Adds a seed to the shortest ones of a row, if it is among them.
+/// Adds a seed to SignatureRow::shortest, keeping only the four shortest runs.
 void keep_if_short(std::vector<SeedResult>& shortest, SeedResult seed);
 
 class Merge {
 public:
-    /// Adds a whole file. Rejects damaged lines and those of other sources or another campaign, and
-    /// notes that in refused().
+    /// Adds a whole file. Rejects damaged lines, and files from other sources or another campaign,
+    /// and notes each rejection in refused().
     void add_file(std::string_view name, std::string_view text);
 
     /// The results, which do not depend on the order of files.
     [[nodiscard]] const std::map<std::uint64_t, ChunkResult>& chunks() const { return chunks_; }
-    [[nodiscard]] std::vector<SeedResult> seeds() const;         // not passed, in complete chunks
+    /// The seeds that did not pass, from complete chunks.
+    [[nodiscard]] std::vector<SeedResult> seeds() const;
     [[nodiscard]] std::vector<SignatureRow> signatures() const;  // most seeds first
     [[nodiscard]] const std::map<std::uint64_t, Recheck>& rechecks() const { return rechecks_; }
     [[nodiscard]] const std::vector<Trouble>& troubles() const { return troubles_; }
-    /// By path; of several replays, the worst.
+    /// The worst replay result of each pinned failure, by path.
     [[nodiscard]] const std::map<std::string, PinResult>& pins() const { return pins_; }
     [[nodiscard]] const std::vector<std::string>& conflicts() const { return conflicts_; }
     [[nodiscard]] const std::vector<std::string>& refused() const { return refused_; }
     [[nodiscard]] std::uint64_t torn() const { return torn_; }
-    /// The reason in the last line of each file, by the name of the file. Empty: its writer was
-    /// killed or still runs, or the file is cut off.
+    /// By file name: the reason in the file's "end" line. Empty if its writer was killed or still
+    /// runs, or if the file is truncated.
     [[nodiscard]] const std::map<std::string, std::string>& endings() const { return endings_; }
-    /// The chunks that any line names, whether or not they have their own line.
+    /// The chunks that any line mentions, whether or not they have a "chunk" line.
     [[nodiscard]] std::set<std::uint64_t> begun_chunks() const;
-    /// Chunks of the product that count a failed seed which no line names: its finding is lost.
+    /// Chunks without a planted bug that count more failures than they have "seed" lines for: a
+    /// finding is lost.
     [[nodiscard]] std::vector<const ChunkResult*> chunks_without_finding() const;
     [[nodiscard]] std::uint64_t duplicates() const { return duplicates_; }
-    /// Canonical lines, sorted, without values that differ between equal runs: equal results give
+    /// The results as sorted canonical lines without wall-clock times, so that equal results give
     /// equal bytes.
     [[nodiscard]] std::string lines() const;
 

@@ -3,13 +3,13 @@
 
 #include "broker_core/base/hash.h"
 #include "files/json_text.h"
+#include "reports/results/hex_text.h"
 
 #include <fmt/core.h>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <tuple>
 
 namespace brokersim::reports {
@@ -18,17 +18,6 @@ namespace {
 constexpr std::array pin_outcomes = {"ok", "stale", "failed", "differs"};
 
 using Json = nlohmann::ordered_json;
-
-std::string seed_text(std::uint64_t value) {
-    return fmt::format("{:#x}", value);
-}
-
-std::uint64_t from_hex(const std::string& text) {
-    std::uint64_t value = 0;
-    std::size_t const skip = text.starts_with("0x") ? 2 : 0;
-    std::from_chars(text.data() + skip, text.data() + text.size(), value, 16);
-    return value;
-}
 
 std::string line_of(const Json& object) {
     return object.dump(-1, ' ', false, Json::error_handler_t::replace);
@@ -140,118 +129,6 @@ ChunkResult chunk_of(const Json& json) {
 
 }  // namespace
 
-std::set<std::string> canary_hashes(const Manifest& manifest) {
-    std::set<std::string> hashes;
-    for (const CampaignScenario& one : manifest.scenarios) {
-        if (one.is_canary()) {
-            hashes.insert(one.hash);
-        }
-    }
-    return hashes;
-}
-
-std::string to_json(const Manifest& manifest) {
-    Json scenarios = Json::array();
-    for (const CampaignScenario& one : manifest.scenarios) {
-        scenarios.push_back({{"name", one.name},
-                             {"path", one.path},
-                             {"hash", one.hash},
-                             {"mutant", one.mutant},
-                             {"expects", one.expects},
-                             {"weight", one.weight},
-                             {"seeds_first", one.seeds_first},
-                             {"drawn", one.drawn},
-                             {"sometimes", one.sometimes},
-                             {"sometimes_after", one.sometimes_after},
-                             {"chunks_reserved", one.chunks_reserved},
-                             {"first_chunk", one.first_chunk}});
-        for (std::uint64_t const seed : one.listed_seeds) {
-            scenarios.back()["listed_seeds"].push_back(seed_text(seed));
-        }
-    }
-    Json object = {{"v", 1},
-                   {"campaign_seed", seed_text(manifest.campaign_seed)},
-                   {"seeds", manifest.seeds},
-                   {"shard", manifest.shard},
-                   {"shards", manifest.shards},
-                   {"source", manifest.source},
-                   {"commit", manifest.commit},
-                   {"dirty", manifest.dirty},
-                   {"build", manifest.build},
-                   {"canaries", manifest.canaries},
-                   {"budget_ns", manifest.budget_ns},
-                   {"note", manifest.note},
-                   {"not_built", manifest.not_built},
-                   {"known", manifest.known},
-                   {"directory", manifest.directory},
-                   {"pins", manifest.pins},
-                   {"scenarios", scenarios}};
-    if (manifest.timeout_ns) {
-        object["timeout_ns"] = *manifest.timeout_ns;
-    }
-    if (manifest.memory_mib) {
-        object["memory_mib"] = *manifest.memory_mib;
-    }
-    return object.dump(1, ' ', false, Json::error_handler_t::replace) + "\n";
-}
-
-tl::expected<Manifest, std::string> parse_manifest(std::string_view json) {
-    auto const read = parse_json(json);
-    if (!read) {
-        return tl::unexpected(in_words(read.error(), json));
-    }
-    try {
-        const Json& object = *read;
-        Manifest manifest;
-        if (object.at("v").get<int>() != 1) {
-            return tl::unexpected(
-                std::string{"this build does not know the version of the format"});
-        }
-        manifest.campaign_seed = from_hex(object.at("campaign_seed").get<std::string>());
-        manifest.seeds = object.at("seeds").get<std::uint64_t>();
-        manifest.shard = object.at("shard").get<std::uint32_t>();
-        manifest.shards = object.at("shards").get<std::uint32_t>();
-        manifest.source = object.at("source").get<std::string>();
-        manifest.commit = object.at("commit").get<std::string>();
-        manifest.dirty = object.at("dirty").get<bool>();
-        manifest.build = object.at("build").get<std::string>();
-        manifest.canaries = object.at("canaries").get<bool>();
-        manifest.budget_ns = object.value("budget_ns", std::int64_t{0});
-        manifest.note = object.value("note", std::string{});
-        manifest.not_built = object.value("not_built", std::uint64_t{0});
-        manifest.known = object.value("known", std::string{});
-        manifest.directory = object.value("directory", std::string{});
-        manifest.pins = object.value("pins", std::vector<std::string>{});
-        if (object.contains("timeout_ns")) {
-            manifest.timeout_ns = object.at("timeout_ns").get<std::int64_t>();
-        }
-        if (object.contains("memory_mib")) {
-            manifest.memory_mib = object.at("memory_mib").get<std::uint64_t>();
-        }
-        for (const Json& one : object.at("scenarios")) {
-            manifest.scenarios.push_back(CampaignScenario{
-                one.at("name").get<std::string>(), one.at("path").get<std::string>(),
-                one.at("hash").get<std::string>(), one.at("mutant").get<std::string>(),
-                one.at("expects").get<std::string>(), one.at("weight").get<std::uint64_t>(),
-                one.at("seeds_first").get<std::uint64_t>(), one.at("drawn").get<bool>(),
-                one.at("sometimes").get<std::vector<std::string>>(),
-                one.at("sometimes_after").get<std::uint64_t>(),
-                one.value("chunks_reserved", std::uint64_t{0})});
-            manifest.scenarios.back().first_chunk = one.value("first_chunk", std::uint64_t{0});
-            for (const std::string& seed : one.value("listed_seeds", std::vector<std::string>{})) {
-                manifest.scenarios.back().listed_seeds.push_back(from_hex(seed));
-            }
-        }
-        if (manifest.shards == 0 || manifest.shard >= manifest.shards ||
-            manifest.scenarios.empty()) {
-            return tl::unexpected(std::string{"an invalid shard, or no scenario"});
-        }
-        return manifest;
-    } catch (const Json::exception& error) {
-        return tl::unexpected(std::string{error.what()});
-    }
-}
-
 std::string to_json(const SeedResult& result, bool wall) {
     Json json = head("seed");
     json["scenario"] = result.scenario;
@@ -318,8 +195,8 @@ std::string weakness_of(std::string_view kind, const FaultSums& sums) {
         return fmt::format("{} took effect in {} of {} seeds", kind, sums.seeds_effective,
                            sums.seeds_due);
     }
-    // A kind of fault that finds no target, or that the limits always refuse, never had to take
-    // effect.
+    // A kind of fault that finds no target, or that the limits always refuse, is never due, so also
+    // compare with the seeds that planned it.
     if (sums.seeds >= enough_seeds && sums.seeds_effective * 20 < sums.seeds) {
         return fmt::format("{} was planned in {} seeds and took effect in {}", kind, sums.seeds,
                            sums.seeds_effective);

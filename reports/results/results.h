@@ -1,6 +1,6 @@
 // Results of a campaign: one JSON line per chunk of seeds, and one per seed that did not pass.
 //
-//   {"v":1,"type":"start",...}    who wrote this file, of which campaign
+//   {"v":1,"type":"start",...}    the process that wrote this file, and its campaign
 //   {"v":1,"type":"seed",...}     a seed that failed, was void or inconclusive, or broke its worker
 //   {"v":1,"type":"chunk",...}    64 seeds of one scenario; counts only if this line exists
 //   {"v":1,"type":"recheck",...}  the same chunk in another process: equal or not
@@ -12,76 +12,22 @@
 #pragma once
 
 #include "reports/judge/check_counts.h"
-
-#include <tl/expected.hpp>
+#include "reports/results/manifest.h"
 
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace brokersim::reports {
 
-/// What a campaign records about one of its scenarios.
-struct CampaignScenario {
-    std::string name;
-    std::string path;
-    std::string hash;
-    std::string mutant;   // the planted bug; empty: none
-    std::string expects;  // "holds", "violates X", "voids"
-    std::uint64_t weight = 1;
-    std::uint64_t seeds_first = 1;  // seeds of its first chunk
-    bool drawn = false;             // gets further chunks from the remaining budget
-    /// Probes that some seed must reach, once `sometimes_after` seeds have run.
-    std::vector<std::string> sometimes;
-    std::uint64_t sometimes_after = 0;
-    std::uint64_t chunks_reserved = 0;             // further chunks of a scenario that is not drawn
-    std::vector<std::uint64_t> listed_seeds = {};  // by its file; it opens with them
-    /// Its opening chunks begin here, or behind those of the scenario before it if that is later.
-    std::uint64_t first_chunk = 0;
-
-    /// Whether it must not pass: it plants a bug, must violate a property, or must be void.
-    [[nodiscard]] bool is_canary() const {
-        return !mutant.empty() || expects == "voids" || expects.starts_with("violates ");
-    }
-    friend bool operator==(const CampaignScenario&, const CampaignScenario&) = default;
-};
-
-/// What a shard needs to run its part, and a merge needs to find missing parts.
-struct Manifest {
-    std::uint64_t campaign_seed = 0;
-    std::uint64_t seeds = 0;  // total number of seeds; 0: as many as the time allows
-    std::uint32_t shard = 0;  // from 0
-    std::uint32_t shards = 1;
-    std::string source;
-    std::string commit;
-    bool dirty = false;
-    std::string build;
-    bool canaries = true;
-    std::int64_t budget_ns = 0;   // of each shard; 0: no time limit, or an older campaign
-    std::string note;             // why it is not divided, if a job scheduler numbers it
-    std::uint64_t not_built = 0;  // scenarios left out, because their planted bugs are not built
-    std::vector<CampaignScenario> scenarios;
-    // Options on which the verdict depends, if they were given; --resume repeats them.
-    std::string known;
-    std::optional<std::int64_t> timeout_ns;
-    std::optional<std::uint64_t> memory_mib;
-    std::string directory;          // where relative paths begin; empty in older campaigns
-    std::vector<std::string> pins;  // the first shard must replay them; none in older campaigns
-};
-/// Hashes of the scenarios that must not pass.
-std::set<std::string> canary_hashes(const Manifest& manifest);
-std::string to_json(const Manifest& manifest);
-tl::expected<Manifest, std::string> parse_manifest(std::string_view json);
-
 /// Counts for one kind of fault.
 struct FaultTally {
     std::uint64_t scheduled = 0;
     std::uint64_t fired = 0;
-    std::uint64_t due = 0;  // of these, had a target, so that an effect was expected
+    std::uint64_t due = 0;  // fired and had a target, so that an effect was expected
     std::uint64_t effective = 0;
     friend bool operator==(const FaultTally&, const FaultTally&) = default;
 };
@@ -105,25 +51,26 @@ struct SeedResult {
     std::int64_t wall_ns = 0;
     std::int64_t acked = 0;
     std::uint64_t asked = 0;       // messages that the scenario asks for
-    std::uint64_t never_sent = 0;  // of them, those that the run had no time for
+    std::uint64_t never_sent = 0;  // requested messages that the run had no time to send
     std::int64_t lost = 0;
     std::int64_t duplicated = 0;
     std::map<std::string, FaultTally> faults;  // by kind
     std::vector<std::uint32_t> probes;         // probes that were reached
     CheckCounts checks;
-    std::vector<std::uint32_t> sometimes;  // indexes of the reached ones in the scenario's list
-    std::vector<std::string> symptoms;     // RunResult::symptom_names()
-    std::vector<std::string> resembles;    // RunResult::resemblances()
-    bool listed = false;  // by its scenario, so another scenario may have the same seed
+    /// Indexes of the reached probes in CampaignScenario::sometimes.
+    std::vector<std::uint32_t> sometimes;
+    std::vector<std::string> symptoms;   // RunResult::symptom_names()
+    std::vector<std::string> resembles;  // RunResult::resemblances()
+    bool listed = false;  // the scenario lists this seed, so another scenario may use it too
 };
-/// Whether the run reached its time limit, which another run of the seed may not.
+/// Whether the run was cut off by its time limit; another run of the same seed might finish.
 [[nodiscard]] inline bool is_cut_off(const SeedResult& seed) {
     return seed.trace_hash == 0 && seed.verdict == "inconclusive";
 }
 /// wall: include the real time that the seed took, which differs between equal runs.
 std::string to_json(const SeedResult& result, bool wall = true);
 
-/// The same counts over many seeds.
+/// The counts for one kind of fault, summed over many seeds.
 struct FaultSums {
     FaultTally elements;
     std::uint64_t seeds = 0;            // seeds that planned this kind
@@ -134,7 +81,8 @@ struct FaultSums {
     void add(const FaultSums& other);
     friend bool operator==(const FaultSums&, const FaultSums&) = default;
 };
-/// Why a kind of fault took effect too rarely, once enough seeds had it; empty if it did not.
+/// Returns a warning if this kind of fault took effect too rarely; empty if it did not, or if too
+/// few seeds had it to tell.
 std::string weakness_of(std::string_view kind, const FaultSums& sums);
 
 struct ChunkResult {
@@ -158,14 +106,16 @@ struct ChunkResult {
     std::map<std::string, FaultSums> faults;
     std::vector<std::uint32_t> probes;  // reached by some seed, ascending
     CheckCounts checks;
-    std::vector<std::uint32_t> sometimes;  // indexes of the reached ones in the scenario's list
-    std::uint64_t cut_off = 0;             // of the inconclusive seeds
-    std::uint64_t listed = 0;              // of the seeds, those that the scenario lists
+    /// Indexes of the reached probes in CampaignScenario::sometimes.
+    std::vector<std::uint32_t> sometimes;
+    std::uint64_t cut_off = 0;  // inconclusive seeds that hit the time limit
+    std::uint64_t listed = 0;   // seeds that came from the scenario's own list
 
     void add(const SeedResult& seed);
 };
 std::string to_json(const ChunkResult& result, bool wall = true);
 
+/// The result of running a chunk again in another process, to check determinism.
 struct Recheck {
     std::uint64_t chunk = 0;
     bool equal = true;
@@ -173,6 +123,7 @@ struct Recheck {
 };
 std::string to_json(const Recheck& recheck);
 
+/// A problem of the machine that hit a seed, such as running out of memory.
 struct Trouble {
     std::string scenario;
     std::uint64_t seed = 0;
@@ -183,19 +134,20 @@ std::string to_json(const Trouble& trouble);
 
 /// The replay of a pinned failure.
 struct PinResult {
-    /// Ascending by how bad it is. stale: the pin proves nothing. differs: its replays disagree.
+    /// In order of severity. stale: the pin proves nothing. differs: its replays disagree.
     enum class Outcome : std::uint8_t { ok, stale, failed, differs };
     std::string path;
     Outcome outcome = Outcome::ok;
     std::string text;  // the outcome in words
 
-    /// Results files identify these stale pins by their texts.
+    /// The texts by which result files identify pins that were not replayed.
     static constexpr const char* machine_failed =
         "not replayed, because the machine failed: keep the pin";
     static constexpr const char* unreadable = "it cannot be read";
     [[nodiscard]] bool was_replayed() const { return text != machine_failed && text != unreadable; }
 };
-/// Keeps the worst result of each pin, by path. Any replay supersedes a result without one.
+/// Keeps the worst result of each pin, by path. A replayed result always supersedes one that was
+/// not replayed.
 void add_pin(std::map<std::string, PinResult>& pins, const PinResult& pin);
 std::string to_json(const PinResult& pin);
 

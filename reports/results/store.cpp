@@ -111,8 +111,8 @@ std::string write_new(const std::string& path, const Merge& merge) {
 }  // namespace
 
 std::string write_store(const std::string& path, const Merge& merge) {
-    // Writes a temporary file first, so that no rows of an older store remain.
-    // The name is this process's own: parts of a campaign may write at once.
+    // Writes a temporary file first, so that no rows of an older store remain. Its name is unique
+    // to this process, because shards of a campaign may write at the same time.
     auto const now = std::chrono::steady_clock::now().time_since_epoch().count();
     std::string const beside = fmt::format("{}.{:x}.{:x}.part", path, getpid(), now);
     std::remove(beside.c_str());

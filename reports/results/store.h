@@ -1,4 +1,4 @@
-// Store: merged results as an SQLite file, for free queries.
+// Store: merged results as an SQLite file, for ad hoc queries.
 #pragma once
 
 #include "reports/results/merge.h"

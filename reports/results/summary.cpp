@@ -37,7 +37,7 @@ SummaryFinding judged(SignatureRow row, const std::vector<KnownFinding>& known,
     return finding;
 }
 
-/// A known finding stays alone, so that it hides no new one.
+/// Sets SummaryFinding::bug. Known findings are not clustered, so that they cannot hide a new one.
 void name_bugs(const Merge& merge, std::vector<SummaryFinding>& findings) {
     std::set<std::string_view> red;
     for (const SummaryFinding& finding : findings) {
@@ -59,15 +59,15 @@ void name_bugs(const Merge& merge, std::vector<SummaryFinding>& findings) {
     }
 }
 
-/// Moves the findings that are not known behind the first one of their bug.
+/// Reorders the findings so that those of one bug are adjacent and known ones come last.
 void put_bugs_together(std::vector<SummaryFinding>& findings) {
-    std::map<std::string, std::size_t> places;  // of bugs, in the order of their first findings
+    std::map<std::string, std::size_t> places;  // each bug's rank, by its first finding
     auto const place_of = [&](const SummaryFinding& finding) {
         return finding.state == SummaryFinding::State::known
                    ? findings.size()
                    : places.emplace(finding.bug, places.size()).first->second;
     };
-    std::vector<std::pair<std::size_t, std::size_t>> order;  // place of the bug, old place
+    std::vector<std::pair<std::size_t, std::size_t>> order;  // (rank of the bug, old index)
     for (std::size_t i = 0; i < findings.size(); ++i) {
         order.emplace_back(place_of(findings[i]), i);
     }
@@ -157,7 +157,8 @@ bool missed_all_swarms(const Summary& summary) {
     return std::ranges::count(is_swarm, true) > 0;
 }
 
-/// Seeds of a scenario, or of all children of its matrix, that could have shown a finding.
+/// Counts the seeds of a scenario, or of all variants of its matrix, that could have shown a
+/// finding.
 std::uint64_t seeds_judged(const Merge& merge, const std::string& scenario) {
     std::uint64_t seeds = 0;
     for (const auto& [number, chunk] : merge.chunks()) {
@@ -167,7 +168,7 @@ std::uint64_t seeds_judged(const Merge& merge, const std::string& scenario) {
     return seeds;
 }
 
-/// Tells of known findings that did not occur whether that means anything.
+/// Sorts the known findings that did not occur into looks_fixed and not_seen.
 void add_absent(const Merge& merge, const std::vector<KnownFinding>& known, Summary& summary) {
     for (const KnownFinding& one : known) {
         bool const seen = std::any_of(
@@ -381,7 +382,8 @@ std::string repro_command(const Manifest& manifest, const SeedResult& seed) {
             path = one.path;
         }
     }
-    // The reader may have other sources by then. The bundle has the local changes.
+    // The reader may have checked out another commit by then, so switch to this one. With local
+    // changes no commit reproduces the run.
     std::string const sources =
         manifest.commit.empty() || manifest.dirty || program_call() != call_in_checkout
             ? ""

@@ -16,16 +16,16 @@ struct SummaryFinding {
     SignatureRow row;
     State state = State::fresh;
     std::string group;         // group_of() its signature
-    std::string bug;           // bugs_of() its symptom, among the findings that are not known
-    bool is_repeated = false;  // a finding before it, also not known, is of the same bug
+    std::string bug;           // its bug according to bugs_of(); for a known finding, its group
+    bool is_repeated = false;  // an earlier finding belongs to the same bug, and neither is known
     std::string note;          // issue and note of the known finding
-    std::string shrunk;        // path of its smallest scenario, in the campaign's folder
-    std::string failure;       // the file failure.txt of its bundle; empty: there is none
+    std::string shrunk;        // path of its shrunk scenario, relative to the campaign's folder
+    std::string failure;       // the content of failure.txt in its bundle; empty: there is none
 };
 std::string_view name_of(SummaryFinding::State state);
 
 /// A scenario that must not pass: it plants a bug that must be found, must violate a property, or
-/// must be void. Otherwise a green campaign proves nothing.
+/// must be void. If a canary passes, a green campaign proves nothing.
 struct Canary {
     std::string scenario;
     std::string mutant;  // empty: it plants none
@@ -42,21 +42,22 @@ struct Hole {
     std::uint32_t shard = 0;  // from 0
 };
 
-/// Seeds of its scenario without a known finding after which it looks fixed: at 95 % it then shows
-/// in fewer than one seed in a hundred.
+/// A known finding looks fixed once its scenario has run this many seeds without it: with 95 %
+/// confidence it then occurs in fewer than 1 % of seeds.
 inline constexpr std::uint64_t seeds_for_fixed = 300;
 
-/// What a scenario that must pass has had.
+/// Seed counts of one scenario that must pass.
 struct ScenarioCounts {
     std::uint64_t seeds = 0;
     std::uint64_t failed = 0;
-    std::uint64_t listed = 0;  // of the seeds, those that its file lists
+    std::uint64_t listed = 0;  // seeds that came from the scenario's own list
 };
 
 struct Summary {
     Manifest manifest;
-    std::map<std::string, std::string> scenario_files;  // the originals, by hash; set by the caller
-    std::uint64_t seeds = 0;  // of scenarios that must pass; so are the counts below
+    /// Paths of the original scenario files, by hash; set by the caller.
+    std::map<std::string, std::string> scenario_files;
+    std::uint64_t seeds = 0;  // this and the counts below cover only scenarios that must pass
     std::uint64_t passed = 0;
     std::uint64_t failed = 0;
     std::uint64_t voided = 0;
@@ -68,13 +69,15 @@ struct Summary {
     std::int64_t wall_ns = 0;  // sum over all workers
     std::int64_t acked = 0;
     std::uint64_t asked = 0;               // messages that the scenarios ask for
-    std::uint64_t never_sent = 0;          // of them, those that the runs had no time for
+    std::uint64_t never_sent = 0;          // requested messages that the runs had no time to send
     std::vector<SummaryFinding> findings;  // without planted bugs; new ones first, by bug
     std::vector<SignatureRow> planted;     // from scenarios with a planted bug
     std::vector<Canary> canaries;
     std::vector<std::string> looks_fixed;  // known findings that their scenario no longer shows
-    bool fixed_in_any = false;  // of one of them the scenario is not known: all seeds counted
-    std::vector<std::string> not_seen;  // the others that did not occur: too few seeds to tell
+    /// An entry of looks_fixed names no scenario, so all seeds were counted for it.
+    bool fixed_in_any = false;
+    /// Known findings that did not occur, in too few seeds to look fixed.
+    std::vector<std::string> not_seen;
     std::map<std::string, FaultSums> faults;
     std::vector<std::string> weak_faults;  // kinds that rarely took effect
     std::string not_simulated;             // text, set by the caller
@@ -87,15 +90,15 @@ struct Summary {
     std::vector<Trouble> troubles;
     std::vector<PinResult> bad_pins;
     std::vector<std::string> refused;  // results that are damaged, or of another campaign
-    std::vector<std::string> stopped;  // parts that ended before their work was done
-    bool nothing_ran = false;          // or only canaries, although other scenarios were to run
-    bool never_searched = false;       // others ran, but none of the swarms
-    std::uint64_t findings_lost = 0;   // chunks with a failed seed that no line names
+    std::vector<std::string> stopped;  // shards that ended before their work was done
+    bool nothing_ran = false;  // no seed ran, or only canaries although there are other scenarios
+    bool never_searched = false;      // scenarios ran, but none of the swarms
+    std::uint64_t findings_lost = 0;  // chunks with a failed seed that has no "seed" line
     std::uint64_t torn = 0;
     std::uint64_t duplicates = 0;
 
-    [[nodiscard]] std::uint64_t red() const;   // signatures that are new or past their date
-    [[nodiscard]] std::uint64_t bugs() const;  // that they probably have
+    [[nodiscard]] std::uint64_t red() const;   // the number of signatures that are new or expired
+    [[nodiscard]] std::uint64_t bugs() const;  // the number of probable bugs behind them
     [[nodiscard]] bool canaries_found() const;
     [[nodiscard]] bool has_planted_bugs() const;
     [[nodiscard]] bool has_seeds_of(const CampaignScenario& scenario) const;
@@ -114,17 +117,17 @@ struct Summary {
 inline constexpr std::string_view never_searched_text =
     "no swarm ran, so the campaign did not search for new bugs";
 
-/// A reason besides its findings why a campaign is red. All reports use this list.
+/// A reason other than its findings why a campaign is red. All reports list these.
 struct Problem {
     std::string name;  // "canary NAME", "pin PATH", "determinism", "completeness" or "proof"
     std::string text;
-    std::string file;  // that it concerns; may be empty
+    std::string file;  // the file that the problem concerns; may be empty
 
     [[nodiscard]] std::string line() const;
 };
 std::vector<Problem> problems_of(const Summary& summary);
 
-/// today: "2026-03-31". holes: the missing chunks, from the caller, who knows the plan.
+/// today: "2026-03-31". holes: the missing chunks, which the caller derives from the seed plan.
 Summary summarise(const Merge& merge, const Manifest& manifest,
                   const std::vector<KnownFinding>& known, std::string_view today,
                   std::vector<Hole> holes);
@@ -140,22 +143,22 @@ std::string summary_json(const Summary& summary);
 /// A last suite has a case for each problem, so the file has a
 /// failure if and only if the campaign is not green.
 std::string junit_xml(const Summary& summary, const Merge& merge);
-/// GitHub workflow commands: at most ten errors, then one line that counts the rest.
+/// GitHub Actions annotations: at most ten errors, then one line that counts the rest.
 std::string annotations(const Summary& summary);
-/// What limits the verdict without making it red, a line each.
+/// Caveats that weaken the verdict without making it red, one per line.
 std::string caveats_text(const Summary& summary);
-/// The last lines for people: the verdict, and a block per new signature with commands to copy.
+/// The closing console output: the verdict, and a block per new signature with commands to copy.
 std::string closing_text(const Summary& summary, std::string_view folder);
 
-/// "pinned failure PATH: IT IS BACK".
+/// Formats a pin's result: "pinned failure PATH: IT IS BACK".
 std::string pin_text(const PinResult& pin);
-/// "chunks 3..9 of shard 2/4".
+/// Formats a hole: "chunks 3..9 of shard 2/4".
 std::string hole_text(const Manifest& manifest, const Hole& hole);
 /// The command that reproduces a seed in any clone, at the commit that found it.
 std::string repro_command(const Manifest& manifest, const SeedResult& seed);
-/// The folder that holds its bundle by signature and seed, relative to the campaign's folder.
+/// The folder below which this seed's bundle is filed, relative to the campaign's folder.
 std::string bundles_root(const SeedResult& seed);
-/// The folder of its bundle, relative to the campaign's folder.
+/// The folder of this seed's bundle, relative to the campaign's folder.
 std::string bundle_path(const SeedResult& seed);
 
 }  // namespace brokersim::reports

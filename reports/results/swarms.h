@@ -10,8 +10,8 @@
 namespace brokersim::reports {
 
 /// For each scenario, whether it is one of the campaign's swarms: a scenario that must pass and is
-/// drawn with the highest weight. If no scenario draws its whole world, those with random faults
-/// take that place; if there are none either, all do.
+/// drawn with the highest weight. Normally those are the scenarios with swarm faults or swarm
+/// tuning; in a campaign without any, all drawn scenarios.
 inline std::vector<bool> swarms_of(const Manifest& manifest) {
     auto const weight_of = [](const CampaignScenario& one) {
         return one.drawn && !one.is_canary() ? one.weight : 0;

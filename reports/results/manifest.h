@@ -1,0 +1,71 @@
+// The manifest of a campaign: its seed, shard, build and scenarios, and their JSON form.
+#pragma once
+
+#include <tl/expected.hpp>
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace brokersim::reports {
+
+/// The manifest's entry for one scenario.
+struct CampaignScenario {
+    std::string name;
+    std::string path;
+    std::string hash;
+    std::string mutant;   // the planted bug; empty: none
+    std::string expects;  // "holds", "violates X", "voids"
+    std::uint64_t weight = 1;
+    std::uint64_t seeds_first = 1;  // number of seeds in its first chunk
+    bool drawn = false;             // takes part in the weighted draw of further chunks
+    /// Probes that some seed must reach, once `sometimes_after` seeds have run.
+    std::vector<std::string> sometimes;
+    std::uint64_t sometimes_after = 0;
+    std::uint64_t chunks_reserved = 0;  // further chunks for a scenario that is not drawn
+    std::vector<std::uint64_t> listed_seeds = {};  // seeds that its file lists; they run first
+    /// The number of its first chunk, unless the opening chunks of the preceding scenario end
+    /// later.
+    std::uint64_t first_chunk = 0;
+
+    /// Whether the scenario must not pass: it plants a bug, must violate a property, or must be
+    /// void.
+    [[nodiscard]] bool is_canary() const {
+        return !mutant.empty() || expects == "voids" || expects.starts_with("violates ");
+    }
+    friend bool operator==(const CampaignScenario&, const CampaignScenario&) = default;
+};
+
+/// The description of a campaign. A shard needs it to run its part, and a merge to find missing
+/// parts.
+struct Manifest {
+    std::uint64_t campaign_seed = 0;
+    std::uint64_t seeds = 0;  // total number of seeds; 0: as many as the time allows
+    std::uint32_t shard = 0;  // from 0
+    std::uint32_t shards = 1;
+    std::string source;
+    std::string commit;
+    bool dirty = false;
+    std::string build;
+    bool canaries = true;
+    std::int64_t budget_ns = 0;  // time limit of each shard; 0: none, or an older campaign
+    std::string note;  // why the campaign is not sharded although a job scheduler gave it an index
+    std::uint64_t not_built = 0;  // scenarios left out, because their planted bugs are not built
+    std::vector<CampaignScenario> scenarios;
+    // Options on which the verdict depends, if they were given; --resume repeats them.
+    std::string known;
+    std::optional<std::int64_t> timeout_ns;
+    std::optional<std::uint64_t> memory_mib;
+    std::string directory;  // base of relative paths; empty in older campaigns
+    /// Pinned failures that the first shard must replay; empty in older campaigns.
+    std::vector<std::string> pins;
+};
+/// Hashes of the scenarios that must not pass.
+std::set<std::string> canary_hashes(const Manifest& manifest);
+std::string to_json(const Manifest& manifest);
+tl::expected<Manifest, std::string> parse_manifest(std::string_view json);
+
+}  // namespace brokersim::reports
