@@ -1,4 +1,4 @@
-// Findings first; below them what the campaign proves and what it does not.
+// Renders the findings first, then the coverage: canaries, faults, probes and checks.
 #include "reports/pages/campaign_page.h"
 
 #include "files/escape.h"

@@ -14,7 +14,7 @@
 namespace brokersim::reports {
 namespace {
 
-/// A string of EDN on one line: quotes, backslashes and control characters are escaped.
+/// Quotes a text as a one-line EDN string: escapes quotes, backslashes and control characters.
 std::string edn_quoted(std::string_view raw) {
     std::string out = "\"";
     for (char const c : clean_utf8(raw)) {
@@ -67,9 +67,9 @@ public:
         free.erase(lowest);
         return process;
     }
-    /// The client's next operation gets a process that has done nothing yet.
+    /// Makes the client's next operation use a fresh process.
     void renew(ProcessId client) { free_[client].clear(); }
-    /// Its operation is complete. After :info a process is never used again.
+    /// Frees a process whose operation has completed. After :info a process is never used again.
     void give_back(ProcessId client, std::uint32_t process, OpType type) {
         if (type != OpType::info) {
             free_[client].push_back(process);
@@ -88,7 +88,7 @@ public:
           processes_{history.names.process_count()},
           open_polls_(history.names.process_count(), none),
           send_of_op_(history.ops().size(), none) {
-        // A malformed history also has the ops of its sends.
+        // Ignore errors: the pairing lists the ops of all sends even for a malformed history.
         (void)pair_sends(history, pairing_);
         process_of_send_.resize(pairing_.sends.size(), none);
         for (std::uint32_t i = 0; i < pairing_.sends.size(); ++i) {
@@ -278,7 +278,7 @@ private:
         open = none;
     }
 
-    /// Keeps the parts of one response together.
+    /// The :value of a poll: one [:poll ..] per response, with all parts of that response.
     [[nodiscard]] std::string responses(const History::Op& op) const {
         std::string out = "[";
         auto const parts = history_.parts(op);
@@ -345,7 +345,7 @@ private:
         return fmt::format("[{}]", fmt::join(history_.listed(op), " "));
     }
 
-    /// Only the given ones of key, node, epoch and reason.
+    /// An EDN map with those of key, node, epoch and reason that the op has.
     [[nodiscard]] std::string fact_text(const History::Op& op) const {
         const History::Fact& fact = history_.fact_of(op);
         std::string out;
@@ -371,8 +371,8 @@ private:
     Pairing pairing_;
     Processes processes_;
     std::vector<std::uint32_t> open_polls_;       // by client: Jepsen's process, or none
-    std::vector<std::uint32_t> send_of_op_;       // by position
-    std::vector<std::uint32_t> process_of_send_;  // none before its first line
+    std::vector<std::uint32_t> send_of_op_;       // index into pairing_.sends, by op position
+    std::vector<std::uint32_t> process_of_send_;  // by send; none until its invocation is written
     std::vector<KeyId> by_name_;
     std::vector<std::uint32_t> numbers_;  // by key
     std::string text_;

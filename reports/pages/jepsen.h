@@ -23,10 +23,10 @@
 //               and polls all of it. The client is "drain", or "oracle" if no client could read.
 //   crash, restart, leader, partition, heal, budget_exceeded   two :info of process :nemesis.
 //   A completion without invocation gets one right before it.
-// What Jepsen's format cannot express, so that its checker knows less or rejects a legal run:
-// copies from retries without idempotence, losses that acks "1" or an exceeded budget excuse,
-// watermarks, log ends and replicas, corrupt records, deleted topics, a log start above zero, and
-// that a consumer continues from its old position after a poll of unknown outcome.
+// Jepsen's format cannot express the following, so its checker knows less or rejects a legal run:
+// duplicates from retries without idempotence, losses that acks "1" or an exceeded budget excuse,
+// watermarks, log ends and replicas, corrupt records, deleted topics, a log start above zero, and a
+// consumer that continues from its old position after a poll of unknown outcome.
 //
 // Source: jepsen-io/jepsen, jepsen.tests.kafka (operations) and jepsen.history (pairs, processes).
 #pragma once
@@ -37,8 +37,8 @@
 
 namespace brokersim::reports {
 
-/// Requires a history that judge() does not call malformed, as read_history() gives. The same
-/// history gives the same bytes.
+/// Requires a well-formed history, such as read_history() returns. The same history gives the same
+/// bytes.
 [[nodiscard]] std::string jepsen_edn(const History& history);
 
 }  // namespace brokersim::reports

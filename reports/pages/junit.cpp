@@ -1,5 +1,4 @@
-// JUnit: the findings of a summary as failed cases, and each other reason why a campaign is not
-// green.
+// Renders a summary as JUnit XML: findings and other problems of the campaign become failed cases.
 #include "broker_core/base/append_text.h"
 #include "files/escape.h"
 #include "reports/results/bugs.h"
@@ -16,7 +15,7 @@ namespace {
 
 /// The failures of one bug (bugs.h), or of one group of known findings.
 struct Case {
-    const SeedResult* seed = nullptr;  // the one that the other reports name
+    const SeedResult* seed = nullptr;  // the representative seed, as in the other reports
     bool known = false;
     std::vector<const SeedResult*> more;
 };
@@ -24,7 +23,8 @@ struct Case {
 struct Suite {
     std::uint64_t held = 0;
     std::vector<const Case*> cases;
-    std::map<std::string, std::uint64_t> elsewhere;  // seeds, by the signature of their case
+    /// Seeds whose case is in another suite, counted by the case's signature.
+    std::map<std::string, std::uint64_t> elsewhere;
 };
 
 /// The cases, in the order of the findings.
@@ -53,7 +53,7 @@ std::vector<Case> cases_of(const Summary& summary, const std::vector<SeedResult>
     return cases;
 }
 
-/// "3 more seeds fail alike: 0x1, 0x2, 0x3".
+/// Lists the other seeds of a case: "3 more seeds fail alike: 0x1, 0x2, 0x3".
 std::string more_text(const Case& one) {
     constexpr std::size_t listed_max = 20;
     if (one.more.empty()) {

@@ -1,5 +1,5 @@
-// The style sheet and the building blocks. No information is in a colour alone: there is also a
-// word or a shape.
+// The style sheet and the building blocks. Colour never carries information alone: there is always
+// a word or a shape too.
 #include "reports/pages/page.h"
 
 #include "files/escape.h"

@@ -1,6 +1,7 @@
-// Page: the parts of every HTML report. One file without network access: it opens from a folder or
-// from a CI artifact, prints, and is readable in a text browser. Nothing but the picture of a run
-// (run_picture.h) needs a script, and a drawing stands in its place where scripts do not run.
+// Page: the building blocks of every HTML report. A report is one file that needs no network: it
+// opens from a folder or a CI artifact, prints, and is readable in a text browser. Only the picture
+// of a run (run_picture.h) needs a script, and a static drawing replaces it where scripts do not
+// run.
 #pragma once
 
 #include <string>
@@ -9,21 +10,21 @@
 
 namespace brokersim::reports {
 
-/// A whole page. title: any text; body: HTML; more_style: rules for parts that not every page has.
+/// A whole page. title: plain text; body: HTML; more_style: extra CSS for this page.
 std::string html_page(std::string_view title, std::string_view body,
                       std::string_view more_style = "");
 
 /// A section with a heading; folded: closed until the reader opens it.
 std::string html_section(std::string_view heading, std::string_view body, bool folded = false);
 
-/// Preformatted text of any bytes.
+/// Escapes arbitrary bytes and wraps them in <pre>.
 std::string html_text(std::string_view text);
 
-/// A table of any texts; every row has as many cells as the head.
+/// A table of plain texts, which are escaped; every row must have as many cells as `head`.
 std::string html_table(const std::vector<std::string>& head,
                        const std::vector<std::vector<std::string>>& rows);
 
-/// A command that one click selects, with a line above it about what it does.
+/// A shell command that one click selects, below the caption `does`.
 std::string html_command(std::string_view does, std::string_view command);
 
 }  // namespace brokersim::reports

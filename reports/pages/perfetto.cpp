@@ -18,7 +18,7 @@ constexpr std::uint32_t faults_pid = 0;
 constexpr std::uint32_t first_producer_pid = 100'000;
 constexpr std::uint32_t process_track = 1;
 constexpr std::uint32_t first_partition_track = 2;
-/// How long the moment at which something happens is shown, at most.
+/// The longest duration with which an instantaneous event is drawn.
 constexpr std::int64_t moment_ns = 1'000;
 
 std::string microseconds(std::int64_t nanoseconds) {
@@ -34,13 +34,13 @@ struct Track {
 
 struct Slice {
     std::int64_t begin_ns = 0;
-    std::int64_t end_ns = -1;  // -1: a moment
+    std::int64_t end_ns = -1;  // -1: an instantaneous event
     std::string category;
     std::string name;
     std::uint64_t event = 0;
 };
 
-/// Gives slices that overlap different tracks, and as few as possible.
+/// Assigns overlapping slices to different tracks, using as few tracks as possible.
 class FreeTracks {
 public:
     std::uint32_t take(std::int64_t begin_ns, std::int64_t end_ns) {
@@ -120,7 +120,7 @@ private:
         }
     }
 
-    /// The lives of brokers, their leaderships, and broken rules.
+    /// Adds the incarnations of brokers, their leaderships, and violated rules.
     void add_brokers() {
         std::map<Track, Slice> open;
         auto const close = [&](const Track& track, std::int64_t now) {
@@ -170,7 +170,7 @@ private:
             by_message[rung.message].push_back(&rung);
         }
         std::map<std::uint32_t, FreeTracks> lanes;  // by producer
-        // In the order of their first requests, as lanes need it.
+        // Sort by first request: FreeTracks needs slices in order of their start.
         std::vector<std::uint32_t> order;
         for (std::uint32_t message = 0; message < by_message.size(); ++message) {
             if (!by_message[message].empty()) {
@@ -237,13 +237,13 @@ private:
             return std::tie(a.begin_ns, a_is_moment, b.end_ns) <
                    std::tie(b.begin_ns, b_is_moment, a.end_ns);
         });
-        std::vector<std::int64_t> around;  // ends of the slices that hold the next one
+        std::vector<std::int64_t> around;  // end times of the slices that enclose the next one
         for (std::size_t i = 0; i < slices.size(); ++i) {
             const Slice& slice = slices[i];
             std::int64_t end = slice.end_ns;
             if (end < 0) {
                 end = slice.begin_ns + moment_ns;
-                // Up to the next one; those at the same time nest.
+                // An instantaneous event ends where the next slice begins; simultaneous ones nest.
                 auto const next = std::find_if(
                     slices.begin() + static_cast<std::ptrdiff_t>(i), slices.end(),
                     [&](const Slice& other) { return other.begin_ns > slice.begin_ns; });

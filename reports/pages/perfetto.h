@@ -1,9 +1,9 @@
 // Exports a timeline as Chrome trace events, for Perfetto.
 //
-//   faults       one slice each; those that overlap lie on tracks of their own
-//   n1, n2, ..   "process": one slice from each start to its end. Then one track a partition: its
-//                leaderships, and in them the stations of messages
-//   producer-1   one slice a message, from the first request to the acknowledgement
+//   faults       one slice per fault; overlapping faults get separate tracks
+//   n1, n2, ..   "process": one slice per incarnation. Then one track per partition, with the
+//                broker's leaderships and, inside them, the stations of messages
+//   producer-1   one slice per message, from the first request to the acknowledgement
 //
 // Arrows join the stations of a message. Slices of one track nest or follow each other, as Perfetto
 // requires: it drops others. Times are microseconds of virtual time.

@@ -20,7 +20,7 @@ constexpr std::int64_t bar = 12;      // height of a fault's bar
 constexpr std::int64_t top = 34;      // for phases and rules
 constexpr std::int64_t graph = 110;   // height of a commit chart
 constexpr std::size_t faults_shown = 40;
-constexpr std::size_t points_shown = 400;  // of one line
+constexpr std::size_t points_shown = 400;  // per line of a commit chart
 
 /// The state of a broker during a period of time.
 struct Span {
@@ -66,7 +66,7 @@ std::string label(std::int64_t x, std::int64_t y, std::string_view text, const c
 /// The state of a broker's machine over time: down, recovering, or up.
 std::vector<Span> lives_of(const Timeline& timeline, std::uint32_t node, std::int64_t end_ns) {
     std::vector<Span> spans{{0, end_ns, "down", "not started"}};
-    std::set<std::uint32_t> replicas;  // their partitions
+    std::set<std::uint32_t> replicas;  // the partitions of which the broker has a replica
     auto const change = [&](const Moment& moment, const char* style, std::string title) {
         spans.back().to_ns = moment.time_ns;
         spans.push_back(Span{moment.time_ns, end_ns, style, std::move(title)});
@@ -220,7 +220,7 @@ std::string fault_rows(const Timeline& timeline, const Scale& scale, std::int64_
 
 std::string marks(const Timeline& timeline, const Scale& scale, std::int64_t bottom) {
     std::string out;
-    // Names of rules do not cover each other, and those of phases neither.
+    // Skip a rule label that would overlap the previous one, and likewise a phase label.
     std::int64_t free_from = 0;
     std::int64_t free_for_phase = 0;
     for (const Moment& moment : timeline.moments) {
@@ -311,7 +311,7 @@ std::string commit_chart(const Timeline& timeline, std::uint32_t partition, cons
         std::size_t const every = size / points_shown + 1;
         for (std::size_t i = 0; i < size; ++i) {
             if (i % every != 0 && i + 1 != size) {
-                continue;  // the last point says how far the log was committed
+                continue;  // thin out the points, but keep the last: it is the final commit index
             }
             const Moment& moment = *lines[node][i];
             auto const rise = static_cast<std::int64_t>(moment.committed * (graph - 10) / highest);

@@ -21,7 +21,8 @@ namespace {
 constexpr std::int64_t around_ns = 300'000'000;  // margin around the period of the close-up
 constexpr std::size_t lanes_bytes_max = 400'000;
 
-/// The period of the affected message, or a period around the failure.
+/// The time range for the close-up: the life of the affected message, or else the failure, plus a
+/// margin.
 ChartView close_up(const RunPage& page) {
     ChartView const whole = whole_run(page.timeline);
     std::int64_t from = page.diagnosis.time_ns;
@@ -40,7 +41,8 @@ ChartView close_up(const RunPage& page) {
                      std::max(std::min(to + around_ns, whole.to_ns), whole.from_ns + 1), message};
 }
 
-/// The log ends of each partition on each broker, at its last commit up to an event.
+/// A table of the log indexes of each partition on each broker, as of its last commit up to
+/// `event`.
 std::string ends_at(const Timeline& timeline, std::uint64_t event) {
     std::map<std::pair<std::uint32_t, std::uint32_t>, const Moment*> last;
     std::map<std::uint32_t, std::string> lives;  // by broker
@@ -93,7 +95,7 @@ std::string first_broken(const RunPage& page) {
                        seconds_text(broken->time_ns), escape_xml(broken->text));
 }
 
-/// What clients lost, then the first broken rule, then why.
+/// The top of the page: the damage to clients, the first violated rule, and its cause.
 std::string head(const RunPage& page) {
     const Repro& repro = page.repro;
     bool const failed = !repro.violated.empty();

@@ -20,12 +20,12 @@ struct RunPage {
     std::string subject;   // bundle, or scenario and seed, as typed on a command line
     std::string headline;  // client_headline(), or why the run proves nothing; may be empty
     const FutureCurve* futures = nullptr;  // nullptr: not asked for
-    std::string suspects;      // the functions that `locate` ranked; empty: it was not asked
-    bool is_harmless = false;  // the judge found no anomaly
-    std::vector<std::string> excuses;  // why losses or an outage are no findings
+    std::string suspects;              // the functions that `locate` ranked; empty: not asked for
+    bool is_harmless = false;          // the judge found no anomaly
+    std::vector<std::string> excuses;  // why losses or an outage do not count as findings
 };
 
-/// The same run gives the same bytes.
+/// Renders the page. The same run gives the same bytes.
 std::string run_page(const RunPage& page);
 
 }  // namespace brokersim::reports

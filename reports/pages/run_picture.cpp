@@ -16,7 +16,8 @@
 namespace brokersim::reports {
 namespace {
 
-/// What a picture leaves out to stay below its limit, from nothing to nearly everything.
+/// How much a picture leaves out to stay below picture_bytes_max, from nothing to nearly
+/// everything.
 enum class Omitted : std::uint8_t { nothing, heartbeats, other_messages, far_away };
 
 std::string_view note_of(Omitted omitted) {
@@ -36,7 +37,7 @@ std::string_view note_of(Omitted omitted) {
     return "";
 }
 
-/// A JSON object of arrays, all of one length. Columns of differences are short.
+/// Builds a JSON object of equally long arrays. Delta encoding keeps the numbers short.
 class Columns {
 public:
     template <class Rows, class Value>
@@ -50,7 +51,7 @@ public:
         text_ += ']';
         return *this;
     }
-    /// The difference of each value from the one before.
+    /// Adds a delta-encoded column: each value minus the one before.
     template <class Rows, class Value>
     Columns& add_steps(std::string_view name, const Rows& rows, Value value) {
         std::int64_t before = 0;
@@ -65,7 +66,7 @@ private:
     std::string text_;
 };
 
-/// Stations of neighbouring messages in one event, as one row.
+/// One row for consecutive messages that passed the same station in the same event.
 struct Stations {
     Rung first;
     std::uint32_t count = 1;
@@ -134,7 +135,7 @@ private:
                (omitted_ < Omitted::heartbeats || !flight.is_heartbeat()) &&
                (omitted_ < Omitted::far_away || near);
     }
-    /// The partition of the message, else that of the first broken rule.
+    /// The partition of the focused message, else that of the first violated rule.
     [[nodiscard]] int partition_in_focus() const {
         if (focus_.message) {
             return static_cast<int>(timeline_.messages[*focus_.message].partition);
@@ -144,7 +145,8 @@ private:
                          [](const Moment& moment) { return moment.change == Change::violation; });
         return broken == timeline_.moments.end() ? 0 : std::max(partition_of(*broken), 0);
     }
-    /// -1: the violation names none. One that is about no entry of a log does so in its text only.
+    /// The partition that a violation names, or -1. A violation that is not about a log entry names
+    /// its partition only in its text.
     [[nodiscard]] int partition_of(const Moment& violation) const {
         int found = violation.partition == 0 ? -1 : static_cast<int>(violation.partition);
         std::size_t longest = 0;  // "orders/1" is also in "orders/12"
@@ -158,7 +160,7 @@ private:
         }
         return found;
     }
-    /// Whether a message is the next one of the producer whose stations `row` has.
+    /// Whether `message` directly follows the last message of `row`, from the same producer.
     [[nodiscard]] bool continues(const Stations& row, std::uint32_t message) const {
         const TracedMessage& first = timeline_.messages[row.first.message];
         const TracedMessage& next = timeline_.messages[message];
@@ -177,11 +179,11 @@ private:
         }
         stations_.push_back(Stations{rung});
     }
-    /// The place of a message in `messages`.
+    /// The index of a message in the "messages" columns of the JSON.
     [[nodiscard]] std::int64_t place_of_message(std::uint32_t message) const {
         return omitted_ < Omitted::other_messages ? message : 0;
     }
-    /// The place of an event in `events`.
+    /// The index of an event in events_.
     [[nodiscard]] std::int64_t place(std::uint64_t event) const {
         auto const found = std::lower_bound(
             events_.begin(), events_.end(), event,
@@ -254,7 +256,7 @@ private:
             .add("fault", moments, [](Of one) { return one.fault; })
             .json();
     }
-    /// Texts of moments, by the place of the moment.
+    /// The texts of the moments, keyed by the index of the moment.
     [[nodiscard]] std::string texts_json() const {
         std::string texts;
         for (std::size_t i = 0; i < timeline_.moments.size(); ++i) {
@@ -303,7 +305,7 @@ private:
     std::vector<Event> events_;
 };
 
-/// JSON that no text in it can end: a script element ends at the first "</script".
+/// Escapes JSON for embedding in a script element, which would end at the first "</script".
 std::string inside_script(std::string_view json) {
     std::string const clean = clean_utf8(json);
     std::string out;
@@ -336,7 +338,7 @@ std::string run_picture(const Timeline& timeline, const PictureFocus& focus,
         omitted = next;
         data = PictureData{timeline, focus, omitted}.json();
         if (data.size() > picture_bytes_max && omitted != Omitted::far_away) {
-            continue;  // escaping takes long, and would only add to it
+            continue;  // already too large: skip the slow escaping, which only adds bytes
         }
         data = inside_script(data);
         if (data.size() <= picture_bytes_max || omitted == Omitted::far_away) {

@@ -1,5 +1,6 @@
-// Run picture: a space-time diagram of a run for a browser. A lane per broker, messages as arrows,
-// writes and syncs of the disks, leaders by term, the life of one message, and where a rule broke.
+// Run picture: an interactive space-time diagram of a run. It shows a lane per broker, network
+// messages as arrows, disk writes and syncs, leaders by term, the path of one message, and violated
+// rules.
 #pragma once
 
 #include "reports/diagnosis/timeline.h"
@@ -13,21 +14,21 @@
 namespace brokersim::reports {
 
 struct PictureFocus {
-    std::uint64_t event = 0;               // selected at first, unless a rule broke
-    std::optional<std::uint32_t> message;  // whose life is drawn at first
-    std::string program;                   // how it is called, for commands
-    std::string subject;                   // bundle, or scenario and seed, for the same
+    std::uint64_t event = 0;               // initially selected, unless a rule was violated
+    std::optional<std::uint32_t> message;  // the message whose path is drawn initially
+    std::string program;                   // how to invoke brokersim, for the commands shown
+    std::string subject;                   // bundle, or scenario and seed, for the commands shown
 };
 
 /// With more data than this a picture leaves out messages, so that the page of a long run stays
 /// below 5 MB. All disk writes and moments of the timeline stay.
 inline constexpr std::size_t picture_bytes_max = 3'500'000;
 
-/// The picture. still: HTML that stands in its place where scripts do not run.
+/// The picture as HTML. still: fallback HTML for browsers that do not run scripts.
 std::string run_picture(const Timeline& timeline, const PictureFocus& focus,
                         std::string_view still);
 
-/// The rules for its look, for the style sheet of the page.
+/// The picture's CSS, to be added to the style sheet of the page.
 std::string_view picture_style();
 
 }  // namespace brokersim::reports

@@ -31,7 +31,7 @@ std::string broker_name(std::uint32_t node) {
     return fmt::format("n{}", node);
 }
 
-/// The clocks of all hosts, as the events of the run go by.
+/// The vector clocks of all hosts, advanced event by event.
 class Clocks {
 public:
     explicit Clocks(const Timeline& timeline) : timeline_{timeline} {}
@@ -41,7 +41,7 @@ public:
         send_before(rung.event);
         Clock& clock = clocks_[host];
         std::uint32_t const broker = rung.node == 0 ? rung.to_broker : rung.node;
-        // The n-th request that arrives is the n-th one that was sent, or a later one.
+        // The n-th request to arrive was sent n-th or later, so merging the oldest clock is safe.
         std::list<Clock>& requests = requests_[{rung.message, broker}];
         std::list<Clock>& responses = responses_[{rung.message, broker}];
         if (rung.step == Step::received) {
@@ -68,7 +68,8 @@ private:
         }
     }
 
-    /// Within an event, a datagram arrives, then the broker passes stations, then it sends.
+    /// Sends and delivers the datagrams that precede the stations of `event`. Within an event, a
+    /// datagram arrives first, then the broker passes stations, then it sends.
     void send_before(std::uint64_t event) {
         const std::vector<Flight>& flights = timeline_.flights;
         for (; next_flight_ < flights.size() && flights[next_flight_].sent_event < event;
@@ -94,7 +95,8 @@ private:
     const Timeline& timeline_;
     std::size_t next_flight_ = 0;
     std::map<std::string, Clock> clocks_;
-    // The clocks of their senders; datagrams by the event of their arrival, with the receiver.
+    // The senders' clocks of everything in flight. Datagrams are keyed by their arrival event, and
+    // also hold their receiver.
     std::multimap<std::uint64_t, std::pair<std::uint32_t, Clock>> datagrams_;
     std::map<Exchange, std::list<Clock>> requests_;
     std::map<Exchange, std::list<Clock>> responses_;

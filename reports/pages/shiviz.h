@@ -8,10 +8,11 @@
 
 namespace brokersim::reports {
 
-/// ShiViz: two lines per event, a text and then "host {vector clock}". Contains only stations of
-/// the given messages (if none are given, of all). A host's own entry grows by one with each of its
-/// events. It learns the entries of others only from what reaches it: the datagrams among the
-/// timeline's flights, and the requests and responses of these messages. The parser's expression:
+/// Returns a ShiViz log with two lines per event: a text, then "host {vector clock}". Contains only
+/// the stations of the given messages, or of all if none are given. A host's own clock entry grows
+/// by one with each of its events. A host merges another's clock only on receiving a datagram from
+/// Timeline::flights, or a request or response of these messages. The regular expression for
+/// ShiViz's parser:
 ///   (?<event>.*)\n(?<host>\S*) (?<clock>{.*})
 std::string shiviz_log(const Timeline& timeline, const std::vector<std::uint32_t>& messages);
 

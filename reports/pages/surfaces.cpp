@@ -1,4 +1,4 @@
-// Renders a summary as Markdown, annotations, and closing lines for people.
+// Renders a summary as Markdown, GitHub annotations, and closing console output.
 #include "broker_core/base/append_text.h"
 #include "files/escape.h"
 #include "files/installation.h"
@@ -34,7 +34,7 @@ std::string not_seen_text(const Summary& summary, const std::string& known) {
         summary.seeds, known, seeds_for_fixed);
 }
 
-/// Empty if each finding that looks fixed names its scenario.
+/// A caveat about Summary::looks_fixed; empty if each of those findings names its scenario.
 std::string fixed_in_any_text(const Summary& summary) {
     return summary.fixed_in_any
                ? "without a \"scenario\" in its entry, seeds that could not show a finding count, "
@@ -42,7 +42,7 @@ std::string fixed_in_any_text(const Summary& summary) {
                : "";
 }
 
-/// Empty if all planted bugs that the campaign selected were built.
+/// A line that counts the scenarios whose planted bugs were not built; empty if there are none.
 std::string not_built_text(const Manifest& manifest) {
     return manifest.not_built == 0
                ? ""
@@ -51,7 +51,7 @@ std::string not_built_text(const Manifest& manifest) {
                              installed_files().empty() ? "; --all-canaries builds them" : "");
 }
 
-/// Empty if the results hold a seed of every scenario.
+/// A line that counts the scenarios without any seed; empty if there are none.
 std::string without_seeds_text(const Summary& summary) {
     std::vector<std::string> const names = summary.without_seeds();
     return names.empty()
@@ -74,7 +74,7 @@ std::string unplayed_lists_text(const Summary& summary) {
     return text;
 }
 
-/// Empty if every message was sent.
+/// A line that counts the messages that were never sent; empty if there are none.
 std::string never_sent_text(const Summary& summary) {
     return summary.never_sent == 0
                ? ""
@@ -82,7 +82,8 @@ std::string never_sent_text(const Summary& summary) {
                              summary.never_sent, summary.asked);
 }
 
-/// Some seeds cost a hundred times as much as others, so a campaign in time gives them few.
+/// A table of seeds per scenario. The counts vary widely in a time-limited campaign, since some
+/// seeds cost a hundred times as much as others.
 std::string scenario_table(const Summary& summary) {
     std::string table = "## Scenarios\n\n| scenario | seeds | failed |\n|---|--:|--:|\n";
     for (const auto& [name, counts] : summary.scenarios) {
@@ -106,7 +107,7 @@ std::string problems_markdown(std::span<const Problem> problems) {
     return text;
 }
 
-/// Estimates for further seeds. There are none if a scenario had no seed.
+/// Estimates how likely further seeds are to find something; empty if a scenario had no seed.
 std::string estimate_markdown(const Summary& summary, std::span<const Problem> problems) {
     if (!summary.sampled_all()) {
         return "";
@@ -130,7 +131,7 @@ std::string estimate_markdown(const Summary& summary, std::span<const Problem> p
         once, static_cast<double>(once) / static_cast<double>(summary.seeds));
 }
 
-/// file: empty if the error concerns none.
+/// One GitHub error annotation. file: empty if the error concerns no file.
 std::string annotation(std::string_view file, std::string_view title, std::string_view text) {
     return fmt::format(
         "::error {}title={}::{}\n",
@@ -138,7 +139,7 @@ std::string annotation(std::string_view file, std::string_view title, std::strin
         escape_annotation(title, true), escape_annotation(text, false));
 }
 
-/// Lanes, verdict and cause of a finding, up to its signature and without the last line feed.
+/// The lanes, verdict and cause of a finding, ending with its signature and without a newline.
 std::string failure_lines(const SummaryFinding& finding) {
     std::string const signature = "  signature " + finding.row.signature;
     if (finding.failure.ends_with(signature + "\n")) {
@@ -150,14 +151,14 @@ std::string failure_lines(const SummaryFinding& finding) {
                        seed.summary, signature);
 }
 
-/// Planted bugs and scenarios that did not run.
+/// Caveats about planted bugs, scenarios and listed seeds that did not run.
 std::string unplayed_text(const Summary& summary) {
     return (summary.has_planted_bugs() ? "" : "no planted bug ran, so a pass proves little\n") +
            not_built_text(summary.manifest) + without_seeds_text(summary) +
            unplayed_lists_text(summary);
 }
 
-/// Known findings, effects of faults and probes that were expected and did not occur.
+/// Caveats about known findings, fault effects and probes that were expected but did not occur.
 std::string unobserved_text(const Summary& summary) {
     std::string text;
     for (const std::string& fixed : summary.looks_fixed) {
@@ -294,7 +295,8 @@ std::string annotations(const Summary& summary) {
                                                 repro_command(summary.manifest, seed))));
     }
     for (const Problem& problem : problems_of(summary)) {
-        // Pinned failures come first. Gaps in the results may be many, and must hide no finding.
+        // Pinned failures go first. Other problems go last, since many gaps could crowd out the
+        // findings.
         errors.insert(problem.file.empty() ? errors.end() : errors.begin(),
                       annotation(problem.file, problem.name, problem.text));
     }

@@ -1,7 +1,8 @@
-// The axis of the picture. Runs have bursts of microseconds and pauses of seconds, so a gap between
-// two visible events takes the logarithm of its length, unless the reader wants time to scale.
+// The time axis of the picture. Runs have bursts of microseconds and pauses of seconds, so the gap
+// between two visible events is logarithmic in its duration, unless the reader chooses time to
+// scale.
 
-/// A position for each listed event; only visible ones take room.
+/// The axis position of each listed event; only visible events take up space.
 function positionsOf(run, visible, toScale) {
     if (toScale) {
         return Float64Array.from(run.times, (time) => time / 1000);
@@ -19,7 +20,7 @@ function positionsOf(run, visible, toScale) {
     return positions;
 }
 
-/// The first place in an ascending array whose value is at least that.
+/// Binary search: the first index of an ascending array whose value is at least `least`.
 function firstFrom(values, least) {
     let low = 0;
     let high = values.length;

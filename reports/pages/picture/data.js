@@ -1,7 +1,6 @@
-// The run as it was written into the page: columns of numbers become events and what happened in
-// them.
+// Decodes the run that is embedded in the page: turns columns of numbers into objects.
 
-// By the numbers of the enumerations Step, Cargo and Change in reports/diagnosis/timeline.h;
+// Indexed by the values of the enumerations Step, Cargo and Change in reports/diagnosis/timeline.h;
 // a test compares them.
 const steps = ["sent", "received", "admitted", "appended", "written", "synced", "committed",
     "ack sent", "acked", "truncated", "lost"];
@@ -12,14 +11,14 @@ const changes = ["phase", "started", "start_failed", "crashed", "lost_power", "s
     "became_leader", "stepped_down", "serving", "committed", "fault_began", "fault_ended",
     "violation", "opened", "deleted"];
 
-/// Turns differences into sums: [5, 1, 0] is [5, 6, 6].
+/// Decodes a delta-encoded column: [5, 1, 0] becomes [5, 6, 6].
 function summed(column) {
     let sum = 0;
     return column.map((by) => (sum += by));
 }
 
-/// Everything below refers to an event by its place in `numbers` and `times` (in microseconds),
-/// which list the events in which anything happened that a reader may want to see.
+/// Decodes the embedded JSON. The result refers to an event by its index (`at`) in `numbers` and
+/// `times` (in microseconds), which list only the events that have something to show.
 function readRun(raw) {
     const {flights, stations, disk, moments, messages} = raw;
     const run = {
@@ -44,7 +43,7 @@ function readRun(raw) {
         type: "station", at, step: stations.step[i], node: stations.node[i], message: message[i],
         count: stations.count[i], index: index[i],
     }));
-    const before = new Map();  // what was synced, by broker and partition
+    const before = new Map();  // the last synced index, by broker and partition
     run.disk = summed(disk.at).map((at, i) => {
         const [node, partition] = [disk.node[i], disk.partition[i]];
         const [written, synced] = [disk.written[i], disk.synced[i]];
@@ -66,7 +65,8 @@ function readRun(raw) {
     return run;
 }
 
-/// What happened in an event. Flights are listed where they begin and where they end.
+/// All moments, disk steps, stations and flights of an event. A flight belongs both to the event
+/// that sent it and to the event in which it arrived.
 function thingsIn(run, at) {
     const found = [];
     for (const kind of [run.moments, run.disk, run.stations]) {
@@ -77,7 +77,7 @@ function thingsIn(run, at) {
     return found.concat(run.flights.filter((one) => one.at === at || one.until === at));
 }
 
-/// The first row at or behind an event; rows are in the order of their events.
+/// The index of the first row at or after event `at`; rows must be sorted by event.
 function firstAt(rows, at) {
     let low = 0;
     let high = rows.length;
@@ -92,7 +92,7 @@ function firstAt(rows, at) {
     return low;
 }
 
-/// The place of the last listed event up to that number.
+/// The index of the last listed event whose number is at most `number`.
 function placeOf(run, number) {
     let low = 0;
     let high = run.numbers.length;
@@ -121,7 +121,8 @@ function nameOfMessage(run, index) {
 function lifeOf(run, message) {
     const life = new Set();
     const partition = run.messages[message].partition;
-    const copies = [];  // {node, index, from, until}: the log of that broker has the message there
+    // {node, index, from, until}: when a broker's log had the message at that index.
+    const copies = [];
     const events = new Set();
     const sent = new Set();
     for (const one of run.stations) {
@@ -152,10 +153,11 @@ function lifeOf(run, message) {
                 life.add(flight);
             }
         } else if (of && cargo === "append reply" && !flight.refused && events.has(flight.at)) {
-            life.add(flight);  // leaves as soon as the message is stored there
+            life.add(flight);  // sent as soon as the follower has stored the message
         }
     }
-    // The arrival tells which of them carried it. If none arrives at a station, any may have.
+    // The candidate that arrives at one of the message's stations carried it. If none does, keep
+    // all candidates of that event.
     const arrives = (flight) => events.has(flight.until);
     const known = new Set(candidates.filter(arrives).map((flight) => flight.at));
     candidates.filter((flight) => arrives(flight) || !known.has(flight.at))

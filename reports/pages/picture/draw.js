@@ -1,6 +1,6 @@
 // Draws the visible part of the run as one SVG: a lane for the clients and one per broker, messages
 // as arrows between them, faults below. Shapes of one kind share a path, so that a hundred thousand
-// messages stay quick.
+// messages still render quickly.
 
 const svgNames = "http://www.w3.org/2000/svg";
 const termColours = 6;
@@ -16,18 +16,18 @@ function element(name, attributes, text) {
     return made;
 }
 
-/// Where things are: sizes follow the width of the window, so text keeps its size on a phone.
+/// Computes the geometry. Sizes follow the width of the window, so text keeps its size on a phone.
 function layoutOf(run, width) {
     const narrow = width < 600;
     const gutter = narrow ? 54 : 64;
     const top = 46;  // for the names of broken rules
-    const lane = 74;  // three words below a broker
+    const lane = 74;  // room for three rows of labels below a broker
     const lanes = top + run.brokers * lane + 100;
     return {width, gutter, top, lane, lanes, right: width - 12,
         y: (node) => top + 14 + node * lane};
 }
 
-/// Keeps labels of one row apart: returns the first free row, or -1.
+/// Reserves left..right in the first row of labels where it fits; returns that row, or -1.
 function freeRow(ends, left, right) {
     const row = ends.findIndex((end) => left > end);
     if (row >= 0) {
@@ -67,8 +67,9 @@ class Drawing {
         this.svg.append(made);
         return made;
     }
-    /// The attributes of a label of about `length` that begins at x, or else ends at the right
-    /// edge: the font decides its true length. `left` is where it probably begins.
+    /// Positions a label about `length` wide. It starts at x or, if it might overflow, is
+    /// right-aligned at the edge, since its true width depends on the font. Returns its SVG
+    /// attributes (`at`) and its estimated start (`left`).
     place(x, length) {
         const edge = this.layout.width - 2;
         return x + length * 1.2 <= edge ? {left: x, at: {x}}
@@ -156,7 +157,7 @@ class Drawing {
         }
     }
 
-    /// Hollow: written; filled: synced.
+    /// Draws disk steps as squares: hollow for written, filled for synced.
     disk(things) {
         for (const one of things) {
             if (this.shows(one.at, one.at)) {
@@ -167,7 +168,8 @@ class Drawing {
         this.flush();
     }
 
-    /// The life of a message: thick lines along the lanes, a point and a word at each station.
+    /// Draws the path of one message: thick lines along the lanes, a dot and a label at each
+    /// station.
     life(stations) {
         const {y, gutter} = this.layout;
         const extent = new Map();
@@ -175,7 +177,8 @@ class Drawing {
         const isOver = (one) => ["lost", "truncated"].includes(steps[one.step]);
         const endsOn = new Set(stations.filter((one) => isOver(one) && this.shows(one.at, one.at))
             .map((one) => one.node));
-        // By lane: the ends of three rows of words. The last one is kept free for "lost".
+        // By lane: the right ends of three rows of labels. The last row is reserved for "lost" and
+        // "truncated".
         const rows = new Map();
         const entries = new Set(stations.filter((one) => steps[one.step] === "appended")
             .map((one) => one.index));
@@ -283,7 +286,8 @@ class Drawing {
         }
     }
 
-    /// Bars below the lanes, those with an effect first; returns the height of the drawing.
+    /// Draws faults as bars below the lanes, effective ones first; returns the height of the
+    /// drawing.
     faults(rows) {
         const {gutter, right, lanes} = this.layout;
         const last = this.run.numbers.length - 1;
@@ -320,7 +324,7 @@ class Drawing {
         return lanes + 8 + (taken.length + Math.min(rest, 1)) * 18;
     }
 
-    /// Marks the selected event, in place of the one before.
+    /// Moves the cursor to the selected event.
     cursor(at) {
         const {top, lanes} = this.layout;
         const x = this.x(at);

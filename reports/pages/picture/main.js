@@ -1,4 +1,4 @@
-// The controls of the picture, its keys, its links, and the event that the reader looks at.
+// The interactive picture: controls, keys, links, and the selected event.
 
 class Picture {
     constructor(host, run) {
@@ -41,7 +41,7 @@ class Picture {
                 this.choice[key] = Number(select.value);
                 const message = this.run.messages[this.choice.message];
                 if (message && message.partition !== this.choice.partition) {
-                    this.choice.message = -1;  // it has no life in another partition
+                    this.choice.message = -1;  // the message belongs to another partition
                 }
                 this.changed();
             }}, ...options.map(([value, text]) => make("option", {value}, text)));
@@ -146,7 +146,7 @@ class Picture {
         this.view = {flights, disk, stations, moments, partition, positions, from: 0, to: 1};
     }
 
-    /// The events around the selected one, if all of them would be too many to tell apart.
+    /// The range of events around the selected one; undefined if the whole run should be shown.
     closeUp() {
         const around = 30;
         const events = [...this.visible.keys()].filter((at) => this.visible[at]);
@@ -164,7 +164,7 @@ class Picture {
         return [from, to].map((end) => Math.min(firstFrom(positions, end), positions.length - 1));
     }
 
-    /// Shows first..last; without them, everything that is visible.
+    /// Zooms to `range`, a pair of events; without a range, to all visible events.
     frame(range) {
         const {positions} = this.view;
         const [first, last] = range || [this.visible.indexOf(1), this.visible.lastIndexOf(1)];
@@ -182,7 +182,8 @@ class Picture {
 
     draw() {
         this.view.event = this.choice.event;
-        // Paper is finer than a screen, and a wide drawing fits on the page of the headline.
+        // Draw wider for print: paper has a finer resolution, and a flatter drawing fits on the
+        // page with the headline.
         const width = this.printing ? 1100 : Math.max(this.canvas.clientWidth, 280);
         this.drawing = draw(this.run, width, this.view);
         this.canvas.replaceChildren(this.drawing.svg);
@@ -291,7 +292,7 @@ class Picture {
         }, {passive: false});
     }
 
-    /// Selects the visible event that is nearest to a place in the picture.
+    /// Selects the visible event that is nearest to the horizontal pixel position x.
     pick(x) {
         let best = this.choice.event;
         let distance = Infinity;
@@ -357,7 +358,8 @@ class Picture {
 
     // -- Links ------------------------------------------------------------------------------------
 
-    /// What a link does not name has its first value, so that a link shows everybody the same.
+    /// Reads the view from the URL fragment. Missing parameters get their defaults, so that a link
+    /// shows every reader the same view.
     readLink() {
         const link = new URLSearchParams(location.hash.slice(1));
         const {run} = this;

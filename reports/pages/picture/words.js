@@ -1,4 +1,4 @@
-// What happened in an event, in sentences: for the line below the picture, and for screen readers.
+// Describes an event in sentences, for the panel below the picture and for screen readers.
 
 function timeText(microseconds) {
     const whole = Math.floor(microseconds / 1e6);
