@@ -1,4 +1,4 @@
-// One loop over pairs of workers.
+// One event loop that drives all pairs of workers.
 #include "sim/mutants/measure.h"
 
 #include "broker_core/base/hash.h"

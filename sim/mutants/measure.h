@@ -47,15 +47,15 @@ struct CampaignOutcome {
 
 struct MeasureOptions {
     std::string clean;            // path of the executable without a bug
-    std::uint64_t seed = 0;       // campaign c makes its own seeds from this and c
-    std::uint64_t campaigns = 1;  // of each measurement
+    std::uint64_t seed = 0;       // campaign c derives its seeds from this and c
+    std::uint64_t campaigns = 1;  // number of campaigns per measurement
     std::uint32_t jobs = 1;
     std::uint64_t memory_mib = default_worker_mib;
     std::int64_t seed_timeout_ns = 60'000'000'000;
     std::function<bool()> stop;  // polled between waits; true: stop now
 };
 
-/// The seed of campaign c, from which its seed k is made (seed_plan.h).
+/// The campaign seed of campaign number `campaign`; seed_plan.h derives the seeds of its runs.
 std::uint64_t campaign_seed(std::uint64_t seed, std::uint64_t campaign);
 
 class Measurer {
@@ -64,7 +64,7 @@ public:
     ~Measurer();
 
     /// Returns outcomes by measurement, then by campaign. tell: called after every finished
-    /// campaign. Empty lists: stopped before the measurement ran.
+    /// campaign. After a stop, unfinished campaigns have default outcomes.
     std::vector<std::vector<CampaignOutcome>> run(
         const std::function<void(std::size_t measurement, const CampaignOutcome&)>& tell);
 

@@ -238,7 +238,8 @@ bool is_undisturbed(const MutantScore& score) {
     return score.false_alarms.empty() && score.troubles.empty();
 }
 
-/// Moves the mutants out of `scores` that a scenario without their needs has missed.
+/// Removes from `scores`, and returns, the mutants that survived in a scenario that lacks their
+/// needs.
 std::vector<Prepared> take_inapplicable(const std::vector<Prepared>& measured,
                                         std::vector<MutantScore>& scores) {
     std::vector<Prepared> inapplicable;
@@ -318,8 +319,8 @@ std::string closing(const MutantsSummary& summary, const MutantsCommand& command
     return text;
 }
 
-/// The swarm finds many bugs without being configured for them; those figures have their own
-/// column.
+/// Stores the scores in the scoreboard. of_swarm: they were measured in the plain swarm, without
+/// settings for each mutant, and go into a separate field.
 bool update_board(Scoreboard board, const std::vector<MutantScore>& scores, bool of_swarm) {
     for (const MutantScore& score : scores) {
         if (!score.patch.is_catalogued()) {
@@ -420,7 +421,7 @@ ExitCode run_mutants(const MutantsCommand& command) {
     for (Prepared& one : prepare(*patches, command, clean)) {
         (one.readiness == Readiness::ready ? ready : unready).push_back(std::move(one));
     }
-    // Told before the measuring, which may take hours.
+    // Report the mutants that are not ready before measuring, which may take hours.
     MutantsSummary summary;
     summary.seed = command.seed;
     ExitCode code = tell_unready(unready, command, summary);

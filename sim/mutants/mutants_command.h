@@ -1,8 +1,9 @@
 // `brokersim mutants list` and `mutants run`: plant known bugs and count the seeds until detection.
 //
 // A mutant runs in the scenario that its patch names, or in the one from --scenario, or in the
-// nightly swarm with everything that the mutant needs pinned. The scenario file for this is written
-// below `out` and extends the library's file; the library itself is neither copied nor changed.
+// nightly swarm extended by everything that the mutant needs (needs.h). The scenario file for this
+// is written below `out` and extends the library's file; the library itself is neither copied nor
+// changed.
 #pragma once
 
 #include "sim/process/exit_code.h"
@@ -15,14 +16,14 @@
 namespace brokersim {
 
 struct MutantsCommand {
-    std::vector<std::string> wanted;   // ids or names; empty: the tier
+    std::vector<std::string> wanted;   // ids or names; empty: all mutants of the tier
     std::string tier;                  // "smoke", "nightly", "directed", "all"; empty: see `wanted`
-    std::string scenario;              // instead of the mutants' own
+    std::string scenario;              // overrides the mutants' own scenarios
     std::vector<std::string> patches;  // patch files or folders, outside the catalogue
     std::optional<std::uint64_t> campaigns;
     std::optional<std::uint64_t> seeds;  // most seeds per campaign
-    std::uint64_t seed = 0;              // makes the seeds of the campaigns; 0: the fixed ones
-    std::uint32_t jobs = 0;              // 0: as many as fit
+    std::uint64_t seed = 0;              // base of the campaign seeds; 0: the fixed default
+    std::uint32_t jobs = 0;              // 0: as many as the machine can run
     bool shrink = false;
     bool update = false;  // store the figures in faults/mutants/scoreboard.json
     bool json = false;

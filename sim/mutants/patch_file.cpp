@@ -35,7 +35,7 @@ bool has(const std::array<std::string_view, size>& words, std::string_view word)
     return std::find(words.begin(), words.end(), word) != words.end();
 }
 
-/// Parses one line of the header. Returns what is wrong with it.
+/// Parses one line of the header into `keys`. Returns an error text, or "".
 std::string add_line(Keys& keys, std::string_view line) {
     std::size_t const colon = line.find(": ");
     if (!line.starts_with("# ") || colon == std::string_view::npos || colon + 2 >= line.size()) {
@@ -104,15 +104,15 @@ std::string fill(PatchFile& patch, Keys& keys, Origin origin) {
     return "";
 }
 
-/// The file that a line "--- a/PATH" names, with its prefix. `git diff` may be set up to write
-/// none.
+/// The path in a line "--- a/PATH", including the "a/". Adds that prefix if it is missing, as with
+/// `git diff --no-prefix`.
 std::string name_in(const std::string& line) {
     std::string name = line.substr(4, line.find('\t') - 4);
     name.erase(name.find_last_not_of(' ') + 1);
     return name.starts_with("broker_core/") ? "a/" + name : name;
 }
 
-/// Finds the target of the diff. Returns what is wrong with the diff.
+/// Sets patch.target and validates the diff. Returns an error text, or "".
 std::string read_diff(PatchFile& patch, const std::vector<std::string>& lines) {
     std::vector<std::string> old_names;
     std::vector<std::string> new_names;

@@ -34,9 +34,9 @@ struct PatchFile {
     std::string source;
     std::vector<std::string> needs;  // tags of features that the scenario must have
     std::string trigger;
-    std::vector<std::string> detectors;  // ids and codes; the first one should fire first
+    std::vector<std::string> detectors;  // rule ids and anomaly codes; the first should fire first
     Tier tier = Tier::nightly;
-    std::optional<std::uint64_t> budget;  // seeds per campaign; empty: as the tier sets
+    std::optional<std::uint64_t> budget;  // seeds per campaign; empty: the tier's default
     std::string scenario;                 // relative to the library; empty: the swarm
     std::string target;                   // the source that it changes
 
@@ -53,8 +53,8 @@ tl::expected<PatchFile, std::string> parse_patch(const std::string& path, std::s
 /// Reads and parses a file. Errors: as above, or the file cannot be read.
 tl::expected<PatchFile, std::string> read_patch(const std::string& path, Origin origin);
 
-/// The diff as a file, because `patch` does not read every form in which people save one. It is
-/// removed at the end of the scope.
+/// The normalised diff in a temporary file, because `patch` cannot read every encoding in which
+/// people save one. The destructor removes the file.
 class DiffFile {
 public:
     explicit DiffFile(const PatchFile& patch);

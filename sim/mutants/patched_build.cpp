@@ -64,13 +64,13 @@ std::string with_option(std::string command, std::string_view option, const std:
 /// The commands with which the build makes brokersim.
 struct Commands {
     std::string compile_target;
-    std::string unit;  // the text of the file that includes the target and others, which are then
-                       // compiled as one; empty: the target is compiled alone
+    /// The text of the unity source that includes the target; empty: the target is compiled alone.
+    std::string unit;
     std::string compile_name;
     std::string link;
 };
 
-/// How a file of the build includes this source among others; empty if it does not.
+/// The text of `file` if it is a unity source that includes `source`; otherwise empty.
 std::string unit_with(const std::string& file, const std::string& source) {
     if (file.find("/Unity/") == std::string::npos) {
         return "";
@@ -100,13 +100,13 @@ Commands commands_of(const BuildTree& tree, const std::string& target) {
     return commands;
 }
 
-/// A compile command of the build, for another source and object file.
+/// Rewrites a compile command of the build for another source and object file.
 std::string compile(std::string command, const std::string& source, const std::string& object,
                     const std::string& flags) {
     command = with_option(std::move(command), "-MT", object);
     command = with_option(std::move(command), "-MF", object + ".d");
     command = with_option(std::move(command), "-o", object);
-    // Removed code often leaves something unused.
+    // -Wno-error, because a patch that removes code often leaves something unused.
     return with_option(std::move(command), "-c", source + " -Wno-error " + flags);
 }
 

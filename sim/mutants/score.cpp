@@ -11,7 +11,7 @@
 namespace brokersim {
 namespace {
 
-/// The most frequent value; of several, the one that comes first.
+/// The most frequent value; on a tie, the earliest.
 std::string most_frequent(const std::vector<std::string>& values) {
     std::string best;
     std::ptrdiff_t often = 0;
@@ -25,8 +25,8 @@ std::string most_frequent(const std::vector<std::string>& values) {
     return best;
 }
 
-/// The check that fired first. A run with work without end hung; L5 stands for a leader that only
-/// replicates wastefully.
+/// The check that fired first. L5 is reported as HANG (endless work), except for its variants about
+/// a leader that merely replicates wastefully.
 std::string detector_of(const reports::SeedResult& result) {
     if (result.violated.empty()) {
         return "";

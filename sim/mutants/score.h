@@ -11,7 +11,7 @@
 
 namespace brokersim {
 
-/// The first detecting seed after shrinking. virtual_ns: length of the whole small run.
+/// The size of the first detecting run after shrinking. virtual_ns: the length of that whole run.
 struct MinimalSize {
     std::uint64_t brokers = 0;
     std::uint64_t faults = 0;
@@ -29,7 +29,7 @@ struct SwarmScore {
     std::uint64_t budget = 0;  // seeds per campaign
 };
 
-/// The figures of a mutant that were accepted earlier.
+/// The figures of a mutant, as the scoreboard stores them.
 struct AcceptedScore {
     std::string id;
     std::string name;
@@ -38,15 +38,16 @@ struct AcceptedScore {
     std::uint64_t campaigns = 0;
     std::uint64_t found = 0;
     std::uint64_t budget = 0;
-    std::uint64_t median = 0;  // budget + 1: not found
+    std::uint64_t median = 0;  // seeds until detection; budget + 1: not found
     std::uint64_t p95 = 0;
-    std::string detector;  // empty: none
-    std::string history;   // empty: none
+    std::string detector;  // the check that most often fired first; empty: none
+    std::string history;   // the anomaly that the clients' history alone shows; empty: none
     std::optional<MinimalSize> minimal;
     std::optional<SwarmScore> swarm;
 };
 
-/// figures: as measured now. A campaign that did not find the bug counts as budget + 1 seeds.
+/// The result of measuring a mutant now. A campaign that did not find the bug counts as budget + 1
+/// seeds.
 struct MutantScore {
     PatchFile patch;
     AcceptedScore figures;
@@ -60,7 +61,7 @@ struct MutantScore {
     std::vector<std::string> troubles;
     std::string repro;  // command that repeats the detection; empty: not found
 
-    /// Whether another check fired first than the one that the patch names first.
+    /// Whether the first check to fire differs from the first detector that the patch names.
     [[nodiscard]] bool is_later_than_expected() const;
     /// Whether the bug was found as often as its tier demands: in every campaign, or for the
     /// nightly tier in four of five.
@@ -77,12 +78,12 @@ std::uint64_t nearest_rank(std::vector<std::uint64_t> values, std::uint64_t perc
 MutantScore score_of(const PatchFile& patch, const std::string& scenario, std::uint64_t budget,
                      const std::vector<CampaignOutcome>& outcomes);
 
-/// What differs from the accepted figures, a sentence each: another first detector, a median above
-/// ten seeds and above four times the accepted one, or a larger minimal scenario. Only figures of
-/// the same scenario are compared.
+/// One sentence for each deviation from the accepted figures: another first detector, a median
+/// above ten seeds and above four times the accepted one, or a larger minimal scenario. Only
+/// figures of the same scenario are compared.
 std::vector<std::string> differences(const MutantScore& now, const AcceptedScore& accepted);
 
-/// A line of the table; score_head() is its head.
+/// The heading of the score table, and one row of it.
 std::string score_head();
 std::string score_line(const MutantScore& score, const AcceptedScore* accepted);
 

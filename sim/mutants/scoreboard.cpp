@@ -1,4 +1,4 @@
-// Reads and writes the JSON of mutants. Besides pins.cpp, only this file here uses a JSON library.
+// Reads and writes the scoreboard, and the JSON lines of `mutants`.
 #include "sim/mutants/scoreboard.h"
 
 #include "files/json_text.h"

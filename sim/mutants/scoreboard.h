@@ -14,7 +14,7 @@ namespace brokersim {
 /// Accepted figures by mutant name.
 using Scoreboard = std::map<std::string, AcceptedScore, std::less<>>;
 
-/// Parses a scoreboard. Errors: what is wrong with it.
+/// Parses a scoreboard; the error says what is wrong with it.
 tl::expected<Scoreboard, std::string> parse_scoreboard(const std::string& text);
 /// The text of the scoreboard file: one mutant per line, sorted by name.
 std::string to_json(const Scoreboard& board);
@@ -23,7 +23,7 @@ std::string to_json(const Scoreboard& board);
 /// exists.
 std::string list_line(const PatchFile& patch, const std::string& scenario, bool built);
 
-/// The same for a known bug that is impossible in this broker.
+/// A line of `mutants list --json` for a known bug that is impossible in this broker.
 std::string impossible_line(const std::string& id, const std::string& name, const std::string& why);
 
 /// A line of `mutants run --json`.
@@ -49,7 +49,8 @@ struct MutantsSummary {
 };
 std::string to_json(const MutantsSummary& summary);
 
-/// Parses a line that `shrink --json` printed. Nothing if it is not one.
+/// Finds the "shrunk" line in the output of `shrink --json` and parses it; nullopt if there is
+/// none.
 std::optional<MinimalSize> parse_shrunk(const std::string& output);
 
 }  // namespace brokersim

@@ -8,8 +8,8 @@
 #include "scenarios/src/format/writer.h"
 #include "scenarios/src/load/parser.h"
 #include "sim/harness/scenario_files.h"
+#include "sim/mutants/needs.h"
 #include "sim/mutants/patched_build.h"
-#include "sim/mutants/pins.h"
 #include "sim/planted/mutant.h"
 #include "sim/planted/mutant_build.h"
 #include "sim/planted/source_id.h"
@@ -125,7 +125,7 @@ bool write_overlay(Prepared& prepared, const MutantsCommand& command) {
         prepared.path = prepared.library_file;
         return true;
     }
-    // A folder for each scenario keeps the commands that earlier calls printed valid.
+    // One folder per scenario, so that replay commands printed by earlier calls stay valid.
     files::path out = command.out;
     if (!command.scenario.empty()) {
         out /= fmt::format("{:016x}", under.scenario->hash);
@@ -144,8 +144,8 @@ bool write_overlay(Prepared& prepared, const MutantsCommand& command) {
                        .lexically_relative(files::absolute(out).lexically_normal())
                        .string();
     overlay.under = &*under.scenario;
-    bool const pinned = command.scenario.empty() && prepared.patch.scenario.empty();
-    overlay.needs = pinned ? prepared.patch.needs : std::vector<std::string>{};
+    bool const adds_needs = command.scenario.empty() && prepared.patch.scenario.empty();
+    overlay.needs = adds_needs ? prepared.patch.needs : std::vector<std::string>{};
     overlay.plant = prepared.patch.is_catalogued() ? prepared.patch.name : "";
     overlay.violates = violated_by(prepared.patch);
     prepared.path = (out / (overlay.name + ".json")).string();
@@ -164,7 +164,7 @@ bool write_overlay(Prepared& prepared, const MutantsCommand& command) {
 std::string missing_need(const Prepared& prepared, const MutantsCommand& command) {
     if (command.scenario.empty()) {
         for (const std::string& tag : prepared.patch.needs) {
-            if (prepared.patch.scenario.empty() && !can_pin(tag)) {
+            if (prepared.patch.scenario.empty() && !can_provide(tag)) {
                 return fmt::format("it needs {}, which this build cannot provide", tag);
             }
         }
@@ -179,7 +179,7 @@ std::string missing_need(const Prepared& prepared, const MutantsCommand& command
     return "";
 }
 
-/// Finds the scenario, and refuses a mutant that is stale or whose needs cannot be pinned.
+/// Finds the scenario, and refuses a mutant that is stale or whose needs cannot be provided.
 Prepared check(const PatchFile& patch, const MutantsCommand& command) {
     Prepared prepared;
     prepared.patch = patch;
@@ -199,7 +199,7 @@ Prepared check(const PatchFile& patch, const MutantsCommand& command) {
         }
     }
     prepared.why = missing_need(prepared, command);
-    // A scenario of the user may find the bug in another way than its needs describe.
+    // A scenario from --scenario still runs: it may find the bug without meeting the needs.
     if (!prepared.why.empty() && command.scenario.empty()) {
         prepared.readiness = Readiness::not_applicable;
     }

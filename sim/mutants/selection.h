@@ -13,11 +13,12 @@
 namespace brokersim {
 
 /// Every patch of the catalogue (faults/mutants below the working directory), sorted by name.
-/// Prints what is wrong with a header. Errors: scenario, or nothing_ran if there is no catalogue.
+/// Prints errors in patch headers. Fails with ExitCode::scenario, or nothing_ran if there is no
+/// catalogue.
 tl::expected<std::vector<PatchFile>, ExitCode> read_catalogue();
 
-/// The mutants of the catalogue that the command selects by id, name or tier. Prints an unknown
-/// one.
+/// The mutants of the catalogue that the command selects by id, name or tier. Prints an error for
+/// an unknown id or name.
 tl::expected<std::vector<PatchFile>, ExitCode> select(const std::vector<PatchFile>& catalogue,
                                                       const MutantsCommand& command);
 
@@ -45,7 +46,7 @@ struct Prepared {
     std::string why;  // why it is not ready, or else why its scenario may miss it
     std::string executable;
     std::string library_file;  // its scenario in the library, for the scoreboard
-    std::string path;          // of the scenario file to run
+    std::string path;          // the scenario file to run
 };
 
 /// Finds or builds the executables, and writes the scenario files. clean: the executable without a

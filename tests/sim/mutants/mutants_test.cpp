@@ -1,6 +1,6 @@
-// Tests of the figures of planted bugs: headers, percentiles, gates, differences, pins.
+// Tests of the figures of planted bugs: headers, percentiles, gates, differences, needs.
 #include "scenarios/src/load/parser.h"
-#include "sim/mutants/pins.h"
+#include "sim/mutants/needs.h"
 #include "sim/mutants/score.h"
 #include "sim/mutants/scoreboard.h"
 
@@ -149,7 +149,7 @@ TEST_CASE("mutants: a scoreboard reads what it wrote", "[mutants]") {
     CHECK_FALSE(parse_scoreboard("{\"v\": 2}"));
 }
 
-TEST_CASE("mutants: a scenario has every need that was pinned", "[mutants]") {
+TEST_CASE("mutants: an overlay meets every need that it provides", "[mutants]") {
     std::string const folder = std::string{BROKERSIM_LIBRARY_DIR} + "/swarm/";
     auto const swarm = parse_scenario(folder + "nightly-swarm.json");
     REQUIRE(swarm.scenario);
@@ -160,7 +160,7 @@ TEST_CASE("mutants: a scenario has every need that was pinned", "[mutants]") {
           "snap", "joint", "idem",   "reset",   "acks1", "stop",      "eio",  "full",
           "tear", "stp",   "nested", "tight",   "rot",   "misdirect", "wipe"}) {
         INFO(tag);
-        CHECK(can_pin(tag));
+        CHECK(can_provide(tag));
         Overlay const overlay{"planted", "nightly-swarm.json", &*swarm.scenario, {tag}, "", ""};
         ParseOutcome const read =
             parse_scenario_text(folder + "planted.json", overlay_text(overlay));
@@ -168,7 +168,7 @@ TEST_CASE("mutants: a scenario has every need that was pinned", "[mutants]") {
         CHECK(meets(*read.scenario, tag));
     }
     CHECK_FALSE(is_need("moon"));
-    CHECK_FALSE(can_pin("topics"));
+    CHECK_FALSE(can_provide("topics"));
 }
 
 }  // namespace brokersim

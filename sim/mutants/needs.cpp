@@ -1,5 +1,5 @@
 // One row per tag: what it demands of a scenario, and the scenario keys that provide it.
-#include "sim/mutants/pins.h"
+#include "sim/mutants/needs.h"
 
 #include "faults/kinds.h"
 
@@ -12,14 +12,15 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-struct PinRow {
+struct NeedRow {
     std::string_view tag;
-    std::string_view kinds;  // of faults; the scenario must have all of them
-    std::string_view knob;   // that must not have its default
-    std::string_view pin;    // JSON; empty: this build cannot provide it
+    std::string_view kinds;  // fault kinds; the scenario must have all of them
+    std::string_view knob;   // a tuning knob that the scenario must set
+    std::string_view
+        overlay_json;  // scenario JSON that provides the need; empty: this build cannot
 };
 
-constexpr PinRow rows[] = {
+constexpr NeedRow rows[] = {
     {"four", "", "",
      R"({"cluster": {"brokers": 4, "topics":
          [{"name": "orders", "partitions": {"choice": [1, 2]}, "replication_factor": 4}]}})"},
@@ -84,9 +85,9 @@ constexpr PinRow rows[] = {
     {"topics", "", "", ""},  // topics are not created or deleted while a broker runs
 };
 
-const PinRow* find_row(std::string_view tag) {
+const NeedRow* find_row(std::string_view tag) {
     auto const* const at = std::find_if(std::begin(rows), std::end(rows),
-                                        [&](const PinRow& row) { return row.tag == tag; });
+                                        [&](const NeedRow& row) { return row.tag == tag; });
     return at == std::end(rows) ? nullptr : at;
 }
 
@@ -106,13 +107,13 @@ bool has_kinds(const FaultSpec& faults, std::string_view kinds) {
     return true;
 }
 
-bool turns(const TuningSpec& tuning, std::string_view knob) {
+bool sets_knob(const TuningSpec& tuning, std::string_view knob) {
     return tuning.swarm ||
            std::any_of(tuning.knobs.begin(), tuning.knobs.end(),
                        [&](const TuningSpec::Knob& one) { return one.name == knob; });
 }
 
-/// Whether every run has a topic with so many replicas.
+/// Whether every run has a topic with at least `count` replicas.
 bool has_voters(const Scenario& scenario, std::int64_t count) {
     return scenario.cluster.brokers.smallest() >= count &&
            std::any_of(scenario.cluster.topics.begin(), scenario.cluster.topics.end(),
@@ -125,7 +126,7 @@ bool has_voters(const Scenario& scenario, std::int64_t count) {
 /// The expectation of a file with a planted bug; it replaces the one of its base.
 Json expectation(const Overlay& overlay) {
     Json expect = {{"violates", overlay.violates}};
-    // null removes an inherited key and has no other meaning.
+    // In a scenario that extends another, null removes an inherited key.
     if (!overlay.under->expect.holds.empty()) {
         expect["holds"] = nullptr;
     }
@@ -141,14 +142,14 @@ bool is_need(std::string_view tag) {
     return find_row(tag) != nullptr;
 }
 
-bool can_pin(std::string_view tag) {
-    const PinRow* const row = find_row(tag);
-    return row != nullptr && !row->pin.empty();
+bool can_provide(std::string_view tag) {
+    const NeedRow* const row = find_row(tag);
+    return row != nullptr && !row->overlay_json.empty();
 }
 
 bool meets(const Scenario& scenario, std::string_view tag) {
-    const PinRow* const row = find_row(tag);
-    if (row == nullptr || row->pin.empty()) {
+    const NeedRow* const row = find_row(tag);
+    if (row == nullptr || row->overlay_json.empty()) {
         return false;
     }
     if (tag == "four" || tag == "five") {
@@ -161,7 +162,7 @@ bool meets(const Scenario& scenario, std::string_view tag) {
         return false;
     }
     return has_kinds(scenario.faults, row->kinds) &&
-           (row->knob.empty() || turns(scenario.tuning, row->knob));
+           (row->knob.empty() || sets_knob(scenario.tuning, row->knob));
 }
 
 std::string overlay_text(const Overlay& overlay) {
@@ -170,8 +171,9 @@ std::string overlay_text(const Overlay& overlay) {
                  {"why", "Written by `brokersim mutants run`, to repeat what it measured."},
                  {"extends", overlay.base}};
     for (const std::string& tag : overlay.needs) {
-        if (const PinRow* const row = find_row(tag); row != nullptr && !row->pin.empty()) {
-            file.merge_patch(Json::parse(row->pin));
+        if (const NeedRow* const row = find_row(tag);
+            row != nullptr && !row->overlay_json.empty()) {
+            file.merge_patch(Json::parse(row->overlay_json));
         }
     }
     if (!overlay.plant.empty()) {

@@ -1,5 +1,5 @@
-// The tags for what a mutant needs of a scenario: checks whether a scenario has them, and adds them
-// to the swarm.
+// Needs: the tags by which a patch says what its bug requires of a scenario, such as "five"
+// brokers. Checks whether a scenario meets them, and writes a scenario that does.
 #pragma once
 
 #include "scenarios/src/format/scenario.h"
@@ -16,7 +16,7 @@ namespace brokersim {
 /// Whether patches may use this tag.
 bool is_need(std::string_view tag);
 /// Whether this build can provide the tag; false for faults and workloads that do not exist yet.
-bool can_pin(std::string_view tag);
+bool can_provide(std::string_view tag);
 /// Whether some seed of the scenario has what the tag demands.
 bool meets(const Scenario& scenario, std::string_view tag);
 
@@ -24,7 +24,7 @@ struct Overlay {
     std::string name;                 // name of the new scenario
     std::string base;                 // the file that it extends, relative to the new file
     const Scenario* under = nullptr;  // the parsed base
-    std::vector<std::string> needs;   // tags to pin; empty: keep the base as it is
+    std::vector<std::string> needs;   // tags to provide; empty: keep the base as it is
     std::string plant;                // the planted bug; empty: none
     std::string violates;             // the property that the planted bug violates
 };
