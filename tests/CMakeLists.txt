@@ -1,9 +1,10 @@
-# Slow tests have a COST, about the seconds that they take: ctest starts the highest first.
+# All tests. register.cmake explains the tiers and the [options] of a test.
+include(register.cmake)
 
-# brokersim_test(NAME [SIM_HEADERS] SOURCES... LINK libraries...): one Catch2 program per top-level
-# folder; every TEST_CASE becomes a ctest entry. SIM_HEADERS: as for brokersim_library().
+# brokersim_test(NAME [options] [SIM_HEADERS] SOURCES... LINK libraries...): a Catch2 program. Each
+# TEST_CASE becomes the test "NAME:CASE". SIM_HEADERS: as for brokersim_library().
 function(brokersim_test name)
-    cmake_parse_arguments(ARG "SIM_HEADERS" "" "SOURCES;LINK" ${ARGN})
+    brokersim_parse_test_options(SIM_HEADERS "SOURCES;LINK")
     add_executable(${name} ${ARG_SOURCES} ${PROJECT_SOURCE_DIR}/tests/support/rapidcheck_seed.cpp)
     target_link_libraries(${name} PRIVATE
         brokersim_flags ${ARG_LINK} Catch2::Catch2WithMain ${RAPIDCHECK_LIBRARY})
@@ -25,10 +26,18 @@ function(brokersim_test name)
     else()
         target_precompile_headers(${name} REUSE_FROM test_base)
     endif()
+
+    list(APPEND labels target:${name})
+    list(FILTER ARG_SOURCES INCLUDE REGEX "_test\\.cpp$")
+    list(TRANSFORM ARG_SOURCES PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
     # Tests find their data relative to the root, also when run by hand, so no absolute path is
     # compiled in.
-    catch_discover_tests(${name} TEST_PREFIX "${name}: "
-        WORKING_DIRECTORY ${PROJECT_SOURCE_DIR} PROPERTIES TIMEOUT 1800)
+    brokersim_add_cases(${name} ${Python3_EXECUTABLE} catch2 PREFIX "${name}:" FILES ${ARG_SOURCES}
+        COMMAND $<TARGET_FILE:${name}> --warn NoTests
+        PROPERTIES WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+    list(FILTER ARGN INCLUDE REGEX "^SECOND_TIER$")
+    brokersim_add_test("${name}:ctest knows every case of the program" ${ARGN}
+        COMMAND ${Python3_EXECUTABLE} ${list_cases} compare $<TARGET_FILE:${name}> ${ARG_SOURCES})
 endfunction()
 
 add_subdirectory(bench)

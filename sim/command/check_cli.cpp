@@ -15,7 +15,7 @@
 namespace brokersim {
 namespace {
 
-/// tests/command/recorded.py checks the example.
+/// tests/command/recorded_test.py checks the example.
 constexpr const char* format_help =
     R"(A history has a header, then one JSON object per line, in the order of events:
 

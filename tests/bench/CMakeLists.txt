@@ -1,4 +1,3 @@
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_executable(brokersim_bench bench_main.cpp)
 target_link_libraries(brokersim_bench PRIVATE brokersim::command)
 add_executable(brokersim_bugs bugs_main.cpp)
@@ -9,9 +8,9 @@ foreach(program brokersim_bench brokersim_bugs)
 endforeach()
 
 # Speed must not leak away unnoticed. Debug builds and other compilers need other counts.
-find_program(VALGRIND valgrind)
-if(VALGRIND AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_FLAGS MATCHES "-O2")
-    add_test(NAME "bench: a standard run and check take no more instructions than accepted"
-        COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/instructions.py
-                $<TARGET_FILE:brokersim>)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_FLAGS MATCHES "-O2")
+    brokersim_add_test("bench: a standard run and check take no more instructions than accepted"
+        SECOND_TIER PACKAGES valgrind COST 30
+        COMMAND sh -c "command -v valgrind || exit 77 && exec \"$@\"" sh ${Python3_EXECUTABLE}
+                ${CMAKE_CURRENT_SOURCE_DIR}/instructions.py $<TARGET_FILE:brokersim>)
 endif()

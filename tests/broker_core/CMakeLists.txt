@@ -59,11 +59,11 @@ brokersim_test(test_posix SIM_HEADERS
     LINK brokerd_command_line ${CMAKE_DL_LIBS})
 # A real client, if its package is installed. Its recorded frames are tested in any case.
 if(RDKAFKA_INCLUDE_DIR AND RDKAFKA_LIBRARY)
-    brokersim_test(test_librdkafka
+    brokersim_test(test_librdkafka SECOND_TIER
         SOURCES broker/cluster_bench.cpp broker/librdkafka_test.cpp
         LINK broker::compression broker::daemon ${RDKAFKA_LIBRARY})
     # Real processes with a real client; the judge checks them like a simulated run.
-    brokersim_test(test_brokerd
+    brokersim_test(test_brokerd SECOND_TIER
         SOURCES posix/brokerd_test.cpp
         LINK broker::daemon brokersim::reports ${RDKAFKA_LIBRARY})
     add_dependencies(test_brokerd brokerd)

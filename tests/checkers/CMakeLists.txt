@@ -1,11 +1,10 @@
 # Tests of the checkers: each patch of faults/mutants/checker plants one defect in the judge or the
-# simulator, and each witness that it names must then fail (checkers.py).
+# simulator, and each witness that it names must then fail (checkers_test.py).
 #
 # All defects are compiled together (faults/mutants/merge.py), and a variable of the environment
 # selects one. Their object defines every symbol of the patched sources, so the linker never takes
 # those from their archives. All other objects are those of the tests, of brokersim, or of the
 # planted bug of the broker that a witness names.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 
 # Build types in which a CHECK must trip; a patch that breaks CHECK names them as witnesses.
 set(canary_plain -O0)
@@ -14,7 +13,8 @@ foreach(type plain optimised)
     add_executable(check_canary_${type} check_canary.cpp)
     target_compile_options(check_canary_${type} PRIVATE ${canary_${type}})
     target_link_libraries(check_canary_${type} PRIVATE broker::base)
-    add_test(NAME "checkers: a CHECK trips in the ${type} build" COMMAND check_canary_${type})
+    brokersim_add_test("checkers: a CHECK trips in the ${type} build"
+        COMMAND $<TARGET_FILE:check_canary_${type}>)
 endforeach()
 
 # A defect in a header cannot be merged. Its patched copy lies below a folder that precedes the
@@ -85,12 +85,8 @@ foreach(patch IN LISTS patches)
             add_witness(${CMAKE_MATCH_1} ${CMAKE_MATCH_2})
         endif()
     endforeach()
-    file(STRINGS ${patch} id REGEX "^# id: " LIMIT_COUNT 1)
-    string(REPLACE "# id: " "" id "${id}")
-    add_test(NAME "checkers: ${id} ${name}"
-        COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/checkers.py ${patch}
-                ${CMAKE_CURRENT_BINARY_DIR} ${PROJECT_SOURCE_DIR})
 endforeach()
+brokersim_pytest(SECOND_TIER)
 
 list(REMOVE_DUPLICATES inputs)
 set(merge ${PROJECT_SOURCE_DIR}/faults/mutants/merge.py)

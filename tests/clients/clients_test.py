@@ -1,7 +1,4 @@
-"""brokerd with the clients that people use: no message is lost, and none is there twice.
-
-  clients_test.py BROKERD PRODUCER MODULES [CASE ..]     setting.py says what these are
-"""
+"""brokerd with the clients that people use: no message is lost, and none is there twice."""
 
 import json
 import shutil
@@ -9,11 +6,13 @@ import signal
 import socket
 import struct
 import subprocess
-import unittest
+
+import pytest
 
 import programs
 from cluster import Cluster, Forwarder, free_port, wait_for
-from setting import BROKERD, client, move, numbers, run_cases
+from environment import BROKERD
+from setting import client, move, numbers
 
 
 def flip_record(cluster, broker, number):
@@ -27,30 +26,29 @@ def flip_record(cluster, broker, number):
     return segment, place
 
 
-class ThreeBrokers(unittest.TestCase):
+class TestThreeBrokers:
     """Cases that share one cluster; each uses a topic of its own."""
 
-    @classmethod
-    def setUpClass(cls):
+    @pytest.fixture(autouse=True)
+    def set_up(self, cleanup):
         topics = ("kcat:3", "kafka-python:3", "kafkajs:3", "restarts:3", "__consumer_offsets",
                   "groups:3")
         flags = [word for topic in topics for word in ("--topic", topic)]
         # Each move of a leader makes kafkajs join its group again, which would delay the cases.
         flags += ["--preferred-leader-after", "0"]
-        cls.cluster = Cluster(BROKERD, flags=flags)
-        cls.addClassCleanup(cls.cluster.__exit__)
-        cls.cluster.form()
+        self.cluster = cleanup.enter_context(Cluster(BROKERD, flags=flags))
+        self.cluster.form()
 
     def check_round_trip(self, name):
         writer, reader = client(name), client("kcat")
         brokers = self.cluster.brokers
         writer.produce(brokers, name, 0, 500)
-        self.assertEqual(sorted(reader.consume(brokers, name), key=int), numbers(500))
-        self.assertEqual(sorted(writer.consume(brokers, name), key=int), numbers(500))
+        assert sorted(reader.consume(brokers, name), key=int) == numbers(500)
+        assert sorted(writer.consume(brokers, name), key=int) == numbers(500)
         offsets = writer.offsets(brokers, name)
-        self.assertEqual(offsets, reader.offsets(brokers, name))
-        self.assertEqual([low for low, _ in offsets.values()], [0, 0, 0])
-        self.assertEqual(sum(end for _, end in offsets.values()), 500)
+        assert offsets == reader.offsets(brokers, name)
+        assert [low for low, _ in offsets.values()] == [0, 0, 0]
+        assert sum(end for _, end in offsets.values()) == 500
 
     def test_kcat(self):
         self.check_round_trip("kcat")
@@ -61,7 +59,7 @@ class ThreeBrokers(unittest.TestCase):
     def test_kafkajs(self):
         self.check_round_trip("kafkajs")
 
-    def test_groups(self):
+    def test_consumer_groups(self):
         """Each consumer of a group goes on where the one before it has stopped."""
         readers = [client(name) for name in ("kafka-python", "kafkajs", "kcat")]
         cluster = self.cluster
@@ -69,18 +67,18 @@ class ThreeBrokers(unittest.TestCase):
         read = []
         for reader in readers:
             read += reader.read_group(cluster.brokers, "groups", "readers", 100)
-            self.assertEqual(len(read), len(set(read)))
-        self.assertEqual(sorted(read, key=int), numbers(300))
+            assert len(read) == len(set(read))
+        assert sorted(read, key=int) == numbers(300)
 
-    def test_group_through_restarts(self):
+    def test_group_through_restarts(self, cleanup):
         """Two consumers share a topic, and miss nothing while brokers fail."""
         kcat, writer = client("kcat"), client("librdkafka")
-        cluster = Cluster(BROKERD, flags=("--topic", "orders:4", "--topic", "__consumer_offsets"))
-        self.addCleanup(cluster.__exit__)
+        cluster = cleanup.enter_context(Cluster(BROKERD, flags=("--topic", "orders:4", "--topic",
+                                                                "__consumer_offsets")))
         cluster.form()
         members = [kcat.join(cluster, "orders", "readers") for _ in range(2)]
         for member in members:
-            self.addCleanup(member.end)
+            cleanup.callback(member.end)
         count = 4000
         producer = programs.SteadyProducer(writer, cluster.brokers, "orders", 4, count, 500)
         for broker in (1, 2, 3):
@@ -88,18 +86,18 @@ class ThreeBrokers(unittest.TestCase):
             cluster.end(broker, signal.SIGKILL if broker == 1 else signal.SIGTERM)
             cluster.start(broker)
             cluster.hear(broker, "accepts clients", times=2)
-        self.assertEqual(producer.end(), 0, producer.summary)
+        assert producer.end() == 0, producer.summary
         wait_for("every message read", lambda: set(numbers(count)) == set(
             members[0].values() + members[1].values()))
         for member in members:
-            self.assertIsNone(member.process.poll())
-            self.assertGreater(len(set(member.values())), count // 10)
+            assert member.process.poll() is None
+            assert len(set(member.values())) > count // 10
 
-    def test_group_without_its_coordinator(self):
+    def test_group_without_its_coordinator(self, cleanup):
         """Committed offsets outlive the broker that served the group."""
         reader = client("kafka-python")
-        cluster = Cluster(BROKERD, flags=("--topic", "orders:3", "--topic", "__consumer_offsets"))
-        self.addCleanup(cluster.__exit__)
+        cluster = cleanup.enter_context(Cluster(BROKERD, flags=("--topic", "orders:3", "--topic",
+                                                                "__consumer_offsets")))
         cluster.form()
         client("kcat").produce(cluster.brokers, "orders", 0, 200)
         read = reader.read_group(cluster.brokers, "orders", "readers", 100)
@@ -107,7 +105,7 @@ class ThreeBrokers(unittest.TestCase):
         coordinator = next(id for id in (1, 2, 3) if leads in cluster.said(id))
         cluster.end(coordinator, signal.SIGKILL)
         read += reader.read_group(cluster.brokers, "orders", "readers", 100)
-        self.assertEqual(sorted(read, key=int), numbers(200))
+        assert sorted(read, key=int) == numbers(200)
 
     def test_restarts_under_load(self):
         """Two brokers end and start again while an idempotent producer writes."""
@@ -115,27 +113,26 @@ class ThreeBrokers(unittest.TestCase):
         cluster, count = self.cluster, 4000
         producer = programs.SteadyProducer(writer, cluster.brokers, "restarts", 3, count, 1000)
         wait_for("500 messages", lambda: producer.acked >= 500)
-        self.assertEqual(cluster.end(1, signal.SIGKILL), -signal.SIGKILL)
+        assert cluster.end(1, signal.SIGKILL) == -signal.SIGKILL
         wait_for("1000 messages", lambda: producer.acked >= 1000)
         cluster.start(1)
         cluster.hear(1, "accepts clients", times=2)
-        self.assertEqual(cluster.end(2), 0)
+        assert cluster.end(2) == 0
         wait_for("2000 messages", lambda: producer.acked >= 2000)
         cluster.start(2)
         cluster.hear(2, "accepts clients", times=2)
-        self.assertEqual(producer.end(), 0, producer.summary)
+        assert producer.end() == 0, producer.summary
         read = reader.consume(cluster.brokers, "restarts")
-        self.assertEqual(sorted(read, key=int), numbers(count))
+        assert sorted(read, key=int) == numbers(count)
 
 
-class Members(unittest.TestCase):
+class TestMembers:
     """Which brokers vote on a partition changes while clients write."""
 
-    def test_lost_disk(self):
+    def test_lost_disk(self, cleanup):
         """A broker on a new disk votes again, so that another one may fail."""
         kcat = client("kcat")
-        cluster = Cluster(BROKERD)
-        self.addCleanup(cluster.__exit__)
+        cluster = cleanup.enter_context(Cluster(BROKERD))
         cluster.form()
         kcat.produce(cluster.brokers, "orders", 0, 300)
         cluster.end(3, signal.SIGKILL)
@@ -148,22 +145,22 @@ class Members(unittest.TestCase):
         kcat.produce(cluster.brokers, "orders", 300, 100)
 
         # Its new disk stays a member, without the flag, too.
-        self.assertEqual(cluster.end(3), 0)
+        assert cluster.end(3) == 0
         cluster.start(3)
         cluster.hear(3, "accepts clients", times=2)
         kcat.produce(cluster.brokers, "orders", 400, 100)
-        self.assertEqual(sorted(kcat.consume(cluster.brokers, "orders"), key=int), numbers(500))
+        assert sorted(kcat.consume(cluster.brokers, "orders"), key=int) == numbers(500)
 
-    def test_rolling_restart(self):
+    def test_rolling_restart(self, cleanup):
         """A tool waits until all replicas are in sync. Then each broker leads its share again."""
         writer, kcat = client("librdkafka"), client("kcat")
-        cluster = Cluster(BROKERD, flags=("--topic", "orders:3", "--preferred-leader-after", "2s"))
-        self.addCleanup(cluster.__exit__)
+        cluster = cleanup.enter_context(Cluster(BROKERD, flags=("--topic", "orders:3",
+                                                                "--preferred-leader-after", "2s")))
         cluster.form()
 
         def in_sync(asked):
             found = kcat.partitions(cluster.addresses[asked - 1], "orders")
-            self.assertEqual(len(found), 3)
+            assert len(found) == 3
             return [sorted(ids) for _, _, ids in found.values()]
 
         count = 6000
@@ -183,17 +180,16 @@ class Members(unittest.TestCase):
             leader for leader, _, _ in kcat.partitions(cluster.brokers, "orders").values()
         ] == [1, 2, 3])
         found = kcat.partitions(cluster.brokers, "orders")
-        self.assertEqual([replicas for _, replicas, _ in found.values()],
-                         [[1, 2, 3], [2, 1, 3], [3, 1, 2]])
-        self.assertEqual(producer.end(), 0, producer.summary)
+        assert [replicas for _, replicas, _ in found.values()] == [[1, 2, 3], [2, 1, 3], [3, 1, 2]]
+        assert producer.end() == 0, producer.summary
         read = kcat.consume(cluster.brokers, "orders")
-        self.assertEqual(sorted(read, key=int), numbers(count))
+        assert sorted(read, key=int) == numbers(count)
 
-    def test_reassignment(self):
+    def test_reassignment(self, cleanup):
         """A partition moves to a broker that had none while a client writes."""
         writer, reader = client("librdkafka"), client("kcat")
-        cluster = Cluster(BROKERD, brokers=4, flags=("--topic", "orders:1:3"))
-        self.addCleanup(cluster.__exit__)
+        cluster = cleanup.enter_context(Cluster(BROKERD, brokers=4,
+                                                flags=("--topic", "orders:1:3")))
         cluster.form()
 
         count = 3000
@@ -205,19 +201,18 @@ class Members(unittest.TestCase):
         move(cluster, 4)
         cluster.end(2, signal.SIGKILL)
         cluster.end(1, signal.SIGKILL)
-        self.assertEqual(producer.end(), 0, producer.summary)
+        assert producer.end() == 0, producer.summary
         read = reader.consume(cluster.addresses[3], "orders")
-        self.assertEqual(sorted(read, key=int), numbers(count))
+        assert sorted(read, key=int) == numbers(count)
 
 
-class MovedAndDamaged(unittest.TestCase):
+class TestMovedAndDamaged:
     """--accept-loss goes by the replicas that a partition has now."""
 
     FIRST = 700_000  # no other bytes of a log look like these numbers
 
-    def cluster(self, topic):
-        made = Cluster(BROKERD, flags=("--topic", topic))
-        self.addCleanup(made.__exit__)
+    def cluster(self, cleanup, topic):
+        made = cleanup.enter_context(Cluster(BROKERD, flags=("--topic", topic)))
         return made.form()
 
     def produce(self, cluster, begin, end):
@@ -229,12 +224,12 @@ class MovedAndDamaged(unittest.TestCase):
 
     def damage(self, cluster, record):
         for broker in (3, 2, 1):
-            self.assertEqual(cluster.end(broker), 0)
+            assert cluster.end(broker) == 0
         flip_record(cluster, 1, self.FIRST + record)
 
-    def test_gained_replicas(self):
+    def test_gained_replicas(self, cleanup):
         """The damaged log no longer shows the move, and its broker must not lead alone."""
-        cluster = self.cluster("orders:1:1")
+        cluster = self.cluster(cleanup, "orders:1:1")
         self.produce(cluster, 0, 30)
         move(cluster, 1, 2, 3)
         self.produce(cluster, 30, 40)
@@ -242,14 +237,14 @@ class MovedAndDamaged(unittest.TestCase):
 
         cluster.start(1, "--accept-loss")
         cluster.hear(1, "accepts clients", times=2)
-        self.assertNotIn("goes on with the records", cluster.said(1))
+        assert "goes on with the records" not in cluster.said(1)
         cluster.start(2)
         cluster.start(3)
         cluster.hear(1, "orders/0 is repaired")
-        self.assertEqual(self.read(cluster.brokers), list(range(40)))
+        assert self.read(cluster.brokers) == list(range(40))
 
-    def test_lost_replicas(self):
-        cluster = self.cluster("orders:1:3")
+    def test_lost_replicas(self, cleanup):
+        cluster = self.cluster(cleanup, "orders:1:3")
         move(cluster, 1)
         self.produce(cluster, 0, 30)
         self.damage(cluster, 15)
@@ -257,10 +252,10 @@ class MovedAndDamaged(unittest.TestCase):
         cluster.start(1, "--accept-loss")
         cluster.hear(1, "goes on with the records before the damage, below offset 10")
         cluster.hear(1, "accepts clients", times=2)
-        self.assertEqual(self.read(cluster.addresses[0]), list(range(10)))
+        assert self.read(cluster.addresses[0]) == list(range(10))
 
-    def test_damage_before_the_move(self):
-        cluster = self.cluster("orders:1:3")
+    def test_damage_before_the_move(self, cleanup):
+        cluster = self.cluster(cleanup, "orders:1:3")
         self.produce(cluster, 0, 30)
         move(cluster, 1)
         self.damage(cluster, 15)
@@ -268,9 +263,9 @@ class MovedAndDamaged(unittest.TestCase):
         cluster.start(1, "--accept-loss")
         cluster.hear(1, "the damage took the entries that removed its other replicas")
 
-    def test_emptied_lists(self):
+    def test_emptied_lists(self, cleanup):
         """A copy that stopped early leaves empty files, which must not read as empty lists."""
-        cluster = self.cluster("orders:1:1")
+        cluster = self.cluster(cleanup, "orders:1:1")
         self.produce(cluster, 0, 30)
         move(cluster, 1, 2, 3)
         self.damage(cluster, 15)
@@ -278,42 +273,38 @@ class MovedAndDamaged(unittest.TestCase):
         for name in ("moved-partitions", "held-partitions"):
             (cluster.folder / "1" / name).write_bytes(b"")
             cluster.start(1, "--accept-loss")
-            self.assertEqual(cluster.processes[1].wait(30), 75)
-            self.assertIn(f"its file {name} is unreadable", cluster.said(1))
+            assert cluster.processes[1].wait(30) == 75
+            assert f"its file {name} is unreadable" in cluster.said(1)
 
 
-class OneBroker(unittest.TestCase):
+class TestOneBroker:
     """What an operator sets, and what happens to a disk."""
 
-    def cluster(self, *flags, topic="orders"):
-        made = Cluster(BROKERD, brokers=1, flags=("--topic", topic, *flags))
-        self.addCleanup(made.__exit__)
+    def cluster(self, cleanup, *flags, topic="orders"):
+        made = cleanup.enter_context(Cluster(BROKERD, brokers=1, flags=("--topic", topic, *flags)))
         return made
 
-    def test_addresses(self):
+    def test_addresses(self, cleanup):
         """Clients connect where the broker listens, and go on where it is advertised."""
         kcat = client("kcat")
         door, inside, outside = free_port(), free_port(), free_port()
-        cluster = self.cluster("--listen", f"127.0.0.1:{door}",
+        cluster = self.cluster(cleanup, "--listen", f"127.0.0.1:{door}",
                                "--listen-brokers", f"127.0.0.1:{inside}",
                                "--advertise", f"127.0.0.1:{outside}").form()
         with Forwarder(outside, door) as forwarder:
             listing = json.loads(programs.run([*kcat.words, "-b", f"127.0.0.1:{door}", "-L", "-J"]))
-            self.assertEqual([each["name"] for each in listing["brokers"]],
-                             [f"127.0.0.1:{outside}"])
+            assert [each["name"] for each in listing["brokers"]] == [f"127.0.0.1:{outside}"]
             kcat.produce(f"127.0.0.1:{door}", "orders", 0, 10)
-            self.assertEqual(kcat.consume(f"127.0.0.1:{door}", "orders"), numbers(10))
-            self.assertGreater(forwarder.connections, 0)
+            assert kcat.consume(f"127.0.0.1:{door}", "orders") == numbers(10)
+            assert forwarder.connections > 0
         # The port for brokers turns clients away, and the --broker address is not in use.
         for port in (inside, int(cluster.addresses[0].split(":")[1])):
-            self.assertNotEqual(subprocess.run(
-                [*kcat.words, "-b", f"127.0.0.1:{port}", "-L", "-m", "1"],
-                capture_output=True, check=False).returncode, 0)
+            assert subprocess.run([*kcat.words, "-b", f"127.0.0.1:{port}", "-L", "-m", "1"],
+                                  capture_output=True, check=False).returncode != 0
 
-    def test_not_able_to_answer(self):
+    def test_not_able_to_answer(self, cleanup):
         """A broker without leaders turns clients away, so that they go to another one."""
-        cluster = Cluster(BROKERD, brokers=2)
-        self.addCleanup(cluster.__exit__)
+        cluster = cleanup.enter_context(Cluster(BROKERD, brokers=2))
         cluster.start(1, "--new-cluster")
         cluster.hear(1, "orders/2 is recovered")
 
@@ -324,36 +315,35 @@ class OneBroker(unittest.TestCase):
                 connection.sendall(struct.pack(">ihhih", 10, 18, 0, 7, -1))
                 return connection.recv(1000)
 
-        self.assertEqual(ask(), b"")
-        self.assertNotIn("accepts clients", cluster.said(1))
+        assert ask() == b""
+        assert "accepts clients" not in cluster.said(1)
         cluster.start(2, "--new-cluster")
         cluster.hear(1, "accepts clients")
-        self.assertEqual(ask()[4:8], struct.pack(">i", 7))
+        assert ask()[4:8] == struct.pack(">i", 7)
 
-    def test_no_groups(self):
+    def test_no_groups(self, cleanup):
         """A consumer of a group gets an error where no broker can serve it."""
-        cluster = self.cluster().form()
-        with self.assertRaisesRegex(AssertionError, "exits with"):
+        cluster = self.cluster(cleanup).form()
+        with pytest.raises(AssertionError, match="exits with"):
             client("kafkajs").read_group(cluster.brokers, "orders", "readers", 1)
         cluster.hear(1, "append --topic __consumer_offsets")
 
-    def test_growth(self):
+    def test_growth(self, cleanup):
         """Records are copied to a larger cluster as the documentation of brokerd says."""
         kcat = client("kcat")
-        old = self.cluster().form()
-        new = Cluster(BROKERD, flags=("--topic", "orders:1"))
-        self.addCleanup(new.__exit__)
+        old = self.cluster(cleanup).form()
+        new = cleanup.enter_context(Cluster(BROKERD, flags=("--topic", "orders:1")))
         new.form()
         kcat.produce(old.brokers, "orders", 0, 300)
         records = programs.run([*kcat.words, "-C", "-b", old.brokers, "-t", "orders", "-p", "0",
                                 "-e", "-q", "-K", "\\t"])
         programs.run([*kcat.words, "-P", "-b", new.brokers, "-t", "orders", "-p", "0",
                       "-K", "\\t"], records)
-        self.assertEqual(kcat.consume(new.brokers, "orders"), numbers(300))
+        assert kcat.consume(new.brokers, "orders") == numbers(300)
 
-    def test_message_size(self):
+    def test_message_size(self, cleanup):
         kcat = client("kcat")
-        cluster = self.cluster("--message-bytes", "6MiB", "--segment-bytes", "8MiB").form()
+        cluster = self.cluster(cleanup, "--message-bytes", "6MiB", "--segment-bytes", "8MiB").form()
 
         def send(size):
             return subprocess.run(
@@ -361,15 +351,15 @@ class OneBroker(unittest.TestCase):
                  "-X", "message.max.bytes=12000000"],
                 input="x" * size, text=True, capture_output=True, check=False)
 
-        self.assertEqual(send(5_000_000).returncode, 0)
-        self.assertIn("size too large", send(7_000_000).stderr)
-        self.assertEqual([len(each) for each in kcat.consume(cluster.brokers, "orders")],
-                         [5_000_000])
+        assert send(5_000_000).returncode == 0
+        assert "size too large" in send(7_000_000).stderr
+        assert [len(each) for each in kcat.consume(cluster.brokers, "orders")] == [5_000_000]
 
-    def test_retention(self):
+    def test_retention(self, cleanup):
         """Old records go, and so do their files."""
         kcat = client("kcat")
-        cluster = self.cluster("--segment-bytes", "1MiB", "--retention-bytes", "2MiB").form()
+        cluster = self.cluster(cleanup, "--segment-bytes", "1MiB", "--retention-bytes",
+                               "2MiB").form()
         written, total = 0, 12_000_000
         while written < total:
             programs.run([*kcat.words, "-b", cluster.brokers, "-P", "-t", "orders",
@@ -378,16 +368,16 @@ class OneBroker(unittest.TestCase):
         low, end = wait_for("deleted records",
                             lambda: next((each for each in kcat.offsets(
                                 cluster.brokers, "orders").values() if each[0] > 1000), None))
-        self.assertLess((end - low) * 4000, 5_000_000)
+        assert (end - low) * 4000 < 5_000_000
         wait_for("deleted files", lambda: cluster.data_bytes(1) < 9_000_000)
         # The page file never has a name.
-        self.assertEqual([name for name in cluster.open_files(1)
-                          if "(deleted)" in name and "+pages" not in name], [])
+        assert [name for name in cluster.open_files(1)
+                if "(deleted)" in name and "+pages" not in name] == []
 
-    def pause(self, count, start):
+    def pause(self, cleanup, count, start):
         """A producer pauses for longer than its state lives, and its records are deleted."""
         kcat = client("kcat")
-        cluster = self.cluster("--producer-expiry", "100ms", "--segment-bytes", "1MiB",
+        cluster = self.cluster(cleanup, "--producer-expiry", "100ms", "--segment-bytes", "1MiB",
                                "--retention-bytes", "1MiB").form()
         producer = start(cluster.brokers)
         rounds = 0
@@ -396,49 +386,45 @@ class OneBroker(unittest.TestCase):
             programs.run([*kcat.words, "-b", cluster.brokers, "-P", "-t", "orders",
                           "-X", "batch.num.messages=1"], f"{'x' * 4000}\n" * 300)
         _, said = producer.communicate()
-        self.assertEqual(producer.returncode, 0, said)
+        assert producer.returncode == 0, said
         (low, _), = kcat.offsets(cluster.brokers, "orders").values()
-        self.assertGreater(low, 300)
+        assert low > 300
         left = [text for text in kcat.consume(cluster.brokers, "orders") if text[0] != "x"]
-        self.assertEqual(left, numbers(len(left), count - len(left)))
+        assert left == numbers(len(left), count - len(left))
 
-    def test_pause_of_librdkafka(self):
+    def test_pause_of_librdkafka(self, cleanup):
         writer = client("librdkafka")
-        self.pause(6, lambda brokers: subprocess.Popen(
+        self.pause(cleanup, 6, lambda brokers: subprocess.Popen(
             [writer, brokers, "orders", "1", "6", "1"], text=True,
             stdout=subprocess.PIPE, stderr=subprocess.PIPE))
 
-    def test_pause_of_kafkajs(self):
+    def test_pause_of_kafkajs(self, cleanup):
         writer = client("kafkajs")
-        self.pause(100, lambda brokers: subprocess.Popen(
+        self.pause(cleanup, 100, lambda brokers: subprocess.Popen(
             [*writer.words, "produce", brokers, "orders", "0", "100", "1000"], text=True,
             stdout=subprocess.PIPE, stderr=subprocess.PIPE))
 
-    def test_flipped_byte(self):
+    def test_flipped_byte(self, cleanup):
         """A broker alone names the place of the damage, and goes on with the sound part."""
         kcat = client("kcat")
-        cluster = self.cluster().form()
+        cluster = self.cluster(cleanup).form()
         for first in range(0, 60, 10):
             kcat.produce_batch(cluster.brokers, "orders", first, 10)
-        self.assertEqual(cluster.end(1), 0)
+        assert cluster.end(1) == 0
         segment, place = flip_record(cluster, 1, 35)
 
         cluster.start(1)
         cluster.hear(1, f"damaged in file {segment.name} at byte ")
         start = int(cluster.said(1).split(" at byte ")[1].split()[0])
-        self.assertLess(start, place)
-        self.assertLess(place - start, 1000)
+        assert start < place
+        assert place - start < 1000
         cluster.hear(1, "--accept-loss")
-        self.assertEqual(cluster.end(1), 0)
+        assert cluster.end(1) == 0
 
         cluster.start(1, "--accept-loss")
         cluster.hear(1, f"{segment.name} is damaged at byte {start}")
         cluster.hear(1, "goes on with the records before the damage, below offset 30")
         cluster.hear(1, "accepts clients", times=2)
-        self.assertEqual(kcat.consume(cluster.brokers, "orders"), numbers(30))
+        assert kcat.consume(cluster.brokers, "orders") == numbers(30)
         kcat.produce(cluster.brokers, "orders", 30, 5)
-        self.assertEqual(kcat.consume(cluster.brokers, "orders"), numbers(35))
-
-
-if __name__ == "__main__":
-    run_cases()
+        assert kcat.consume(cluster.brokers, "orders") == numbers(35)

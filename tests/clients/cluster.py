@@ -84,7 +84,8 @@ class Cluster:
 
     def start(self, broker, *more):
         with open(self.folder / f"{broker}.log", "ab") as log:
-            self.processes[broker] = subprocess.Popen(self.command(broker, *more), stderr=log)
+            self.processes[broker] = subprocess.Popen(self.command(broker, *more), stderr=log,
+                                                      stdout=subprocess.DEVNULL)
 
     def form(self):
         """Starts a new cluster, and returns once it accepts clients."""

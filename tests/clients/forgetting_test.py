@@ -1,33 +1,29 @@
-"""Idempotent producers on a partition that has forgotten producers.
-
-  forgetting_test.py BROKERD PRODUCER MODULES [CASE ..]     setting.py says what these are
-"""
+"""Idempotent producers on a partition that has forgotten producers."""
 
 import itertools
-import pathlib
 import socket
 import struct
 import subprocess
-import sys
 import time
-import unittest
+
+import pytest
 
 from cluster import PATIENCE, Cluster, free_port
-from setting import BROKERD, client, numbers, run_cases
+from environment import BROKERD
+from lying_proxy import LyingProxy
+from setting import client, numbers
 from wire import batch, request, response
-
-sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / "live"))
-from lying_proxy import LyingProxy  # noqa: E402
 
 NOT_LEADER = 6
 IDLE_PRODUCERS = 1000  # that brokerd remembers
 
 
-class Forgetting(unittest.TestCase):
-    def setUp(self):
+class TestForgetting:
+    @pytest.fixture(autouse=True)
+    def set_up(self, cleanup):
         self.behind, self.front = free_port(), free_port()
         self.brokers, self.ids = f"127.0.0.1:{self.front}", itertools.count(1)
-        self.enterContext(Cluster(BROKERD, 1, (
+        cleanup.enter_context(Cluster(BROKERD, 1, (
             "--topic", "orders", "--producer-expiry", "100ms", "--advertise", self.brokers,
             "--listen", f"127.0.0.1:{self.behind}"))).form()
 
@@ -43,7 +39,7 @@ class Forgetting(unittest.TestCase):
                 for _ in range(count):
                     response(reader)
 
-    def produce(self, words, count, forgotten_at, error):
+    def produce(self, cleanup, words, count, forgotten_at, error):
         """The partition forgets before that request, which gets the error, if any, on its way.
 
         Returns the number of produce requests.
@@ -55,31 +51,27 @@ class Forgetting(unittest.TestCase):
             return error
 
         proxy = LyingProxy(self.front, self.behind, error_for)
-        self.addCleanup(proxy.close)
+        cleanup.callback(proxy.close)
         subprocess.run(words, check=True, timeout=2 * PATIENCE, stdout=subprocess.DEVNULL)
-        self.assertGreater(proxy.produced, forgotten_at)
+        assert proxy.produced > forgotten_at
         stored = client("kcat").consume(self.brokers, "orders")
-        self.assertEqual([text for text in stored if text != "other"], numbers(count))
+        assert [text for text in stored if text != "other"] == numbers(count)
         return proxy.produced
 
-    def librdkafka(self, forgotten_at, error=None):
-        self.produce([client("librdkafka"), self.brokers, "orders", "1", "50", "100", "0",
-                      "batch.num.messages=1"], 50, forgotten_at, error)
+    def librdkafka(self, cleanup, forgotten_at, error=None):
+        self.produce(cleanup, [client("librdkafka"), self.brokers, "orders", "1", "50", "100", "0",
+                               "batch.num.messages=1"], 50, forgotten_at, error)
 
-    def test_first_batch_overtaken(self):
-        self.librdkafka(1, NOT_LEADER)
+    def test_first_batch_overtaken(self, cleanup):
+        self.librdkafka(cleanup, 1, NOT_LEADER)
 
-    def test_later_batch_overtaken(self):
-        self.librdkafka(10, NOT_LEADER)
+    def test_later_batch_overtaken(self, cleanup):
+        self.librdkafka(cleanup, 10, NOT_LEADER)
 
-    def test_librdkafka_resumes(self):
-        self.librdkafka(10)
+    def test_resumption_of_librdkafka(self, cleanup):
+        self.librdkafka(cleanup, 10)
 
-    def test_kafkajs_resumes(self):
+    def test_resumption_of_kafkajs(self, cleanup):
         """Without a retry, in which it would renumber the batches of other partitions."""
         words = [*client("kafkajs").words, "produce", self.brokers, "orders", "0", "100"]
-        self.assertEqual(self.produce(words, 100, 3, None), 5)
-
-
-if __name__ == "__main__":
-    run_cases()
+        assert self.produce(cleanup, words, 100, 3, None) == 5

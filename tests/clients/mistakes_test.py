@@ -1,129 +1,128 @@
-"""What brokerd makes of an operator's mistakes with directories and flags.
-
-  mistakes_test.py BROKERD PRODUCER MODULES [CASE ..]     setting.py says what these are
-"""
+"""What brokerd makes of an operator's mistakes with directories and flags."""
 
 import re
 import shutil
 import signal
 import socket
 import time
-import unittest
 
 from cluster import PATIENCE, Cluster, wait_for
-from setting import BROKERD, full_disk_launcher, run_cases
+from environment import BROKERD
+from setting import full_disk_launcher
 
 REFUSED = 75
 
 
-class Cases(unittest.TestCase):
-    def cluster(self, brokers=3):
-        made = Cluster(BROKERD, brokers, ("--topic", "orders"))
-        self.addCleanup(made.__exit__)
-        made.form()
-        for path in made.folder.glob("*/directory-tokens"):
-            wait_for("the brokers have met", lambda path=path: path.read_text().count("\n") == 3)
-        return made
+def formed(cleanup, brokers=3):
+    made = cleanup.enter_context(Cluster(BROKERD, brokers, ("--topic", "orders")))
+    made.form()
+    for path in made.folder.glob("*/directory-tokens"):
+        wait_for("the brokers have met", lambda path=path: path.read_text().count("\n") == 3)
+    return made
 
-    def assert_refused(self, cluster, words, *flags):
-        cluster.start(1, *flags)
-        self.assertEqual(cluster.processes[1].wait(PATIENCE), REFUSED)
-        self.assertIn(words, cluster.said(1))
 
-    def test_directory_of_another_cluster(self):
-        own, other = self.cluster(), self.cluster()
-        for cluster in (own, other):
-            cluster.end(1, signal.SIGKILL)
-        (own.folder / "1").rename(own.folder / "kept")
-        shutil.move(other.folder / "1", own.folder / "1")
+def assert_refused(cluster, words, *flags):
+    cluster.start(1, *flags)
+    assert cluster.processes[1].wait(PATIENCE) == REFUSED
+    assert words in cluster.said(1)
 
-        self.assert_refused(own, "belongs to another cluster than those of the majority")
 
-        shutil.rmtree(own.folder / "1")
-        (own.folder / "kept").rename(own.folder / "1")
-        own.start(1)
-        own.hear(1, "accepts clients", times=2)
-        self.assertNotIn("without --new-disk", own.said(2))
+def test_directory_of_another_cluster(cleanup):
+    own, other = formed(cleanup), formed(cleanup)
+    for cluster in (own, other):
+        cluster.end(1, signal.SIGKILL)
+    (own.folder / "1").rename(own.folder / "kept")
+    shutil.move(other.folder / "1", own.folder / "1")
 
-    def test_strangers_connect_first(self):
-        """Another cluster still names the address of n1, whose own peers start a moment later."""
-        own, other = self.cluster(), self.cluster()
-        for cluster in (own, other):
-            for broker in (1, 2, 3):
-                cluster.end(broker, signal.SIGKILL)
-        other.addresses[0] = own.addresses[0]
-        other.start(2)
-        other.start(3)
-        own.start(1)
-        own.hear(1, "disagrees with n2")
-        own.hear(1, "disagrees with n3")
-        own.start(2)
-        own.hear(1, "accepts clients", times=2)
+    assert_refused(own, "belongs to another cluster than those of the majority")
 
-    def test_token_on_a_full_disk(self):
-        cluster = self.cluster()
-        cluster.end(1)
-        tokens, full = cluster.folder / "1/directory-tokens", cluster.folder / "full.write"
-        tokens.unlink()
-        full.touch()
-        cluster.launcher = full_disk_launcher(cluster.folder)
-        cluster.start(1)
-        cluster.hear(1, "has no space for the file directory-tokens")
-        time.sleep(1.5)  # the peers have connected, so nothing else changes the file
-        full.unlink()
-        wait_for("n1 stores its token", tokens.exists)
-        self.assertEqual(cluster.said(1).count("has no space for the file directory-tokens"), 1)
+    shutil.rmtree(own.folder / "1")
+    (own.folder / "kept").rename(own.folder / "1")
+    own.start(1)
+    own.hear(1, "accepts clients", times=2)
+    assert "without --new-disk" not in own.said(2)
 
-    def test_strays_do_not_split(self):
-        """Two brokers that have each met a stranger with the other's id still belong together."""
-        cluster = self.cluster()
-        for broker, other in ((1, 2), (2, 1)):
+
+def test_strangers_connect_first(cleanup):
+    """Another cluster still names the address of n1, whose own peers start a moment later."""
+    own, other = formed(cleanup), formed(cleanup)
+    for cluster in (own, other):
+        for broker in (1, 2, 3):
             cluster.end(broker, signal.SIGKILL)
-            path = cluster.folder / f"{broker}/directory-tokens"
-            path.write_text(re.sub(f"(?m)^{other} .*", f"{other} 7", path.read_text()))
-        cluster.end(3, signal.SIGKILL)
-        for broker in (1, 2):
-            cluster.start(broker)
-        cluster.hear(1, "n2 has another data directory")
-        self.assertNotIn("disagrees", cluster.said(1))
-        path = cluster.folder / "1/directory-tokens"
-        wait_for("n1 keeps both tokens", lambda: path.read_text().count("\n2 ") == 2)
-
-    def test_empty_directories(self):
-        """Neither counts as foreign, and only the one without --new-disk is reported."""
-        cluster = self.cluster()
-        for broker, flag in ((1, "--new-disk"), (2, "--new-cluster")):
-            cluster.end(broker)
-            shutil.rmtree(cluster.folder / str(broker))
-            cluster.start(broker, flag)
-            cluster.hear(1, "orders/0 has caught up")
-        cluster.hear(3, "n2 has another data directory without --new-disk")
-        self.assertNotRegex(cluster.said(3), "n1 has another|disagrees|other settings")
-
-    def test_other_flags(self):
-        cluster = self.cluster()
-        cluster.end(3)
-        cluster.start(3, "--retention-time", "7s")
-        cluster.hear(1, "n3 has other settings for orders: retention.bytes=-1:retention.ms=7000")
-        cluster.end(3, signal.SIGKILL)
-        cluster.addresses[:2] = cluster.addresses[1::-1]
-        cluster.start(3)
-        cluster.hear(1, "disagrees with n3: its --broker flags name this address as that of n2")
-
-    def test_label(self):
-        cluster = self.cluster(brokers=1)
-        cluster.end(1)
-        label = cluster.folder / "1/label"
-        host, port = cluster.brokers.split(":")
-        with socket.create_server((host, int(port))):
-            self.assert_refused(cluster, "did not start", "--topic", "typo")
-        self.assertNotIn("typo", label.read_text())
-
-        cluster.flags[1] = "other"
-        self.assert_refused(cluster, "has these topics: orders:1:1")
-        label.unlink()
-        self.assert_refused(cluster, "exactly the former --topic flags")
+    other.addresses[0] = own.addresses[0]
+    other.start(2)
+    other.start(3)
+    own.start(1)
+    own.hear(1, "disagrees with n2")
+    own.hear(1, "disagrees with n3")
+    own.start(2)
+    own.hear(1, "accepts clients", times=2)
 
 
-if __name__ == "__main__":
-    run_cases()
+def test_token_on_a_full_disk(cleanup):
+    cluster = formed(cleanup)
+    cluster.end(1)
+    tokens, full = cluster.folder / "1/directory-tokens", cluster.folder / "full.write"
+    tokens.unlink()
+    full.touch()
+    cluster.launcher = full_disk_launcher(cluster.folder)
+    cluster.start(1)
+    cluster.hear(1, "has no space for the file directory-tokens")
+    time.sleep(1.5)  # the peers have connected, so nothing else changes the file
+    full.unlink()
+    wait_for("n1 stores its token", tokens.exists)
+    assert cluster.said(1).count("has no space for the file directory-tokens") == 1
+
+
+def test_strays_do_not_split(cleanup):
+    """Two brokers that have each met a stranger with the other's id still belong together."""
+    cluster = formed(cleanup)
+    for broker, other in ((1, 2), (2, 1)):
+        cluster.end(broker, signal.SIGKILL)
+        path = cluster.folder / f"{broker}/directory-tokens"
+        path.write_text(re.sub(f"(?m)^{other} .*", f"{other} 7", path.read_text()))
+    cluster.end(3, signal.SIGKILL)
+    for broker in (1, 2):
+        cluster.start(broker)
+    cluster.hear(1, "n2 has another data directory")
+    assert "disagrees" not in cluster.said(1)
+    path = cluster.folder / "1/directory-tokens"
+    wait_for("n1 keeps both tokens", lambda: path.read_text().count("\n2 ") == 2)
+
+
+def test_empty_directories(cleanup):
+    """Neither counts as foreign, and only the one without --new-disk is reported."""
+    cluster = formed(cleanup)
+    for broker, flag in ((1, "--new-disk"), (2, "--new-cluster")):
+        cluster.end(broker)
+        shutil.rmtree(cluster.folder / str(broker))
+        cluster.start(broker, flag)
+        cluster.hear(1, "orders/0 has caught up")
+    cluster.hear(3, "n2 has another data directory without --new-disk")
+    assert not re.search("n1 has another|disagrees|other settings", cluster.said(3))
+
+
+def test_other_flags(cleanup):
+    cluster = formed(cleanup)
+    cluster.end(3)
+    cluster.start(3, "--retention-time", "7s")
+    cluster.hear(1, "n3 has other settings for orders: retention.bytes=-1:retention.ms=7000")
+    cluster.end(3, signal.SIGKILL)
+    cluster.addresses[:2] = cluster.addresses[1::-1]
+    cluster.start(3)
+    cluster.hear(1, "disagrees with n3: its --broker flags name this address as that of n2")
+
+
+def test_label(cleanup):
+    cluster = formed(cleanup, brokers=1)
+    cluster.end(1)
+    label = cluster.folder / "1/label"
+    host, port = cluster.brokers.split(":")
+    with socket.create_server((host, int(port))):
+        assert_refused(cluster, "did not start", "--topic", "typo")
+    assert "typo" not in label.read_text()
+
+    cluster.flags[1] = "other"
+    assert_refused(cluster, "has these topics: orders:1:1")
+    label.unlink()
+    assert_refused(cluster, "exactly the former --topic flags")

@@ -4,7 +4,10 @@ import os
 import pathlib
 import re
 import subprocess
+import sys
 import threading
+
+from environment import BUILD, ROOT
 
 HERE = pathlib.Path(__file__).parent
 PATIENCE = 60
@@ -126,18 +129,23 @@ def kcat():
 
 def kafka_python():
     """With the interpreter that has the package, which need not be the one of this test."""
-    for folder in os.get_exec_path():
-        python = os.path.join(folder, "python3")
+    on_path = (os.path.join(folder, "python3") for folder in os.get_exec_path())
+    for python in (sys.executable, *on_path):
         if succeeds([python, "-c", "import kafka"]):
             return Program("kafka-python", [python, str(HERE / "kafka_python_client.py")])
     return None
 
 
-def kafkajs(modules):
-    """modules: the folder in which `npm ci` installed it."""
-    os.environ["NODE_PATH"] = os.path.join(modules, "node_modules")
+def kafkajs():
+    os.environ["NODE_PATH"] = str(ROOT / "build/clients/node_modules")
     found = succeeds(["node", "-e", "require('kafkajs')"])
     return Program("kafkajs", ["node", str(HERE / "kafkajs_client.js")]) if found else None
+
+
+def librdkafka():
+    """The path of rdkafka_producer."""
+    program = BUILD / "tests/clients/rdkafka_producer"
+    return str(program) if program.exists() else None
 
 
 class SteadyProducer:

@@ -1,43 +1,35 @@
-"""The recorder of reports/ with a real client and real brokers, judged by `brokersim check`.
-
-  recorder_test.py BROKERD BROKERSIM SOURCE_DIR
-"""
+"""The recorder of reports/ with a real client and real brokers, judged by `brokersim check`."""
 
 import json
 import os
-import pathlib
 import shutil
 import signal
 import subprocess
-import sys
 import tarfile
 import textwrap
 import threading
-import unittest
 
-import programs
+import pytest
+
 from cluster import Cluster, wait_for
+from environment import BROKERD, BROKERSIM, ROOT
+from setting import client
 
-BROKERD, BROKERSIM, SOURCE = sys.argv[1:4]
-KAFKA_PYTHON = programs.kafka_python()
+pytestmark = pytest.mark.targets("brokersim")
 
 
-class Recorder(unittest.TestCase):
-    def setUp(self):
-        if KAFKA_PYTHON is None:
-            missing = "kafka-python is not installed; ./dev test installs it"
-            if os.environ.get("CI"):
-                raise AssertionError(missing)
-            raise unittest.SkipTest(missing)
-        self.cluster = Cluster(BROKERD)
-        self.addCleanup(self.cluster.__exit__)
+class TestRecorder:
+    @pytest.fixture(autouse=True)
+    def set_up(self, cleanup):
+        self.python = client("kafka-python").words[0]
+        self.cluster = cleanup.enter_context(Cluster(BROKERD))
         self.history = self.cluster.folder / "history.jsonl"
 
     def record(self, count):
         buffered = {**os.environ, "PYTHONUNBUFFERED": ""}  # as in an ordinary shell
         with open(self.history, "wb") as history:
             return subprocess.run(
-                [KAFKA_PYTHON.words[0], str(pathlib.Path(SOURCE, "reports/import/recorder.py")),
+                [self.python, str(ROOT / "reports/import/recorder.py"),
                  self.cluster.brokers, "orders", str(count)],
                 stdout=history, stderr=subprocess.PIPE, timeout=120, check=False, env=buffered)
 
@@ -50,42 +42,40 @@ class Recorder(unittest.TestCase):
         """What it records passes, and without one record of the log it does not."""
         self.cluster.form()
         done = self.record(1000)
-        self.assertEqual(done.returncode, 0, done.stderr.decode()[-1000:])
+        assert done.returncode == 0, done.stderr.decode()[-1000:]
         lines = self.history.read_text().splitlines()
         code, said = self.check(lines)
-        self.assertEqual(code, 0, said)
-        self.assertIn("acked 1000 ", said)
+        assert code == 0, said
+        assert "acked 1000 " in said
         self.record(10)  # into the same topic
         code, said = self.check(self.history.read_text().splitlines())
-        self.assertEqual(code, 0, said)
-        self.assertIn("read        10 of 10 ", said)
+        assert code == 0, said
+        assert "read        10 of 10 " in said
         drain = json.loads(lines[-1])
         lost = drain["records"].pop(100)
         code, said = self.check([*lines[:-1], json.dumps(drain)])
-        self.assertEqual(code, 1, said)
-        self.assertIn(f"LOST_ACKED 1\n  message {drain['key']} {lost[1]} ", said)
+        assert code == 1, said
+        assert f"LOST_ACKED 1\n  message {drain['key']} {lost[1]} " in said
 
-    def test_control_records(self):
+    def test_control_records(self, cleanup):
         """In a log of the first release, control records take offsets."""
-        self.cluster = Cluster(BROKERD, 1, ("--topic", "orders:2"))
-        self.addCleanup(self.cluster.__exit__)
-        released = pathlib.Path(SOURCE, "tests/released/d0b4304/brokerd-clean.tar.xz")
+        self.cluster = cleanup.enter_context(Cluster(BROKERD, 1, ("--topic", "orders:2")))
+        released = ROOT / "tests/released/d0b4304/brokerd-clean.tar.xz"
         with tarfile.open(released) as archive:
             archive.extractall(self.cluster.folder)
         (self.cluster.folder / "clean").rename(self.cluster.folder / "1")
         self.cluster.form()
         done = self.record(10)
-        self.assertEqual(done.returncode, 0, done.stderr.decode()[-1000:])
+        assert done.returncode == 0, done.stderr.decode()[-1000:]
         lines = self.history.read_text().splitlines()
         drains = [json.loads(line) for line in lines[-2:]]
-        self.assertTrue(all(each["hw"] > len(each["records"]) for each in drains), drains)
+        assert all(each["hw"] > len(each["records"]) for each in drains), drains
         code, said = self.check(lines)
-        self.assertEqual(code, 0, said)
+        assert code == 0, said
 
-    def start_script(self, flags, script):
+    def start_script(self, cleanup, flags, script):
         """A program that uses the recorder with one broker, and waits wherever it calls pause()."""
-        self.cluster = Cluster(BROKERD, 1, ("--topic", "orders", *flags))
-        self.addCleanup(self.cluster.__exit__)
+        self.cluster = cleanup.enter_context(Cluster(BROKERD, 1, ("--topic", "orders", *flags)))
         self.cluster.form()
         prelude = f"""
             import sys, time
@@ -107,14 +97,14 @@ class Recorder(unittest.TestCase):
             begin()
             """
         with open(self.history, "wb") as history:
-            return self.enterContext(subprocess.Popen(
-                [KAFKA_PYTHON.words[0], "-Bc", textwrap.dedent(prelude) + textwrap.dedent(script)],
-                cwd=pathlib.Path(SOURCE, "reports"), text=True, stdin=subprocess.PIPE,
+            return cleanup.enter_context(subprocess.Popen(
+                [self.python, "-Bc", textwrap.dedent(prelude) + textwrap.dedent(script)],
+                cwd=ROOT / "reports", text=True, stdin=subprocess.PIPE,
                 stdout=history, stderr=subprocess.PIPE, env={**os.environ, "PYTHONUNBUFFERED": ""}))
 
-    def test_log_begins_again(self):
+    def test_log_begins_again(self, cleanup):
         """The messages of a lost log lie below the end that the topic had before."""
-        program = self.start_script((), """
+        program = self.start_script(cleanup, (), """
             KafkaProducer(bootstrap_servers=brokers).send("orders", b"old").get()
             before = ends(brokers, "orders")
             pause()
@@ -130,13 +120,13 @@ class Recorder(unittest.TestCase):
             (self.cluster.folder / "1.log").unlink()
             self.cluster.form()
             print(file=program.stdin, flush=True)
-        self.assertEqual(program.wait(60), 0)
+        assert program.wait(60) == 0
         code, said = self.check(self.history.read_text().splitlines())
-        self.assertEqual((code, "LOST_ACKED 1\n" in said), (1, True), said)
+        assert (code, "LOST_ACKED 1\n" in said) == (1, True), said
 
-    def test_concurrent_senders(self):
+    def test_concurrent_senders(self, cleanup):
         """Three processes, a producer with acks=0, refused calls, and an answer in the drain."""
-        program = self.start_script((), """
+        program = self.start_script(cleanup, (), """
             import unittest
             before = ends(brokers, "orders")
             blind = connect(KafkaProducer, brokers, acks=0)
@@ -164,12 +154,12 @@ class Recorder(unittest.TestCase):
             KafkaConsumer.poll = late
             drain(brokers, "orders", before)
             """)
-        self.assertEqual(program.wait(60), 0, program.stderr.read())
+        assert program.wait(60) == 0, program.stderr.read()
         code, said = self.check(self.history.read_text().splitlines())
-        self.assertEqual((code, "acked 90" in said), (0, True), said)
+        assert (code, "acked 90" in said) == (0, True), said
 
-    def test_retention_overtakes_drain(self):
-        program = self.start_script(("--retention-time", "1s"), """
+    def test_retention_overtakes_drain(self, cleanup):
+        program = self.start_script(cleanup, ("--retention-time", "1s"), """
             before = ends(brokers, "orders")
             send_many("run", 10)
             poll = KafkaConsumer.poll
@@ -182,10 +172,10 @@ class Recorder(unittest.TestCase):
             KafkaConsumer.poll = late
             drain(brokers, "orders", before)
             """)
-        self.assertEqual(program.wait(60), 0, program.stderr.read())
+        assert program.wait(60) == 0, program.stderr.read()
         code, said = self.check(self.history.read_text().splitlines())
-        self.assertEqual(code, 6, said)  # nothing is left to verify
-        self.assertIn("below start 10 acknowledged", said)
+        assert code == 6, said  # nothing is left to verify
+        assert "below start 10 acknowledged" in said
 
     def test_killed_broker(self):
         """A broker dies and returns meanwhile: retries may double messages, but none is lost."""
@@ -198,10 +188,6 @@ class Recorder(unittest.TestCase):
         self.cluster.end(1, signal.SIGKILL)
         self.cluster.start(1)
         thread.join()
-        self.assertEqual(done[0].returncode, 0, done[0].stderr.decode()[-1000:])
+        assert done[0].returncode == 0, done[0].stderr.decode()[-1000:]
         code, said = self.check(self.history.read_text().splitlines())
-        self.assertEqual(code, 0, said)
-
-
-if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1] + sys.argv[4:], verbosity=2)
+        assert code == 0, said

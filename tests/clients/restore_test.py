@@ -1,31 +1,31 @@
-"""brokerd keeps every record if its operator restores a file or forces a leader.
-
-  restore_test.py BROKERD PRODUCER MODULES [CASE ..]     setting.py says what these are
-"""
+"""brokerd keeps every record if its operator restores a file or forces a leader."""
 
 import os
 import re
 import shutil
 import signal
-import unittest
+
+import pytest
 
 import programs
 from cluster import Cluster
-from setting import BROKERD, client, move, numbers, run_cases
+from environment import BROKERD
+from setting import client, move, numbers
 
 RECORDS = [f"{number:04}" * 5000 for number in range(200)]
 RESTORED = "restored files, which hold the records below offset 200"
 
 
-class LoneBroker(unittest.TestCase):
-    def setUp(self):
+class TestLoneBroker:
+    @pytest.fixture(autouse=True)
+    def set_up(self, cleanup):
         client("kcat")
         flags = ("--topic", "orders", "--segment-bytes", "1MiB", "--message-bytes", "64KiB")
-        self.cluster = self.enterContext(Cluster(BROKERD, 1, flags)).form()
+        self.cluster = cleanup.enter_context(Cluster(BROKERD, 1, flags)).form()
         lines = self.cluster.folder / "lines"
         lines.write_text("\n".join(RECORDS) + "\n")
         self.kcat("-P", "-X", "batch.num.messages=2", "-l", str(lines))
-        self.assertEqual(self.cluster.end(1), 0)
+        assert self.cluster.end(1) == 0
         self.data = self.cluster.folder / "1"
         self.segments = sorted(self.data.glob("p0-*.log"))
         self.backup = shutil.copytree(self.data, self.cluster.folder / "backup")
@@ -41,19 +41,19 @@ class LoneBroker(unittest.TestCase):
 
     def assert_repaired(self, message, records=RECORDS):
         self.repair(message)
-        self.assertTrue(self.kcat("-C", "-e", "-q").split() == records)
+        assert self.kcat("-C", "-e", "-q").split() == records
 
     def assert_refused(self):
         self.cluster.start(1)
         self.cluster.hear(1, "term and vote are older than the log")
-        self.assertEqual(self.cluster.processes.pop(1).wait(), 1)
+        assert self.cluster.processes.pop(1).wait() == 1
 
     def start_damaged(self):
         said = self.cluster.said(1)
         self.cluster.start(1)
         for words in ("--accept-loss", "is recovered up to"):
             self.cluster.hear(1, words, times=said.count(words) + 1)
-        self.assertEqual(self.cluster.end(1), 0)
+        assert self.cluster.end(1) == 0
 
     def test_segments_restored_after_starts(self):
         for segment in self.segments[2], self.segments[1]:
@@ -73,8 +73,8 @@ class LoneBroker(unittest.TestCase):
         segment.symlink_to(segment.name)
 
         self.cluster.start(1, "--accept-loss")
-        self.assertEqual(self.cluster.processes[1].wait(30), 75)
-        self.assertIn(f"cannot read {segment.name}: Too many levels", self.cluster.said(1))
+        assert self.cluster.processes[1].wait(30) == 75
+        assert f"cannot read {segment.name}: Too many levels" in self.cluster.said(1)
         segment.unlink()
         shutil.copy(self.backup / segment.name, segment)
         self.assert_repaired(RESTORED)
@@ -92,7 +92,7 @@ class LoneBroker(unittest.TestCase):
 
         self.force()
 
-        self.assertTrue(self.kcat("-C", "-e", "-q").split() == RECORDS)
+        assert self.kcat("-C", "-e", "-q").split() == RECORDS
 
     def test_restore_keeps_segment_of_forced_leader(self):
         self.segments[2].unlink()
@@ -100,7 +100,7 @@ class LoneBroker(unittest.TestCase):
         self.force()
         client("kcat").produce_batch(self.cluster.brokers, "orders", 7000, 10)
         records = self.kcat("-C", "-e", "-q").split()
-        self.assertEqual(self.cluster.end(1), 0)
+        assert self.cluster.end(1) == 0
         self.segments[0].unlink()
         self.start_damaged()
         shutil.copy(self.backup / self.segments[0].name, self.segments[0])
@@ -121,7 +121,7 @@ class LoneBroker(unittest.TestCase):
         for first in range(7000, 7030, 10):
             client("kcat").produce_batch(self.cluster.brokers, "orders", first, 10)
         sound = self.kcat("-C", "-e", "-q").split()[:-10]
-        self.assertEqual(self.cluster.end(1), 0)
+        assert self.cluster.end(1) == 0
         newest = max(self.data.glob("p0-*.log"))
         newest.write_bytes(newest.read_bytes().replace(b"7025", b"7X25"))
         self.start_damaged()
@@ -136,7 +136,7 @@ class LoneBroker(unittest.TestCase):
         newest = self.segments[-1]
         damage(newest)
         self.start_damaged()
-        self.assertIn(newest.name, self.cluster.said(1))
+        assert newest.name in self.cluster.said(1)
         self.start_damaged()
         shutil.copy(self.backup / newest.name, newest)
 
@@ -154,10 +154,11 @@ class LoneBroker(unittest.TestCase):
         self.assert_repaired("goes on with the term of its log")
 
 
-class TwoReplicas(unittest.TestCase):
-    def setUp(self):
+class TestTwoReplicas:
+    @pytest.fixture(autouse=True)
+    def set_up(self, cleanup):
         self.kcat = client("kcat")
-        self.cluster = self.enterContext(Cluster(BROKERD, 2, ("--topic", "orders:1:2"))).form()
+        self.cluster = cleanup.enter_context(Cluster(BROKERD, 2, ("--topic", "orders:1:2"))).form()
         self.kcat.produce(self.cluster.brokers, "orders", 0, 20)
         self.cluster.end(2, signal.SIGKILL)
         self.data = self.cluster.folder / "2"
@@ -169,7 +170,7 @@ class TwoReplicas(unittest.TestCase):
         self.cluster.start(2)
 
         self.cluster.hear(2, "has held orders/0, and its file p0.state is missing")
-        self.assertEqual(self.cluster.processes.pop(2).wait(), 1)
+        assert self.cluster.processes.pop(2).wait() == 1
 
     def test_sound_replica_is_forced_to_lead(self):
         cluster = self.cluster
@@ -191,7 +192,7 @@ class TwoReplicas(unittest.TestCase):
         cluster.start(1, flag)
         cluster.hear(1, "ignores --force-leader for orders/0")
         cluster.hear(1, "accepts clients", times=3)
-        self.assertEqual(self.kcat.consume(cluster.brokers, "orders"), numbers(40))
+        assert self.kcat.consume(cluster.brokers, "orders") == numbers(40)
 
     def test_forced_leader_is_lost_too(self):
         """n1 has not heard of the term in which n2 was forced."""
@@ -215,8 +216,4 @@ class TwoReplicas(unittest.TestCase):
         move(cluster, 1, 2)
 
         cluster.hear(2, "orders/0 is repaired")
-        self.assertEqual(self.kcat.consume(cluster.brokers, "orders"), numbers(20))
-
-
-if __name__ == "__main__":
-    run_cases()
+        assert self.kcat.consume(cluster.brokers, "orders") == numbers(20)

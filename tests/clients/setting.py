@@ -1,31 +1,18 @@
-"""What the tests of this folder get on their command line: BROKERD PRODUCER MODULES [CASE ..].
+"""The clients that the tests of this folder use, and steps that several tests share."""
 
-BROKERD and PRODUCER are the built programs, MODULES is the folder with the installed kafkajs. A
-missing client skips its cases; where the environment variable CI is set, it fails them. A CASE is
-written as Members.test_lost_disk; without one, all run.
-"""
-
-import os
+import functools
 import pathlib
-import sys
-import unittest
 
 import programs
-
-BROKERD, PRODUCER, MODULES = sys.argv[1:4]
-CLIENTS = {"kcat": programs.kcat(), "kafka-python": programs.kafka_python(),
-           "kafkajs": programs.kafkajs(MODULES),
-           "librdkafka": PRODUCER if os.access(PRODUCER, os.X_OK) else None}
+from environment import missing
 
 
+@functools.cache
 def client(name):
-    found = CLIENTS[name]
-    if found is None:
-        missing = f"{name} is not installed; ./dev test installs it"
-        if os.environ.get("CI"):
-            raise AssertionError(missing)
-        raise unittest.SkipTest(missing)
-    return found
+    """A missing client skips the test, and fails it in CI."""
+    find = {"kcat": programs.kcat, "kafka-python": programs.kafka_python,
+            "kafkajs": programs.kafkajs, "librdkafka": programs.librdkafka}[name]
+    return find() or missing(name)
 
 
 def preloading(library, *variables):
@@ -42,10 +29,6 @@ def full_disk_launcher(folder):
 
 def numbers(count, first=0):
     return [str(i) for i in range(first, first + count)]
-
-
-def run_cases():
-    unittest.main(argv=[sys.argv[0], *sys.argv[4:]], verbosity=2)
 
 
 def move(cluster, *replicas):

@@ -1,7 +1,4 @@
-"""brokerd when its machine runs short: of disks, of space, of descriptors.
-
-  shortage_test.py BROKERD PRODUCER MODULES [CASE ..]     setting.py says what these are
-"""
+"""brokerd when its machine runs short: of disks, of space, of descriptors."""
 
 import contextlib
 import errno
@@ -10,16 +7,18 @@ import shutil
 import signal
 import socket
 import subprocess
-import unittest
+
+import pytest
 
 import programs
 from cluster import Cluster, wait_for
-from setting import BROKERD, client, full_disk_launcher, numbers, run_cases
+from environment import BROKERD
+from setting import client, full_disk_launcher, numbers
 
 
-class LostDisks(unittest.TestCase):
-    def cluster(self, *flags):
-        return self.enterContext(Cluster(BROKERD, 3, flags)).form()
+class TestLostDisks:
+    def cluster(self, cleanup, *flags):
+        return cleanup.enter_context(Cluster(BROKERD, 3, flags)).form()
 
     def replace_disk(self, cluster, broker):
         cluster.end(broker, signal.SIGKILL)
@@ -32,10 +31,10 @@ class LostDisks(unittest.TestCase):
         cluster.end(broker)
         cluster.start(broker)
 
-    def test_appended_topics(self):
+    def test_appended_topics(self, cleanup):
         """They get leaders, also where the new disks are the majority, or alone."""
         kcat = client("kcat")
-        cluster = self.cluster("--topic", "a")
+        cluster = self.cluster(cleanup, "--topic", "a")
         self.replace_disk(cluster, 3)
         self.replace_disk(cluster, 2)
         cluster.flags += ["--topic", "one:3:1", "--topic", "three:1:3"]
@@ -47,11 +46,11 @@ class LostDisks(unittest.TestCase):
 
         for topic in ("one", "three"):
             kcat.produce(cluster.brokers, topic, 0, 100)
-            self.assertEqual(sorted(kcat.consume(cluster.brokers, topic), key=int), numbers(100))
+            assert sorted(kcat.consume(cluster.brokers, topic), key=int) == numbers(100)
 
-    def test_forgotten_topic(self):
+    def test_forgotten_topic(self, cleanup):
         """A topic that the operator left out at --new-disk is no new one: the disk learns it."""
-        cluster = self.cluster("--topic", "a", "--topic", "b")
+        cluster = self.cluster(cleanup, "--topic", "a", "--topic", "b")
         client("kcat").produce(cluster.brokers, "b", 0, 100)
         whole, cluster.flags = cluster.flags, ["--topic", "a", *Cluster.SMALL_FILES]
         self.replace_disk(cluster, 3)
@@ -59,7 +58,7 @@ class LostDisks(unittest.TestCase):
         self.restart(cluster, 3)
 
         cluster.hear(3, "b/0 has caught up")
-        self.assertEqual((cluster.folder / "3" / "inherited-topics").read_text(), "2\n")
+        assert (cluster.folder / "3" / "inherited-topics").read_text() == "2\n"
 
     def test_lost_label(self):
         """--new-disk must not give the logs of one disk the identity of another."""
@@ -67,23 +66,23 @@ class LostDisks(unittest.TestCase):
             cluster.form().end(1)
             (cluster.folder / "1" / "label").unlink()
             cluster.start(1, "--new-disk")
-            self.assertEqual(cluster.processes[1].wait(30), 75)
-            self.assertIn("has logs but no label", cluster.said(1))
-            self.assertFalse((cluster.folder / "1" / "label").exists())
+            assert cluster.processes[1].wait(30) == 75
+            assert "has logs but no label" in cluster.said(1)
+            assert not (cluster.folder / "1" / "label").exists()
 
 
-class LostOutput(unittest.TestCase):
-    def test_reader_of_log_ends(self):
-        cluster = self.enterContext(Cluster(BROKERD, 1))
+class TestLostOutput:
+    def test_reader_of_log_ends(self, cleanup):
+        cluster = cleanup.enter_context(Cluster(BROKERD, 1))
         cluster.processes[1] = subprocess.Popen(cluster.command(1, "--new-cluster"),
                                                 stderr=subprocess.PIPE)
         with cluster.processes[1].stderr as log:
-            self.assertTrue(any(b"accepts clients" in line for line in log))
+            assert any(b"accepts clients" in line for line in log)
 
-        self.assertEqual(cluster.end(1), 0)
+        assert cluster.end(1) == 0
 
 
-class SlowRemovals(unittest.TestCase):
+class TestSlowRemovals:
     def test_retention(self):
         """The broker serves clients while it removes many segments, and a stop finishes that."""
         kcat = client("kcat")
@@ -102,58 +101,58 @@ class SlowRemovals(unittest.TestCase):
             wait_for("the first removals", lambda: segments() < before - 2)
 
             kcat.produce(cluster.brokers, "orders", 0, 1)
-            self.assertGreater(segments(), 15)
+            assert segments() > 15
             cluster.processes[1].terminate()
             cluster.hear(1, "stops: answers", times=2)
             (cluster.folder / "full.slow").unlink()
-            self.assertEqual(cluster.processes[1].wait(60), 0)
-            self.assertLessEqual(segments(), 15)
+            assert cluster.processes[1].wait(60) == 0
+            assert segments() <= 15
 
 
-class NoSpace(unittest.TestCase):
+class TestNoSpace:
     """Another program takes the last byte of the disk."""
 
-    def mount(self, cluster, broker):
+    def mount(self, cleanup, cluster, broker):
         """Gives the broker a small file system."""
         holder = subprocess.Popen(
             ["unshare", "--map-root-user", "--mount", "sh", "-c",
              'mount -t tmpfs -o size=64m none "$0" && echo mounted && read -r _', cluster.folder],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
-        self.enterContext(holder)
+        cleanup.enter_context(holder)
         if holder.stdout.readline() != "mounted\n":
-            self.skipTest("this machine permits no mount namespaces")
+            pytest.skip("this machine permits no mount namespaces")
         self.disk = pathlib.Path(f"/proc/{holder.pid}/root{cluster.folder}")
         (self.disk / "data").mkdir()
         (cluster.folder / str(broker)).symlink_to(self.disk / "data")
 
-    def small_disk(self, topic, *flags):
+    def small_disk(self, cleanup, topic, *flags):
         """One broker on a small file system."""
         flags = ("--topic", topic, "--segment-bytes", "2MiB", *flags)
-        cluster = self.enterContext(Cluster(BROKERD, 1, flags))
-        self.mount(cluster, 1)
+        cluster = cleanup.enter_context(Cluster(BROKERD, 1, flags))
+        self.mount(cleanup, cluster, 1)
         return cluster.form()
 
-    def cluster(self, *flags):
+    def cluster(self, cleanup, *flags):
         """The same with five log files of records."""
-        cluster = self.small_disk("orders", *flags)
+        cluster = self.small_disk(cleanup, "orders", *flags)
         producer = programs.SteadyProducer(client("librdkafka"), cluster.brokers, "orders",
                                            1, 10_000, 10_000, 1000)
-        self.assertEqual(producer.end(), 0, producer.summary)
+        assert producer.end() == 0, producer.summary
         return cluster
 
     def fill(self):
         with open(self.disk / "other", "ab", buffering=0) as other:
-            with self.assertRaises(OSError) as refused:
+            with pytest.raises(OSError) as refused:
                 while True:
                     other.write(bytes(4096))
-        self.assertEqual(refused.exception.errno, errno.ENOSPC)
+        assert refused.value.errno == errno.ENOSPC
 
-    def test_start_without_reserve(self):
+    def test_start_without_reserve(self, cleanup):
         """The unused end of the newest log file gives the space."""
-        cluster = self.small_disk("orders")
+        cluster = self.small_disk(cleanup, "orders")
         producer = programs.SteadyProducer(client("librdkafka"), cluster.brokers, "orders",
                                            1, 300, 1000, 1000)
-        self.assertEqual(producer.end(), 0, producer.summary)
+        assert producer.end() == 0, producer.summary
         cluster.end(1, signal.SIGKILL)
         (self.disk / "data" / "reserve").unlink()
         self.fill()
@@ -161,18 +160,18 @@ class NoSpace(unittest.TestCase):
         cluster.start(1)
 
         cluster.hear(1, "accepts clients", times=2)
-        self.assertEqual(len(client("kcat").consume(cluster.brokers, "orders")), 300)
+        assert len(client("kcat").consume(cluster.brokers, "orders")) == 300
 
-    def test_start(self):
+    def test_start(self, cleanup):
         """The broker serves its records again, and a lower retention frees space."""
         kcat = client("kcat")
-        cluster = self.cluster()
+        cluster = self.cluster(cleanup)
         for starts, ending in enumerate((signal.SIGKILL, signal.SIGTERM), start=2):
             cluster.end(1, ending)
             self.fill()
             cluster.start(1)
             cluster.hear(1, "accepts clients", times=starts)
-            self.assertEqual(len(kcat.consume(cluster.brokers, "orders")), 10_000)
+            assert len(kcat.consume(cluster.brokers, "orders")) == 10_000
 
         cluster.end(1)
         self.fill()
@@ -185,10 +184,10 @@ class NoSpace(unittest.TestCase):
         subprocess.run(["kcat", "-P", "-b", cluster.brokers, "-t", "orders", "-p", str(partition)],
                        input=(b"x" * 900_000 + b"\n") * count, check=True, timeout=60)
 
-    def test_busy_partitions(self):
+    def test_busy_partitions(self, cleanup):
         """A start copies the last batch of each."""
         kcat = client("kcat")
-        cluster = self.small_disk("orders:8")
+        cluster = self.small_disk(cleanup, "orders:8")
         for partition in range(8):
             self.send_large(cluster, partition, 1)
         self.fill()
@@ -198,12 +197,12 @@ class NoSpace(unittest.TestCase):
         self.fill()
         cluster.start(1)
         cluster.hear(1, "accepts clients", times=2)
-        self.assertEqual(len(kcat.consume(cluster.brokers, "orders")), 16)
+        assert len(kcat.consume(cluster.brokers, "orders")) == 16
 
-    def test_few_large_batches(self):
+    def test_few_large_batches(self, cleanup):
         """Retention frees their files, although a snapshot usually waits for more entries."""
         kcat = client("kcat")
-        cluster = self.small_disk("orders")
+        cluster = self.small_disk(cleanup, "orders")
         self.send_large(cluster, 0, 11)
         cluster.end(1)
         self.fill()
@@ -211,41 +210,41 @@ class NoSpace(unittest.TestCase):
         wait_for("free space", lambda: shutil.disk_usage(self.disk).free > 2 << 20)
         kcat.produce(cluster.brokers, "orders", 0, 100)
 
-    def test_appended_topic(self):
-        cluster = self.small_disk("orders")
+    def test_appended_topic(self, cleanup):
+        cluster = self.small_disk(cleanup, "orders")
         cluster.end(1)
         self.fill()
         cluster.start(1, "--topic", "later")
         cluster.hear(1, "accepts clients", times=2)
 
-    def test_retention(self):
-        cluster = self.cluster("--retention-time", "4s")
+    def test_retention(self, cleanup):
+        cluster = self.cluster(cleanup, "--retention-time", "4s")
         self.fill()
         wait_for("free space", lambda: shutil.disk_usage(self.disk).free > 4 << 20)
         client("kcat").produce(cluster.brokers, "orders", 0, 100)
 
-    def test_full_follower(self):
+    def test_full_follower(self, cleanup):
         """The leader has space, but cannot commit the entry that deletes records by itself."""
         flags = ("--topic", "orders:1:2", "--segment-bytes", "2MiB", "--retention-time", "4s")
-        cluster = self.enterContext(Cluster(BROKERD, 2, flags))
-        self.mount(cluster, 2)
+        cluster = cleanup.enter_context(Cluster(BROKERD, 2, flags))
+        self.mount(cleanup, cluster, 2)
         cluster.form()
         self.fill()
         self.send_large(cluster, 0, 3)
         client("kcat").produce(cluster.brokers, "orders", 0, 100)
-        self.assertIn("needs a follower whose disk is full", cluster.said(1))
+        assert "needs a follower whose disk is full" in cluster.said(1)
 
-    def test_last_segment(self):
+    def test_last_segment(self, cleanup):
         """It holds only expired records, and the disk has no space for a successor."""
-        cluster = self.small_disk("orders", "--retention-time", "2s")
+        cluster = self.small_disk(cleanup, "orders", "--retention-time", "2s")
         self.fill()
         self.send_large(cluster, 0, 2)
         cluster.hear(1, "the disk is full")
         client("kcat").produce(cluster.brokers, "orders", 0, 100)
 
 
-class NoDescriptors(unittest.TestCase):
-    def test_partitions_move_here(self):
+class TestNoDescriptors:
+    def test_moved_partitions_arrive(self):
         """Clients lose the descriptors that the files of these partitions need."""
         flags = ("--topic", "orders:70:1")
         with Cluster(BROKERD, 2, flags) as cluster, contextlib.ExitStack() as stack:
@@ -258,9 +257,5 @@ class NoDescriptors(unittest.TestCase):
                                   "orders", ",".join(numbers(70)), "1,2"],
                                  patience=300)  # the syncs of 70 partitions run one by one
 
-            self.assertEqual([sorted(ids.split(",")) for ids in moved.split()], [["1", "2"]] * 70)
-            self.assertEqual(cluster.end(2), 0)
-
-
-if __name__ == "__main__":
-    run_cases()
+            assert [sorted(ids.split(",")) for ids in moved.split()] == [["1", "2"]] * 70
+            assert cluster.end(2) == 0

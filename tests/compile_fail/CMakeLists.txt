@@ -9,7 +9,7 @@ set(must_not_compile
 foreach(source IN LISTS must_not_compile)
     get_filename_component(name ${source} NAME_WE)
     string(REPLACE "_" " " title ${name})
-    add_test(NAME "compile_fail: ${title}"
+    brokersim_add_test("compile_fail: ${title}" SECOND_TIER
         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/compile_fail.sh ${CMAKE_CURRENT_SOURCE_DIR}/${source}
                 ${CMAKE_CXX_COMPILER} -std=c++20 -I${PROJECT_SOURCE_DIR})
 endforeach()

@@ -7,21 +7,22 @@ if(NOT BROKERSIM_TESTS)
     return()
 endif()
 
-add_test(NAME "determinism: one hash per seed in every environment"
-    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/determinism.sh environments $<TARGET_FILE:brokersim>)
-add_test(NAME "determinism: one hash per seed from every build"
-    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/determinism.sh builds $<TARGET_FILE:brokersim>
-            ${PROJECT_SOURCE_DIR}/build)
-add_test(NAME "determinism: no result depends on uninitialised memory"
-    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/determinism.sh memory $<TARGET_FILE:brokersim>)
-set_tests_properties("determinism: one hash per seed in every environment"
-    "determinism: one hash per seed from every build"
-    "determinism: no result depends on uninitialised memory"
-    PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 1800 COST 30)
+set(compare ${CMAKE_CURRENT_SOURCE_DIR}/determinism.sh)
+brokersim_add_test("determinism: one hash per seed in every environment" COST 30
+    COMMAND ${compare} environments $<TARGET_FILE:brokersim>)
 
-add_test(NAME "determinism: a program that plays other runs is refused"
-    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/determinism.sh program $<TARGET_FILE:brokersim>
-            ${CMAKE_CURRENT_SOURCE_DIR}/other_hashes.sh)
-set_tests_properties("determinism: a program that plays other runs is refused" PROPERTIES
-    ENVIRONMENT "PROGRAM=$<TARGET_FILE:brokersim>;BROKERSIM_TAG=pr"
-    PASS_REGULAR_EXPRESSION "DIFFERS program")
+# For a test with the label other_presets, `./dev test` builds trace_hashes in BROKERSIM_PRESETS.
+set(name "determinism: one hash per seed from every build")
+brokersim_add_test(${name} SECOND_TIER PACKAGES clang-19 libclang-rt-19-dev COST 30
+    COMMAND ${compare} builds $<TARGET_FILE:brokersim> ${PROJECT_SOURCE_DIR}/build)
+set_property(TEST ${name} APPEND PROPERTY LABELS other_presets)
+
+brokersim_add_test("determinism: no result depends on uninitialised memory"
+    SECOND_TIER PACKAGES valgrind COST 30
+    COMMAND ${compare} memory $<TARGET_FILE:brokersim>)
+
+set(name "determinism: a program that plays other runs is refused")
+brokersim_add_test(${name}
+    COMMAND PROGRAM=$<TARGET_FILE:brokersim> BROKERSIM_TAG=pr
+            ${compare} program $<TARGET_FILE:brokersim> ${CMAKE_CURRENT_SOURCE_DIR}/other_hashes.sh)
+set_property(TEST ${name} PROPERTY PASS_REGULAR_EXPRESSION "DIFFERS program")

@@ -1,17 +1,15 @@
-"""faults/mutants/merge.py: each bug of a merged unit behaves like its patched source.
-
-usage: merge_test.py COMPILER
-"""
+"""faults/mutants/merge.py: each bug of a merged unit behaves like its patched source."""
 
 import difflib
-import pathlib
+import os
 import subprocess
 import sys
-import tempfile
-import unittest
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-COMPILER = sys.argv.pop(1)
+import pytest
+
+from environment import ROOT
+
+COMPILER = os.environ.get("CXX", "c++")
 SOURCE = """namespace {
 
 constexpr int base = 100;
@@ -52,9 +50,10 @@ BUGS = {"in-constructor": ("count += 0;", "count += 10;"),
         "one-more-line": ("    Counter counter", "    first = 5;\n    Counter counter")}
 
 
-class Merge(unittest.TestCase):
-    def setUp(self):
-        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+class TestMerge:
+    @pytest.fixture(autouse=True)
+    def set_up(self, tmp_path):
+        self.folder = tmp_path
         self.source = self.folder / "source.cpp"
         self.source.write_text(SOURCE)
         for name, (old, new) in BUGS.items():
@@ -73,25 +72,21 @@ class Merge(unittest.TestCase):
     def results(self):
         unit, main, program = (self.folder / name for name in ("unit.cpp", "main.cpp", "program"))
         done = self.merge()
-        self.assertEqual(done.returncode, 0, done.stderr)
+        assert done.returncode == 0, done.stderr
         main.write_text(MAIN)
         subprocess.run([COMPILER, "-std=c++20", f"-I{ROOT}", unit, main, "-o", program], check=True)
         return {bug: int(subprocess.check_output([program], env={"BUG": bug}))
                 for bug in ["", *BUGS]}
 
     def test_the_name_selects_one_bug_and_lines_keep_their_numbers(self):
-        self.assertEqual(self.results(), {
-            "": 26103, "in-constructor": 26113, "in-method": 26099, "same-method": 26100,
-            "one-more-line": 27107})
+        assert self.results() == {"": 26103, "in-constructor": 26113, "in-method": 26099,
+                                  "same-method": 26100, "one-more-line": 27107}
 
     def test_unfit_patches_are_named_and_do_not_stop_the_others(self):
         self.add_patch("outside", "base = 100", "base = 200")
         self.source.write_text(SOURCE.replace("count += 0;", "count -= 0;"))
         results = self.results()
-        self.assertEqual((results["in-constructor"], results["in-method"]), (26103, 26099))
+        assert (results["in-constructor"], results["in-method"]) == (26103, 26099)
         unit = (self.folder / "unit.cpp").read_text()
-        self.assertIn("\n// outside.patch: error: its patch changes more than the bodies", unit)
-        self.assertIn("\n// in-constructor.patch: error: its patch no longer applies", unit)
-
-
-unittest.main()
+        assert "\n// outside.patch: error: its patch changes more than the bodies" in unit
+        assert "\n// in-constructor.patch: error: its patch no longer applies" in unit

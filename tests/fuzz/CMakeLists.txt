@@ -7,8 +7,8 @@ function(brokersim_fuzzer name source corpus)
     brokersim_compile_fast(${name}_replay)
     target_precompile_headers(${name}_replay REUSE_FROM broker_base)
     if(BROKERSIM_TESTS)
-        add_test(NAME "fuzz: the corpus of ${name}"
-            COMMAND ${name}_replay ${CMAKE_CURRENT_SOURCE_DIR}/corpus/${corpus})
+        brokersim_add_test("fuzz: the corpus of ${name}"
+            COMMAND $<TARGET_FILE:${name}_replay> ${CMAKE_CURRENT_SOURCE_DIR}/corpus/${corpus})
     endif()
     if(BROKERSIM_FUZZ)
         add_executable(${name} ${source})

@@ -1,23 +1,23 @@
-#!/usr/bin/env python3
 """The house test finds what it is for: each rule is shown one breach and one sound text."""
 
 import pathlib
+import re
 import shutil
 import subprocess
 import sys
 import tempfile
-import unittest
 
-sys.dont_write_bytecode = True
+import pytest
 
-import classes  # noqa: E402
-import failures  # noqa: E402
-import includes  # noqa: E402
-import library  # noqa: E402
-import mutants  # noqa: E402
-import sources  # noqa: E402
-import tidy  # noqa: E402
-import words  # noqa: E402
+import classes
+import failures
+import includes
+import library
+import mutants
+import sources
+import tidy
+import words
+from environment import missing
 
 HEADER = ["# id: M1", "# title: t", "# story: s", "# source: s", "# needs: -", "# trigger: t",
           "# detectors: R16", "# tier: smoke", "# scenario: canaries/ack-on-write.json"]
@@ -34,46 +34,46 @@ def diff(target, lines, changed=1):
             + ["+int x;"] * changed + [f" {lines[1]}"])
 
 
-class TextRules(unittest.TestCase):
+class TestTextRules:
     def test_each_rule_of_text_finds_its_breach(self):
         home = "/" "home/someone/x"
         for line in ("a\tb", "a ", "x" * 101, "// TO" "DO later", f'"{home}"'):
-            self.assertEqual(len(breaches(sources.check_text, "sim/a.cpp", line + "\n")), 1, line)
-        self.assertEqual(breaches(sources.check_text, "sim/a.cpp", "int sound;\n"), [])
+            assert len(breaches(sources.check_text, "sim/a.cpp", line + "\n")) == 1, line
+        assert breaches(sources.check_text, "sim/a.cpp", "int sound;\n") == []
 
     def test_a_check_that_moves_needs_a_row(self):
-        self.assertTrue(breaches(sources.check_places, ["replica.answer_committed"]))
-        self.assertFalse(breaches(sources.check_places, ["proposals.answer_committed"]))
+        assert breaches(sources.check_places, ["replica.answer_committed"])
+        assert not breaches(sources.check_places, ["proposals.answer_committed"])
 
     def test_a_file_says_what_it_is(self):
-        self.assertTrue(breaches(sources.check_first_line, "sim/a.cpp", "#pragma once\n"))
-        self.assertFalse(breaches(sources.check_first_line, "sim/a.cpp", "// Sound files.\n"))
+        assert breaches(sources.check_first_line, "sim/a.cpp", "#pragma once\n")
+        assert not breaches(sources.check_first_line, "sim/a.cpp", "// Sound files.\n")
 
     def test_only_one_folder_reads_and_writes_files(self):
         line = "std::ifstream file{path};"
-        self.assertTrue(breaches(sources.check_streams, "sim/command/a.cpp", line))
-        self.assertFalse(breaches(sources.check_streams, "broker_core/posix/a.cpp", line))
+        assert breaches(sources.check_streams, "sim/command/a.cpp", line)
+        assert not breaches(sources.check_streams, "broker_core/posix/a.cpp", line)
 
 
-class DeterminismRules(unittest.TestCase):
+class TestDeterminismRules:
     def test_names_that_bring_the_world_in_are_found(self):
         for line in ("#include <chrono>", "time(nullptr);", "std::rand();", "std::getenv(name);",
                      "std::hash<int>{}(1);", "std::map<Node*, int> nodes;", "double ratio = 0;"):
-            self.assertTrue(breaches(sources.check_determinism, "sim/a.cpp", line), line)
+            assert breaches(sources.check_determinism, "sim/a.cpp", line), line
 
     def test_only_other_programs_start_threads(self):
         line = "std::jthread worker{work};"
-        self.assertTrue(breaches(sources.check_threads, "sim/command/a.cpp", line))
-        self.assertFalse(breaches(sources.check_threads, "sim/live/a.cpp", line))
+        assert breaches(sources.check_threads, "sim/command/a.cpp", line)
+        assert not breaches(sources.check_threads, "sim/live/a.cpp", line)
 
     def test_comments_reports_and_the_command_are_free(self):
         for path, line in (("sim/a.cpp", "int a = 0;  // not a double"),
                            ("reports/a.cpp", "double shown = 0;"),
                            ("sim/command/a.cpp", "#include <chrono>")):
-            self.assertFalse(breaches(sources.check_determinism, path, line), line)
+            assert not breaches(sources.check_determinism, path, line), line
 
 
-class IncludeRules(unittest.TestCase):
+class TestIncludeRules:
     def test_a_room_includes_only_what_lies_below_it(self):
         for path, target in (("sim/engine/a.cpp", "sim/world/world.h"),
                              ("sim/campaign/a.h", "sim/command/run_command.h"),
@@ -85,33 +85,33 @@ class IncludeRules(unittest.TestCase):
                              ("scenarios/src/syntax/a.h", "scenarios/src/format/keys.h"),
                              ("scenarios/a.cpp", "files/output.h"),
                              ("sim/command/a.cpp", "sim/run.h")):
-            self.assertIsNotNone(includes.breach_of(path, target), f"{path} {target}")
+            assert includes.breach_of(path, target) is not None, f"{path} {target}"
         for path, target in (("sim/world/a.cpp", "sim/engine/trace.h"),
                              ("sim/engine/a.cpp", "sim/engine/trace.h"),
                              ("sim/run.h", "sim/run/run.h"),
                              ("tests/sim/engine/a_test.cpp", "sim/world/world.h")):
-            self.assertIsNone(includes.breach_of(path, target), f"{path} {target}")
+            assert includes.breach_of(path, target) is None, f"{path} {target}"
 
     def test_every_room_of_the_simulator_stands_in_the_table(self):
         rooms = {path.name for path in (sources.ROOT / "sim").iterdir() if path.is_dir()}
-        self.assertEqual(rooms, set(includes.ROOMS))
+        assert rooms == set(includes.ROOMS)
 
 
-class ClassRules(unittest.TestCase):
+class TestClassRules:
     FIELDS = "".join(f"std::map<int, int> field{i}_{{1, 2}};\n" for i in range(21))
     FUNCTIONS = "".join(f"[[nodiscard]] int f{i}() const {{ return {i}; }}\n" for i in range(31))
 
     def test_a_class_with_too_many_members_is_found(self):
         for body in (self.FIELDS + "void f();", self.FUNCTIONS):
-            self.assertEqual(len(breaches(classes.check_class_sizes, "sim/a.h",
-                                          f"class A final : public B {{\n{body}}};")), 1)
+            assert len(breaches(classes.check_class_sizes, "sim/a.h",
+                                f"class A final : public B {{\n{body}}};")) == 1
         # A record has no behaviour. Nested types and constants are no members.
         for body in (self.FIELDS + "A() : field1_{2, 3}, field2_{} { f(); }",
                      f"struct Inner {{ {self.FIELDS} }};\nvoid f(int a = 1, int b = 2);",
                      self.FIELDS.replace("std::map", "static constexpr std::map") + "void f();",
                      self.FUNCTIONS.replace("f1() const { return 1; }", "f1() const = delete;")):
-            self.assertEqual(breaches(classes.check_class_sizes, "sim/a.h",
-                                      f"struct A {{\n{body}}};"), [], body)
+            assert breaches(classes.check_class_sizes, "sim/a.h",
+                            f"struct A {{\n{body}}};") == [], body
 
     def test_members_are_counted_as_a_reader_would(self):
         text = """struct A {
@@ -123,17 +123,17 @@ class ClassRules(unittest.TestCase):
             std::vector<std::pair<int, int>> pairs_ = {{1, 2}};
             int a_ = 1 << 4, b_;
         };"""
-        self.assertEqual(list(classes.classes(text)), [(1, "A", 3, 2, True)])
+        assert list(classes.classes(text)) == [(1, "A", 3, 2, True)]
 
 
-class LibraryRules(unittest.TestCase):
+class TestLibraryRules:
     def test_a_scenario_has_a_reason(self):
-        self.assertFalse(library.has_reason({"name": "a", "why": "w", "covers": []}))
+        assert not library.has_reason({"name": "a", "why": "w", "covers": []})
         for reason in ({"plant": ["M1"]}, {"covers": ["T07"]}, {"comment": "for figures"}):
-            self.assertTrue(library.has_reason(reason))
+            assert library.has_reason(reason)
 
 
-class WordRules(unittest.TestCase):
+class TestWordRules:
     BREACHES = ("no" "body knows it", "it is lost for" " ever", "the cluster gets" " on.",
                 "a link that was men" "ded", "requests in" " hand", "it gives" " way to a snapshot",
                 "a leader that lost its" " office", "the follower stands for" " election")
@@ -145,8 +145,7 @@ class WordRules(unittest.TestCase):
                                ("a.py", f"x = 1  # {phrase}"), ("a.py", f'"""{phrase}"""'),
                                ("a.md", phrase),
                                ("a.json", f'{{"faults": [{{"comment": "{phrase}"}}]}}')):
-                self.assertEqual(len(breaches(words.check_phrases, path, text + "\n")), 1,
-                                 f"{path}: {text}")
+                assert len(breaches(words.check_phrases, path, text + "\n")) == 1, f"{path}: {text}"
 
     def test_names_code_and_sound_prose_are_free(self):
         name = "no" "body"
@@ -155,23 +154,23 @@ class WordRules(unittest.TestCase):
                                      " way: hand it over."),
                            ("a.md", f"See `{name}`, or {name}-could-be-served."),
                            ("a.json", f'{{"name": "{name}", "why": "A test."}}')):
-            self.assertEqual(breaches(words.check_phrases, path, text + "\n"), [], text)
+            assert breaches(words.check_phrases, path, text + "\n") == [], text
 
     def test_a_breach_is_reported_at_its_line(self):
         places = []
         words.check_phrases("a.h", "int a;\n// It is\n// lost for\n// ev" "er.\n",
                             lambda where, what: places.append(where))
-        self.assertEqual(places, ["a.h:3"])
+        assert places == ["a.h:3"]
 
     def test_links_lead_somewhere(self):
         page = "# A page\n## What `it` does, and why\n[x](%s)\n```\n[x](none)\n```\n"
         for link in ("none.md", "#no-heading", "faults/README.md#no-heading"):
-            self.assertEqual(len(breaches(words.check_page, "README.md", page % link)), 1, link)
+            assert len(breaches(words.check_page, "README.md", page % link)) == 1, link
         for link in ("faults/README.md", "#what-it-does-and-why", "sim/", "https://example.org/x"):
-            self.assertEqual(breaches(words.check_page, "README.md", page % link), [], link)
+            assert breaches(words.check_page, "README.md", page % link) == [], link
 
 
-class MutantRules(unittest.TestCase):
+class TestMutantRules:
     TARGET = "broker_core/base/check.cpp"
 
     def check_diff(self, lines):
@@ -182,30 +181,29 @@ class MutantRules(unittest.TestCase):
                             mutants.is_broker_source)
 
     def test_headers(self):
-        self.assertFalse(breaches(mutants.check_header, "x", HEADER))
-        self.assertTrue(breaches(mutants.check_header, "x", HEADER[1:]))
-        self.assertTrue(breaches(mutants.check_header, "x", HEADER + ["# colour: red"]))
-        self.assertTrue(breaches(mutants.check_header, "x", HEADER + ["# tier: smoke"]))
-        self.assertTrue(breaches(mutants.check_header, "x",
-                                 HEADER[:-1] + ["# scenario: canaries/none.json"]))
+        assert not breaches(mutants.check_header, "x", HEADER)
+        assert breaches(mutants.check_header, "x", HEADER[1:])
+        assert breaches(mutants.check_header, "x", HEADER + ["# colour: red"])
+        assert breaches(mutants.check_header, "x", HEADER + ["# tier: smoke"])
+        assert breaches(mutants.check_header, "x", HEADER[:-1] + ["# scenario: canaries/none.json"])
 
     def test_a_patch_must_fit_without_fuzz(self):
         first = (sources.ROOT / self.TARGET).read_text().split("\n")[:2]
-        self.assertFalse(self.check_diff(diff(self.TARGET, first)))
-        self.assertTrue(self.check_diff(diff(self.TARGET, ["no such line", first[1]])))
-        self.assertTrue(self.check_diff(diff(self.TARGET, first, changed=21)))
-        self.assertTrue(self.check_diff(diff("sim/world/world.cpp", first)))
+        assert not self.check_diff(diff(self.TARGET, first))
+        assert self.check_diff(diff(self.TARGET, ["no such line", first[1]]))
+        assert self.check_diff(diff(self.TARGET, first, changed=21))
+        assert self.check_diff(diff("sim/world/world.cpp", first))
 
     def test_what_a_defect_of_a_checker_may_change(self):
         for path in ("sim/world/world.cpp", "reports/judge/judge.cpp",
                      "broker_core/base/check.h"):
-            self.assertTrue(mutants.is_checker_source(path), path)
+            assert mutants.is_checker_source(path), path
         for path in ("reports/judge/judge.h", "broker_core/wal/wal.cpp",
                      "tests/sim/run/run_test.cpp"):
-            self.assertFalse(mutants.is_checker_source(path), path)
+            assert not mutants.is_checker_source(path), path
 
 
-class RefreshMutants(unittest.TestCase):
+class TestRefreshMutants:
     """faults/mutants/refresh.py, in a repository of its own."""
 
     SOURCE = "broker_core/a.cpp"
@@ -248,50 +246,54 @@ class RefreshMutants(unittest.TestCase):
             script = str(sources.ROOT / "faults/mutants/refresh.py")
             result = self.run_in(sys.executable, script)
 
-            self.assertEqual(result.returncode, 1, result.stderr)
-            self.assertEqual(result.stdout.splitlines(), [
-                "faults/mutants/conflicts.patch: hunk 1 (@@ -6,3 +6,3 @@) conflicts with "
-                + self.SOURCE, "faults/mutants/moves.patch: refreshed"])
-            self.assertEqual((self.folder / "conflicts.patch").read_text(), stale)
+            assert result.returncode == 1, result.stderr
+            assert result.stdout.splitlines() == \
+                ["faults/mutants/conflicts.patch: hunk 1 (@@ -6,3 +6,3 @@) conflicts with " +
+                 self.SOURCE, "faults/mutants/moves.patch: refreshed"]
+            assert (self.folder / "conflicts.patch").read_text() == stale
             moved = (self.folder / "moves.patch").read_text()
-            self.assertTrue(moved.startswith("# id: M1\n--- a/"), moved)
-            self.assertIn("\n // Sums up.\n-int a = 1;\n+int a = 0;\n", moved)
+            assert moved.startswith("# id: M1\n--- a/"), moved
+            assert "\n // Sums up.\n-int a = 1;\n+int a = 0;\n" in moved
 
             self.run_in("git", "add", ".")
             self.commit()
-            self.assertIn("older commit with --base", self.run_in(sys.executable, script).stdout)
+            assert "older commit with --base" in self.run_in(sys.executable, script).stdout
 
 
-class Tidy(unittest.TestCase):
-    def units(self, *texts):
+class TestTidy:
+    def units(self, cleanup, *texts):
         # clang-tidy reports only on files below the folders of the project.
-        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), "sim")
+        folder = pathlib.Path(cleanup.enter_context(tempfile.TemporaryDirectory()), "sim")
         folder.mkdir()
         paths = [folder / f"source_{number}.cpp" for number in range(len(texts))]
         for path, text in zip(paths, texts):
             path.write_text(text)
         return [tidy.Unit([path], ["-std=c++20"]) for path in paths]
 
-    def test_units_with_equal_names_stay_apart(self):
-        first, second, third = self.units("struct Row {};", "struct Row {};", "int rows = 0;")
-        self.assertEqual(tidy.batches_of([first, second, third]), [[first, third], [second]])
+    def test_units_with_equal_names_stay_apart(self, cleanup):
+        first, second, third = self.units(cleanup, "struct Row {};", "struct Row {};",
+                                          "int rows = 0;")
+        assert tidy.batches_of([first, second, third]) == [[first, third], [second]]
 
-    def test_units_with_other_options_stay_apart(self):
-        plain, silent, with_paths = self.units("", "", "")
+    def test_units_with_other_options_stay_apart(self, cleanup):
+        plain, silent, with_paths = self.units(cleanup, "", "", "")
         silent.flags += ["-w"]
         with_paths.flags += ["-Isim", '-DFOLDER="sim"']
-        self.assertEqual(tidy.batches_of([plain, silent, with_paths]),
-                         [[plain, with_paths], [silent]])
+        assert tidy.batches_of([plain, silent, with_paths]) == [[plain, with_paths], [silent]]
 
-    @unittest.skipUnless(shutil.which("clang-tidy-22"), "clang-tidy-22 is not installed")
-    def test_only_findings_of_single_units_count(self):
-        sound, clashing, faulty = self.units("struct Row {};", "struct Row {};", "int Rows = 0;")
-        self.assertEqual(tidy.check([[sound, clashing]], 1), "")
+    @pytest.mark.second_tier
+    @pytest.mark.packages("clang-tidy-22")
+    def test_only_findings_of_single_units_count(self, cleanup):
+        if not shutil.which("clang-tidy-22"):
+            missing("clang-tidy-22")
+        sound, clashing, faulty = self.units(cleanup, "struct Row {};", "struct Row {};",
+                                             "int Rows = 0;")
+        assert tidy.check([[sound, clashing]], 1) == ""
         for batch in ([faulty], [sound, faulty], [sound, clashing, faulty]):
-            self.assertEqual(tidy.check([batch], 1).count("error: invalid case style"), 1)
+            assert tidy.check([batch], 1).count("error: invalid case style") == 1
 
 
-class Failures(unittest.TestCase):
+class TestFailures:
     def test_only_the_last_lines_of_failed_tests_are_repeated(self):
         with tempfile.TemporaryDirectory() as folder:
             pathlib.Path(folder, "CTestTestfile.cmake").write_text(
@@ -300,9 +302,5 @@ class Failures(unittest.TestCase):
             subprocess.run(["ctest", "--test-dir", folder, "--output-junit", results],
                            capture_output=True, check=False)
             title, *lines = failures.summary(results.read_bytes())
-        self.assertRegex(title, "^== red ")
-        self.assertEqual(lines, [str(number) for number in range(941, 1001)])
-
-
-if __name__ == "__main__":
-    unittest.main()
+        assert re.search("^== red ", title)
+        assert lines == [str(number) for number in range(941, 1001)]

@@ -1,18 +1,15 @@
-"""What the tests of `brokersim live` share: their arguments, a scenario, and the call."""
+"""The base of the tests of `brokersim live`: a scenario, the call, and a hand-made cluster."""
 
 import json
-import pathlib
-import shutil
 import subprocess
-import sys
-import tempfile
-import unittest
 
-sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / "clients"))
-from cluster import Cluster  # noqa: E402
+import pytest
 
-BROKERSIM, BROKERD, MOCK, SLOW_CONNECT = sys.argv[1:5]
-TOP = pathlib.Path(__file__).parent.parent.parent
+from cluster import Cluster
+from environment import BROKERD, BROKERSIM, BUILD, ROOT
+
+MOCK = str(BUILD / "tests/live/mock_cluster")
+SLOW_CONNECT = str(BUILD / "tests/live/libslow_connect.so")
 
 
 def scenario(**parts):
@@ -36,10 +33,10 @@ def fault(name, kind, **more):
     return {"id": name, "at": "300ms", "do": kind, **more}
 
 
-class Live(unittest.TestCase):
-    def setUp(self):
-        self.folder = pathlib.Path(tempfile.mkdtemp(prefix="brokersim-live-"))
-        self.addCleanup(shutil.rmtree, self.folder)
+class Live:
+    @pytest.fixture(autouse=True)
+    def set_up(self, tmp_path, cleanup):
+        self.folder, self.cleanup = tmp_path, cleanup
 
     def words(self, what, *more):
         if isinstance(what, dict):
@@ -49,9 +46,9 @@ class Live(unittest.TestCase):
         return [BROKERSIM, "live", what, "--out", str(self.folder / "out"), *more]
 
     def live(self, what, *more, code=0, env=None):
-        ended = subprocess.run(self.words(what, *more), cwd=TOP, capture_output=True, text=True,
+        ended = subprocess.run(self.words(what, *more), cwd=ROOT, capture_output=True, text=True,
                                timeout=170, check=False, env=env)
-        self.assertEqual(ended.returncode, code, ended.stdout + ended.stderr)
+        assert ended.returncode == code, ended.stdout + ended.stderr
         return ended.stdout + ended.stderr
 
     def kept(self, name):
@@ -66,8 +63,8 @@ class Live(unittest.TestCase):
 
         The start command leaves its broker in the background, with the output of its shell.
         """
-        cluster = Cluster(BROKERD, flags=("--topic", "orders:2:3", *flags))
-        self.addCleanup(cluster.__exit__)
+        cluster = self.cleanup.enter_context(Cluster(BROKERD,
+                                                     flags=("--topic", "orders:2:3", *flags)))
         cluster.form()
         lines = []
         for broker, process in cluster.processes.items():
@@ -77,8 +74,8 @@ class Live(unittest.TestCase):
         start.write_text("\n".join([*lines, f"echo $! > {self.folder}/$1.pid"]) + "\n")
         pid = f"$(cat {self.folder}/{{node}}.pid)"
         for node in cluster.processes:
-            self.addCleanup(subprocess.run, ["sh", "-c", f"kill -9 {pid}".format(node=node)],
-                            check=False)
+            self.cleanup.callback(subprocess.run, ["sh", "-c", f"kill -9 {pid}".format(node=node)],
+                                  check=False)
         ended = f"while grep -qs '^State:.[^Z]' /proc/{pid}/status; do sleep 0.05; done"
         commands = {"kill": f"kill -9 {pid}; {ended}", "start": f"sh {start} {{node}}",
                     "stop": f"{before_stop}; kill {pid}; {ended}",

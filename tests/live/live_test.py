@@ -1,37 +1,32 @@
-"""brokersim live: scenarios on its own brokers, and bad input.
-
-  live_test.py BROKERSIM BROKERD MOCK_CLUSTER SLOW_CONNECT
-"""
+"""brokersim live: scenarios on its own brokers, and bad input."""
 
 import json
-import pathlib
+import re
 import signal
 import socket
 import subprocess
-import sys
-import unittest
 
-sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / "clients"))
-from cluster import Cluster, free_port, wait_for  # noqa: E402
-from live_case import BROKERD, BROKERSIM, TOP, Live, fault, scenario  # noqa: E402
+from cluster import Cluster, free_port, wait_for
+from environment import BROKERD, BROKERSIM, ROOT
+from live_case import Live, fault, scenario
 
 
-class OwnBrokers(Live):
+class TestOwnBrokers(Live):
     def test_incident_clean(self):
-        self.assertIn("101 acknowledged  0 lost  0 duplicated", self.live("incident-a-clean"))
+        assert "101 acknowledged  0 lost  0 duplicated" in self.live("incident-a-clean")
 
     def test_incident_a(self):
         """The brokerd of the incident acknowledges messages that it never writes."""
         text = self.live("incident-a-inline-wal-skipped")
-        self.assertRegex(text, r"101 acknowledged  30 lost")
+        assert re.search(r"101 acknowledged  30 lost", text)
         report = next(self.folder.glob("out/*/round-1/report.txt")).read_text()
-        self.assertIn("LOST_ACKED", report)
+        assert "LOST_ACKED" in report
 
     def test_incident_b(self):
         """Its first correction writes messages a second time when it stops."""
-        self.assertRegex(self.live("incident-b-flush-appends-again"), r"0 lost  29 duplicated")
+        assert re.search(r"0 lost  29 duplicated", self.live("incident-b-flush-appends-again"))
 
-    def test_faults(self):
+    def test_kinds_of_fault(self):
         """Signals and proxies: each fault takes effect, and nothing is lost."""
         script = [
             fault("cut", "partition", topology="leader", **{"for": "2s"}),
@@ -44,15 +39,15 @@ class OwnBrokers(Live):
         history = next(self.folder.glob("out/*/round-1/history.jsonl"))
         checked = subprocess.run([BROKERSIM, "check", str(history)], capture_output=True,
                                  text=True, check=False)
-        self.assertEqual(checked.returncode, 0, checked.stdout)
+        assert checked.returncode == 0, checked.stdout
         timeline = history.with_name("timeline.txt").read_text()
         for words in ("SIGSTOP", "SIGCONT", "SIGKILL", "-- heal"):
-            self.assertIn(words, timeline)
+            assert words in timeline
 
     def test_impossible(self):
         """What a machine cannot do is said before the start, and leaves no doubt in the verdict."""
         rot = scenario(faults={"script": [fault("rot", "bit_rot", target="n1")]})
-        self.assertIn("--without bit_rot", self.live(rot, code=6))
+        assert "--without bit_rot" in self.live(rot, code=6)
         self.live(rot, "--without", "bit_rot")
 
     def test_void_left_out(self):
@@ -60,20 +55,20 @@ class OwnBrokers(Live):
         self.live("start-conflict-undeclared", "--without", "simulated")
 
     def test_graceful_roll_kills_nothing(self):
-        self.assertNotIn("kill -9", self.live("rolling-restart-graceful", "--dry-run"))
+        assert "kill -9" not in self.live("rolling-restart-graceful", "--dry-run")
 
     def test_stopped_clock(self):
         """SIGSTOP does not stop a clock, so that is the user's to allow."""
         sleep = scenario(faults={"script": [fault("sleep", "suspend", target="leader(orders/0)",
                                                   **{"for": "2s"})]})
-        self.assertIn("--without stopped_clock", self.live(sleep, code=6))
+        assert "--without stopped_clock" in self.live(sleep, code=6)
         self.live(sleep, "--without", "stopped_clock")
 
     def test_half_open(self):
         """A connection goes silent, and messages are neither lost nor stored twice."""
         script = [fault("half", "half_open", target="clients")]
-        self.assertIn("202 acknowledged  0 lost  0 duplicated",
-                      self.live(scenario(faults={"script": script})))
+        assert "202 acknowledged  0 lost  0 duplicated" in self.live(
+            scenario(faults={"script": script}))
 
     def test_retries_are_legal(self):
         """librdkafka resends what a reset left unanswered, and the copies are no finding."""
@@ -84,15 +79,15 @@ class OwnBrokers(Live):
         script = [{"id": f"reset-{at}", "at": f"{at}s", "do": "reset", "target": "clients"}
                   for at in (1, 2, 3)]
         self.live(scenario(cluster=far, workload=once_more, faults={"script": script}), "--keep")
-        self.assertIn("DUPLICATE_ALLOWED", self.kept("report.txt"))
+        assert "DUPLICATE_ALLOWED" in self.kept("report.txt")
 
     def test_deposed_leader(self):
         """It acknowledges with acks=1 after its successor was elected; that loss is legal."""
         text = self.live("t05-leader-change-uncommitted", "--rounds", "2", "-j", "2", "--keep")
         # After a split vote, the cut of a round may end before there is a successor.
         reports = self.folder.glob("out/*/round-*/report.txt")
-        self.assertIn("LOST_EXCUSED", "".join(path.read_text() for path in reports))
-        self.assertRegex(text, r" \d+ lost legally")
+        assert "LOST_EXCUSED" in "".join(path.read_text() for path in reports)
+        assert re.search(r" \d+ lost legally", text)
 
     def test_crash_of_the_only_replica(self):
         """No other broker can take over, so the crash excuses no loss with acks=1."""
@@ -107,7 +102,7 @@ class OwnBrokers(Live):
         del next(op for op in ops if op.get("f") == "drain")["records"][50]
         checked = subprocess.run([BROKERSIM, "check", "-"], capture_output=True, text=True,
                                  input="".join(json.dumps(op) + "\n" for op in ops), check=False)
-        self.assertIn("LOST_ACKED", checked.stdout + checked.stderr)
+        assert "LOST_ACKED" in checked.stdout + checked.stderr
 
     def test_members_change(self):
         """Brokers leave a partition and join it while clients write."""
@@ -120,7 +115,7 @@ class OwnBrokers(Live):
         text = self.live(scenario(workload={"messages": 500, "rate": "100/s", "batch_records": 20},
                                   expect={"holds": ["safety"], "reaches": ["config_joint"]},
                                   faults={"script": script}))
-        self.assertIn("502 acknowledged  0 lost  0 duplicated", text)
+        assert "502 acknowledged  0 lost  0 duplicated" in text
 
     def test_too_few_voters(self):
         """A leader that has to refuse acks=all after a removal is not stuck."""
@@ -141,7 +136,7 @@ class OwnBrokers(Live):
                   {"id": "stop", "when": {"event": "node_up"}, "do": "shutdown", "target": "n2",
                    "for": "100ms"}]
         self.live(scenario(faults={"script": script}), "--keep")
-        self.assertIn("n2/2 ended: exit code 0", self.kept("timeline.txt"))
+        assert "n2/2 ended: exit code 0" in self.kept("timeline.txt")
 
     def test_settings_of_topics(self):
         """Old records go, and an acknowledgement means as many copies as the topic demands."""
@@ -151,10 +146,10 @@ class OwnBrokers(Live):
         text = self.live(scenario(cluster={"brokers": 3, "topics": [topic]},
                                   expect={"holds": ["safety"], "reaches": ["retention_moved"]},
                                   faults={"script": script}), "--keep")
-        self.assertIn("201 acknowledged  0 lost  0 duplicated", text)
+        assert "201 acknowledged  0 lost  0 duplicated" in text
         history = next(self.folder.glob("out/*/round-1/history.jsonl")).read_text()
         drains = [json.loads(line) for line in history.splitlines() if '"drain"' in line]
-        self.assertTrue(all(drain["start"] > 0 for drain in drains if drain.get("f") == "drain"))
+        assert all(drain["start"] > 0 for drain in drains if drain.get("f") == "drain")
 
     def test_retention_overtakes_consumer(self):
         """The consumer goes on at the log start, and has skipped nothing."""
@@ -164,7 +159,7 @@ class OwnBrokers(Live):
         slow_reader = {"messages": 600, "rate": "300/s", "producers": 3, "max_in_flight": 5,
                        "consumers": 1, "fetch_bytes": "64B"}
         self.live(scenario(cluster=cluster, workload=slow_reader), "--keep")
-        self.assertIn('"f":"assign"', self.kept("history.jsonl"))
+        assert '"f":"assign"' in self.kept("history.jsonl")
 
     def test_retention_overtakes_final_read(self):
         """Records that expire while the harness reads them are not lost."""
@@ -174,30 +169,30 @@ class OwnBrokers(Live):
                            workload={"messages": 300, "rate": "100/s", "max_in_flight": 5,
                                      "batch_records": 20}))
 
-    def test_broker_deletes_unasked(self):
+    def test_unasked_deletion(self):
         """Where the scenario has no retention, the log start excuses no message."""
         deleting = self.folder / "deleting-brokerd"
         deleting.write_text(f'#!/bin/sh\nexec {BROKERD} "$@" --retention-time 200ms\n')
         deleting.chmod(0o755)
         batched = {"messages": 200, "rate": "200/s", "consumers": 0, "batch_records": 10}
         text = self.live(scenario(workload=batched), "--brokerd", str(deleting), code=1)
-        self.assertRegex(text, r"B11: the log start has passed \d+ acknowledged")
+        assert re.search(r"B11: the log start has passed \d+ acknowledged", text)
         unseen = {"messages": 200, "rate": "200/s", "acks": "0", "idempotent": False,
                   "consumers": 0}
         text = self.live(scenario(workload=unseen), "--brokerd", str(deleting), code=1)
-        self.assertRegex(text, r"B11: the log start has passed \d+ (offsets|acknowledged)")
+        assert re.search(r"B11: the log start has passed \d+ (offsets|acknowledged)", text)
 
     def test_no_round(self):
         """Where no round could be played, there is nothing to sum up."""
         text = self.live(scenario(), "--brokerd", "/bin/false", code=75)
-        self.assertIn("ended by itself", text)
-        self.assertNotIn("rounds", text)
+        assert "ended by itself" in text
+        assert "rounds" not in text
 
     def test_interrupted(self):
         """Ctrl-C ends the brokers, too."""
         process = subprocess.Popen(self.words(scenario(workload={"messages": 5000,
                                                                  "rate": "10/s"})),
-                                   cwd=TOP, stderr=subprocess.DEVNULL)
+                                   cwd=ROOT, stderr=subprocess.DEVNULL)
         data = str(self.folder)
 
         def brokers():
@@ -207,28 +202,28 @@ class OwnBrokers(Live):
 
         wait_for("three brokers", lambda: len(brokers()) == 3)
         process.send_signal(signal.SIGINT)
-        self.assertEqual(process.wait(30), 130)
-        self.assertEqual(brokers(), [])
+        assert process.wait(30) == 130
+        assert brokers() == []
 
 
-class Probes(Live):
+class TestProbes(Live):
     def test_compared_with_a_swarm(self):
         """What real brokers reach and no simulated one does is a hole of the simulation."""
         text = self.live("incident-a-clean", "--against", "incident-a-clean:1")
-        self.assertRegex(text, r"probes that only real brokers reached: (none|[a-z_, ]+)")
+        assert re.search(r"probes that only real brokers reached: (none|[a-z_, ]+)", text)
 
 
-class BadInput(Live):
+class TestBadInput(Live):
     def test_nobody_there(self):
         text = self.live(scenario(), "--cluster", f"127.0.0.1:{free_port()}", code=75)
-        self.assertIn("no Kafka broker answers", text)
+        assert "no Kafka broker answers" in text
 
     def test_no_kafka(self):
         """Something else listens there."""
         with socket.create_server(("127.0.0.1", 0)) as server:
             port = server.getsockname()[1]
             process = subprocess.Popen(self.words(scenario(), "--cluster", f"127.0.0.1:{port}"),
-                                       cwd=TOP, stderr=subprocess.PIPE, text=True)
+                                       cwd=ROOT, stderr=subprocess.PIPE, text=True)
             server.settimeout(0.2)
             while process.poll() is None:
                 try:
@@ -237,23 +232,19 @@ class BadInput(Live):
                     continue
                 connection.sendall(b"HTTP/1.1 400 Bad Request\r\n\r\n")
                 connection.close()
-            self.assertEqual(process.returncode, 75)
-            self.assertIn("no Kafka broker answers", process.stderr.read())
+            assert process.returncode == 75
+            assert "no Kafka broker answers" in process.stderr.read()
             process.stderr.close()
 
     def test_topic_with_data(self):
-        cluster = Cluster(BROKERD, brokers=1, flags=("--topic", "orders"))
-        self.addCleanup(cluster.__exit__)
+        cluster = self.cleanup.enter_context(Cluster(BROKERD, brokers=1,
+                                                     flags=("--topic", "orders")))
         cluster.form()
         one = {"brokers": 1, "topics": [{"name": "orders", "replication_factor": 1}]}
         words = ("--cluster", cluster.brokers, "--topic", "orders")
         self.live(scenario(cluster=one), *words)
-        self.assertIn("is not empty", self.live(scenario(cluster=one), *words, code=2))
+        assert "is not empty" in self.live(scenario(cluster=one), *words, code=2)
 
-    def test_words(self):
+    def test_wrong_arguments(self):
         self.live("no-such-scenario", code=3)
         self.live(scenario(), "--on", "kill=true", code=2)  # without --cluster
-
-
-if __name__ == "__main__":
-    unittest.main(argv=[sys.argv[0], *sys.argv[5:]])

@@ -1,20 +1,15 @@
-"""brokersim live --cluster: what a round proves of a cluster that is slow, forgetful or hostile.
-
-  proof_test.py BROKERSIM BROKERD MOCK_CLUSTER SLOW_CONNECT
-"""
+"""brokersim live --cluster: what a round proves of a cluster that is slow, forgetful or hostile."""
 
 import json
-import pathlib
+import re
 import struct
 import subprocess
-import sys
 import time
-import unittest
 
-sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / "clients"))
-from cluster import Cluster, free_port, wait_for  # noqa: E402
-from live_case import BROKERD, BROKERSIM, Live, fault, scenario  # noqa: E402
-from lying_proxy import CREATE_TOPICS, LIST_OFFSETS, METADATA, LyingProxy  # noqa: E402
+from cluster import Cluster, free_port, wait_for
+from environment import BROKERD, BROKERSIM
+from live_case import Live, fault, scenario
+from lying_proxy import CREATE_TOPICS, LIST_OFFSETS, METADATA, LyingProxy
 
 SHORT = {"messages": 20, "rate": "100/s"}
 
@@ -27,11 +22,11 @@ def denial(request, ask):
 class Proof(Live):
     def behind(self, relay, brokers=1):
         """Starts brokers, the first one behind a proxy. Returns the options for `live`."""
-        cluster = self.enterContext(Cluster(BROKERD, brokers, ("--topic", "orders:2")))
+        cluster = self.cleanup.enter_context(Cluster(BROKERD, brokers, ("--topic", "orders:2")))
         front = free_port()
         cluster.flags += ["--advertise", f"127.0.0.1:{front}", *cluster.addresses[1:]]
         self.proxy = LyingProxy(front, int(cluster.addresses[0].split(":")[1]), relay=relay)
-        self.addCleanup(self.proxy.close)
+        self.cleanup.callback(self.proxy.close)
         cluster.form()
         return ["--cluster", f"127.0.0.1:{front}", "--topic", "orders"]
 
@@ -42,35 +37,35 @@ class Proof(Live):
         return done.returncode, done.stdout.splitlines()[0]
 
 
-class Hosts(Proof):
+class TestHosts(Proof):
     def test_host_with_a_command(self):
-        cluster = self.enterContext(Cluster(BROKERD, flags=("--topic", "orders:1:1")))
+        cluster = self.cleanup.enter_context(Cluster(BROKERD, flags=("--topic", "orders:1:1")))
         mark = self.folder / "mark"
         cluster.flags += ["--advertise", *cluster.addresses[:2], f"n3;touch {mark};:9092"]
         cluster.form()
         crash = scenario(faults={"script": [fault("kill", "crash", target="n3")]})
         text = self.live(crash, "--cluster", cluster.addresses[0], "--topic", "orders",
                          "--on", "kill=echo {host}", "--on", "start=true", code=75)
-        self.assertIn(f"broker 3 at 'n3;touch {mark};', which is no DNS name or IP address", text)
-        self.assertFalse(mark.exists())
+        assert f"broker 3 at 'n3;touch {mark};', which is no DNS name or IP address" in text
+        assert not mark.exists()
 
     def test_commands_get_the_host(self):
         seen = self.folder / "seen"
         words = self.hand_made(before_stop=f"echo {{host}} '{{host}} {{node}}' > {seen}")
         script = [fault("stop", "shutdown", target="n2", **{"for": "100ms"})]
         self.live(scenario(faults={"script": script}), *words)
-        self.assertEqual(seen.read_text(), "127.0.0.1 127.0.0.1 2\n")
+        assert seen.read_text() == "127.0.0.1 127.0.0.1 2\n"
 
 
-class Topics(Proof):
-    def test_broker_returns_without_the_topic(self):
+class TestTopics(Proof):
+    def test_restart_without_the_topic(self):
         """Consumers have read every message, so only the final read can show the loss."""
-        cluster = self.enterContext(Cluster(BROKERD, 1, ("--topic", "orders:2"))).form()
+        cluster = self.cleanup.enter_context(Cluster(BROKERD, 1, ("--topic", "orders:2"))).form()
         cluster.flags[1] = "other"
         pid = self.folder / "pid"
         pid.write_text(str(cluster.processes[1].pid))
         kill = f"kill -9 $(cat {pid})"
-        self.addCleanup(subprocess.run, ["sh", "-c", kill], check=False)
+        self.cleanup.callback(subprocess.run, ["sh", "-c", kill], check=False)
         start = (f"rm -r {cluster.folder}/1; {' '.join(cluster.command(1))} --new-cluster & "
                  f"echo $! > {pid}")
         steps = [{"id": "before", "at": "0s", **SHORT}, {"id": "after", "at": "4s", **SHORT}]
@@ -79,12 +74,11 @@ class Topics(Proof):
                                   run={"virtual_time": "10m"}),
                          "--cluster", cluster.brokers, "--topic", "orders", "--rounds", "2",
                          "--on", f"kill={kill}", "--on", f"start={start}", code=1)
-        self.assertIn("B2: 20 acknowledged messages are gone with topic orders", text)
-        self.assertIn("20 acknowledged  20 lost", text)
-        self.assertIn("no further round begins", text)
-        self.assertLess(self.time_of("-- drain") - self.time_of("n1/2 accepts clients"), 20)
-        self.assertEqual(self.check(),
-                         (1, "FAIL   (orders/0 and 1 more vanished before the final read)"))
+        assert "B2: 20 acknowledged messages are gone with topic orders" in text
+        assert "20 acknowledged  20 lost" in text
+        assert "no further round begins" in text
+        assert self.time_of("-- drain") - self.time_of("n1/2 accepts clients") < 20
+        assert self.check() == (1, "FAIL   (orders/0 and 1 more vanished before the final read)")
 
     def denying(self, seconds, brokers):
         """The first broker denies the topic for so long, once it has stored a message."""
@@ -99,10 +93,10 @@ class Topics(Proof):
         return self.behind(relay, brokers)
 
     def test_short_denial_is_no_loss(self):
-        self.assertIn("0 lost", self.live(scenario(), *self.denying(4, brokers=1)))
+        assert "0 lost" in self.live(scenario(), *self.denying(4, brokers=1))
 
     def test_denial_of_one_broker_is_no_loss(self):
-        self.assertIn("0 lost", self.live(scenario(), *self.denying(14, brokers=3)))
+        assert "0 lost" in self.live(scenario(), *self.denying(14, brokers=3))
 
     def test_failed_final_read(self):
         def relay(request, ask):
@@ -113,11 +107,11 @@ class Topics(Proof):
         late = {"steps": [{"id": "late", "at": "1s", **SHORT}]}
         text = self.live(scenario(workload=late), *self.behind(relay), "--recovery-wait", "3s",
                          code=6)
-        self.assertIn("the final read did not end within 6s; --recovery-wait allows", text)
-        self.assertIn('"process":"drain","type":"fail"', self.kept("history.jsonl"))
+        assert "the final read did not end within 6s; --recovery-wait allows" in text
+        assert '"process":"drain","type":"fail"' in self.kept("history.jsonl")
         code, headline = self.check()
-        self.assertEqual(code, 6)
-        self.assertIn("the final read of orders/0 and 1 more failed", headline)
+        assert code == 6
+        assert "the final read of orders/0 and 1 more failed" in headline
 
     def test_metadata_of_own_topics_only(self):
         asked, creates = set(), set()
@@ -131,8 +125,8 @@ class Topics(Proof):
             return ask(request.frame)
 
         self.live(scenario(workload=SHORT), *self.behind(relay))
-        self.assertEqual(asked, {b"orders"})
-        self.assertEqual(creates, {False})
+        assert asked == {b"orders"}
+        assert creates == {False}
 
     def test_settings_of_created_topics(self):
         """brokerd refuses the request, which the proxy has seen by then."""
@@ -145,16 +139,15 @@ class Topics(Proof):
         cluster = self.behind(relay, brokers=3)[:2]
         self.live(scenario(tuning={"wal.segment_bytes": "2MiB"}), *cluster, code=75)
         for setting in ((b"min.insync.replicas", b"2"), (b"segment.bytes", b"2097152")):
-            self.assertIn(b"".join(struct.pack(">h", len(text)) + text for text in setting),
-                          frames[0])
+            assert b"".join(struct.pack(">h", len(text)) + text for text in setting) in frames[0]
 
 
-class Recovery(Proof):
+class TestRecovery(Proof):
     def slow(self, wait, code):
         """The killed broker accepts clients seven seconds after its start command."""
         started = self.folder / "started"
         words = self.hand_made(start=f"(sleep 7; sh {self.folder}/start.sh 2; touch {started}) &")
-        self.addCleanup(wait_for, "the late start", started.exists)
+        self.cleanup.callback(wait_for, "the late start", started.exists)
         script = [fault("kill", "crash", target="n2", **{"for": "100ms"})]
         return self.live(scenario(workload={"messages": 50, "rate": "100/s"},
                                   faults={"script": script}, run={"virtual_time": "1s"}),
@@ -163,23 +156,23 @@ class Recovery(Proof):
 
     def test_wait_runs_out(self):
         text = self.slow("3s", code=6)
-        self.assertRegex(text, "inconclusive: .* 3s after the faults; --recovery-wait allows more")
-        self.assertIn("no further round begins, because the cluster has not recovered", text)
-        self.assertNotIn("STUCK", text)
+        assert re.search("inconclusive: .* 3s after the faults; --recovery-wait allows more", text)
+        assert "no further round begins, because the cluster has not recovered" in text
+        assert "STUCK" not in text
 
     def test_wait_suffices(self):
-        self.assertIn("0 lost  0 duplicated  ok", self.slow("30s", code=0))
+        assert "0 lost  0 duplicated  ok" in self.slow("30s", code=0)
 
     def test_unanswered_messages_are_not_lost(self):
         """The only broker stays away: nothing can be read, and nothing is concluded."""
-        cluster = self.enterContext(Cluster(BROKERD, 1, ("--topic", "orders"))).form()
+        cluster = self.cleanup.enter_context(Cluster(BROKERD, 1, ("--topic", "orders"))).form()
         script = [fault("kill", "crash", target="n1", **{"for": "100ms"})]
         text = self.live(scenario(faults={"script": script}, run={"virtual_time": "1s"}),
                          "--cluster", cluster.brokers, "--topic", "orders", "--recovery-wait", "1s",
                          "--on", f"kill=kill -9 {cluster.processes[1].pid}", "--on", "start=true",
                          code=6)
-        self.assertIn("the final read of orders/0 failed", text)
-        self.assertEqual(self.check()[0], 6)
+        assert "the final read of orders/0 failed" in text
+        assert self.check()[0] == 6
 
     def test_own_broker_is_stuck(self):
         """A brokerd of this program that does not come back is still a finding."""
@@ -190,10 +183,10 @@ class Recovery(Proof):
         text = self.live(scenario(workload=SHORT, faults={"script": script},
                                   run={"virtual_time": "1s"}),
                          "--brokerd", str(once), "--recovery-wait", "1s", code=1)
-        self.assertIn("STUCK L1", text)
+        assert "STUCK L1" in text
 
 
-class Failover(Proof):
+class TestFailover(Proof):
     def pause(self, expect, *more, code):
         """The leader rests for a fraction of brokerd's election timeout."""
         script = [{"id": "rest", "at": "100ms", "do": "pause", "target": "leader(orders/0)",
@@ -206,27 +199,23 @@ class Failover(Proof):
 
     def test_expected_failover_is_missing(self):
         text, failover = self.pause({"sometimes": ["leader_stepped_down"]}, code=6)
-        self.assertIn("inconclusive: the scenario expects a failover, and none happened", text)
-        self.assertIn("--stretch", text)
-        self.assertFalse(failover)
+        assert "inconclusive: the scenario expects a failover, and none happened" in text
+        assert "--stretch" in text
+        assert not failover
 
     def test_pass_without_failover_says_so(self):
         text, failover = self.pause({}, code=0)
-        self.assertIn("(no failover: no leader changed)", text)
-        self.assertIn("1 without failover", text)
-        self.assertFalse(failover)
+        assert "(no failover: no leader changed)" in text
+        assert "1 without failover" in text
+        assert not failover
 
     def test_stretched(self):
         text, failover = self.pause({"sometimes": ["leader_stepped_down"]}, "--stretch", "20",
                                     "--keep", code=0)
-        self.assertTrue(failover)
-        self.assertNotIn("no failover", text)
-        self.assertGreater(self.time_of("resume command") - self.time_of("pause command"), 4.99)
+        assert failover
+        assert "no failover" not in text
+        assert self.time_of("resume command") - self.time_of("pause command") > 4.99
 
     def test_wrong_options(self):
         for option, value in (("--stretch", "0.5"), ("--stretch", "nan"), ("--recovery-wait", "5")):
-            self.assertIn(option, self.live(scenario(), option, value, code=2))
-
-
-if __name__ == "__main__":
-    unittest.main(argv=[sys.argv[0], *sys.argv[5:]])
+            assert option in self.live(scenario(), option, value, code=2)

@@ -9,6 +9,7 @@ endfunction()
 find_program(BROKERSIM_CLANG_PYTHON python3 VALIDATOR brokersim_has_libclang)
 if(NOT BROKERSIM_CLANG_PYTHON)
     message(STATUS "python3-clang is missing: no mutation testing")
+    add_subdirectory(sample)
     return()
 endif()
 

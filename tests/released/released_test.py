@@ -1,7 +1,5 @@
 """What a release wrote opens with every later one, and what its scripts call still answers.
 
-  released_test.py BROKERSIM BROKERD PROGRAM ROOT [TEST...]
-
 Each folder beside this file holds what the users of one release have on their disks. It is never
 changed. A format with a new version adds samples in a folder of its own; test_formats fails until
 it does. A promise that is given up on purpose loses its test or its sample in the commit that says
@@ -16,19 +14,18 @@ import shutil
 import signal
 import socket
 import subprocess
-import sys
 import tarfile
-import tempfile
 import time
-import unittest
 
+import pytest
+
+from environment import BROKERD, BROKERSIM, BUILD, ROOT, missing
 from shapes import changed_values, documents, missing_fields, missing_words
 
-BROKERSIM, BROKERD, PROGRAM, ROOT = (os.path.abspath(word) for word in sys.argv[1:5])
 HERE = pathlib.Path(__file__).resolve().parent
 FIRST = HERE / "d0b4304"
 REPLAYED = r"(?m)^(identical|same failure|gone)"
-PLANTED = pathlib.Path(BROKERSIM).parent / "mutants/brokersim-write-skipped-promise-kept"
+PROGRAM = BUILD / "tests/released/released_program"
 
 
 def call(*words, cwd, program=BROKERSIM):
@@ -39,26 +36,25 @@ def call(*words, cwd, program=BROKERSIM):
                           env=environment | {"NO_COLOR": "1"})
 
 
-class Released(unittest.TestCase):
+class Released:
     """A copy of the samples, which commands may write to."""
 
-    def setUp(self):
-        folder = tempfile.TemporaryDirectory(prefix="brokersim-released-")
-        self.addCleanup(folder.cleanup)
-        self.there = pathlib.Path(folder.name) / "samples"
-        self.out = pathlib.Path(folder.name) / "out"
+    @pytest.fixture(autouse=True)
+    def set_up(self, tmp_path):
+        self.there = tmp_path / "samples"
+        self.out = tmp_path / "out"
         shutil.copytree(FIRST, self.there)
         self.out.mkdir()
 
     def call(self, *words, codes=(0,), says="^"):
         done = call(*words, cwd=self.there)
         told = f"{words}: exit {done.returncode}\n{done.stdout[-600:]}{done.stderr[-1500:]}"
-        self.assertIn(done.returncode, codes, told)
-        self.assertRegex(done.stdout + done.stderr, says, told)
+        assert done.returncode in codes, told
+        assert re.search(says, done.stdout + done.stderr), told
         return done
 
 
-class Bundles(Released):
+class TestBundles(Released):
     def check_bundle(self, name, message):
         # Another release may fail in another way, or no more, but it judges the run.
         self.call("replay", name, codes=(0, 1), says=REPLAYED)
@@ -73,20 +69,20 @@ class Bundles(Released):
     def test_of_the_sound_broker(self):
         self.check_bundle("bundle", "1/0")
 
-    @unittest.skipUnless(PLANTED.exists(), "the planted bugs are not built")
+    @pytest.mark.targets("mutants")
     def test_of_a_planted_bug(self):
         self.check_bundle("bundle-planted", "1/70")
 
     def test_message_as_the_history_names_it(self):
         message = "e1f38bca64150137/1/0"
-        self.assertIn(message, (self.there / "bundle/history.jsonl").read_text())
+        assert message in (self.there / "bundle/history.jsonl").read_text()
         self.call("explain", "bundle", "--message", message, says="1/0")
 
     def test_recorded_page_stays(self):
         page = (self.there / "bundle/report.html").read_bytes()
         for _ in range(2):
             self.call("report", "bundle", says="plays another run")
-            self.assertEqual((self.there / "bundle/report.recorded.html").read_bytes(), page)
+            assert (self.there / "bundle/report.recorded.html").read_bytes() == page
 
     def test_under_another_name(self):
         copy = self.out / "repro (1).json"
@@ -97,7 +93,7 @@ class Bundles(Released):
         self.call("regress", "--pins", "pins", says="as planted|skipped")
 
 
-class Campaigns(Released):
+class TestCampaigns(Released):
     def test_stopped_and_killed(self):
         for name in ("campaign-stopped", "campaign-killed"):
             self.call("status", name, says="chunks of 12")
@@ -109,53 +105,53 @@ class Campaigns(Released):
     def test_shards(self):
         merged = self.call("merge", "shard-1", "shard-2", "--out", self.out / "merged", "--known",
                            "known-findings.json", says="384 seeds in 8 chunks: 384 pass")
-        self.assertIn("looks fixed, please close", merged.stderr)
+        assert "looks fixed, please close" in merged.stderr
 
     def test_probes(self):
         """Results store them by number. Newer probes come last, and count as missed."""
         self.call("merge", "shard-1", "--out", self.out / "merged", codes=(7,))
         before, now = (json.loads((folder / "summary.json").read_text())["probes_missed"]
                        for folder in (self.there / "shard-1", self.out / "merged"))
-        self.assertEqual(now[:len(before) + 1], [*before, "producer_clock_marked"])
+        assert now[:len(before) + 1] == [*before, "producer_clock_marked"]
 
 
-class Histories(Released):
+class TestHistories(Released):
     def test_verdicts(self):
         for path in sorted((self.there / "histories").glob("*.jsonl")):
             before = json.loads(path.with_suffix(".verdict.json").read_text())
             now = json.loads(call("check", path, "--json", cwd=self.there).stdout)
-            with self.subTest(path.name):
-                self.assertEqual(now["verdict"], before["verdict"])
-                self.assertEqual({one["code"] for one in now["anomalies"]},
-                                 {one["code"] for one in before["anomalies"]})
+            print("case:", path.name)
+            assert now["verdict"] == before["verdict"]
+            assert {one["code"] for one in now["anomalies"]} == \
+                {one["code"] for one in before["anomalies"]}
 
     def test_of_bundles(self):
         self.call("check", "bundle-planted/history.jsonl", codes=(1,), says="LOST_ACKED")
         self.call("check", "bundle/history.jsonl", codes=(0, 6))
 
 
-class Scenarios(Released):
+class TestScenarios(Released):
     def test_values(self):
         for path in sorted((self.there / "scenarios/s").iterdir()):
             recorded = (self.there / f"scenarios/{path.stem}.resolved.txt").read_text()
-            with self.subTest(path.name):
-                self.call("scenario", "check", path, says="checked")
-                resolved = self.call("scenario", "show", path, "--resolved").stdout
-                changes = list(changed_values(json.loads(recorded), json.loads(resolved)))
-                self.assertEqual(changes, [])
+            print("case:", path.name)
+            self.call("scenario", "check", path, says="checked")
+            resolved = self.call("scenario", "show", path, "--resolved").stdout
+            changes = list(changed_values(json.loads(recorded), json.loads(resolved)))
+            assert changes == []
 
     def test_all_run(self):
         self.call("run", "scenarios/s", "--seeds", 1, "-q", "--out", self.out,
                   says=" 0 not as expected")
 
 
-class Scripts(Released):
+class TestScripts(Released):
     """The JSON that scripts read, and the options that they pass."""
 
     def check_fields(self, name, printed):
-        with self.subTest(name):
-            recorded = (self.there / f"lines/{name}.fields").read_text()
-            self.assertEqual(list(missing_fields(recorded, printed)), [])
+        print("case:", name)
+        recorded = (self.there / f"lines/{name}.fields").read_text()
+        assert list(missing_fields(recorded, printed)) == []
 
     def test_json_lines(self):
         commented = "scenarios/s/with-comments.jsonc"
@@ -177,7 +173,7 @@ class Scripts(Released):
         self.check_fields("run-many", "\n".join(many.splitlines()[-3:]))
         self.check_fields("mutants-list", call("mutants", "list", "--json", cwd=ROOT).stdout)
 
-    @unittest.skipUnless(PLANTED.exists(), "the planted bugs are not built")
+    @pytest.mark.targets("mutants")
     def test_json_lines_of_planted_bugs(self):
         self.check_fields("mutants", call("mutants", "run", "M43", "--campaigns", 1, "--json",
                                           "--out", self.out / "mutants", cwd=ROOT).stdout)
@@ -186,7 +182,7 @@ class Scripts(Released):
              "-j", 1, "--out", planted, "--progress", "none", cwd=ROOT)
         self.check_fields("summary-planted", (planted / "summary.json").read_text())
 
-    def test_files_of_a_campaign(self):
+    def test_campaign_files(self):
         folder = self.out / "campaign"
         self.call("campaign", "scenarios/fails", "scenarios/s/with-comments.jsonc", "--seeds", 64,
                   "--seed", 1, "-j", 1, "--no-canaries", "--out", folder, "--progress", "none",
@@ -201,22 +197,24 @@ class Scripts(Released):
             program = BROKERD if path.stem == "brokerd" else BROKERSIM
             command = [] if path.stem in ("brokerd", "brokersim") else path.stem.split("+")
             printed = call(*command, "--help", cwd=self.there, program=program)
-            with self.subTest(path.stem):
-                self.assertEqual(missing_words(path.read_text(), printed.stdout + printed.stderr),
-                                 [])
+            print("case:", path.stem)
+            assert missing_words(path.read_text(), printed.stdout + printed.stderr) == []
 
+    @pytest.mark.targets("released_program")
     def test_program(self):
         """A program that was written against the headers compiles with this build, and runs."""
         done = call("scenarios/library/bench/standard.json", FIRST / "histories/clean.jsonl",
                     program=PROGRAM, cwd=ROOT)
-        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        assert done.returncode == 0, done.stdout + done.stderr
 
 
-@unittest.skipUnless(shutil.which("kcat"), "kcat is not installed")
-class DataFolders(Released):
+@pytest.mark.packages("kcat")
+class TestDataFolders(Released):
     """Folders of brokerd that was stopped, killed, and restarted with elections in between."""
 
     def read_back(self, name):
+        if not shutil.which("kcat"):
+            missing("kcat")
         with tarfile.open(self.there / f"brokerd-{name}.tar.xz") as archive:
             archive.extractall(self.there)
         with socket.socket() as free:
@@ -236,17 +234,16 @@ class DataFolders(Released):
                      "-f", "%p %o %s\n"], capture_output=True, text=True, timeout=60, check=False)
             finally:
                 broker.send_signal(signal.SIGTERM)
-            self.assertEqual(broker.wait(timeout=30), 0, log.read_text())
+            assert broker.wait(timeout=30) == 0, log.read_text()
         return sorted(read.stdout.splitlines(), key=lambda line: int(line.split()[0]))
 
-    def test_messages_and_offsets(self):
-        for name in ("clean", "killed", "restarted"):
-            with self.subTest(name):
-                recorded = (self.there / f"brokerd-{name}.read").read_text().splitlines()
-                self.assertEqual(self.read_back(name), recorded)
+    @pytest.mark.parametrize("name", ["clean", "killed", "restarted"])
+    def test_messages_and_offsets(self, name):
+        recorded = (self.there / f"brokerd-{name}.read").read_text().splitlines()
+        assert self.read_back(name) == recorded
 
 
-class Formats(Released):
+class TestFormats(Released):
     def versions_of(self, folder):
         """The format versions of all JSON files below a folder, as KIND VERSION."""
         found = set()
@@ -274,8 +271,4 @@ class Formats(Released):
             if release.is_dir() and release.name != "__pycache__":
                 samples |= self.versions_of(release)
         new = self.versions_of(self.out / "now") - samples
-        self.assertEqual(new, set(), "add a sample of this version to a folder in tests/released")
-
-
-if __name__ == "__main__":
-    unittest.main(argv=[sys.argv[0], *sys.argv[5:]], verbosity=2)
+        assert new == set(), "add a sample of this version to a folder in tests/released"

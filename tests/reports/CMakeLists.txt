@@ -23,8 +23,5 @@ target_compile_definitions(test_reports PRIVATE
 add_executable(judge_bench EXCLUDE_FROM_ALL judge_bench.cpp)
 target_link_libraries(judge_bench PRIVATE brokersim::reports)
 
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
-add_test(NAME "reports: the picture of a run in a browser"
-    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/picture_test.py
-            $<TARGET_FILE:brokersim> ${PROJECT_SOURCE_DIR})
-set_tests_properties("reports: the picture of a run in a browser" PROPERTIES TIMEOUT 1800 COST 25)
+# The picture of a run in a browser.
+brokersim_pytest(SECOND_TIER TARGETS brokersim mutants PACKAGES chromium-headless-shell)

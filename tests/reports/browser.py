@@ -8,7 +8,8 @@ import re
 import shutil
 import subprocess
 import tempfile
-import unittest
+
+from environment import missing
 
 PATIENCE = 120
 # Written at the end of a page: runs the script of a test, and leaves its answer in the page.
@@ -35,13 +36,7 @@ window.addEventListener("load", () => {
 def chromium():
     """The program; skips the test without it, and fails it where CI is set."""
     names = ("chromium-headless-shell", "chromium", "chromium-browser")  # the fastest first
-    found = next(filter(None, map(shutil.which, names)), None)
-    if found is None:
-        missing = "chromium is not installed; ./dev test installs it"
-        if os.environ.get("CI"):
-            raise AssertionError(missing)
-        raise unittest.SkipTest(missing)
-    return found
+    return next(filter(None, map(shutil.which, names)), None) or missing("chromium")
 
 
 def open_page(page, fragment="", script="return null;", width=1200, height=900, shot=None):

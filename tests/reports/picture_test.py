@@ -1,34 +1,30 @@
 """The picture of a run in a browser: it shows the failure, and keys, filters and links work.
 
-  picture_test.py BROKERSIM SOURCE_DIR
-
 Without the planted bugs, or without chromium, cases are skipped; where the environment variable CI
 is set, a missing chromium fails them.
 """
 
 import json
 import os
-import pathlib
 import re
 import subprocess
 import sys
-import tempfile
-import unittest
+
+import pytest
 
 import browser
+from environment import BROKERSIM, ROOT
 
-EXE, ROOT = sys.argv[1:3]
-FOLDER = tempfile.TemporaryDirectory(prefix="brokersim-picture-")
 PLANTED = "incident-a-inline-wal-skipped"
 
 
-def report(name, *arguments, cwd=ROOT):
+def report(tmp_path, name, *arguments, cwd=ROOT):
     """Writes the report of a run, and returns its path."""
-    out = pathlib.Path(FOLDER.name) / f"{name}.html"
-    done = subprocess.run([EXE, "report", *arguments, "--out", str(out)], cwd=cwd, check=False,
-                          capture_output=True, text=True, timeout=600)
+    out = tmp_path / f"{name}.html"
+    done = subprocess.run([BROKERSIM, "report", *arguments, "--out", str(out)], cwd=cwd,
+                          check=False, capture_output=True, text=True, timeout=600)
     if done.returncode == 77:
-        raise unittest.SkipTest(done.stderr)
+        pytest.skip(done.stderr)
     if done.returncode != 0:
         raise AssertionError(f"report exits with {done.returncode}: {done.stderr}")
     return out
@@ -36,8 +32,8 @@ def report(name, *arguments, cwd=ROOT):
 
 def replay(*arguments):
     """What `replay` says about a run."""
-    done = subprocess.run([EXE, "replay", *arguments], cwd=ROOT, check=False, capture_output=True,
-                          text=True, timeout=600)
+    done = subprocess.run([BROKERSIM, "replay", *arguments], cwd=ROOT, check=False,
+                          capture_output=True, text=True, timeout=600)
     return done.stdout + done.stderr
 
 
@@ -54,12 +50,12 @@ def see(page, script, fragment="", **more):
     return seen
 
 
-class Failure(unittest.TestCase):
+class TestFailure:
     """A planted bug that loses acknowledged messages."""
 
-    @classmethod
-    def setUpClass(cls):
-        cls.page = report("planted", PLANTED, "--seed", "1")
+    @pytest.fixture(autouse=True)
+    def set_up(self, tmp_path):
+        self.page = report(tmp_path, "planted", PLANTED, "--seed", "1")
 
     def see(self, script, fragment="", **more):
         return see(self.page, script, fragment, **more)
@@ -67,9 +63,9 @@ class Failure(unittest.TestCase):
     def test_the_headline_says_what_clients_lost_then_the_rule_then_why(self):
         seen = self.see("return [text('h1'), ...[...document.querySelectorAll('h1 ~ p')].slice("
                         "0, 2).map((p) => p.textContent)];")
-        self.assertRegex(seen[0], r"fail \d+ acknowledged messages? lost")
-        self.assertRegex(seen[1], r"First broken rule, event \d+, .* R\d+: ")
-        self.assertRegex(seen[2], r"Why: message \d+/\d+: n\d sent success")
+        assert re.search(r"fail \d+ acknowledged messages? lost", seen[0])
+        assert re.search(r"First broken rule, event \d+, .* R\d+: ", seen[1])
+        assert re.search(r"Why: message \d+/\d+: n\d sent success", seen[2])
 
     def test_the_broken_rule_is_marked_and_selected(self):
         seen = self.see("""
@@ -77,10 +73,10 @@ class Failure(unittest.TestCase):
             return {rule: mark.dataset.rule, event: mark.dataset.event, now: text(".now"),
                 stations: [...document.querySelectorAll(".word")].map((one) => one.textContent)};
         """)
-        self.assertIn(f"event {seen['event']},", seen["now"])
-        self.assertIn(f"broken rule {seen['rule']}:", seen["now"])
-        self.assertIn("sent", seen["stations"])
-        self.assertIn("acked", seen["stations"])
+        assert f"event {seen['event']}," in seen["now"]
+        assert f"broken rule {seen['rule']}:" in seen["now"]
+        assert "sent" in seen["stations"]
+        assert "acked" in seen["stations"]
 
     def test_a_reader_steps_from_the_first_event_to_the_failure(self):
         seen = self.see("""
@@ -97,12 +93,12 @@ class Failure(unittest.TestCase):
             press("f");
             return {mark, passed, last, found: now(), texts: text(".now")};
         """)
-        self.assertEqual(seen["passed"][-1], seen["mark"])
+        assert seen["passed"][-1] == seen["mark"]
         numbers = [int(one) for one in seen["passed"]]
-        self.assertEqual(numbers, sorted(set(numbers)), "each step leads to a later event")
-        self.assertNotEqual(seen["last"], seen["mark"])
-        self.assertEqual(seen["found"], seen["mark"])
-        self.assertIn("broken rule", seen["texts"])
+        assert numbers == sorted(set(numbers)), "each step leads to a later event"
+        assert seen["last"] != seen["mark"]
+        assert seen["found"] == seen["mark"]
+        assert "broken rule" in seen["texts"]
 
     def test_the_life_of_a_message_leaves_the_names_of_the_lanes_free(self):
         seen = self.see("""
@@ -117,7 +113,7 @@ class Failure(unittest.TestCase):
             }
             return gaps;
         """)
-        self.assertGreaterEqual(min(seen), 0)
+        assert min(seen) >= 0
 
     def test_a_print_is_drawn_wide_whatever_the_window(self):
         seen = self.see("""
@@ -127,8 +123,8 @@ class Failure(unittest.TestCase):
                 return width();
             });
         """, width=600)
-        self.assertLess(seen[0], 600)
-        self.assertEqual(seen[1:], [1100, 1100, seen[0]])
+        assert seen[0] < 600
+        assert seen[1:] == [1100, 1100, seen[0]]
 
     def test_a_link_opens_the_same_event_and_filters(self):
         first = self.see("""
@@ -136,9 +132,9 @@ class Failure(unittest.TestCase):
             return {link: location.hash, now: text(".now")};
         """)
         again = self.see("return {link: location.hash, now: text('.now')};", first["link"])
-        self.assertEqual(again["now"], first["now"])
-        self.assertEqual(re.findall("event=[0-9]+", again["link"]),
-                         re.findall("event=[0-9]+", first["link"]))
+        assert again["now"] == first["now"]
+        assert re.findall("event=[0-9]+", again["link"]) == \
+            re.findall("event=[0-9]+", first["link"])
 
     def test_a_link_that_names_no_filters_removes_them(self):
         seen = self.see("""
@@ -152,17 +148,17 @@ class Failure(unittest.TestCase):
             return [state(), go("#event=90&broker=1&heartbeats=1&scale=1&message="),
                 go("#event=90")];
         """)
-        self.assertEqual(seen[1], ["", "1", "0", True, True])
-        self.assertEqual(seen[2], seen[0])
+        assert seen[1] == ["", "1", "0", True, True]
+        assert seen[2] == seen[0]
 
     def test_links_with_nonsense_show_the_failure(self):
         for link in ("#event=99999999999", "#event=x&broker=77&partition=none&message=8/8/8",
                      "#from=9&to=3&event=-4", "#%%%"):
-            with self.subTest(link=link):
-                seen = self.see("return [text('.now'), document.querySelectorAll("
-                                "'.canvas svg').length];", link)
-                self.assertIn("broken rule", seen[0])
-                self.assertEqual(seen[1], 1)
+            print("case:", link)
+            seen = self.see("return [text('.now'), document.querySelectorAll("
+                            "'.canvas svg').length];", link)
+            assert "broken rule" in seen[0]
+            assert seen[1] == 1
 
     def test_the_message_filter_takes_names_and_says_which_do_not_exist(self):
         seen = self.see("""
@@ -178,9 +174,9 @@ class Failure(unittest.TestCase):
             enter("");
             return {one, refused, all: shown()};
         """)
-        self.assertGreater(seen["one"], 2)
-        self.assertIn("no message 77/12345", seen["refused"])
-        self.assertEqual(seen["all"], 0)
+        assert seen["one"] > 2
+        assert "no message 77/12345" in seen["refused"]
+        assert seen["all"] == 0
 
     def test_keys_work_before_anything_has_the_focus(self):
         seen = self.see("""
@@ -189,7 +185,7 @@ class Failure(unittest.TestCase):
                 new KeyboardEvent("keydown", {key: "ArrowRight", bubbles: true}));
             return [before, text(".now strong")];
         """)
-        self.assertNotEqual(seen[0], seen[1])
+        assert seen[0] != seen[1]
 
     def test_keys_work_on_buttons_but_not_in_fields(self):
         seen = self.see("""
@@ -200,39 +196,40 @@ class Failure(unittest.TestCase):
                 return before !== text(".now strong");
             });
         """)
-        self.assertEqual(seen, [True, False, False])
+        assert seen == [True, False, False]
 
     def test_it_fits_a_phone(self):
         seen = self.see("return [document.documentElement.scrollWidth, innerWidth,"
                         "document.querySelector('.canvas svg').getBoundingClientRect().width];",
                         width=500)
-        self.assertLessEqual(seen[0], seen[1])
-        self.assertLessEqual(seen[2], seen[1])
+        assert seen[0] <= seen[1]
+        assert seen[2] <= seen[1]
 
     def test_nothing_is_fetched_and_a_drawing_stands_in_without_scripts(self):
         text = self.page.read_text()
-        self.assertNotRegex(text, r"(?:src|href)=\"(?!#)")
-        self.assertNotRegex(text, r"@import|url\(")
+        assert not re.search(r"(?:src|href)=\"(?!#)", text)
+        assert not re.search(r"@import|url\(", text)
         still = text[text.index('<div id="picture">'):text.index('<script type="application/json"')]
-        self.assertIn("<svg", still)
+        assert "<svg" in still
 
 
-class Standstill(unittest.TestCase):
+class TestStandstill:
     """A planted bug after which a broker answers no more requests; connections were reset."""
 
-    @classmethod
-    def setUpClass(cls):
-        cls.page = report("standstill", "admission-leaks", "--seed", "0x910a2dec89025cc1")
+    @pytest.fixture(autouse=True)
+    def set_up(self, tmp_path):
+        self.page = report(tmp_path, "standstill", "admission-leaks", "--seed",
+                           "0x910a2dec89025cc1")
 
     def test_the_deadline_is_marked_and_the_waiting_message_is_drawn(self):
         seen = see(self.page, """return [document.querySelector(".broken.first").dataset.rule,
             text(".now"), text(".word")];""")
-        self.assertEqual(seen[0], "L2")
-        self.assertIn("broken rule L2", seen[1])
-        self.assertIn(seen[2], ("sent", "received"))
+        assert seen[0] == "L2"
+        assert "broken rule L2" in seen[1]
+        assert seen[2] in ("sent", "received")
 
     def test_the_headline_says_so(self):
-        self.assertIn("the cluster did not recover", see(self.page, "return text('h1');"))
+        assert "the cluster did not recover" in see(self.page, "return text('h1');")
 
     def test_no_label_is_cut_at_the_right_edge(self):
         seen = see(self.page, """
@@ -246,13 +243,13 @@ class Standstill(unittest.TestCase):
             }
             return beyond;
         """, width=500)
-        self.assertEqual(seen, [])
+        assert seen == []
 
     def test_a_fault_that_is_over_has_an_end(self):
         data, _ = data_of(self.page)
         resets = [one for one in data["faults"] if one["kind"] == "reset" and one["effective"]]
-        self.assertGreater(len(resets), 5)
-        self.assertTrue(all(one["until"] >= one["at"] for one in resets), resets)
+        assert len(resets) > 5
+        assert all(one["until"] >= one["at"] for one in resets), resets
 
 
 SHAPES = """
@@ -261,16 +258,16 @@ SHAPES = """
 """
 
 
-class Cluster(unittest.TestCase):
+class TestCluster:
     """Runs of several brokers, without a planted bug."""
 
-    def test_each_copy_of_a_message_is_written_and_then_synced(self):
-        page = report("sound", "base-three-brokers", "--seed", "1")
+    def test_each_copy_of_a_message_is_written_and_then_synced(self, tmp_path):
+        page = report(tmp_path, "sound", "base-three-brokers", "--seed", "1")
         seen = see(page, SHAPES + "return [shapes('written'), shapes('synced')];", "#message=1/100")
-        self.assertEqual(seen, [3, 3])
+        assert seen == [3, 3]
 
-    def test_an_event_of_a_busy_run_opens_with_its_surroundings(self):
-        page = report("busy", "base-three-brokers", "--seed", "1")
+    def test_an_event_of_a_busy_run_opens_with_its_surroundings(self, tmp_path):
+        page = report(tmp_path, "busy", "base-three-brokers", "--seed", "1")
         seen = see(page, SHAPES + """
             const [, partition] = document.querySelectorAll(".controls select");
             const [beats] = document.querySelectorAll(".controls input[type=checkbox]");
@@ -284,14 +281,14 @@ class Cluster(unittest.TestCase):
             return [...counts, shapes("flight")];
         """, "#event=5000&message=1/100")
         one_message, other_partition, with_heartbeats, whole = seen
-        self.assertGreater(one_message, 3)
+        assert one_message > 3
         for near in (other_partition, with_heartbeats):
-            self.assertGreater(near, 20)
-            self.assertLess(near, 100)
-        self.assertGreater(whole, 500)
+            assert near > 20
+            assert near < 100
+        assert whole > 500
 
-    def test_brokers_without_a_replica_do_not_recover_and_each_lost_message_has_a_cross(self):
-        page = report("members", "joint-change-under-partition", "--seed", "1")
+    def test_only_replicas_recover_and_each_lost_message_has_a_cross(self, tmp_path):
+        page = report(tmp_path, "members", "joint-change-under-partition", "--seed", "1")
         data, _ = data_of(page)
         flights = data["flights"]
         lost = [took for took, partition, cargo in zip(
@@ -302,13 +299,13 @@ class Cluster(unittest.TestCase):
             return {roles: [...document.querySelectorAll(".role")].map((one) => one.textContent),
                 crosses: shapes("gone")};
         """, "#partition=orders/0&message=", width=500)
-        self.assertEqual(seen["roles"].count("no replica"), 2)
-        self.assertNotIn("recovers", seen["roles"])
-        self.assertGreater(len(lost), 100)
-        self.assertEqual(seen["crosses"], len(lost))
+        assert seen["roles"].count("no replica") == 2
+        assert "recovers" not in seen["roles"]
+        assert len(lost) > 100
+        assert seen["crosses"] == len(lost)
 
-    def test_a_deleted_replica_does_not_recover(self):
-        page = report("deleted", "topic-is-deleted-while-its-leader-dies", "--seed", "1")
+    def test_a_deleted_replica_does_not_recover(self, tmp_path):
+        page = report(tmp_path, "deleted", "topic-is-deleted-while-its-leader-dies", "--seed", "1")
         last_roles = see(page, SHAPES + """
             press("0");
             const lanes = new Map();  // by height: the role that is drawn last
@@ -318,58 +315,58 @@ class Cluster(unittest.TestCase):
             }
             return [...lanes.values()];
         """, "#partition=orders/0&message=")
-        self.assertEqual(last_roles[1:], ["no-replica"] * 3)  # after the lane of the clients
+        assert last_roles[1:] == ["no-replica"] * 3  # after the lane of the clients
 
-    def test_the_head_says_what_the_budget_excused_or_forbade(self):
+    def test_the_head_says_what_the_budget_excused_or_forbade(self, tmp_path):
         def head(scenario):
-            text = report(scenario, scenario, "--seed", "1").read_text()
+            text = report(tmp_path, scenario, scenario, "--seed", "1").read_text()
             return text[text.index("<h1>"):text.index('id="picture"')]
-        self.assertRegex(head("lying-majority-loses"), "(?s)BUDGET_EXCEEDED.*unavailable, excused")
-        self.assertIn("forbade the loss: damage budget", head("lying-majority-refused"))
+        assert re.search("(?s)BUDGET_EXCEEDED.*unavailable, excused", head("lying-majority-loses"))
+        assert "forbade the loss: damage budget" in head("lying-majority-refused")
 
-    def test_refusals_and_snapshot_replies_are_named(self):
+    def test_refusals_and_snapshot_replies_are_named(self, tmp_path):
         def cargos(scenario):
-            flights = data_of(report(scenario, scenario, "--seed", "1"))[0]["flights"]
+            flights = data_of(report(tmp_path, scenario, scenario, "--seed", "1"))[0]["flights"]
             return set(zip(flights["cargo"], flights["refused"]))
         produce_response, snapshot_reply = 1, 13
-        self.assertLess({(produce_response, 0), (produce_response, 1)}, cargos("disk-full"))
-        self.assertIn((snapshot_reply, 0), cargos("snapshot-behind-retention"))
+        assert {(produce_response, 0), (produce_response, 1)} < cargos("disk-full")
+        assert (snapshot_reply, 0) in cargos("snapshot-behind-retention")
 
-    def test_the_bar_of_a_fault_has_its_target_and_all_its_stages(self):
-        data, _ = data_of(report("stages", "floor-start-order", "--seed", "1"))
-        self.assertGreater(sum(data["events"]["time"][:data["faults"][0]["until"] + 1]), 1e6)
-        data, _ = data_of(report("target", "leader-leaves-the-group", "--seed", "1"))
-        self.assertEqual(data["faults"][0]["target"], "n1")
+    def test_the_bar_of_a_fault_has_its_target_and_all_its_stages(self, tmp_path):
+        data, _ = data_of(report(tmp_path, "stages", "floor-start-order", "--seed", "1"))
+        assert sum(data["events"]["time"][:data["faults"][0]["until"] + 1]) > 1e6
+        data, _ = data_of(report(tmp_path, "target", "leader-leaves-the-group", "--seed", "1"))
+        assert data["faults"][0]["target"] == "n1"
 
-    def test_a_refused_start_is_told(self):
+    def test_a_refused_start_is_told(self, tmp_path):
         run = ("bit-rot-hard-state", "--seed", "1")
-        self.assertIn("n2: could not start", replay(*run, "--log", "short"))
-        self.assertIn("n2 could not start at", report("refused", *run).read_text())
+        assert "n2: could not start" in replay(*run, "--log", "short")
+        assert "n2 could not start at" in report(tmp_path, "refused", *run).read_text()
 
-    def test_only_failures_can_be_shrunk(self):
+    def test_only_failures_can_be_shrunk(self, tmp_path):
         run = ("start-conflict-undeclared", "--seed", "1")
         text = replay(*run)
-        self.assertIn("VOID", text)
-        self.assertIn(" report ", text)
-        self.assertNotIn("shrink", text)
-        self.assertNotIn(" shrink ", report("void", *run).read_text())
+        assert "VOID" in text
+        assert " report " in text
+        assert "shrink" not in text
+        assert " shrink " not in report(tmp_path, "void", *run).read_text()
 
-    def test_commands_name_the_program_as_it_was_called(self):
-        scenario = pathlib.Path(ROOT).resolve() / "scenarios/library/base/base-three-brokers.json"
-        page = report("elsewhere", str(scenario), "--seed", "1", cwd=FOLDER.name)
-        self.assertTrue(see(page, "return text('.now code');").startswith(f"{EXE} replay "))
+    def test_commands_name_the_program_as_it_was_called(self, tmp_path):
+        scenario = ROOT / "scenarios/library/base/base-three-brokers.json"
+        page = report(tmp_path, "elsewhere", str(scenario), "--seed", "1", cwd=tmp_path)
+        assert see(page, "return text('.now code');").startswith(f"{BROKERSIM} replay ")
 
 
 def steps(values):
     return [now - before for before, now in zip([0, *values], values)]
 
 
-class Overwritten(unittest.TestCase):
+class TestOverwritten:
     """n1 appends a message as entry 5 and sends it; n2 truncates it, and sends another entry 5."""
 
-    @classmethod
-    def setUpClass(cls):
-        sound = report("data", "base-three-brokers", "--seed", "1")
+    @pytest.fixture(autouse=True)
+    def set_up(self, tmp_path):
+        sound = report(tmp_path, "data", "base-three-brokers", "--seed", "1")
         data, (begin, end) = data_of(sound)
         steps_of = ["appended", "appended", "truncated"]
         names = ["sent", "received", "admitted", "appended", "written", "synced", "committed",
@@ -393,42 +390,38 @@ class Overwritten(unittest.TestCase):
             "texts": {"0": "R1: one", "1": "R2: two"},
             "messages": {"producer": [1], "sequence": [7], "partition": [0]}})
         text = sound.read_text()
-        cls.page = pathlib.Path(FOLDER.name) / "overwritten.html"
-        cls.page.write_text(text[:begin] + json.dumps(data) + text[end:])
+        self.page = tmp_path / "overwritten.html"
+        self.page.write_text(text[:begin] + json.dumps(data) + text[end:])
 
     def test_the_life_of_a_message_has_no_appends_of_another_entry(self):
         seen = see(self.page, SHAPES + "return [shapes('append.term1'), shapes('append.term2')];")
-        self.assertEqual(seen, [1, 0])
+        assert seen == [1, 0]
 
     def test_the_first_broken_rule_stays_the_first_behind_a_filter(self):
         script = """return [...document.querySelectorAll(".broken text")].map(
             (one) => one.textContent);"""
-        self.assertEqual(see(self.page, script), ["R1 broken", "R2"])
-        self.assertEqual(see(self.page, script, "#broker=2"), ["R2"])
+        assert see(self.page, script) == ["R1 broken", "R2"]
+        assert see(self.page, script, "#broker=2") == ["R2"]
 
 
-class LongRun(unittest.TestCase):
+class TestLongRun:
     """A hundred thousand events."""
 
-    def test_it_stays_below_5_megabytes_and_opens_at_once(self):
-        scenario = pathlib.Path(FOLDER.name) / "long-run.json"
-        base = pathlib.Path(ROOT).resolve() / "scenarios/library/base/base-three-brokers.json"
+    def test_it_stays_below_5_megabytes_and_opens_at_once(self, tmp_path):
+        scenario = tmp_path / "long-run.json"
+        base = ROOT / "scenarios/library/base/base-three-brokers.json"
         scenario.write_text(json.dumps({
             "format": 1, "name": "long-run", "why": "A test.",
             "extends": os.path.relpath(base, scenario.parent.resolve()),
             "workload": {"messages": 8300, "rate": "1000/s"}}))
-        page = report("long", scenario, "--seed", "1")
-        self.assertLess(page.stat().st_size, 5_000_000)
+        page = report(tmp_path, "long", scenario, "--seed", "1")
+        assert page.stat().st_size < 5_000_000
         events = re.search(r"\d+ events", page.read_text()).group()
-        self.assertGreaterEqual(int(events.split()[0]), 100_000)
+        assert int(events.split()[0]) >= 100_000
         seen = browser.open_page(page, "", """
             const begin = performance.getEntriesByType("navigation")[0];
             return {shown: document.querySelectorAll(".canvas svg path").length,
                 ms: begin.loadEventStart - begin.startTime};
         """)
-        self.assertGreater(seen["shown"], 5)
+        assert seen["shown"] > 5
         print(f"{events}, {page.stat().st_size} bytes, {seen['ms']} ms to load", file=sys.stderr)
-
-
-if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1], verbosity=2)

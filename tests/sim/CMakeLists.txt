@@ -84,7 +84,7 @@ if(BROKERSIM_PLANTS)
 endif()
 
 if(TARGET brokersim_live)
-    brokersim_test(test_live SIM_HEADERS
+    brokersim_test(test_live SECOND_TIER SIM_HEADERS
         SOURCES live/broker_commands_test.cpp live/earlier_rounds_test.cpp live/playable_test.cpp
                 live/resend_bounds_test.cpp live/send_limit_test.cpp live/failover_test.cpp
                 live/foreign_topics_test.cpp live/stretch_test.cpp

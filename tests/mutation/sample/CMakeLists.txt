@@ -1,10 +1,12 @@
 # The tools on a small sample: the broker with switches takes two minutes to compile.
+brokersim_pytest(SECOND_TIER TARGETS sample_search PACKAGES clang-19 python3-clang-19)
+if(NOT BROKERSIM_CLANG_PYTHON)
+    return()
+endif()
+
 brokersim_with_switches(mutated_sample ${CMAKE_CURRENT_SOURCE_DIR}/sample.cpp)
 add_executable(sample_search ../search.cpp sample_run.cpp)
 target_link_libraries(sample_search PRIVATE mutated_sample brokersim::run)
 target_precompile_headers(sample_search REUSE_FROM brokersim_oracle)
 brokersim_compile_fast(sample_search)
 set_target_properties(sample_search PROPERTIES OUTPUT_NAME mutation_search)
-
-add_test(NAME "mutation: each mutation of a sample gets its outcome"
-    COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/mutation_test.py ${CMAKE_CURRENT_BINARY_DIR})

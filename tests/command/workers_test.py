@@ -1,0 +1,130 @@
+"""Campaigns whose worker processes crash, hang, are suspended, or disagree."""
+
+import os
+import shutil
+import signal
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+import pytest
+
+from environment import BROKERSIM, ROOT
+from support import campaign, run, summary
+
+
+def processor_ticks(pid):
+    """What a process has used, in hundredths of a second."""
+    fields = Path(f"/proc/{pid}/stat").read_text().rsplit(")", 1)[1].split()
+    return int(fields[11]) + int(fields[12])
+
+
+def with_worker(out, act, *arguments):
+    """Runs a slow campaign and does something to its first worker while that runs a seed."""
+    process = subprocess.Popen([BROKERSIM, "campaign", "scenarios/library/bench/standard.json",
+                                "--no-canaries", "-q", "-j", "1", "--seed", "3", "--out",
+                                str(out), *map(str, arguments)],
+                               cwd=ROOT, stderr=subprocess.PIPE, text=True)
+    while process.poll() is None:
+        time.sleep(0.02)
+        children = Path(f"/proc/{process.pid}/task/{process.pid}/children").read_text().split()
+        # It needs 1 or 2 until the first seed, and a second for all seeds.
+        if children and processor_ticks(children[0]) >= 10:
+            act(int(children[0]))
+            break
+    error = process.communicate(timeout=120)[1]
+    return process.returncode, error
+
+
+def suspend_all(worker):
+    """As Ctrl-Z and fg do, or a machine that sleeps."""
+    driver = int(Path(f"/proc/{worker}/stat").read_text().rsplit(")", 1)[1].split()[1])
+    for number in (signal.SIGSTOP, signal.SIGCONT):
+        for process in (driver, worker):
+            os.kill(process, number)
+        time.sleep(6 if number == signal.SIGSTOP else 0)
+
+
+@pytest.mark.second_tier
+def test_suspended_campaign(tmp_path):
+    code, error = with_worker(tmp_path / "suspended", suspend_all, "--seeds", 40, "--timeout", "1s")
+    assert code == 0, f"a campaign that was suspended finds no hang: {error}"
+
+
+@pytest.mark.second_tier
+def test_broken_workers(tmp_path):
+    code, error = with_worker(tmp_path / "segv", lambda pid: os.kill(pid, signal.SIGSEGV),
+                              "--seeds", 40)
+    found = summary(tmp_path / "segv")
+    assert code == 1 and found["seeds"] >= 40 and len(found["findings"]) == 1 and \
+        found["findings"][0]["signature"] == "CRASH/SIGSEGV/none" and \
+        found["findings"][0]["shortest"][0]["seed"].startswith("0x"), \
+        f"a worker that crashes is a finding with its seed, and the campaign goes on: {error}"
+    bundle = tmp_path / "segv" / found["findings"][0]["shortest"][0]["bundle"]
+    assert (bundle / "repro.json").exists(), "and has a bundle"
+    again = run("replay", bundle)
+    assert again.returncode == 4 and "now the run ends: pass" in again.stderr, \
+        "which replays: the crash came from outside, so it is not the seed's"
+    code, error = with_worker(tmp_path / "fast", lambda pid: os.kill(pid, signal.SIGSEGV),
+                              "--seeds", 40_000, "--fail-fast")
+    assert code == 1 and summary(tmp_path / "fast")["seeds"] < 40_000, \
+        f"--fail-fast ends it early: {error}"
+    code, error = with_worker(tmp_path / "stop", lambda pid: os.kill(pid, signal.SIGSTOP),
+                              "--seeds", 40, "--timeout", "1s")
+    assert code == 1 and "L5/hang.wall_limit/none" in error, \
+        f"a worker that hangs is a finding of its own: {error}"
+    for number in signal.SIGKILL, signal.SIGXCPU:
+        code, error = with_worker(tmp_path / number.name, lambda pid, by=number: os.kill(pid, by),
+                                  "--seeds", 40)
+        assert code == 0 and "trouble of the machine" in error and \
+            summary(tmp_path / number.name)["seeds"] >= 40, \
+            f"{number.name} is the machine's trouble, and the worker's chunk runs again: {error}"
+    small = campaign(tmp_path / "memory", "--seeds", 64, "--memory", 1, "-j", 1)
+    assert small.returncode == 75, "no memory is no finding: 75"
+
+
+def test_two_processes_disagree(tmp_path):
+    """A worker that answers otherwise, or dies, when its chunk runs again is exit 4.
+
+    If the limit of time has cut off the first run, there is nothing to compare.
+    """
+    folder = tmp_path / "bin"
+    (folder / "mutants").mkdir(parents=True)
+    shutil.copy(BROKERSIM, folder / "brokersim")
+    worker = folder / "mutants/brokersim-ack-on-write"
+    source = run("worker", input="source\n").stdout.strip()
+    for other, code in (("same", 0), ("hash", 4), ("death", 4), ("late", 1)):
+        worker.write_text(f"""#!{sys.executable}
+import json, os, signal, sys
+if sys.argv[1] != "worker":
+    sys.exit(42)
+other = "{other}" if os.environ.get("TZ") == "Pacific/Chatham" else "same"
+for line in sys.stdin:
+    if line == "source\\n":
+        print("{source}", flush=True)
+    if not line.startswith("run "):
+        continue
+    k = int(line.split()[2])
+    print("@", k, flush=True)
+    if other == "death":
+        os.kill(os.getpid(), signal.SIGSEGV)
+    seed = dict(v=1, type="seed", scenario="s", scenario_hash="h", mutant="ack-on-write", k=k,
+                seed="0x1", verdict="fail", expected=True, violated=["R16"], probes=[],
+                signature="ack-on-write:R16/x/none", events=1, virtual_ns=1, faults={{}},
+                trace_hash="2" if other == "hash" else "1")
+    if ("{other}", other) == ("late", "same"):
+        seed.update(verdict="inconclusive", expected=False, trace_hash="0")
+    print(json.dumps(seed), flush=True)
+    print("done", flush=True)
+""")
+        worker.chmod(0o755)
+        planted = "scenarios/library/canaries/ack-on-write.json"
+        result = subprocess.run([folder / "brokersim", "campaign", planted, "--seeds", "1", "-q",
+                                 "--out", tmp_path / f"twice-{other}"], cwd=ROOT,
+                                capture_output=True, text=True, timeout=100)
+        assert result.returncode == code and ("NOT DETERMINISTIC" in result.stderr) == \
+            (code == 4), f"the second process: {other}: {result.stderr}"
+    odd = subprocess.run([folder / "brokersim", "run", planted], cwd=ROOT, capture_output=True,
+                         text=True, timeout=100)
+    assert odd.returncode == 70, "a child that ends with an unknown code is an error of the harness"
