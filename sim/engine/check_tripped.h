@@ -1,4 +1,4 @@
-// CheckTripped: how a failed CHECK of the broker leaves the node object it happened in.
+// CheckTripped: the exception that turns a failed CHECK in a broker into a crash of that broker.
 #pragma once
 
 #include "broker_core/base/check.h"
@@ -7,8 +7,8 @@
 
 namespace brokersim {
 
-/// Thrown by the handler that a run installs: the node's process ends, the run continues. Thrown
-/// outside a node's step it is a bug of the harness and ends the program.
+/// Thrown by the CHECK handler that a run installs. It ends the node's process, and the run
+/// continues. Outside a node's step it is a bug of the harness and ends the program.
 struct CheckTripped final : std::exception {
     explicit CheckTripped(const broker::CheckFailure& check_failure) : failure{check_failure} {}
     [[nodiscard]] const char* what() const noexcept override { return failure.condition; }

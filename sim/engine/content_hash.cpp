@@ -1,4 +1,5 @@
-// One multiplication of 64 by 64 bits for each block, in two lanes that overlap in the processor.
+// One 64 x 64 bit multiplication per block, in two independent lanes that the processor can
+// overlap.
 #include "sim/engine/content_hash.h"
 
 #include <algorithm>

@@ -7,8 +7,8 @@
 
 namespace brokersim {
 
-/// Depends only on content and length, on every machine. A run hashes each byte on every link, on
-/// every disk and in every memory, so this takes 32 bytes in a step; hash_bytes() takes 8.
+/// A hash that depends only on the bytes, and is the same on every machine. A run hashes every byte
+/// that it sends or stores, so this one consumes 32 bytes per step where hash_bytes() consumes 8.
 std::uint64_t content_hash(broker::ByteSpan bytes);
 
 }  // namespace brokersim

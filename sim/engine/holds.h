@@ -1,6 +1,5 @@
-// What holds a machine or its disk back, and until when: overlapping faults of one kind, each with
-// its own end. The latest end decides how long something waits, and every fault among them counts
-// as effective.
+// Holds: the overlapping faults that pause one machine or stall its disk, each with its own end
+// time. Work waits until the latest end, and all of these faults count as effective.
 #pragma once
 
 #include "broker_core/base/time.h"
@@ -16,12 +15,12 @@ using broker::Time;
 class Holds {
 public:
     void add(std::uint32_t element, Time until) { holds_.push_back(Hold{element, until}); }
-    /// Removes the hold of an element before its end. Returns whether there was one.
+    /// Removes the hold of a fault early. Returns whether the fault had one.
     bool remove(std::uint32_t element) {
         return std::erase_if(holds_, [=](const Hold& hold) { return hold.element == element; }) > 0;
     }
     void clear() { holds_.clear(); }
-    /// The latest end; Time::never() if one of them ends only by being removed.
+    /// The latest end of all holds; Time::never() if a hold lasts until it is removed.
     [[nodiscard]] Time until() const {
         Time latest{INT64_MIN};
         for (const Hold& hold : holds_) {

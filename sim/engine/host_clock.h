@@ -1,8 +1,8 @@
-// The two clocks of a host against virtual time, and how faults change them.
+// HostClock: maps virtual time to a host's monotonic and wall clocks, including clock faults.
 //
-// Monotonic and wall clock each run at its own rate and may be made to stand. The wall clock can
-// also be set to another time. The monotonic clock never goes back, whatever happens. When a fault
-// ends, time gained through a rate stays; an offset is removed.
+// Each clock runs at its own rate and can be stopped. The wall clock can also be set to another
+// time; the monotonic clock never goes back. When a fault ends, its offset is removed, but time
+// that a clock gained or lost by drift stays.
 #pragma once
 
 #include "broker_core/base/fifo.h"
@@ -25,7 +25,7 @@ struct ClockChange {
     bool wall_stands = false;
     bool monotonic_stands = false;
 
-    /// Whether it changes what any clock shows.
+    /// Whether this change affects either clock at all.
     [[nodiscard]] bool matters() const {
         return wall_offset != Duration{} || wall_ppm != 0 || monotonic_ppm != 0 || wall_stands ||
                monotonic_stands;
@@ -40,7 +40,7 @@ public:
         if (changed()) [[unlikely]] {
             return changed_at(now);
         }
-        // Both lines begin at the same time and have the same rate.
+        // Without faults, both clocks have the same rate, so their difference is constant.
         Time const monotonic = monotonic_.at(now);
         return broker::Instant{monotonic, monotonic + (wall_.value - monotonic_.value)};
     }
@@ -54,7 +54,7 @@ public:
     [[nodiscard]] bool changed() const { return !changes_.empty(); }
     void begin(Time now, const ClockChange& change);
     void end(Time now, std::uint32_t element);
-    /// Calls `mark` with every element that changes what is shown; once per element.
+    /// Calls `mark` once for each active fault that affects a clock and was not reported before.
     template <class Mark>
     void credit(Mark mark) {
         for (; credited_ < changes_.size(); ++credited_) {
@@ -90,7 +90,8 @@ private:
         void turn(Time now, std::int32_t to_ppm);
     };
 
-    /// Of the active changes. Jumps last until the heal phase, so a long run has thousands.
+    /// The sum of the active changes, cached because a long run has thousands: clock jumps stay
+    /// active until the heal phase.
     struct Sum {
         Duration wall_offset;
         std::int32_t wall_ppm = 0;
@@ -110,7 +111,7 @@ private:
     broker::Fifo<ClockChange> changes_;
     Sum sum_;
     std::size_t credited_ = 0;
-    Time stood_at_;  // what the wall clock shows while it is stopped
+    Time stood_at_;  // the reading of the wall clock while it is stopped
 };
 
 }  // namespace brokersim

@@ -1,7 +1,7 @@
-// IndexSet: some rows of a table, by their indexes.
+// IndexSet: a set of small indexes, stored as a bitmap.
 //
-// A plan has thousands of elements and a client hundreds of partitions, each with a large state,
-// and an event concerns a few of them.
+// A plan has thousands of elements and a client hundreds of partitions, each with a large state.
+// The set lets an event visit only the few that it concerns.
 #pragma once
 
 #include <bit>
@@ -24,7 +24,7 @@ public:
         }
     }
 
-    /// Visits them in ascending order. `visit` may add and remove indexes.
+    /// Visits the indexes in ascending order. `visit` may add and remove indexes.
     template <class Visit>
     void for_each(Visit visit) const {
         for (std::uint32_t next = 0; next / word_bits < words_.size();) {

@@ -1,8 +1,9 @@
 // Metrics of a run: the brokers' gauges sampled on virtual time, in a fixed number of samples.
 //
-// Sampling has no effect on the run: it schedules no event and folds into no hash. When the buffer
-// is full, every second sample is dropped and the interval doubles, so that a run of any length
-// keeps between half and all of them, evenly spaced. No allocation after construction.
+// Sampling has no effect on the run: it schedules no event and changes no hash. When the buffer is
+// full, every second sample is dropped and the interval doubles. So even the longest run keeps its
+// samples evenly spaced, and the buffer at least half full. Nothing is allocated after
+// construction.
 #pragma once
 
 #include "broker_core/broker/metrics.h"
@@ -17,8 +18,8 @@ namespace brokersim {
 using broker::Duration;
 using broker::Time;
 
-/// One instant of the whole cluster: gauges and counters summed over the brokers that are up,
-/// counters also over earlier incarnations.
+/// The metrics of the whole cluster at one instant. Gauges and counters are summed over the brokers
+/// that are up; counters also include earlier incarnations.
 struct MetricsSample {
     Time at;
     broker::NodeMetrics cluster;
@@ -28,7 +29,7 @@ class MetricsSampler {
 public:
     static constexpr std::size_t samples_max = 64;
 
-    /// interval: of the first samples_max samples.
+    /// interval: the initial time between samples.
     explicit MetricsSampler(Duration interval) : interval_{interval} {}
 
     [[nodiscard]] bool due(Time now) const { return now >= next_; }
@@ -72,7 +73,7 @@ MetricsSummary summarize(const MetricsSampler& sampler, const broker::NodeMetric
 
 /// One JSON object; gauges as [mean, max], times in microseconds.
 std::string metrics_json(const MetricsSummary& summary);
-/// A few lines for people.
+/// The summary as a few lines of readable text.
 std::string metrics_text(const MetricsSummary& summary);
 
 }  // namespace brokersim

@@ -17,13 +17,13 @@ using broker::Time;
 class ProcessTimers {
 public:
     struct Timer {
-        Time deadline = Time::never();  // that it serves, on the clock of the host
-        Time at = Time::never();        // of its event, in virtual time
+        Time deadline = Time::never();  // the requested deadline, on the host's clock
+        Time at = Time::never();        // when the event fires, in virtual time
         bool is_late = false;           // a fault has delayed it
-        std::uint32_t late_by = 0;      // the element of that fault
+        std::uint32_t late_by = 0;      // index of that fault in the plan
     };
 
-    /// The timer that the process waits for. It ignores earlier events.
+    /// The timer that the process waits for. Timer events before its time are ignored.
     [[nodiscard]] const Timer& next() const { return next_; }
     /// Requires timer.deadline < next().deadline.
     void add(const Timer& timer) {
@@ -32,7 +32,7 @@ public:
         }
         next_ = timer;
     }
-    /// Removes next(), and all others whose time has come.
+    /// Removes next(), and all other timers that are due at `now`.
     void expire(Time now) {
         next_ = Timer{};
         while (!later_.empty() && next_.at == Time::never()) {
@@ -40,7 +40,7 @@ public:
             later_.pop_back();
         }
     }
-    /// The process ignores the events of all timers so far.
+    /// Forgets all timers, so that the process ignores their events.
     void clear() {
         next_ = Timer{};
         later_.clear();

@@ -1,5 +1,5 @@
-// RunWatch: what a run tells its caller, who may end it. A result cannot depend on it, except that
-// a run which was ended says so.
+// RunWatch: lets the caller of a run follow its events and end it early. A watch cannot change a
+// result in any other way, and the result records that the run was ended.
 #pragma once
 
 #include "sim/engine/scheduler.h"
@@ -19,9 +19,9 @@ public:
     /// Whether the run must end before its next event.
     [[nodiscard]] virtual bool ends_run() const = 0;
     virtual void on_event(std::uint64_t event, Time now, const Work& work) = 0;
-    /// An invariant was violated for the first time in this run, in the event before.
+    /// The previous event caused the first violation of an invariant in this run.
     virtual void on_first_violation(std::string_view /*rule*/) {}
-    /// The last event is handled.
+    /// Called after the last event.
     virtual void on_end() = 0;
 };
 

@@ -1,9 +1,9 @@
 // The event queue of a run: virtual time, and one total order that depends on the seed.
 //
-// Order: time, then a tie-break drawn from the seed, then the order of scheduling. Events of one
-// instant therefore come in an order that no code can rely on, except those scheduled in_order(),
-// which keep theirs among themselves (first in first out, as on a connection). A tie-break depends
-// on its event alone, so that an additional event does not reorder the others.
+// Events are ordered by time, then by a tie-break drawn from the seed, then by the order of
+// scheduling. So no code can rely on the order of simultaneous events, except that those of
+// push_in_order() stay first in, first out. A tie-break depends only on its own event, so an
+// additional event does not reorder the others.
 #pragma once
 
 #include "broker_core/base/hash.h"
@@ -28,10 +28,10 @@ enum class WorkKind : std::uint8_t {
     request,        // target: connection; payload: frame, towards the broker
     unread,         // target: connection: its next waiting frame may be read
     response,       // target: connection; payload: frame, towards the client
-    connected,      // target: connection: the client is notified that it is open
-    refused,        // target: connection: or that no process listens
-    closed_client,  // target: connection: the client is notified that it broke
-    closed_node,    // target: connection: the broker is notified
+    connected,      // target: connection: the client learns that it is open
+    refused,        // target: connection: the client learns that no process listens
+    closed_client,  // target: connection: the client learns that it broke
+    closed_node,    // target: connection: the broker learns that it broke
     client_timer,   // target: client
     resume,         // target: host: its pause is over
     backlog,        // target: host: its step is over, it can take the next event
@@ -41,7 +41,7 @@ enum class WorkKind : std::uint8_t {
 };
 inline constexpr std::size_t work_kinds = static_cast<std::size_t>(WorkKind::phase) + 1;
 
-/// One scheduled event, as plain data. Work for an earlier `incarnation` is void.
+/// One scheduled event, as plain data. Work for an earlier `incarnation` of a process is dropped.
 struct Work {
     WorkKind kind = WorkKind::phase;
     std::uint32_t target = 0;
@@ -54,7 +54,7 @@ public:
     explicit Scheduler(std::uint64_t seed) : ties_{broker::mix64(seed)} {}
 
     /// Tie-breaks of work scheduled from now on are drawn from another seed.
-    void take_other_ties(std::uint64_t seed) { ties_ = broker::mix64(seed); }
+    void reseed_ties(std::uint64_t seed) { ties_ = broker::mix64(seed); }
 
     [[nodiscard]] Time now() const { return now_; }
     [[nodiscard]] bool empty() const { return soon_count_ == 0 && heap_.empty(); }
@@ -68,19 +68,20 @@ public:
         std::uint64_t const tie = broker::mix64(broker::fold64(ties_ ^ when, who)) >> tie_shift;
         insert(at, tie << sequence_bits, work);
     }
-    /// Schedules before everything drawn for the same instant, after earlier in-order work of it.
+    /// Schedules `work` before all push() events of the same instant, and after its earlier
+    /// push_in_order() events.
     void push_in_order(Time at, const Work& work) { insert(at, 0, work); }
 
-    /// The next work; moves time to it. Requires !empty().
+    /// Removes the next event and advances the time to it. Requires !empty().
     Work pop() {
         Item const item = heap_is_next() ? take_from_heap() : soon_[--soon_count_];
         now_ = item.at;
         ++events_;
         return item.work;
     }
-    /// Moves time on without an event, as in a live run. Not beyond next_time().
+    /// Advances the time without an event, for live runs. Requires now <= next_time().
     void pass_to(Time now) { now_ = std::max(now_, now); }
-    /// Delays the scheduled work for which `is_delayed` holds, as in a live run.
+    /// Delays all scheduled work for which `is_delayed` returns true. For live runs.
     template <class IsDelayed>
     void postpone(Duration by, IsDelayed is_delayed) {
         std::vector<Item> items = std::exchange(heap_, {});
@@ -155,14 +156,15 @@ private:
                (!heap_.empty() && Later{}(soon_[soon_count_ - 1], heap_.front()));
     }
 
-    std::uint64_t ties_;  // decides them
-    // Most events are due within milliseconds, but the queue is full of timeouts and faults that
-    // are not. A short sorted list lets the former bypass the heap; the order is the same.
+    std::uint64_t ties_;  // seed of the tie-breaks
+    // Most events are due within milliseconds, but the queue is full of later timeouts and faults.
+    // This short sorted list lets near events bypass the heap; the order is the same.
     std::array<Item, soon_max> soon_{};  // the earliest is last
     std::size_t soon_count_ = 0;
     std::vector<Item> heap_;
-    // A plan schedules thousands of faults at once, which would make the heap of the timers deep.
-    // Invariant: none of these comes before the first item of heap_, which then exists.
+    // A second heap for distant events: a plan schedules thousands of faults at once, which would
+    // make heap_ deep. Invariant: unless far_ is empty, heap_ has an item that precedes all of
+    // far_.
     std::vector<Item> far_;
     std::uint64_t sequence_ = 0;  // < 2^40 in any run
     std::uint64_t events_ = 0;

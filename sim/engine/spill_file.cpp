@@ -1,4 +1,4 @@
-// Extents of similar sizes take the same room, so that one can take the place of another.
+// Extents are rounded up to size classes, so that a released extent can be reused.
 #include "sim/engine/spill_file.h"
 
 #include <algorithm>
@@ -20,7 +20,7 @@ SpillFile::Extent::~Extent() {
     try {
         file_->released_[size_class_of(size_bytes_)].push_back(offset_);
     } catch (const std::bad_alloc&) {
-        // The room stays unused. A run that is out of memory must still end with its own error.
+        // The space stays unused: a run that is out of memory must still report its own error.
     }
 }
 

@@ -17,7 +17,7 @@ namespace brokersim {
 /// bytes. Extents share the ownership of their file, so make it with std::make_shared.
 class SpillFile : public std::enable_shared_from_this<SpillFile> {
 public:
-    /// Bytes in the file, until this object ends.
+    /// A range of bytes in the file. The destructor releases it for reuse.
     class Extent {
     public:
         Extent(std::shared_ptr<SpillFile> file, std::uint64_t offset, std::size_t size_bytes)
@@ -44,13 +44,13 @@ public:
     SpillFile& operator=(const SpillFile&) = delete;
     virtual ~SpillFile() = default;
 
-    /// nullptr if the file cannot take the bytes.
+    /// Writes the bytes to a new extent. Returns nullptr if the write fails.
     [[nodiscard]] std::shared_ptr<const Extent> store(broker::ByteSpan bytes);
     /// How many bytes were read from the file so far.
     [[nodiscard]] std::uint64_t read_bytes() const { return read_bytes_; }
 
 private:
-    /// Returns whether all bytes were written. `offset` may lie behind the end of the file.
+    /// Returns whether all bytes were written. `offset` may lie past the end of the file.
     [[nodiscard]] virtual bool write(std::uint64_t offset, broker::ByteSpan bytes) = 0;
     /// Requires that these bytes were written.
     virtual void read(std::uint64_t offset, std::span<std::byte> into) const = 0;

@@ -36,14 +36,14 @@ public:
         }
         return items_;
     }
-    /// The same for changes, which make the copy in the file obsolete.
+    /// The items for writing, which discards the copy in the file.
     [[nodiscard]] std::vector<T>& edit() {
         if (extent_) [[unlikely]] {
             leave_file();
         }
         return items_;
     }
-    /// Copies a part, and loads nothing else. Requires first + into.size() <= size().
+    /// Copies a range of items without loading the array. Requires first + into.size() <= size().
     void copy(std::size_t first, std::span<T> into) const {
         if (is_spilled()) {
             extent_->read(first * sizeof(T), std::as_writable_bytes(into));
@@ -52,7 +52,7 @@ public:
         }
     }
 
-    /// Frees the memory of the items, unless the file cannot take them.
+    /// Moves the items to the file and frees their memory. If the write fails, they stay in memory.
     void spill(SpillFile& file) const {
         if (!extent_ && !items_.empty()) {
             extent_ = file.store(std::as_bytes(std::span{items_}));
@@ -76,7 +76,7 @@ private:
     }
 
     mutable std::vector<T> items_;
-    mutable std::shared_ptr<const SpillFile::Extent> extent_;  // the same items; or none
+    mutable std::shared_ptr<const SpillFile::Extent> extent_;  // a copy of the items, or null
 };
 
 }  // namespace brokersim

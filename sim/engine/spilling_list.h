@@ -17,7 +17,7 @@ template <class T>
 class SpillingList {
 public:
     static constexpr std::size_t block_items = 2048;
-    /// So many blocks stay in memory, besides the one that grows. A short list never uses the file.
+    /// The number of full blocks that stay in memory. A shorter list never uses the file.
     static constexpr std::size_t loaded_max = 16;
 
     /// file: nullptr keeps all items in memory.
@@ -83,7 +83,7 @@ private:
 
     std::shared_ptr<SpillFile> file_;
     std::vector<Spillable<T>> closed_;
-    std::vector<std::size_t> loaded_;  // the closed blocks that came into memory since a spill
+    std::vector<std::size_t> loaded_;  // indexes of the closed blocks that are in memory
     std::vector<T> open_;
 };
 

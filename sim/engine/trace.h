@@ -1,8 +1,8 @@
-// Trace: the rolling hash of a run, and, if an observer is set, one line per event.
+// Trace: the rolling hash of a run and, if a sink is set, one line of text per event.
 //
-// Every event folds into a 64-bit state; the fold is a bijection of the state before, so no event
-// can erase the history before it. Lines are formatted only for an observer, and never change the
-// hash.
+// Every event is mixed into a 64-bit state. The mixing is a bijection of the previous state, so no
+// event can erase earlier ones from the hash. Lines of text are formatted only if there is a sink,
+// and never change the hash.
 #pragma once
 
 #include "broker_core/base/hash.h"
@@ -37,11 +37,13 @@ public:
 
     /// nullptr: the run has no observer.
     [[nodiscard]] RunObserver* observer() const { return observer_; }
-    /// Keeps the first `count` states, for finding the first one that differs.
+    /// Records the hash state after each of the first `count` events, to find where two runs
+    /// diverge.
     void keep_states(std::size_t count) { states_left_ = count; }
-    /// By number of the event: the state after it; [0] before the first one. Empty unless kept.
+    /// The hash state after each event, by event number; [0] is the initial state. Empty without
+    /// keep_states().
     [[nodiscard]] const std::vector<std::uint64_t>& states() const { return states_; }
-    /// The run is over: keeps the last state.
+    /// Records the current state if keep_states() asked for it. Call once more when the run ends.
     void finish() {
         if (states_left_ > 0) {
             --states_left_;
@@ -60,7 +62,7 @@ public:
             checkpoints_.push_back(state_);
         }
     }
-    /// Text: std::string(); called only if there is an observer.
+    /// Writes the string that `text()` returns to the sink. Without a sink, `text` is not called.
     template <class Text>
     void line(Text text) {
         if (sink_ != nullptr) {

@@ -1,4 +1,4 @@
-// One event of the scheduler in words.
+// Readable descriptions of scheduler events.
 #pragma once
 
 #include "sim/engine/scheduler.h"
@@ -8,7 +8,7 @@
 
 namespace brokersim {
 
-/// "datagram to n2", "produce step"; kind: a WorkKind, target: as in Work.
+/// Describes an event, such as "datagram reaches n2". kind: a WorkKind. target: as in Work.
 std::string work_text(std::uint8_t kind, std::uint32_t target);
 
 /// The kind of event in one word, for signatures: "disk", "timer".

@@ -129,7 +129,7 @@ void World::spill_and_branch() {
         spiller_.spill_if_due();
     }
     if (events == branch_.event) {
-        scheduler_.take_other_ties(branch_.seed);
+        scheduler_.reseed_ties(branch_.seed);
         network_.take_other_times(branch_.seed);
         parts_.faults.withdraw_random(branch_.withdrawn);
     }
