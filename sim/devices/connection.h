@@ -26,76 +26,79 @@ enum class RequestKind : std::uint8_t {
     fetch
 };
 
-/// What the world remembers of a request on its way, to check the response against. Produce and
-/// fetch requests may name several partitions: the tag is about the first one, and has a tag for
-/// each of the others.
+/// The simulator's record of a request in flight, against which it checks the response. A produce
+/// or fetch request may name several partitions: the tag describes the first, and `further` has one
+/// tag for each of the others.
 struct RequestTag {
     RequestKind kind = RequestKind::metadata;
     std::int32_t correlation_id = 0;
     std::int16_t version = 0;
     std::uint32_t partition = 0;
     std::int16_t acks = 0;           // produce
-    std::uint32_t batch_crc = 0;     // produce: over the records, which the broker may not change
-    std::uint64_t attempt = 0;       // as broker::attempt_number(); of a request with a response
+    std::uint32_t batch_crc = 0;     // produce: CRC of the records; the broker must not change it
+    std::uint64_t attempt = 0;       // see broker::attempt_number(); 0 if no response is expected
     std::int64_t fetch_offset = 0;   // fetch
     std::int64_t timestamp_ms = -1;  // list_offsets: as in the request; -1: for the last offset
-    // fetch, list_offsets: the largest high watermark shown to any client when the request was
-    // made, the end of what was acknowledged to any client (acks=all), the largest start of the
-    // records shown, and the leader epochs of each. The response may not be below them.
+    // fetch, list_offsets: lower bounds for the response, taken when the request was made, each
+    // with its leader epoch. They are the highest high watermark shown to any client, the end of
+    // the records acknowledged with acks=all, and the highest log start offset shown to any client.
     std::int64_t watermark_floor = -1;
     std::int64_t floor_epoch = -1;
     std::int64_t acked_floor = -1;
     std::int64_t acked_epoch = -1;
     std::int64_t start_floor = -1;
     std::int64_t start_epoch = -1;
-    // The broker's term of the partition when the request reached it; -1: it did not, or the broker
-    // does not hold the partition. The broker may make the response under any term from there to
-    // that of its departure.
+    // The broker's term for the partition when the request arrived; -1 if it has not arrived, or
+    // the broker does not hold the partition. The response may be built in any term from this one
+    // to the term in which it is sent.
     std::int64_t arrival_epoch = -1;
-    broker::LogIndex arrival_end;     // the end of the broker's log of the partition at that time
-    broker::LogIndex arrival_commit;  // and its commit index
-    broker::LogIndex arrival_base;    // and the index of its snapshot
+    broker::LogIndex arrival_end;     // the last index of the broker's log at arrival
+    broker::LogIndex arrival_commit;  // the broker's commit index at arrival
+    broker::LogIndex arrival_base;    // the index of the broker's snapshot at arrival
     Time arrived_at;
-    std::uint64_t batch = 0;          // produce: what the producer calls the batch
-    std::int64_t producer_id = -1;    // produce: of the batch; -1: not idempotent
-    std::int16_t producer_epoch = 0;  // produce: of the batch
-    std::int32_t first_sequence = 0;  // produce: of the batch
+    std::uint64_t batch = 0;          // produce: the cookie of the ProducerBatch
+    std::int64_t producer_id = -1;    // produce: -1 if the batch is not idempotent
+    std::int16_t producer_epoch = 0;  // produce
+    std::int32_t first_sequence = 0;  // produce
     std::uint32_t batch_bytes = 0;    // produce
-    std::int64_t answer_epoch = -1;   // as arrival_epoch, when the answer left
-    Duration max_wait;                // fetch, produce (acks=all): the broker may keep it so long
-    std::int32_t fetch_bytes = 0;     // fetch: limit of each partition
-    std::int32_t min_bytes = 1;       // fetch: for which it waits
-    Time wait_ends;                   // by the broker's monotonic clock
-    std::int32_t named_epoch = -1;    // fetch: of the leader; -1: none
-    std::vector<RequestTag> further;  // in the order of the request
-    /// The request also names a partition that its first topic does not have, in this place.
+    std::int64_t answer_epoch = -1;   // the broker's term when it sent the response
+    Duration max_wait;                // fetch, produce (acks=all): how long the broker may wait
+    std::int32_t fetch_bytes = 0;     // fetch: the byte limit per partition
+    std::int32_t min_bytes = 1;       // fetch: the broker waits for this many bytes
+    Time wait_ends;                   // arrival + max_wait, on the broker's monotonic clock
+    std::int32_t named_epoch = -1;    // fetch: current_leader_epoch of the request; -1: none
+    std::vector<RequestTag> further;  // the other partitions, in the order of the request
+    /// If set, the request also names a nonexistent partition of its first topic, at this position.
     std::optional<std::uint32_t> missing_at;
 };
 
 struct Connection {
     std::uint32_t client = 0;
     std::uint32_t broker = 0;       // 0-based
-    std::uint32_t incarnation = 0;  // of the broker, once connected
-    bool connected = false;         // at the broker
+    std::uint32_t incarnation = 0;  // of the broker's process, once connected
+    bool connected = false;         // the broker has accepted the connection
     bool dead = false;              // data vanishes, and neither side was notified
     bool answers_lost = false;      // requests still arrive, responses do not
     bool closed_by_client = false;
     bool closed_by_broker = false;
-    bool known_to_broker = false;  // from a request until the broker closes it, or sees its end
-    Time last_to_broker;           // deliveries keep their order
+    /// True from the first request until the broker closes the connection or learns that it broke.
+    bool known_to_broker = false;
+    Time last_to_broker;  // latest scheduled arrival, to keep frames in order
     Time last_to_client;
     broker::Fifo<RequestTag> expected;   // pending responses, in order
     std::size_t arrived = 0;             // how many of their requests reached the broker
-    std::uint64_t asked = 0;             // requests so far that have a response
-    bool took_silent = false;            // the broker has taken one that has none
-    bool read = true;                    // the broker takes requests from it
-    broker::Fifo<std::uint32_t> unread;  // slots of frames that arrived meanwhile, in order
-    bool unread_scheduled = false;       // one of them is about to be taken
-    bool close_unread = false;           // the client's close arrived after them
-    /// It broke inside a request: so many more arrive before that one.
+    std::uint64_t asked = 0;             // requests sent so far that expect a response
+    bool took_silent = false;            // the broker has read a request with acks=0
+    bool read = true;                    // false while the broker applies backpressure
+    broker::Fifo<std::uint32_t> unread;  // slots of the frames that wait to be read, in order
+    bool unread_scheduled = false;       // an event to read the next frame is scheduled
+    bool close_unread = false;           // the client's close waits behind these frames
+    /// Set if the connection broke in the middle of a request: how many whole requests still
+    /// arrive.
     std::optional<std::uint64_t> arrives;
 
-    /// Whether requests on it reach this process of its broker, while that process runs.
+    /// Whether requests on this connection reach the broker's incarnation `process`, if that is
+    /// running.
     [[nodiscard]] bool reaches(std::uint32_t process) const {
         return incarnation == process && !closed_by_broker && !dead;
     }
@@ -103,22 +106,22 @@ struct Connection {
     [[nodiscard]] bool is_busy(Time now) const {
         return !expected.empty() || (connected && last_to_broker > now);
     }
-    /// Once false, it stays false.
+    /// Whether responses can still reach the client. Once false, it stays false.
     [[nodiscard]] bool carries_answers() const {
         return !dead && !answers_lost && !closed_by_broker && !closed_by_client;
     }
 };
 
-/// Under which terms a response was made for one of its partitions: leader_epoch is the broker's
-/// when the response left, arrival_epoch when the request had arrived. Known to the simulator only,
-/// as the protocol's fetch responses do not carry it.
+/// The broker's terms for one partition of a response: leader_epoch when the response was sent,
+/// arrival_epoch when the request arrived. Only the simulator knows them; fetch responses do not
+/// carry them.
 struct AnswerTerms {
     std::int64_t leader_epoch = -1;
     std::int64_t arrival_epoch = -1;
     std::uint32_t partition = 0;
 
-    /// The term of the answer; -1: unknown. It may have been made before the term changed, and have
-    /// waited for its turn.
+    /// The term in which the response was built; -1 if the term changed in between, because the
+    /// response may have been built earlier and queued behind others.
     [[nodiscard]] std::int64_t epoch() const {
         return arrival_epoch < 0 || arrival_epoch == leader_epoch ? leader_epoch : -1;
     }
@@ -127,12 +130,12 @@ struct AnswerTerms {
 /// A frame on a connection.
 struct FrameInFlight {
     Bytes bytes;
-    AnswerTerms terms;                 // of a response: for the first partition of the request
-    std::vector<AnswerTerms> further;  // likewise, for the others
-    bool owed = false;                 // a request that has a response
+    AnswerTerms terms;                 // responses: for the first partition of the request
+    std::vector<AnswerTerms> further;  // responses: for the other partitions
+    bool owed = false;                 // requests: a response is expected
     std::uint32_t successes = 0;       // batches that a response reports to a producer as stored
 
-    /// The term of a response for the partition in this place of the request; -1: unknown.
+    /// The term of a response for the partition at index `place` of the request; -1: unknown.
     [[nodiscard]] std::int64_t epoch(std::size_t place) const {
         return place == 0 ? terms.epoch() : further[place - 1].epoch();
     }

@@ -1,4 +1,4 @@
-// Connections and the ways they end.
+// Opens, uses, closes and breaks client connections.
 #include "sim/devices/connections.h"
 
 #include "broker_core/broker/fate.h"
@@ -10,7 +10,7 @@ namespace brokersim {
 
 namespace {
 
-/// Gives each part of a request the number by which the broker knows it.
+/// Gives each partition of a request the attempt number that the broker will compute for it.
 void number_attempts(RequestTag& tag, std::uint32_t connection, std::uint64_t slot) {
     broker::wal::ProducePart part;
     part.connection = broker::ConnectionId{std::uint64_t{connection} + 1};
@@ -70,7 +70,7 @@ std::uint32_t Connections::open(std::uint32_t client, std::uint32_t broker) {
     requests_ += 1 + (tag.kind == RequestKind::produce ? tag.further.size() : 0);
     Connection& connection = connections_[id];
     if (connection.answers_lost) {
-        return nullptr;  // it broke just now, and the client is about to be notified
+        return nullptr;  // the connection was reset; the client is about to learn that
     }
     std::uint32_t const member = links_.client_member(connection.client);
     if (!connection.dead) {
@@ -174,7 +174,7 @@ void Connections::close_by_broker(std::uint32_t id) {
         connection.dead = true;  // the client finds out by its own timeout
         return;
     }
-    // After every response that was sent before.
+    // The close arrives after every response that was already sent.
     Time const at = std::max(times_.client_arrival(connection.broker, member),
                              connection.last_to_client + Duration{1});
     connection.last_to_client = at;
@@ -205,7 +205,7 @@ bool Connections::reset(std::uint32_t id, bool lose_requests) {
     }
     bool const in_flight = connection.is_busy(scheduler_.now());
     if (lose_requests) {
-        connection.dead = true;  // what is in flight never arrives
+        connection.dead = true;  // requests in flight never arrive
         scheduler_.push(scheduler_.now(),
                         Work{WorkKind::closed_node, id, connection.incarnation, 0});
     } else {

@@ -25,10 +25,11 @@ public:
 
     /// Returns the id of the new connection, which all other functions take.
     std::uint32_t open(std::uint32_t client, std::uint32_t broker);
-    /// Returns the connection's copy of the tag; nullptr: the request is lost, or has no response.
+    /// Sends a request. Returns the connection's copy of the tag, or nullptr if the request is lost
+    /// or expects no response.
     RequestTag* request(std::uint32_t connection, const RequestTag& tag, Bytes frame);
-    /// tag: of its request, if there is one. successes: batches that it reports as stored. Returns
-    /// whether the response was sent.
+    /// Sends a response, and returns false if it is lost. tag: the tag of its request, if any.
+    /// successes: the number of batches that it reports as stored.
     bool respond(std::uint32_t connection, Bytes frame, std::int64_t leader_epoch,
                  const RequestTag& tag = {}, std::uint32_t successes = 0);
     [[nodiscard]] std::size_t frame_bytes(std::uint32_t slot) const {
@@ -40,19 +41,19 @@ public:
 
     void close_by_client(std::uint32_t connection);
     void close_by_broker(std::uint32_t connection);
-    /// To be called before reset(): a drawn one of the requests in flight arrives in part, and none
-    /// after it.
+    /// Picks a random request in flight that arrives only in part; later ones are lost. Call before
+    /// reset().
     void break_frame(std::uint32_t connection, broker::Random& random);
-    /// Breaks it and notifies both sides. lose_requests: requests in flight are lost. Returns
-    /// whether work was in flight.
+    /// Breaks the connection and notifies both sides. lose_requests: requests in flight are lost,
+    /// too. Returns whether anything was in flight.
     bool reset(std::uint32_t connection, bool lose_requests);
-    /// The broker's process is gone: clients are notified by a reset, unless the machine is gone,
-    /// too (silently).
+    /// The broker's process has died. Its clients get a reset, unless the machine died as well
+    /// (`silently`).
     void broker_gone(std::uint32_t broker, bool silently);
 
-    /// Requests of all clients so far. A produce request counts once for each of its batches.
+    /// The number of requests that all clients have sent. A produce request counts once per batch.
     [[nodiscard]] std::uint64_t requests() const { return requests_; }
-    /// Attempts of all clients to connect so far.
+    /// The number of connection attempts by all clients.
     [[nodiscard]] std::uint64_t attempts() const { return connections_.size(); }
     [[nodiscard]] Connection& at(std::uint32_t id) { return connections_[id]; }
     [[nodiscard]] const Connection& at(std::uint32_t id) const { return connections_[id]; }

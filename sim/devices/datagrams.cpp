@@ -1,4 +1,4 @@
-// Datagrams between brokers: loss, duplicates, late ones, narrow links and full queues.
+// Datagrams between brokers: loss, duplication, reordering, bandwidth limits and full queues.
 #include "sim/devices/datagrams.h"
 
 #include "broker_core/base/hash.h"
@@ -41,17 +41,17 @@ Time Datagrams::leave(MessageFault& fault, DatagramInFlight& datagram) {
     while (!lane->waiting.empty() && lane->waiting.front() <= now) {
         lane->waiting.pop_front();
     }
-    // A stricter limit hides none, as one cut hides no other.
+    // The fault also counts as effective if a stricter limit has already dropped the datagram.
     if (lane->free_at > now || (would_wait && datagram.evicted)) {
         links_.mark_effective(fault.element);
     }
     if (datagram.evicted) {
-        return now;  // by another queue
+        return now;  // another queue has dropped it
     }
     if (lane->waiting.size() >= fault.queue_max) {
         for (const DatagramStrike& strike : datagram.strikes) {
             if (strike.kind == FaultKind::duplicate && lane->newest == datagram.number) {
-                links_.mark_effective(strike.element);  // its copy has filled the queue
+                links_.mark_effective(strike.element);  // the duplicate has filled the queue
             }
         }
         datagram.evicted = true;
@@ -123,10 +123,11 @@ void Datagrams::dispatch(Time at, DatagramInFlight&& datagram) {
         bool const drawn = fault.kind == FaultKind::drop || fault.kind == FaultKind::duplicate ||
                            fault.kind == FaultKind::reorder;
         if (!drawn) {
-            continue;  // the chances of the others count where they act
+            continue;  // other kinds of fault count their chances where they act
         }
         datagram.may_be_copied = datagram.may_be_copied || fault.kind == FaultKind::duplicate;
-        // What was late can be overtaken only by what follows soon; a copy needs a receiver.
+        // A reorder fault has a chance only if datagrams follow each other closely enough to
+        // overtake. The chances of a duplicate fault are counted on delivery.
         bool const soon = scheduler_.now() - sent_before < fault.by;
         bool const counts = fault.kind == FaultKind::reorder ? soon : fault.kind == FaultKind::drop;
         fault.chances += counts ? 1U : 0U;
@@ -177,11 +178,11 @@ void Datagrams::delivered(const DatagramInFlight& datagram) {
             if (datagram.number < order.newest && order.newest_at >= strike.at) {
                 links_.mark_effective(strike.element);
             }
-        } else if (Half const half{strike.element, link, datagram.number};
-                   halves_.erase(half) > 0) {
+        } else if (FirstCopy const first{strike.element, link, datagram.number};
+                   first_copies_.erase(first) > 0) {
             links_.mark_effective(strike.element);
         } else {
-            halves_.insert(half);
+            first_copies_.insert(first);
         }
     }
     if (datagram.number > order.newest) {
@@ -200,8 +201,8 @@ void Datagrams::enqueue(std::uint32_t slot) {
     std::vector<std::uint32_t>& queue = queues_[datagram.from * brokers_ + datagram.to];
     queue.push_back(slot);
     if (queue.size() > queue_max_) {
-        // In a short queue no late datagram is overtaken, and no copy arrives twice. Their effect
-        // is that the queue overflows.
+        // A short queue drops late and duplicated datagrams before they can have their usual
+        // effect. So these faults count as effective if they helped to overflow the queue.
         for (std::uint32_t const waiting : queue) {
             const DatagramInFlight& other = in_flight_.at(waiting);
             bool const is_twin = waiting != slot && other.number == datagram.number;
@@ -229,7 +230,7 @@ DatagramInFlight Datagrams::take(std::uint32_t slot) {
 
 void Datagrams::release(const MessageFault& clog) {
     broker::Random random{seed_, "network.release", clog.stream};
-    // All of them in the order in which they came, or each with its own latency.
+    // The datagrams arrive either in their original order, or each with its own latency.
     bool const in_order = random.below(2) == 0;
     std::int64_t latency = times_.draw(random);
     for (std::uint32_t const slot : clog.held) {

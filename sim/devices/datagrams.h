@@ -1,8 +1,9 @@
-// Datagrams: what brokers of the simulated network send to each other.
+// Datagrams: the messages between brokers on the simulated network.
 //
-// Every datagram takes its own drawn time, so datagrams overtake each other by nature; faults lose,
-// duplicate, delay and hold them back. A fault draws from a stream of its own, by link and number
-// of the message, so removing one fault from a plan leaves the draws of all others as they were.
+// Every datagram has its own random latency, so datagrams overtake each other even without faults.
+// Faults drop, duplicate, delay and hold them back. Each fault draws from its own random stream,
+// keyed by link and message number, so removing one fault from a plan leaves all other draws
+// unchanged.
 #pragma once
 
 #include "broker_core/base/bytes.h"
@@ -30,12 +31,12 @@ struct DatagramStrike {
 struct DatagramInFlight {
     std::uint32_t from = 0;  // 0-based broker
     std::uint32_t to = 0;
-    std::uint32_t word = 0;  // the subject of the message: a bit of MessageWord
+    std::uint32_t word = 0;  // the type of the message, as a bit of MessageWord
     Bytes bytes;
     std::vector<DatagramStrike> strikes;
-    std::uint32_t number = 0;    // on its link, from 1
-    bool evicted = false;        // from a full queue: it never arrives
-    bool may_be_copied = false;  // a duplicate fault was active when it left
+    std::uint32_t number = 0;    // sequence number on its link, from 1
+    bool evicted = false;        // dropped from a full queue: it never arrives
+    bool may_be_copied = false;  // a duplicate fault was active when it was sent
 };
 
 class Datagrams {
@@ -43,20 +44,20 @@ public:
     Datagrams(std::uint64_t seed, std::uint32_t brokers, Scheduler& scheduler, Links& links,
               TravelTimes& times);
 
-    /// word: the subject of the message, a bit of MessageWord.
+    /// word: the type of the message, as a bit of MessageWord.
     void send(std::uint32_t from, std::uint32_t to, Bytes&& bytes, std::uint32_t word = 0);
-    /// The scheduler says that it arrives.
+    /// Removes the datagram from the network when its arrival event fires.
     DatagramInFlight take(std::uint32_t slot);
-    /// A node received it: only now is it certain that a duplicate came twice, or that it was
-    /// overtaken.
+    /// Call when a node has received the datagram. Only then can a duplicate or reorder fault count
+    /// as effective.
     void delivered(const DatagramInFlight& datagram);
-    /// Those that no node has taken yet, and others without bytes.
+    /// The datagrams in flight. Entries without bytes are free slots.
     [[nodiscard]] const std::vector<DatagramInFlight>& in_flight() const {
         return in_flight_.slots();
     }
-    /// The broker that it was sent to does not run.
+    /// Counts a datagram that is lost because its receiver is down.
     void count_lost() { ++lost_; }
-    /// Datagrams that never reached a node, other than from a full queue.
+    /// The number of datagrams that never reached a node, excluding drops from full queues.
     [[nodiscard]] std::uint64_t lost() const { return lost_; }
     /// A clog ended: the datagrams that it held back continue, unless another clog holds them.
     void release(const MessageFault& clog);
@@ -68,47 +69,48 @@ public:
     [[nodiscard]] bool limits_queues() const { return queue_max_ > 0; }
 
 private:
-    /// What a fault draws about one message of a link.
+    /// The fault's random stream for the message with this number on the link from -> to.
     [[nodiscard]] broker::Random draws_of(const MessageFault& fault, std::uint32_t from,
                                           std::uint32_t to, std::uint32_t number) const;
-    /// Sends a datagram: at once, behind others, or into the queue of a clog.
+    /// Schedules the arrival of a datagram, after queue limits, bandwidth limits and clogs.
     void dispatch(Time at, DatagramInFlight&& datagram);
-    /// When the datagram arrives after limits of bandwidth; nothing: a clog holds it.
+    /// The arrival time after bandwidth limits; empty if a clog holds the datagram.
     [[gnu::noinline]] std::optional<Time> pass_queues(Time at, std::uint32_t slot);
-    /// Returns whether a clog holds the datagram. All clogs that strike it are credited.
+    /// Returns whether a clog holds the datagram. Marks all matching clogs as effective.
     bool hold_in_clog(std::uint32_t slot);
     /// The datagram enters a link with a limit; if the link is full, one datagram is lost.
     [[gnu::noinline]] void enqueue(std::uint32_t slot);
-    /// When it has left a link of limited bandwidth. A full queue evicts it (tail drop).
+    /// The time at which the datagram has passed a bandwidth-limited link. Marks it as evicted if
+    /// the queue is full (tail drop).
     Time leave(MessageFault& fault, DatagramInFlight& datagram);
     /// Each duplicate fault that struck the original sends one copy.
     void send_copies(const DatagramInFlight& original);
 
     struct Order {
-        Time sent;                 // of the last datagram
-        std::uint32_t newest = 0;  // of those that arrived, the one that was sent last
-        Time newest_at;            // when it did
+        Time sent;                 // when the last datagram was sent
+        std::uint32_t newest = 0;  // the highest datagram number that has arrived
+        Time newest_at;            // when that datagram arrived
     };
-    /// One of two duplicates that arrived.
-    struct Half {
+    /// A duplicated datagram of which only one copy has arrived so far.
+    struct FirstCopy {
         std::uint32_t element;
         std::size_t link;
         std::uint32_t number;
 
-        friend auto operator<=>(const Half&, const Half&) = default;
+        friend auto operator<=>(const FirstCopy&, const FirstCopy&) = default;
     };
 
     std::uint64_t seed_;
-    broker::Random::Purpose fault_draws_;  // of message faults
+    broker::Random::Purpose fault_draws_;  // the random stream of message faults
     std::uint32_t brokers_;
     Scheduler& scheduler_;
     Links& links_;
     TravelTimes& times_;
     Pool<DatagramInFlight> in_flight_;
     std::uint32_t queue_max_ = 0;
-    std::vector<std::vector<std::uint32_t>> queues_;  // if there was a limit: slots, by two brokers
+    std::vector<std::vector<std::uint32_t>> queues_;  // slots per link; empty without a queue limit
     std::vector<Order> orders_;                       // by link
-    std::set<Half> halves_;                           // those whose twin is lost stay
+    std::set<FirstCopy> first_copies_;                // an entry stays if the other copy is lost
     std::uint64_t lost_ = 0;
 };
 

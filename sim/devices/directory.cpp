@@ -30,30 +30,30 @@ void Directory::remove(std::uint64_t sequence, std::string name) {
 void Directory::perform(Op op) {
     apply(seen_, op);
     if (op.inode) {
-        lead(*op.inode);
+        add_reference(*op.inode);
     }
     waiting_.push_back(std::move(op));
 }
 
-void Directory::lead(std::uint32_t inode) {
-    if (leads_.size() <= inode) {
-        leads_.resize(inode + 1);
+void Directory::add_reference(std::uint32_t inode) {
+    if (references_.size() <= inode) {
+        references_.resize(inode + 1);
     }
-    ++leads_[inode];
+    ++references_[inode];
 }
 
 void Directory::link(Names& names, const std::string& name, std::uint32_t inode) {
     auto const [at, is_new] = names.try_emplace(name, inode);
     if (!is_new) {
-        --leads_[std::exchange(at->second, inode)];
+        --references_[std::exchange(at->second, inode)];
     }
-    lead(inode);
+    add_reference(inode);
     watcher_.linked(node_, inode, name, &names == &durable_);
 }
 
 void Directory::unlink(Names& names, const std::string& name) {
     if (auto const at = names.find(name); at != names.end()) {
-        --leads_[at->second];
+        --references_[at->second];
         names.erase(at);
     }
 }
@@ -80,7 +80,7 @@ std::vector<std::uint32_t> Directory::commit(std::size_t count) {
     }
     for (auto op = waiting_.begin(); op != end; ++op) {
         if (op->inode) {
-            --leads_[*op->inode];
+            --references_[*op->inode];
         }
     }
     waiting_.erase(waiting_.begin(), end);
@@ -132,10 +132,10 @@ void Directory::replace(Names names) {
 void Directory::settle() {
     waiting_.clear();
     seen_ = durable_;
-    leads_.clear();
+    references_.clear();
     for (const auto& [name, inode] : durable_) {
-        lead(inode);
-        lead(inode);  // seen, too
+        add_reference(inode);
+        add_reference(inode);  // once for each view
     }
 }
 

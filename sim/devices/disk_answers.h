@@ -1,5 +1,5 @@
-// DiskAnswers: what a disk has told the current process of its operations, where that still
-// matters: for the bytes that a crash leaves, and for post-mortems.
+// DiskAnswers: the completions that a disk has reported to the current process, as far as crash
+// handling and post-mortems need them.
 #pragma once
 
 #include "broker_core/env/disk.h"
@@ -16,7 +16,7 @@ namespace brokersim {
 struct DiskAnswers {
     struct ShortWrite {
         std::uint32_t inode;
-        std::uint64_t end;  // of what was written
+        std::uint64_t end;  // file offset after the last byte written
         std::uint64_t missing;
     };
 
@@ -26,14 +26,14 @@ struct DiskAnswers {
         std::uint64_t end;
     };
 
-    std::vector<ShortWrite> short_writes;            // whose rest the process has not written yet
-    std::optional<DiskOperation::Kind> first_error;  // of a write or a sync, other than no space
-    /// Inode and offset of the last write that found no space, until one there succeeds.
+    std::vector<ShortWrite> short_writes;            // those that the process has not completed yet
+    std::optional<DiskOperation::Kind> first_error;  // the first write or sync with an I/O error
+    /// Inode and offset of the last write that failed for lack of space, until it is retried.
     std::optional<std::pair<std::uint32_t, std::uint64_t>> refused_write;
-    bool last_is_log_sync = false;  // the last completion is that of a sync of a file of a log
-    std::optional<Read> last_read;  // nothing: the last completion is not that of a read
+    bool last_is_log_sync = false;  // the last completed operation was a sync of a log file
+    std::optional<Read> last_read;  // set if the last completed operation was a read
 
-    /// end: of the bytes that the write was to write.
+    /// end: the file offset at which the complete write would have ended.
     void note_write(const DiskOperation& write, std::uint64_t end, const broker::DiskDone& done) {
         std::erase_if(short_writes, [&](const ShortWrite& one) {
             return one.inode == write.inode && one.end >= write.offset && one.end < end;

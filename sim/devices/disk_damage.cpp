@@ -78,7 +78,7 @@ void DiskDamage::drop_all_cached() {
     }
 }
 
-void DiskDamage::cached_anew(std::uint32_t inode, std::uint64_t offset, std::uint64_t length) {
+void DiskDamage::dirtied(std::uint32_t inode, std::uint64_t offset, std::uint64_t length) {
     std::erase_if(overlays_, [=](const Overlay& one) {
         Range const shared = common(one.offset, one.length, offset, length);
         return one.cached && one.inode == inode && shared.begin < shared.end;
@@ -97,7 +97,7 @@ void DiskDamage::overwritten(std::uint32_t inode, std::uint64_t offset, std::uin
     });
 }
 
-void DiskDamage::went_back(std::uint32_t inode, std::uint64_t offset, std::uint64_t length) {
+void DiskDamage::reverted(std::uint32_t inode, std::uint64_t offset, std::uint64_t length) {
     for (Overlay& one : overlays_) {
         Range const shared = common(one.offset, one.length, offset, length);
         one.moot = one.moot || (one.inode == inode && shared.begin < shared.end);
@@ -139,8 +139,8 @@ void DiskDamage::fail_at(std::uint32_t inode, std::uint64_t offset) {
         bool const there = one.offset <= offset && offset < one.offset + one.length;
         if (one.inode == inode && !one.covered && one.shown.empty() && there) {
             count(one.element);
-            ++met_;
-            ++met_for_good_;
+            ++bad_reads_;
+            ++persistent_bad_reads_;
             effective_.push_back(one.element);
         }
     }
@@ -156,8 +156,8 @@ bool DiskDamage::read(std::uint32_t inode, std::uint64_t offset, Bytes& content)
         });
     }
     content.resize(length);
-    // Every overlay is compared with the right bytes, because any one of several would have
-    // sufficed.
+    // Each overlay is compared with the intact bytes, so that every one of several overlapping
+    // faults counts as effective.
     Bytes right;
     for (Overlay& one : overlays_) {
         Range const shared = common(one.offset, one.length, offset, content.size());
@@ -173,14 +173,14 @@ bool DiskDamage::read(std::uint32_t inode, std::uint64_t offset, Bytes& content)
             differs = differs || right[at - offset] != shown;
             content[at - offset] = shown;
         }
-        // Damage outside of the bytes read stays latent and proves nothing; nor do sound bytes
-        // around it.
+        // The fault had a chance only if the read returned wrong bytes or covered its whole range.
+        // A partial read may have missed the flipped bits.
         if (differs || (!one.moot && shared.end - shared.begin == one.length)) {
             count(one.element);
         }
         if (differs) {
-            ++met_;
-            met_for_good_ += one.once ? 0U : 1U;
+            ++bad_reads_;
+            persistent_bad_reads_ += one.once ? 0U : 1U;
             effective_.push_back(one.element);
         }
         // A read that stopped before the wrong bytes did not return them.

@@ -1,11 +1,11 @@
-// What a disk returns instead of the data written to it: rot, sectors that cannot be read,
-// misdirected writes, wrong reads, and syncs that lied.
+// DiskDamage and DiskLies: wrong data on a simulated disk. They model bit rot, unreadable sectors,
+// misdirected writes, wrong reads, and syncs that falsely reported success.
 //
-// Everything is an overlay beside pristine bytes, so that a fault can be lifted, a wrong read can
-// be attributed to its element, and the oracle can always ask what was written. A booting machine
-// is taken to read its media: clean pages may have left the cache. Bytes that no sync covered are
-// in the cache alone and cannot be damaged. A wrong read fills the page cache, so that every read
-// after it is wrong in the same way until the broker drops the cached file.
+// All damage is an overlay over the intact bytes. So a fault can be undone, a wrong read can be
+// attributed to its fault, and the oracle can always see what was written. A booting machine is
+// assumed to read from the media, because clean pages may have left the cache. Unsynced bytes exist
+// only in the cache and cannot be damaged. A wrong read fills the page cache, so later reads return
+// the same wrong bytes until the broker drops the cached file.
 #pragma once
 
 #include "broker_core/base/bytes.h"
@@ -28,54 +28,53 @@ public:
     /// The next time that the machine reads these bytes from the media, it receives `shown`, and
     /// keeps that in its page cache.
     void mislead(std::uint32_t element, std::uint32_t inode, std::uint64_t offset, Bytes shown);
-    /// No listing shows the file any more. It keeps its name until the broker has recovered without
-    /// it, so that the oracle and the budget treat it like an unreadable file.
+    /// Hides the file from directory listings. It keeps its name until the broker has recovered
+    /// without it, so that the oracle and the budget treat it like an unreadable file.
     void lose(std::uint32_t element, std::uint32_t inode);
     [[nodiscard]] bool is_lost(std::uint32_t inode) const;
     /// Reads find the end of the file at `offset`. The oracle treats the rest as unreadable.
     void cut(std::uint32_t element, std::uint32_t inode, std::uint64_t offset);
     /// Returns whether a listing shows the file.
     bool list(std::uint32_t inode);
-    /// Removes the damage of an element. What the page cache holds stays, and so does the loss of a
-    /// file or of its end.
+    /// Removes the damage of one fault. Wrong bytes in the page cache stay, and so do lost and
+    /// truncated files.
     void lift(std::uint32_t element);
-    /// The machine reads this file from the media again.
+    /// Drops the file from the page cache, so that the next read goes to the media.
     void drop_cached(std::uint32_t inode);
-    /// The machine lost power, and its page cache with it.
+    /// Drops the whole page cache, as a power loss does.
     void drop_all_cached();
-    /// The machine wrote these bytes into its page cache, which covers damage of the media below
+    /// Records a write into the page cache. The dirty bytes hide any damage of the media below
     /// them.
-    void cached_anew(std::uint32_t inode, std::uint64_t offset, std::uint64_t length);
-    /// A sector that is written anew is good again.
+    void dirtied(std::uint32_t inode, std::uint64_t offset, std::uint64_t length);
+    /// Records a write to the media, which repairs the damage that it touches.
     void overwritten(std::uint32_t inode, std::uint64_t offset, std::uint64_t length);
-    /// A power loss reverted these bytes to older ones, which may be the very bytes that a wrong
-    /// read was to return. The lost bytes may also have been the only proof that the log does not
-    /// end before them. So wrong reads are cancelled from the start of the file up to there.
-    void went_back(std::uint32_t inode, std::uint64_t offset, std::uint64_t length);
-    /// The file is gone.
+    /// Records that a power loss reverted these bytes to older ones. Cancels pending wrong reads
+    /// from the start of the file to the end of the range: the old bytes may equal the wrong ones,
+    /// and the lost bytes may have been the only proof that the log continues.
+    void reverted(std::uint32_t inode, std::uint64_t offset, std::uint64_t length);
+    /// Drops all damage of a deleted file.
     void forget(std::uint32_t inode);
 
-    /// Changes `content`, which stands at `offset` of a file, to what a reading gives: less of it
-    /// if a sector behind the first byte cannot be read. False if the first byte cannot: it fails.
+    /// Applies the damage to `content`, which was read at `offset`. Shortens it before the first
+    /// unreadable byte. Returns false if the read fails because its very first byte is unreadable.
     bool read(std::uint32_t inode, std::uint64_t offset, Bytes& content);
-    /// Changes all of a file's content to what every reading of it shows; zeros where none
-    /// succeeds.
+    /// Applies the persistent damage to the whole content of a file. Unreadable bytes become zeros.
     void show_all(std::uint32_t inode, Bytes& content) const;
-    /// Whether this file reads as something else than was written.
+    /// Whether the file has persistent damage.
     [[nodiscard]] bool is_damaged(std::uint32_t inode) const;
-    /// Whether some of these bytes of it do, or cannot be read.
+    /// Whether a read of the range [begin, end) hits persistent damage.
     [[nodiscard]] bool is_damaged(std::uint32_t inode, std::uint64_t begin,
                                   std::uint64_t end) const;
     [[nodiscard]] bool any() const { return !overlays_.empty(); }
-    /// Behind the last byte of the file that any reading may get wrong; 0: there is none.
+    /// The end offset of the last damage in the file; 0 if there is none.
     [[nodiscard]] std::uint64_t end_in(std::uint32_t inode) const;
-    /// Reads that were wrong or failed.
-    [[nodiscard]] std::uint64_t met() const { return met_; }
-    /// Of these, those that will be the same the next time.
-    [[nodiscard]] std::uint64_t met_for_good() const { return met_for_good_; }
-    /// Readings of places that the element had damaged: its chances.
+    /// The number of reads that failed or returned wrong data.
+    [[nodiscard]] std::uint64_t bad_reads() const { return bad_reads_; }
+    /// The number of bad reads that hit persistent damage, and so would recur.
+    [[nodiscard]] std::uint64_t persistent_bad_reads() const { return persistent_bad_reads_; }
+    /// How often the places that this fault damaged were read.
     [[nodiscard]] std::uint64_t chances(std::uint32_t element) const;
-    /// Elements whose damage was read since the last call.
+    /// Returns the faults whose damage was read since the last call.
     std::vector<std::uint32_t> take_effective();
 
 private:
@@ -84,15 +83,15 @@ private:
         std::uint32_t inode = 0;
         std::uint64_t offset = 0;
         std::uint64_t length = 0;
-        Bytes shown;           // empty: it cannot be read
-        bool once = false;     // a wrong read, not wrong media
-        bool cached = false;   // it happened
-        bool moot = false;     // the bytes below went back: they may be the very ones it shows
-        bool covered = false;  // by a dirty page, until a sync heals it or a power loss exposes it
-        bool lost = false;     // the whole file
+        Bytes shown;           // empty: the range is unreadable
+        bool once = false;     // one wrong read; the media are intact
+        bool cached = false;   // the wrong read has happened, and is in the page cache
+        bool moot = false;     // the real bytes were reverted, and may now equal `shown`
+        bool covered = false;  // hidden by a dirty page, until a sync or a power loss
+        bool lost = false;     // the whole file is missing
         bool cut = false;      // the file ends here
 
-        /// Neither a repair nor a write that was still in flight brings the bytes back.
+        /// Whether the damage is permanent: neither a repair nor a later write undoes it.
         [[nodiscard]] bool is_final() const { return lost || cut; }
     };
     struct Reading {
@@ -103,17 +102,17 @@ private:
     /// How many of these bytes come before the first one that cannot be read.
     [[nodiscard]] std::uint64_t readable(std::uint32_t inode, std::uint64_t offset,
                                          std::uint64_t length) const;
-    /// Credits a reading that failed at its first byte.
+    /// Counts a read that failed at `offset`, and marks the responsible faults as effective.
     void fail_at(std::uint32_t inode, std::uint64_t offset);
 
     std::vector<Overlay> overlays_;
     std::vector<Reading> readings_;
     std::vector<std::uint32_t> effective_;
-    std::uint64_t met_ = 0;
-    std::uint64_t met_for_good_ = 0;
+    std::uint64_t bad_reads_ = 0;
+    std::uint64_t persistent_bad_reads_ = 0;
 };
 
-/// Used instead of an element where the disk's profile is the cause and not a fault.
+/// Stands in for a plan element where the cause is the disk's profile and not a fault.
 inline constexpr std::uint32_t no_element = UINT32_MAX;
 
 /// Syncs that reported success and left the media as it was. Until power fails no reader can tell.
@@ -125,7 +124,8 @@ public:
     [[nodiscard]] bool lying() const { return !lying_.empty(); }
     [[nodiscard]] bool any() const { return !told_.empty(); }
 
-    /// What the media holds where a sync said that `length` bytes at `offset` are durable.
+    /// The bytes that the media really hold at `offset`, where a sync reported newer ones as
+    /// durable.
     struct Lie {
         std::uint32_t element = 0;
         std::uint32_t inode = 0;
@@ -133,28 +133,27 @@ public:
         Bytes before;  // zeros where there was nothing
     };
     void tell(Lie lie) { told_.push_back(std::move(lie)); }
-    /// The element behind a sync of the window that is open now.
+    /// The fault that makes syncs lie now. Requires lying().
     [[nodiscard]] std::uint32_t liar() const { return lying_.back(); }
-    /// An honest sync wrote these bytes.
+    /// Records that an honest sync wrote these bytes, so that earlier lies cannot revert them.
     void corrected(std::uint32_t inode, std::uint64_t offset, ByteSpan data);
-    /// In the order in which they were told; they are undone from the last one backwards.
+    /// The pending lies, oldest first. A power loss undoes them in reverse order.
     [[nodiscard]] const std::vector<Lie>& told() const { return told_; }
-    /// Power failed: every lie became true, or its data was lost.
+    /// Forgets all lies after a power loss, which has either kept or lost their data.
     void clear() {
         told_.clear();
         settled_up_to_ = synced_writes_;
     }
-    /// A sync reports a write as durable. Returns the number of that write, from 1.
+    /// Counts a write that a sync reports as durable. Returns its number, from 1.
     std::uint64_t count_synced_write() { return ++synced_writes_; }
-    /// Power failed and exposes the lies: this write was present, so it could be lost.
+    /// Records that the write with this number was at risk in a power loss that exposed lies.
     void on_exposed_write(std::uint64_t synced_write);
-    /// Writes that syncs reported as durable so far, of files whose syncs may lie.
+    /// The number of writes that syncs have reported as durable, in files whose syncs may lie.
     [[nodiscard]] std::uint64_t synced_writes() const { return synced_writes_; }
-    /// The newest of them that was present when power last failed and data under a lie could be
-    /// lost.
+    /// The number of the newest synced write that was at risk in a power loss; 0 if there is none.
     [[nodiscard]] std::uint64_t lossy_up_to() const { return lossy_up_to_; }
     void mark_effective(std::uint32_t element) { effective_.push_back(element); }
-    /// Elements whose lies were exposed since the last call.
+    /// Returns the faults whose lies were exposed since the last call.
     std::vector<std::uint32_t> take_effective();
 
 private:
@@ -163,7 +162,7 @@ private:
     std::vector<std::uint32_t> effective_;
     std::uint64_t synced_writes_ = 0;
     std::uint64_t lossy_up_to_ = 0;
-    std::uint64_t settled_up_to_ = 0;  // synced_writes_ when power last failed: true, or lost
+    std::uint64_t settled_up_to_ = 0;  // synced_writes_ at the last power loss
 };
 
 }  // namespace brokersim

@@ -11,7 +11,7 @@ bool is_full_at(FullAt full_at, DiskWork work) {
         case DiskWork::grow:
         case DiskWork::allocate:
             return full_at == FullAt::any || full_at == FullAt::write;
-        case DiskWork::sync:  // space is given to written pages no earlier than here
+        case DiskWork::sync:  // delayed allocation: written pages get their space in the sync
             return full_at == FullAt::sync;
         case DiskWork::create:
             return full_at == FullAt::any || full_at == FullAt::create;
@@ -41,7 +41,7 @@ bool fails_at(ErrorAt error_at, DiskWork work) {
         case ErrorAt::directory_sync:
             return work == DiskWork::sync_names;
         case ErrorAt::any:
-            break;  // the fault draws one of the others
+            break;  // the fault replaces `any` by a random choice when it begins
     }
     return false;
 }
@@ -65,8 +65,8 @@ bool could_strike(const DiskError& error, DiskWork work) {
     return reads && work == DiskWork::read;
 }
 
-/// The operation processes only part of the request, and reports that.
-bool is_no_error(FaultKind kind) {
+/// Whether the fault shortens an operation instead of failing it.
+bool is_short_io(FaultKind kind) {
     return kind == FaultKind::short_write || kind == FaultKind::short_read;
 }
 
@@ -81,7 +81,7 @@ void DiskErrors::remove(std::uint32_t element) {
     std::erase_if(errors_, [=](const Active& one) { return one.error.element == element; });
 }
 
-bool DiskErrors::is_turn(Active& active, std::uint32_t inode) {
+bool DiskErrors::reaches_nth_sync(Active& active, std::uint32_t inode) {
     if (active.error.nth <= 1) {
         return true;
     }
@@ -96,7 +96,7 @@ bool DiskErrors::is_turn(Active& active, std::uint32_t inode) {
 
 bool DiskErrors::strikes(Active& active, DiskWork work, std::uint32_t inode, bool covers) {
     const DiskError& error = active.error;
-    if (!could_strike(error, work) || is_no_error(error.kind)) {
+    if (!could_strike(error, work) || is_short_io(error.kind)) {
         return false;
     }
     if (error.kind != FaultKind::sync_error) {
@@ -105,13 +105,13 @@ bool DiskErrors::strikes(Active& active, DiskWork work, std::uint32_t inode, boo
     bool const writeback = error.during == During::writeback;
     bool const of_file = work != DiskWork::sync_names;
     bool const counts = of_file && (covers || !writeback);
-    // A directory is no file of which syncs are counted.
-    return counts ? is_turn(active, inode) : !writeback && error.nth <= 1;
+    // Directory syncs do not count towards the nth sync.
+    return counts ? reaches_nth_sync(active, inode) : !writeback && error.nth <= 1;
 }
 
 DiskStrike DiskErrors::strike_by_errors(DiskWork work, std::uint32_t inode, bool covers) {
     DiskStrike strike;
-    // Of several that strike at once the first one is reported.
+    // If several errors strike at once, the first one decides the outcome.
     std::erase_if(errors_, [&](Active& active) {
         if (!strikes(active, work, inode, covers)) {
             return false;
@@ -188,8 +188,8 @@ std::uint64_t DiskErrors::sync_chances(const DiskError& error) const {
 std::uint64_t DiskErrors::chances(const DiskError& error) const {
     std::uint64_t sum = 0;
     for (std::size_t work = 0; work < disk_work_count; ++work) {
-        // What failed altogether cannot be cut short.
-        std::uint64_t const met = met_[work] - (is_no_error(error.kind) ? failed_[work] : 0);
+        // An operation that failed could not have been cut short.
+        std::uint64_t const met = met_[work] - (is_short_io(error.kind) ? failed_[work] : 0);
         sum += could_strike(error, static_cast<DiskWork>(work)) ? met : 0;
     }
     return sum;

@@ -8,7 +8,7 @@ namespace brokersim {
 
 void FileBytes::write(std::uint64_t offset, ByteSpan data) {
     if (data.empty()) {
-        return;  // POSIX.1-2017, pwrite
+        return;  // an empty pwrite has no effect (POSIX.1-2017)
     }
     std::uint64_t const end = offset + data.size();
     if (written.capacity() < end) {

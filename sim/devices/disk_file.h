@@ -16,7 +16,8 @@ using broker::ByteSpan;
 
 struct FileChange;
 
-/// A segment may end with a GiB of zeros. Faults, images and reports to the oracle cover this many.
+/// A preallocated segment may end with a GiB of zeros. Faults, disk images and reports to the
+/// oracle include at most this many bytes of them.
 inline constexpr std::uint64_t unwritten_bytes_max = 1U << 20U;
 
 /// The bytes of a file: those that were written, and zeros from there to its size. Files are
@@ -37,24 +38,25 @@ struct FileBytes {
 /// A file with its name, as it is copied from one disk to another.
 struct FileImage {
     std::string name;
-    SharedBytes written;     // as in FileBytes
-    std::uint64_t size = 0;  // bytes, at least those written
+    SharedBytes written;     // as FileBytes::written
+    std::uint64_t size = 0;  // in bytes; at least written.size()
     [[nodiscard]] Bytes content() const;
 };
-/// Whether two files read the same, wherever their written bytes end.
+/// Whether two files have the same content. Each is given as its written bytes and its size; the
+/// rest is zeros.
 bool same_bytes(ByteSpan a, std::uint64_t a_size, ByteSpan b, std::uint64_t b_size);
-/// The same without loading a file that is an unchanged copy of the other.
+/// This overload loads no spilled bytes if one file is an unchanged copy of the other.
 bool same_bytes(const SharedBytes& a, std::uint64_t a_size, const SharedBytes& b,
                 std::uint64_t b_size);
 bool operator==(const FileImage& a, const FileImage& b);
 
-/// All files as they are left by a power loss that keeps exactly what is durable.
+/// The durable files of a disk: the state after a power loss that drops every unsynced change.
 using DiskImage = std::vector<FileImage>;
 
 /// A change of a file that completed and that no completed sync covers.
 struct FileChange {
-    std::uint64_t sequence = 0;  // ascends over all changes of one disk, names included
-    bool resizes = false;        // then `offset` is the new size, and there is no data
+    std::uint64_t sequence = 0;  // ascends over all changes of a disk, including renames
+    bool resizes = false;        // true: `offset` is the new size, and `data` is empty
     std::uint64_t offset = 0;
     Bytes data;
 };
@@ -65,28 +67,28 @@ struct DiskFile {
     std::uint64_t size = 0;
     /// The end of the bytes that were written; the machine reads zeros from there on.
     std::uint64_t written_end = 0;
-    /// Takes the place of `durable` for the machine, after a failed sync left pages in the cache
-    /// that the media lack.
+    /// Set after a failed sync left pages in the cache that never reached the media. The machine
+    /// then reads these bytes instead of `durable`.
     std::optional<FileBytes> cached;
-    FileBytes durable;                 // what survives a power loss
+    FileBytes durable;                 // the bytes on the media
     std::vector<FileChange> unsynced;  // Invariant: ascending by sequence.
     std::uint64_t allocated = 0;       // the end of all bytes that were ever written or allocated
-    std::uint64_t reserved = 0;        // the end of the bytes for which no sync has to find space
-    std::uint64_t synced_write = 0;    // number of its last write that a sync covered (DiskLies)
-    std::uint32_t handles = 0;         // how often the process has it open
+    std::uint64_t reserved = 0;        // the end of the preallocated or synced bytes
+    std::uint64_t synced_write = 0;    // the DiskLies number of its last synced write
+    std::uint32_t handles = 0;         // the number of open handles
     bool in_use = false;
-    bool spared = false;     // syncs of it never lie, and no power loss spoils its durable bytes
-    bool essential = false;  // it may take space from the reserve
+    bool spared = false;     // exempt from lying syncs, and from torn durable sectors
+    bool essential = false;  // may take space from the reserve
     bool refused = false;    // its create failed: every operation on the handle fails
     bool unopened = false;   // too many files were open: every operation on the handle fails
 
-    /// What the machine reads of `length` bytes from `offset` on; zeros where nothing was written.
+    /// Reads through the page cache, without damage. Bytes that were never written are zeros.
     [[nodiscard]] Bytes read(std::uint64_t offset, std::uint64_t length) const;
-    /// Behind the last byte that the machine does not read as zero.
+    /// The offset after the last nonzero byte that the machine reads.
     [[nodiscard]] std::uint64_t content_end() const;
     /// Updates `size` and `written_end` for a change that has completed.
     void note(const FileChange& change);
-    /// The machine's cache loses all but the unsynced changes.
+    /// Drops `cached`, so that the machine reads the durable bytes plus the unsynced changes.
     void drop_cached();
 };
 

@@ -1,4 +1,4 @@
-// Names and contents together.
+// Keeps the directory and the file contents of a disk consistent with each other.
 #include "sim/devices/disk_files.h"
 
 #include "broker_core/base/check.h"
@@ -98,7 +98,7 @@ void DiskFiles::keep_named() {
 void DiskFiles::replace(const DiskImage& image) {
     ++machine_start_;
     faults_.lies.clear();
-    // First, because the other files may have the names of those that are lost.
+    // The watcher must forget the old files first, because the new ones may have the same names.
     watcher_.power_lost(node_);
     Directory::Names names;
     for (const FileImage& other : image) {
@@ -106,7 +106,7 @@ void DiskFiles::replace(const DiskImage& image) {
         file.durable = FileBytes{other.written, other.size};
         file.reserved = other.size;
         std::uint32_t const inode = contents_.add(other.name, std::move(file));
-        // keep_named() reports the file again, with all zeros that it needs.
+        // keep_named() reports the file again, with its full size.
         std::uint64_t const length =
             std::min(other.size, other.written.size() + unwritten_bytes_max);
         watcher_.written(node_, inode, 0, contents_.at(inode).durable.part(0, length));
@@ -125,7 +125,7 @@ DiskImage DiskFiles::image() const {
     return image;
 }
 
-bool DiskFiles::is_like(const DiskImage& image) const {
+bool DiskFiles::matches_image(const DiskImage& image) const {
     const Directory::Names& names = directory_.durable();
     // The newest segments come last, and differ most often.
     return names.size() == image.size() &&
@@ -164,7 +164,7 @@ broker::UnwrittenEnd DiskFiles::zeros_at_end(std::string_view name) const {
     const DiskFile& file = contents_.at(*inode);
     bool const has_faults = faults_.errors.any() || faults_.damage.any();
     if (has_faults && file.size <= unwritten_bytes_max) {
-        return {};  // faults may strike all of it
+        return {};  // the reader must read the whole file to meet the faults
     }
     std::uint64_t const begin =
         broker::wal::sector_end(has_faults ? std::max(file.content_end() + unwritten_bytes_max,

@@ -1,5 +1,4 @@
-// DiskFiles: the files of one simulated disk by name: what the machine sees, what survives a power
-// loss, and copies of all of them.
+// DiskFiles: the names and contents of the files on one simulated disk, and images of that disk.
 #pragma once
 
 #include "sim/devices/directory.h"
@@ -38,59 +37,60 @@ public:
         return directory_.find(name);
     }
 
-    /// A create, rename or remove completes.
+    /// Performs a create, rename or remove.
     void change_name(const DiskOperation& op);
     /// Removes the names of the files that DiskDamage::lose() has hidden.
     void unlink_lost();
-    /// A sync of the directory covers the changes of names up to this sequence.
+    /// Makes the directory operations up to this sequence number durable.
     void sync_names(std::uint64_t up_to) { remove_all(directory_.sync(up_to)); }
-    /// The same for the names of one file, and every change of names before them.
+    /// Makes the directory operations on one file durable, and all that precede them.
     void sync_names_of(std::uint32_t inode, std::uint64_t up_to) {
         remove_all(directory_.sync_names_of(inode, up_to));
     }
-    /// The file is deleted. Errors that were not reported yet never will be.
+    /// Deletes the file. Errors that it has not reported yet are dropped.
     void remove(std::uint32_t inode);
-    /// The process is dead: closes its files, and frees those whose create never happened.
+    /// Closes all files of a dead process, and frees those that have no name.
     void close_all();
-    /// Power fails. Returns how many changes of names were lost; see Directory::lose_power().
+    /// Applies a power loss to the directory; see Directory::lose_power().
     std::uint64_t lose_names(NamesFate fate, bool in_order, broker::Random& random) {
         return directory_.lose_power(fate, in_order, random);
     }
     /// After a power loss: the machine sees the durable names and reads the durable bytes, and the
     /// watcher is notified of each file that is left.
     void read_from_media();
-    /// These files take the place of all others, durably. Requires that nothing is in flight.
+    /// Replaces all files by those of `image`, durably. Requires that no operation is in flight.
     void replace(const DiskImage& image);
     /// See broker::Disk::machine_start().
     [[nodiscard]] std::uint64_t machine_start() const { return machine_start_; }
 
-    /// The files as a power loss would leave them that keeps exactly what is durable.
+    /// The durable files: the state after a power loss that drops every unsynced change.
     [[nodiscard]] DiskImage image() const;
-    /// Whether image() would return this one.
-    [[nodiscard]] bool is_like(const DiskImage& image) const;
-    /// By name, what the machine reads of each file now, cached or not, damage included; without
-    /// its zeros_at_end().
+    /// Whether image() would equal `image`. Copies nothing.
+    [[nodiscard]] bool matches_image(const DiskImage& image) const;
+    /// The name and content of each file as the machine reads it now, including damage and
+    /// excluding zeros_at_end().
     [[nodiscard]] std::vector<std::pair<std::string, Bytes>> readable() const;
-    /// Errors that the next syncs of these files report.
+    /// The errors that later syncs will report.
     [[nodiscard]] const OwedErrors& owed_errors() const { return faults_.owed; }
-    /// Whether some file reads as something else than was written to it.
+    /// Whether any file has persistent damage.
     [[nodiscard]] bool is_damaged() const;
     [[nodiscard]] const SharedBytes& durable_bytes(std::uint32_t inode) const {
         return contents_.at(inode).durable.written;
     }
-    /// All sectors of zeros at the end of a file, as a file system that compresses reports them.
-    /// While a fault could strike a read of them: without their first MiB, and behind all damage.
+    /// The trailing all-zero sectors of a file, which a reader may skip like a hole. While errors
+    /// or damage are active, the range begins at least 1 MiB after the content and past all damage,
+    /// so that reads still run into those faults.
     [[nodiscard]] broker::UnwrittenEnd zeros_at_end(std::string_view name) const;
-    /// By inode; empty for files that were removed.
+    /// The durable bytes of every file, by inode; empty for files that were removed.
     [[nodiscard]] std::vector<SharedBytes> all_durable_bytes() const;
-    /// Bytes of all files as a booting node would read them.
+    /// The total size of all files that the machine sees.
     [[nodiscard]] std::uint64_t image_bytes() const;
     /// Spills the files that are closed, and the page file.
     void spill(SpillFile& file) const;
 
 private:
     void remove_all(const std::vector<std::uint32_t>& inodes);
-    /// Returns whether the file is closed and has no name, so that its space is free now.
+    /// Frees the space of the file if it is closed and has no name. Returns whether it did.
     bool free_if_orphaned(std::uint32_t inode);
     /// Removes the files without a name, and tells the watcher what the others contain.
     void keep_named();
@@ -101,7 +101,7 @@ private:
     DiskFaults& faults_;
     FileContents contents_;
     Directory directory_;
-    std::vector<std::uint32_t> replaced_;  // by a create of their name; they still take space
+    std::vector<std::uint32_t> replaced_;  // inodes whose name a create took; they still use space
     MemoryPages page_file_;
     std::uint64_t machine_start_ = 1;
 };

@@ -13,7 +13,7 @@ namespace brokersim {
 using broker::Bytes;
 using broker::OpId;
 
-/// Time that operations take; set by the world, drawn per operation.
+/// Decides how long each disk operation takes. The world implements it.
 class DiskTimer {
 public:
     DiskTimer() = default;
@@ -39,10 +39,10 @@ struct DiskOperation {
     };
 
     OpId id;
-    std::uint64_t number = 0;  // of its submission, from 1
+    std::uint64_t number = 0;  // counts submissions, from 1
     Kind kind = Kind::write;
     std::uint32_t inode = 0;
-    std::uint64_t offset = 0;  // truncate, allocate: the size
+    std::uint64_t offset = 0;  // truncate, allocate: the new file size
     std::uint64_t covers = 0;  // sync, sync_dir: changes up to this sequence
     std::uint64_t length = 0;  // read: bytes wanted
     Bytes data;
@@ -58,17 +58,17 @@ class DiskOperations {
 public:
     explicit DiskOperations(DiskTimer& timer) : timer_{timer} {}
 
-    /// The caller fills in what the kind needs.
+    /// Adds an operation and schedules its completion. The caller fills in the fields of its kind.
     DiskOperation& submit(OpId id, DiskOperation::Kind kind);
     [[nodiscard]] const DiskOperation& at(std::uint32_t slot) const { return slots_[slot]; }
     /// All slots, also those whose operation is no longer in flight.
     [[nodiscard]] const std::vector<DiskOperation>& slots() const { return slots_; }
-    /// The operation in `slot` completes. The reference is valid until the next submit().
+    /// Marks the operation in `slot` as completed. The reference is valid until the next submit().
     DiskOperation& complete(std::uint32_t slot);
-    /// The process died before it could submit the last `count` operations. Requires that none of
-    /// them has completed.
+    /// Cancels the last `count` submissions, because the process died before it made them. Requires
+    /// that none of them has completed.
     void retract(std::uint64_t count);
-    /// A crash: what was in flight, ascending by id.
+    /// Removes and returns all operations in flight, ascending by id. For crashes.
     std::vector<DiskOperation> take_all();
     /// Counts a synchronous read, as during a boot.
     void count_read_at_once() { ++reads_at_once_; }
@@ -90,7 +90,7 @@ private:
     std::uint64_t submitted_ = 0;
     std::uint64_t completed_ = 0;
     std::uint64_t reads_at_once_ = 0;
-    // Invariant: how many operations of that kind are in flight.
+    // Invariant: these equal the numbers of writes and syncs in flight.
     std::uint32_t writes_in_flight_ = 0;
     std::uint32_t syncs_in_flight_ = 0;
 };

@@ -1,4 +1,4 @@
-// DiskSpec: what kind of disk a broker has.
+// DiskSpec: the capacity, sector size and guarantees of a simulated disk.
 #pragma once
 
 #include "faults/disk_profile.h"
@@ -19,8 +19,8 @@ constexpr std::uint32_t open_files_for(std::size_t partitions) {
 struct DiskSpec {
     DiskTraits traits;
     std::uint64_t capacity = 0;  // bytes, 0: no limit
-    std::uint64_t sector = 512;  // bytes that a power loss takes or leaves together
-    std::uint32_t open_files = open_files_for(0);  // that a process may have
+    std::uint64_t sector = 512;  // the unit, in bytes, that a power loss keeps or loses
+    std::uint32_t open_files = open_files_for(0);  // limit per process
     std::uint64_t reserve = 0;  // bytes beyond the capacity, for names and essential files
 };
 

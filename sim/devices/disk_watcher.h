@@ -18,32 +18,32 @@ public:
 
     /// A file was created; `inode` is never used twice on one node.
     virtual void file_created(std::uint32_t node, std::uint32_t inode, std::string_view name) = 0;
-    /// The file of that name is about to get another content.
+    /// An existing file was opened for writing, so its content may change.
     virtual void file_reopened(std::uint32_t node, std::uint32_t inode, std::string_view name) = 0;
     /// A write completed into the cache.
     virtual void written(std::uint32_t node, std::uint32_t inode, std::uint64_t offset,
                          broker::ByteSpan data) = 0;
-    /// That write became durable, by a sync.
+    /// A sync made an earlier write durable.
     virtual void durable(std::uint32_t node, std::uint32_t inode, std::uint64_t offset,
                          broker::ByteSpan data) = 0;
-    /// A sync failed, and what it covered never happened: `content` is all the machine reads now.
+    /// A failed sync undid its writes. `content` is the whole file as the machine reads it now.
     virtual void reverted(std::uint32_t node, std::uint32_t inode, broker::ByteSpan content) = 0;
     /// A name now refers to this file, for the machine or durably.
     virtual void linked(std::uint32_t node, std::uint32_t inode, std::string_view name,
                         bool durably) = 0;
     virtual void unlinked(std::uint32_t node, std::string_view name, bool durably) = 0;
-    /// After a power loss: this file's name and content are all that is left of it. Zeros
-    /// follow `written`, up to `size`.
+    /// Reports a file that survived a power loss. Its content is `written`, followed by zeros up to
+    /// `size`.
     virtual void survived(std::uint32_t node, std::uint32_t inode, std::string_view name,
                           broker::ByteSpan written, std::uint64_t size) = 0;
-    /// Called before survived(): every file that does not follow is gone.
+    /// Called before the survived() calls. A file that they do not report is gone.
     virtual void power_lost(std::uint32_t node) = 0;
     /// Called after the last survived().
     virtual void survivors_told(std::uint32_t node) = 0;
 };
 
-/// For tests of a disk without an oracle.
-class NobodyWatches final : public DiskWatcher {
+/// Ignores all calls. For disks without an oracle.
+class NullDiskWatcher final : public DiskWatcher {
 public:
     void file_created(std::uint32_t, std::uint32_t, std::string_view) override {}
     void file_reopened(std::uint32_t, std::uint32_t, std::string_view) override {}

@@ -1,4 +1,4 @@
-// Readable text for the content of one event, for logs of every event.
+// Describes disk operations, datagrams and requests in text, for the event log.
 #pragma once
 
 #include "broker_core/base/bytes.h"
@@ -10,11 +10,11 @@ namespace brokersim {
 
 class VirtualDisk;
 
-/// "write p0-..01.log, 512 bytes at 4096": the operation in this slot of DiskOperations.
+/// Describes the disk operation in `slot`: "write p0-..01.log, 512 bytes at 4096".
 std::string operation_text(const VirtualDisk& disk, std::uint32_t slot);
-/// "append of 3 behind index 41, term 2, commit 40"; datagram: as one broker sends it to another.
+/// Describes a datagram between brokers: "from n1, term 2: append of 3 behind 41, commit 40".
 std::string datagram_text(broker::ByteSpan datagram);
-/// "produce request 17"; payload: without the length field.
+/// Describes a client request: "produce request 17". payload: the frame without its length field.
 std::string request_text(broker::ByteSpan payload);
 
 }  // namespace brokersim

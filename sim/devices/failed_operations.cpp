@@ -1,5 +1,5 @@
-// OperationRunner: which operations fail, for lack of space or because of a fault, and what they
-// leave.
+// OperationRunner: which operations fail, for lack of space or because of a fault, and their
+// partial effects.
 #include "sim/devices/operation_runner.h"
 
 #include <algorithm>
@@ -12,7 +12,7 @@ using Kind = DiskOperation::Kind;
 
 namespace {
 
-/// A directory may need as much for a name. A full disk that has less refuses new names.
+/// The space that a new directory entry may need. With less free space, creates and renames fail.
 constexpr std::uint64_t name_bytes = 512;
 
 /// Whether the sync has to find space for some of the bytes that it covers.
@@ -107,7 +107,7 @@ void OperationRunner::write_back(std::uint32_t inode) {
     if (elements.empty()) {
         return;
     }
-    // Where failures roll back, the sync that reports them does that.
+    // On a file system that rolls back, the rollback happens in the sync that reports the error.
     if (spec_.traits.sync_failure != SyncFailure::rolls_back) {
         fail_pages(inode, files_.contents().last_sequence(), BadPages::old, no_element);
     }
@@ -162,7 +162,8 @@ void OperationRunner::fail_pages(std::uint32_t inode, std::uint64_t covers, BadP
                 faults_.lies.tell(
                     DiskLies::Lie{element, inode, offset, file.durable.part(offset, length)});
             }
-            // Of term and vote nothing may be lost after the caller was told that it is durable.
+            // A sync that reported success must not lose the term or vote, so the page is written
+            // here. Only a recorded lie can revert it later.
             bool const kept = !bad || bad_pages == BadPages::reported_good;
             if (kept) {
                 file.durable.write(offset, ByteSpan{change.data}.subspan(at, length));
@@ -170,8 +171,8 @@ void OperationRunner::fail_pages(std::uint32_t inode, std::uint64_t covers, BadP
             whole = whole && kept;
             at += length;
         }
-        // The watcher is not notified of a change that survived in part: a frame with a gap is
-        // lost.
+        // The watcher is not told of a write that survived in part, because a frame with a gap
+        // counts as lost.
         if (whole) {
             files_.contents().report_durable(inode, change);
         }

@@ -8,7 +8,7 @@
 namespace brokersim {
 namespace {
 
-/// Behind the changes that a sync of this file covers.
+/// The position after the last change that a sync up to `up_to` covers.
 std::vector<FileChange>::iterator end_of_covered(DiskFile& file, std::uint64_t up_to) {
     return std::ranges::find_if(file.unsynced,
                                 [=](const FileChange& change) { return change.sequence > up_to; });
@@ -33,7 +33,7 @@ void FileContents::add_change(std::uint32_t inode, bool resizes, std::uint64_t o
     DiskFile& file = files_[inode];
     set_allocated(file, std::max(file.allocated, offset + data.size()));
     if (faults_.damage.any()) {
-        faults_.damage.cached_anew(inode, offset, data.size());
+        faults_.damage.dirtied(inode, offset, data.size());
     }
     written_bytes_ += data.size();
     watcher_.written(node_, inode, offset, data);
@@ -44,7 +44,7 @@ void FileContents::add_change(std::uint32_t inode, bool resizes, std::uint64_t o
 void FileContents::resize(std::uint32_t inode, std::uint64_t size) {
     DiskFile& file = files_[inode];
     if (!file.in_use) {
-        return;  // it was removed meanwhile
+        return;  // the file was removed meanwhile
     }
     if (size < file.size) {
         set_allocated(file, std::min(file.allocated, size));
@@ -138,7 +138,7 @@ void FileContents::report_cut_write(std::uint32_t inode, std::uint64_t write_end
 
 void FileContents::report_held(std::uint32_t inode, std::uint64_t offset, std::uint64_t size) {
     const DiskFile& file = files_[inode];
-    // Bytes behind the end of the file are missing, not zeros.
+    // Bytes past the end of the file are missing, not zeros.
     std::uint64_t const end = std::min(offset + size, file.size);
     if (file.in_use && offset < end) {
         watcher_.written(node_, inode, offset, file.read(offset, end - offset));
@@ -166,7 +166,7 @@ void FileContents::open(std::uint32_t inode, std::uint32_t most) {
 void FileContents::close(std::uint32_t inode) {
     DiskFile& file = files_[inode];
     if (file.handles == 0) {
-        return;  // it was never opened, or the process that did is dead
+        return;  // the open failed, or the process that opened it is dead
     }
     --file.handles;
     --open_files_;
@@ -187,7 +187,7 @@ void FileContents::read_from_media(std::uint32_t inode) {
     DiskFile& file = files_[inode];
     file.unsynced.clear();
     file.drop_cached();
-    // Space that was reserved stays so, as far as the file reaches.
+    // Reserved space stays reserved, up to the durable size of the file.
     file.reserved = std::min(file.reserved, file.durable.size);
     set_allocated(file, std::max<std::uint64_t>(file.durable.written.size(), file.reserved));
 }

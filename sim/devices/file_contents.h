@@ -1,4 +1,4 @@
-// FileContents: what the files of one simulated disk contain, by number and whatever their names.
+// FileContents: the contents of the files on one simulated disk, by inode.
 //
 // The machine reads the cached bytes, and a power loss leaves the durable ones. A change that
 // completed waits between the two until a sync covers it. A sync is an interval: it covers exactly
@@ -20,16 +20,15 @@ public:
     FileContents(std::uint32_t node, DiskWatcher& watcher, DiskFaults& faults)
         : node_{node}, watcher_{watcher}, faults_{faults} {}
 
-    /// A new file; returns its number (inode), which no other file of this disk ever has. `name`:
-    /// the one that it will get.
+    /// Adds a file that will be called `name`. Returns its inode, which this disk never reuses.
     std::uint32_t add(std::string_view name, DiskFile file);
     [[nodiscard]] DiskFile& at(std::uint32_t inode) { return files_[inode]; }
     [[nodiscard]] const DiskFile& at(std::uint32_t inode) const { return files_[inode]; }
-    /// By inode; those that were removed are empty.
+    /// All files by inode. Removed files are empty.
     [[nodiscard]] std::vector<DiskFile>& all() { return files_; }
     [[nodiscard]] const std::vector<DiskFile>& all() const { return files_; }
 
-    // Changes, as they complete.
+    // Each of these applies a completed change to the page cache.
     void write(std::uint32_t inode, std::uint64_t offset, Bytes data);
     void resize(std::uint32_t inode, std::uint64_t size);
     /// Reserves space for the first `size` bytes, and extends the file to them if it is shorter.
@@ -38,48 +37,49 @@ public:
     /// survive like a completed one.
     void add_change(std::uint32_t inode, bool resizes, std::uint64_t offset, Bytes data);
 
-    /// A sync covers the changes of the file up to this sequence.
+    /// Makes the changes of the file up to this sequence number durable.
     void sync(std::uint32_t inode, std::uint64_t up_to);
-    /// A sync fails: the changes that it covers. They wait for no other sync.
+    /// For a failed sync: removes and returns the changes that it covers. They stay visible in the
+    /// cache, but no later sync writes them.
     std::vector<FileChange> take_covered(std::uint32_t inode, std::uint64_t up_to);
     /// Tells the watcher that a change became durable after all.
     void report_durable(std::uint32_t inode, const FileChange& change) {
         watcher_.durable(node_, inode, change.offset, change.data);
     }
-    /// A sync fails, and the file system undoes the changes that it covers.
+    /// For a failed sync: undoes the changes that it covers, also in the cache.
     void roll_back(std::uint32_t inode, std::uint64_t up_to);
-    /// The process died, or an error was reported, while a write was in flight. The bytes that it
-    /// lacks may be zeros, which the file holds anyway, so the watcher receives the
-    /// content, to beyond the end that the write was to have.
+    /// Reports the whole file to the watcher after a crash or an error interrupted a write that was
+    /// to end at `write_end`. The write may be complete in effect, if its missing bytes were zeros.
     void report_cut_write(std::uint32_t inode, std::uint64_t write_end);
-    /// Tells the watcher what the file holds there, as if it was written now.
+    /// Reports the current bytes of this range to the watcher, as if they had just been written.
     void report_held(std::uint32_t inode, std::uint64_t offset, std::uint64_t size);
-    /// While the file is open, it keeps its space.
+    /// Deletes the file. Its space stays in use until its last handle is closed.
     void remove(std::uint32_t inode);
-    /// The file has no name and is closed. Its blocks are free, but keep their bytes until the next
-    /// power loss, which may show them in another file.
+    /// Frees the space of a closed file without a name. The blocks keep their bytes until the next
+    /// power loss, which may expose them in another file.
     void free_blocks(std::uint32_t inode) { set_allocated(files_[inode], 0); }
-    /// The process opens the file once more; fails if `most` are open already.
+    /// Opens another handle. Marks the file as `unopened` if the process already has `most`
+    /// handles.
     void open(std::uint32_t inode, std::uint32_t most);
     void close(std::uint32_t inode);
-    /// The process is dead.
+    /// Closes all handles, after the process has died.
     void close_all();
     [[nodiscard]] std::uint32_t open_files() const { return open_files_; }
-    /// After a power loss the machine reads what is durable.
+    /// Drops the cached state of the file, as after a power loss.
     void read_from_media(std::uint32_t inode);
 
-    /// Sequences are shared by all changes of the disk, those of names included.
+    /// One counter numbers all changes of the disk, including directory operations.
     std::uint64_t next_sequence() { return ++sequence_; }
     [[nodiscard]] std::uint64_t last_sequence() const { return sequence_; }
     /// The space that all files use, in bytes.
     [[nodiscard]] std::uint64_t allocated_bytes() const { return allocated_bytes_; }
-    /// Of all writes so far.
+    /// The total size of all writes so far.
     [[nodiscard]] std::uint64_t written_bytes() const { return written_bytes_; }
-    /// A copy in a recycled buffer, so that a write allocates nothing once the disk is warm.
+    /// Copies `content` into a recycled buffer, so that writes do not allocate in the steady state.
     Bytes buffer_with(ByteSpan content);
 
 private:
-    /// A sync reports that the change is durable. It lies if the faults say so.
+    /// Records that a sync reports this write as durable, and the lie if syncs are lying.
     void on_synced_write(std::uint32_t inode, const FileChange& change);
     void set_allocated(DiskFile& file, std::uint64_t bytes) {
         allocated_bytes_ = allocated_bytes_ - file.allocated + bytes;

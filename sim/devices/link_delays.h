@@ -17,10 +17,11 @@ using broker::Duration;
 
 /// The messages that a fault strikes.
 struct MessageFilter {
-    std::uint32_t brokers = UINT32_MAX;  // one bit each: what leaves or reaches them
+    std::uint32_t brokers = UINT32_MAX;  // bit mask: messages from or to these brokers
     std::uint32_t only = 0;              // bits of MessageWord; 0: all messages
 
-    /// ends: the brokers between which the message travels. word: a bit of MessageWord, or 0.
+    /// ends: bit mask of the sending and receiving brokers. word: the message type, as a bit of
+    /// MessageWord, or 0.
     [[nodiscard]] bool matches(std::uint32_t ends, std::uint32_t word) const {
         return (brokers & ends) != 0 && (only == 0 || (only & word) != 0);
     }
@@ -32,12 +33,13 @@ public:
     [[nodiscard]] bool empty() const { return sums_.empty(); }
     /// Requires that the element has no delay in force.
     void begin(std::uint32_t element, MessageFilter filter, Duration by);
-    /// Returns whether it was in force.
+    /// Ends the delay of this fault. Returns whether it was active.
     bool end(std::uint32_t element);
-    /// The messages that it has struck; nullopt: it is not in force.
+    /// The number of messages that this fault has delayed; nullopt if it is not active.
     [[nodiscard]] std::optional<std::uint64_t> chances(std::uint32_t element) const;
 
-    /// The delay of a message. Calls `on_first` with each element that delays its first one.
+    /// Returns the total delay of a message. Calls `on_first` with each fault for which it is the
+    /// first delayed message.
     template <class OnFirst>
     Duration strike(std::uint32_t ends, std::uint32_t word, OnFirst on_first) {
         Duration added;
@@ -53,22 +55,22 @@ public:
         }
         return added;
     }
-    /// The most that any message between these brokers is delayed.
+    /// An upper bound on the delay of any message between these brokers.
     [[nodiscard]] Duration largest(std::uint32_t ends) const;
 
 private:
-    /// Of all delays with one filter.
+    /// The total of all delays that share one filter.
     struct Sum {
         MessageFilter filter;
         Duration by = {};
         std::uint32_t delays = 0;
-        std::uint64_t struck = 0;                 // messages
-        std::vector<std::uint32_t> untried = {};  // elements above zero that have struck none
+        std::uint64_t struck = 0;                 // the number of matching messages so far
+        std::vector<std::uint32_t> untried = {};  // nonzero delays that have hit no message yet
     };
     struct Delay {
         MessageFilter filter;
         Duration by;
-        std::uint64_t struck_before = 0;  // by its sum
+        std::uint64_t struck_before = 0;  // Sum::struck when this delay began
     };
 
     std::vector<Sum> sums_;

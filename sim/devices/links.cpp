@@ -113,7 +113,7 @@ Duration Links::delay_of(std::uint32_t from, std::uint32_t to, Duration latency_
             continue;
         }
         if (fault.kind == FaultKind::reorder) {
-            added += fault.by * 10;  // the largest that is drawn
+            added += fault.by * 10;  // the cap of the random delay
         } else if (fault.kind == FaultKind::slow_link && fault.factor > 1) {
             slowed = slowed_by(slowed, fault.factor);
         }

@@ -1,8 +1,8 @@
-// Links: what cuts and message faults do to the links of the simulated network.
+// Links: the network partitions (cuts) and message faults that are active on the simulated network.
 //
-// Members of the network are the brokers (0 .. brokers-1) and then the clients. A link is one
-// direction between two members. An element is a fault of a plan, by index; it counts as effective
-// when it changes the fate of a message.
+// Members of the network are the brokers (0 .. brokers-1), followed by the clients. A link is one
+// direction between two members. An element is the index of a fault in the plan; the fault counts
+// as effective once it changes what happens to a message.
 #pragma once
 
 #include "broker_core/base/random.h"
@@ -28,25 +28,24 @@ struct MessageFault {
     FaultKind kind = FaultKind::drop;
     Probability probability;
     Duration by;
-    std::uint32_t brokers =
-        UINT32_MAX;             // one bit each: the fault strikes what leaves or reaches it
-    std::uint64_t chances = 0;  // messages that it could have struck
-    std::uint32_t factor = 1;   // slow_link
+    std::uint32_t brokers = UINT32_MAX;  // bit mask: messages from or to these brokers
+    std::uint64_t chances = 0;           // messages that it could have struck
+    std::uint32_t factor = 1;            // slow_link
     std::uint32_t bytes_per_second = 0;  // bandwidth
-    std::uint32_t queue_max = 0;         // bandwidth: messages that wait, per link
-    std::uint64_t stream = 0;            // names its random stream, whatever its place in a plan
+    std::uint32_t queue_max = 0;         // bandwidth: the queue length per link, in messages
+    std::uint64_t stream = 0;            // key of its random stream; independent of its plan index
 
     /// bandwidth: the queue of one link.
     struct Lane {
         std::uint32_t from = 0;
         std::uint32_t to = 0;
-        Time free_at;              // when the last message has left
-        Time busy_until;           // when it would have left if no message had ever waited
-        std::deque<Time> waiting;  // when each leaves
-        std::uint32_t newest = 0;  // the number of the last one
+        Time free_at;              // when the last queued message has been transmitted
+        Time busy_until;           // the same time if no message had been queued
+        std::deque<Time> waiting;  // the departure time of each queued message
+        std::uint32_t newest = 0;  // the datagram number of the last queued message
     };
     std::vector<Lane> lanes;
-    std::vector<std::uint32_t> held;  // clog: slots of datagrams
+    std::vector<std::uint32_t> held;  // clog: slots of the datagrams that it holds back
     std::uint32_t only = 0;           // bits of MessageWord; 0: strikes all messages
 
     [[nodiscard]] MessageFilter filter() const { return {brokers, only}; }
@@ -55,16 +54,16 @@ struct MessageFault {
     }
 };
 
-/// Brokers are few (9 at most), so a set of them is one word.
+/// A cluster has at most 9 brokers, so a set of brokers fits into a bit mask.
 constexpr std::uint32_t broker_bit(std::uint32_t broker) {
     return 1U << broker;
 }
 
-/// What the faults in force make of a link between two brokers.
+/// The health of a link between two brokers under the active faults.
 enum class LinkState : std::uint8_t {
     carries,
-    loses,  // now and then: one message in 16 at most
-    fails,  // it is cut or holds messages back, loses more, or is too slow
+    loses,  // drops at most one message in 16
+    fails,  // is cut, clogged or throttled, drops more messages, or is too slow
 };
 
 /// The latency of a link that is `factor` times slower. Saturates, so that sums cannot overflow.
@@ -81,42 +80,42 @@ public:
     [[nodiscard]] std::uint32_t client_member(std::uint32_t client) const {
         return brokers_ + client;
     }
-    /// The number of a link, below count().
+    /// The index of the link from -> to; less than count().
     [[nodiscard]] std::size_t number(std::uint32_t from, std::uint32_t to) const {
         return std::size_t{from} * members_ + to;
     }
     [[nodiscard]] std::size_t count() const { return std::size_t{members_} * members_; }
 
-    /// A message is to be sent. Returns how many there were on this link, this one included.
+    /// Counts an attempt to send on this link. Returns the count, including this attempt.
     std::uint32_t count_wanted(std::uint32_t from, std::uint32_t to) {
         return ++wanted_[number(from, to)];
     }
-    /// Messages that were to be sent from -> to, cut or not: the chances of a cut.
+    /// The number of attempts to send from -> to, including those that a cut stopped.
     [[nodiscard]] std::uint64_t wanted(std::uint32_t from, std::uint32_t to) const {
         return wanted_[number(from, to)];
     }
 
-    /// Cuts from -> to until the same element unblocks it. Cuts add up, and each of them is
-    /// credited with the messages that they stop together. only: bits of MessageWord; 0: every
-    /// message.
+    /// Cuts the link from -> to until the same fault unblocks it. Cuts may overlap, and a stopped
+    /// message makes each of them effective. only: the message types to stop, as bits of
+    /// MessageWord; 0: all.
     void block(std::uint32_t from, std::uint32_t to, std::uint32_t element, std::uint32_t only = 0);
     void unblock(std::uint32_t from, std::uint32_t to, std::uint32_t element);
     [[nodiscard]] bool cut(std::uint32_t from, std::uint32_t to) const {
         return !cuts_[number(from, to)].empty();
     }
-    /// Whether a cut stops messages about `word`, a bit of MessageWord or 0.
+    /// Whether a cut stops messages of the type `word`, which is a bit of MessageWord or 0.
     [[nodiscard]] bool stops(std::uint32_t from, std::uint32_t to, std::uint32_t word) const {
         return cut(from, to) && stops_word(from, to, word);
     }
-    /// Credits the cuts that stop such a message.
+    /// Marks the cuts that stop such a message as effective.
     void mark_cut(std::uint32_t from, std::uint32_t to, std::uint32_t word);
 
     void begin(const MessageFault& fault);
     /// Ends the message fault of this element and returns it, if it is in force.
     std::optional<MessageFault> end(std::uint32_t element);
-    /// All but delays, in the order in which they began.
+    /// The active message faults other than delays, in the order in which they began.
     [[nodiscard]] std::vector<MessageFault>& faults() { return faults_; }
-    /// How many messages a fault in force could have struck. A message that a cut stopped is none.
+    /// How many messages an active fault could have struck, excluding those that a cut stopped.
     [[nodiscard]] std::uint64_t chances(std::uint32_t element) const;
     /// Ends all cuts and message faults. Messages that a clog held back are lost.
     void lift_all();
@@ -125,22 +124,23 @@ public:
     [[nodiscard]] bool has_delays() const { return has_delays_; }
     /// Whether a clog or a limit of bandwidth is in force.
     [[nodiscard]] bool has_queues() const { return has_queues_; }
-    /// How many times longer a message travels. ends: the brokers between which it does, one bit
-    /// each.
+    /// The factor by which slow_link faults multiply the latency of a message. ends: bit mask of
+    /// the sending and receiving brokers.
     std::int64_t slowed(std::uint32_t ends, std::uint32_t word);
     Duration added_delay(std::uint32_t ends, std::uint32_t word);
-    /// The most that faults add to the travel of a message, which takes `latency_max` without them.
+    /// An upper bound on the delay that faults add to a message whose normal latency is
+    /// `latency_max`.
     [[nodiscard]] Duration delay_of(std::uint32_t from, std::uint32_t to,
                                     Duration latency_max) const;
-    /// latency_max: of a message without faults. delay_max: a link that takes longer is too slow.
-    /// Duplicates do no harm.
+    /// Classifies a link; duplication does not count against it. latency_max: the highest latency
+    /// without faults. delay_max: a link with a higher total latency counts as failed.
     [[nodiscard]] LinkState state_of(std::uint32_t from, std::uint32_t to, Duration latency_max,
                                      Duration delay_max) const;
 
     void mark_effective(std::uint32_t element);
     [[nodiscard]] bool has_effective() const { return !effective_.empty(); }
-    /// Elements that changed the fate of a message since the last call. A delay changes every
-    /// message, and is named only for the first.
+    /// Returns the faults that affected a message since the last call. A delay is reported only for
+    /// its first message.
     std::vector<std::uint32_t> take_effective();
 
 private:
@@ -154,7 +154,7 @@ private:
     };
 
     [[nodiscard]] bool stops_word(std::uint32_t from, std::uint32_t to, std::uint32_t word) const;
-    /// Call after every change of faults_ or delays_.
+    /// Updates has_delays_ and has_queues_. Call after every change of faults_ or delays_.
     void summarise_faults();
 
     std::uint32_t brokers_;
@@ -165,8 +165,8 @@ private:
     LinkDelays delays_;
     bool has_delays_ = false;
     bool has_queues_ = false;
-    std::vector<std::uint32_t> effective_;  // Invariant: no element stands twice.
-    std::vector<bool> is_effective_;        // by element: whether effective_ has it
+    std::vector<std::uint32_t> effective_;  // Invariant: no duplicates.
+    std::vector<bool> is_effective_;        // by element: whether it is in effective_
 };
 
 }  // namespace brokersim

@@ -29,7 +29,7 @@ broker::Result<Bytes> OperationRunner::read(std::string_view name, std::uint64_t
     }
     const DiskFile& file = files_.contents().at(*inode);
     if (offset > 0 && offset >= file.size) {
-        return Bytes{};  // the end: nothing that could fail
+        return Bytes{};  // at the end of the file no fault applies
     }
     DiskStrike const strike = faults_.errors.strike(DiskWork::read, *inode, false);
     if (strike.outcome != DiskOutcome::ok) {
@@ -61,13 +61,13 @@ DiskDone OperationRunner::complete(DiskOperation& op) {
     if (of_file && files_.contents().at(op.inode).refused) {
         return {op.id, DiskOutcome::no_space};
     }
-    // A broker that deletes a partition removes its files while one may still be given its name.
+    // A broker that deletes a partition may remove a file whose rename is still in flight.
     if (op.kind == Kind::rename && !files_.inode_named(op.from)) {
         return {op.id, DiskOutcome::io_error};
     }
     bool const needs_handle = of_file || op.kind == Kind::create;
     if (needs_handle && files_.contents().at(op.inode).unopened) {
-        return {op.id, DiskOutcome::io_error};  // no fault: the broker itself is to blame
+        return {op.id, DiskOutcome::io_error};  // not a fault: the broker has too many open files
     }
     DiskErrors& errors = faults_.errors;
     bool const covers = op.kind == Kind::sync && covers_anything(op);
@@ -194,7 +194,7 @@ void OperationRunner::interrupt(DiskOperation& op, CrashReport& report) {
         case Kind::sync:
         case Kind::sync_dir:
         case Kind::read:
-            break;  // what a sync covered stays unsynced
+            break;  // the changes that an interrupted sync covered stay unsynced
     }
 }
 

@@ -1,12 +1,12 @@
-// OperationRunner: what one operation of a simulated disk does when it completes, or when the
-// machine fails before it does.
+// OperationRunner: the effect of one simulated disk operation, whether it completes or a crash
+// interrupts it.
 //
-// An operation succeeds, or fails because of a fault in force or a full disk. A write may be cut
-// short, with an error or (the caller asks for its end again) without. A failed sync is the trap of
-// the page cache: some of the pages that it covered never reach the media, but they count as clean
-// from then on. The cache shows the new bytes, no later sync covers them, and a power loss brings
-// the old ones back (PostgreSQL's fsync errors of 2018; Rebello et al., ATC'20). A directory keeps
-// its pending names: a journal tries again.
+// An operation succeeds, or fails because of an active fault or a full disk. A write may be cut
+// short, either with an error or as a short write that the caller must continue. A failed sync
+// behaves as on Linux: some of its pages never reach the media, but are marked clean. The cache
+// shows the new bytes, no later sync writes them, and a power loss brings the old ones back
+// (PostgreSQL's fsync errors of 2018; Rebello et al., ATC'20). A failed directory sync keeps its
+// operations pending, because a journal retries them.
 #pragma once
 
 #include "broker_core/base/random.h"
@@ -30,40 +30,43 @@ public:
     broker::DiskDone complete(DiskOperation& op);
     /// Returns at most `length` bytes. Errors: as broker::Disk::read().
     broker::Result<Bytes> read(std::string_view name, std::uint64_t offset, std::uint64_t length);
-    /// The process dies while the operation is in flight: it happened wholly, not at all, or (a
-    /// write) up to a page border.
+    /// Applies an operation that was in flight when the process died: fully, not at all, or (a
+    /// write) up to a page boundary.
     void interrupt(DiskOperation& op, CrashReport& report);
-    /// Power fails while the operation is in flight: it may survive like those that completed.
+    /// Adds an operation that was in flight at a power loss to the unsynced changes, which may
+    /// survive.
     void leave_in_flight(DiskOperation& op);
 
 private:
     void perform(DiskOperation& op);
     broker::DiskOutcome sync(DiskOperation& op);
-    /// Reports the errors that earlier syncs and writebacks left to this one.
+    /// Reports the deferred errors of earlier syncs and writebacks, as the outcome of a sync.
     broker::DiskOutcome report_owed(std::uint32_t inode);
     void fail(DiskOperation& op, broker::DiskOutcome outcome);
-    /// How many bytes are written of a write that was cut short: none (choice 0), up to a drawn
-    /// page border (1), or all (2).
+    /// How many bytes of an interrupted write take effect: none (choice 0), up to a random page
+    /// boundary (1), or all (2).
     std::uint64_t draw_part(const DiskOperation& op, std::uint64_t choice);
     void write_part(const DiskOperation& op, std::uint64_t length);
-    /// What the media hold of pages that did not get there.
+    /// How a sync treats the pages that it fails to write.
     enum class BadPages : std::uint8_t {
-        old,            // their old bytes
-        reported_good,  // old bytes, which come to light only if a power loss exposes the lie
+        old,            // the media keep their old bytes
+        reported_good,  // the sync lies: a power loss may bring the old bytes back
     };
-    /// Some of the pages that the sync covers fail. element: told the lie, if it is one.
+    /// Fails a random part of the pages that a sync covers. element: the fault that is blamed for a
+    /// lie.
     void fail_pages(std::uint32_t inode, std::uint64_t covers, BadPages bad_pages,
                     std::uint32_t element);
-    /// The page cache writes the file back at once, which may fail. The next sync reports that.
+    /// Simulates an immediate writeback of the file, which may fail. The next sync reports the
+    /// error.
     void write_back(std::uint32_t inode);
 
     [[nodiscard]] DiskWork work_of(const DiskOperation& op) const;
     /// Whether there is a change that the sync makes durable.
     [[nodiscard]] bool covers_anything(const DiskOperation& sync) const;
     [[nodiscard]] std::uint64_t free_bytes_for(const DiskOperation& op) const;
-    /// Whether the disk has the space without which the operation does nothing.
+    /// Whether there is enough space for a create, rename or allocate. True for other operations.
     [[nodiscard]] bool has_room_for(const DiskOperation& op) const;
-    /// How many bytes of a write have space.
+    /// How many bytes, from the offset of the write on, fit on the disk.
     [[nodiscard]] std::uint64_t room_for_write(const DiskOperation& write) const;
 
     const DiskSpec& spec_;

@@ -1,4 +1,4 @@
-// OwedErrors: errors of one simulated disk that it has not reported yet.
+// OwedErrors: the deferred writeback errors of one simulated disk, which no sync has reported yet.
 //
 // A page that could not be written back fails the next sync of its file. Once the process that
 // wrote it is dead, the file system still owes the error, and reports it to the next sync of any
@@ -16,20 +16,20 @@ class OwedErrors {
 public:
     using Elements = std::vector<std::uint32_t>;
 
-    /// The next sync of the file reports these, too.
+    /// Defers the errors of these faults to the next sync of the file.
     void owe(std::uint32_t inode, const Elements& elements);
     [[nodiscard]] bool any() const { return !by_file_.empty() || !of_dead_processes_.empty(); }
-    /// Whether a sync of the file reports an error that belongs to this very file.
+    /// Whether this file has a deferred error of its own, not counting those of dead processes.
     [[nodiscard]] bool has_file(std::uint32_t inode) const { return by_file_.contains(inode); }
-    /// A sync of the file completes: the errors that it reports. They are owed no longer.
+    /// Removes and returns the errors that a sync of this file reports.
     Elements take(std::uint32_t inode);
-    /// The file is deleted.
+    /// Drops the errors of a deleted file.
     void forget_file(std::uint32_t inode);
-    /// The process is dead: the next sync of any file reports the errors of its files.
+    /// From now on, the next sync of any file reports the errors of the dead process's files.
     void on_process_death();
-    /// Power failed, and no error is owed any more. Returns those that were.
+    /// Removes and returns all deferred errors, at a power loss.
     Elements take_all();
-    /// These errors will never be reported.
+    /// Records that the errors of these faults will never be reported.
     void forgive(const Elements& elements);
 
     [[nodiscard]] bool owes(std::uint32_t element) const;

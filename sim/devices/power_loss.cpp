@@ -50,8 +50,8 @@ PowerLoss::Draws PowerLoss::draw(SurvivalShape shape, std::uint64_t units) {
     draws.torn_at = 1 + random_.below(spec_.sector - 1);
     bool const draws_size = random_.below(2) == 0;
     draws.keeps_size = draws_size || torn_shape || shape == SurvivalShape::keep_all;
-    // Behind a tear: mostly the old bytes; else garbage, or a page of which only the first eighths
-    // arrived (a shorn write).
+    // After the tear come the old bytes (half of the cases), garbage, or old bytes up to the end of
+    // the page (a shorn write).
     std::uint64_t const behind = tears ? tear_random_.below(4) : 0;
     draws.leaves_garbage = !torn_shape && behind == 2;
     draws.shears = !torn_shape && behind == 3;
@@ -125,7 +125,7 @@ void PowerLoss::keep_changes(FileContents& contents, SurvivalShape shape, LieFat
 std::uint64_t PowerLoss::keep_sectors(DiskFile& file, const Struck& struck, const Draws& draws,
                                       CrashReport& report) {
     std::uint64_t first_lost = UINT64_MAX;
-    std::uint64_t shorn_until = 0;  // up to this offset of the file nothing else arrived
+    std::uint64_t shorn_until = 0;  // a shorn write loses everything up to this file offset
     std::uint64_t unit = struck.unit;
     ByteSpan left = struck.change.data;
     for (std::uint64_t offset = struck.change.offset; !left.empty(); ++unit) {
@@ -162,17 +162,17 @@ std::uint64_t PowerLoss::keep_sectors(DiskFile& file, const Struck& struck, cons
 
 void PowerLoss::limit_size(FileBytes& durable, std::uint64_t old_size, std::uint64_t first_lost,
                            const Draws& draws) const {
-    // Data and size are separate facts of a file system: a file that grew may come back with its
-    // old size, although sectors behind it were written.
+    // A file system stores data and size separately: a file that grew may come back with its old
+    // size, although sectors past that size were written.
     if (durable.size > old_size && !draws.keeps_size) {
         durable.resize(old_size);
     }
-    // A journal commits the size only after the data that it stands for.
+    // With data_before_size, the journal commits a size only after the data up to that size.
     std::uint64_t const backed = std::max(old_size, first_lost);
     if (spec_.traits.data_before_size && durable.size > backed) {
         durable.resize(backed);
     }
-    durable.resize(durable.size);  // cuts off old blocks behind its end
+    durable.resize(durable.size);  // drops old blocks past the end of the file
 }
 
 void PowerLoss::expose_lies(DiskFiles& files, DiskFaults& faults, CrashReport& report) {
@@ -192,11 +192,12 @@ void PowerLoss::expose_lies(DiskFiles& files, DiskFaults& faults, CrashReport& r
     if (units == 0) {
         return;
     }
-    // All of them, the last ones, or any subset; at least one sector.
+    // Lose all sectors, the newest ones, or a random subset; always at least one.
     std::uint64_t const way = lie_random_.below(3);
     std::uint64_t const cut = way == 0 ? 0 : lie_random_.below(units);
     std::uint64_t const single = lie_random_.below(units);
-    // Among the many lies of a lying disk, the draws could miss all those of a fault.
+    // If the disk profile lies too, the draws could miss all lies of a fault. So the last sector of
+    // each fault is always lost.
     std::uint32_t exposed = no_element;
     std::uint64_t unit = units;
     for (auto at = told.rbegin(); at != told.rend(); ++at) {
@@ -213,7 +214,7 @@ void PowerLoss::expose_lies(DiskFiles& files, DiskFaults& faults, CrashReport& r
             if (lost) {
                 files.contents().at(lie.inode).durable.write(
                     lie.offset + begin, ByteSpan{lie.before}.subspan(begin, end - begin));
-                faults.damage.went_back(lie.inode, lie.offset + begin, end - begin);
+                faults.damage.reverted(lie.inode, lie.offset + begin, end - begin);
                 report.lies_lost = true;
                 faults.lies.mark_effective(lie.element);
             }

@@ -1,8 +1,8 @@
 // PowerLoss: which changes of files survive a power loss of a simulated disk, and which bytes that
 // syncs had reported as durable do not.
 //
-// Of the changes that no completed sync covers a drawn subset of sectors survives, the last of them
-// perhaps torn inside. Of bytes that syncs lied about a drawn part reverts to what the media hold.
+// A random subset of the unsynced sectors survives, and one sector may be torn. Of the bytes that
+// syncs lied about, a random part reverts to the old content of the media.
 #pragma once
 
 #include "broker_core/base/random.h"
@@ -14,32 +14,32 @@
 
 namespace brokersim {
 
-/// Which of the unsynced changes survive. One shape per power loss: with a coin flip for each
-/// sector "all but one" would hardly ever be drawn.
+/// The pattern in which unsynced changes survive, chosen once per power loss. A coin flip for each
+/// sector would hardly ever produce patterns such as "all but one".
 enum class SurvivalShape : std::uint8_t {
     drop_all,
     keep_all,
-    prefix,       // the first so many
-    suffix_only,  // the last so many: later data survives, earlier data does not
+    prefix,       // the oldest n sectors
+    suffix_only,  // the newest n sectors: later data survives, earlier data does not
     all_but_one,
     only_one,
     random_subset,
     // Never drawn, for callers that try every shape:
-    first_torn,  // half of the first sector
-    last_torn,   // all but half of the last one
+    first_torn,  // only half of the first sector survives
+    last_torn,   // everything survives but half of the last sector
 };
 
-/// What becomes of bytes that a sync wrongly reported as durable, or that share a sector with a
-/// write that the power loss cut short, where the profile allows that they are spoiled.
+/// Whether a power loss may destroy bytes that a sync reported as durable: those that the sync lied
+/// about, and, on disks without atomic sectors, those that share a sector with a torn write.
 enum class LieFate : std::uint8_t { come_true, lost };
 
-/// What a crash of the process or the machine left.
+/// The effects of one process crash or power loss on a disk.
 struct CrashReport {
-    std::uint64_t uncovered_bytes = 0;  // completed or in flight, covered by no completed sync
-    std::uint64_t lost_bytes = 0;       // of these, gone
+    std::uint64_t uncovered_bytes = 0;  // unsynced bytes, completed or in flight
+    std::uint64_t lost_bytes = 0;       // unsynced bytes that did not survive
     std::uint64_t names_lost = 0;       // changes of names that did not survive
     bool torn = false;                  // a sector survived in part
-    bool garbage = false;               // and its other part holds bytes that no write contained
+    bool garbage = false;               // the rest of the torn sector holds random bytes
     bool old_blocks = false;            // a file may show what its blocks held before
     bool lies_lost = false;             // bytes that a sync had reported as durable are gone
     SurvivalShape shape = SurvivalShape::drop_all;
@@ -54,26 +54,26 @@ public:
     /// Applies the changes that survive to the durable bytes of their files.
     void keep_changes(FileContents& contents, SurvivalShape shape, LieFate lies,
                       CrashReport& report);
-    /// Bytes that syncs lied about, at least one sector if there is one, revert to what the media
-    /// held before. Only of files that still have a name.
+    /// Reverts a random part of the bytes that syncs lied about, at least one sector, to the old
+    /// content of the media. Skips files without a name.
     void expose_lies(DiskFiles& files, DiskFaults& faults, CrashReport& report);
 
 private:
-    /// The random choices of one power loss. Units are the sectors of all unsynced writes and the
-    /// changes of a size, one unit each.
+    /// The random choices of one power loss. A unit is one sector of an unsynced write, or one
+    /// change of a file size.
     struct Draws {
         SurvivalShape shape = SurvivalShape::drop_all;
         std::uint64_t units = 0;
-        std::uint64_t cut = 0;         // prefix, suffix_only: the first unit behind the border
+        std::uint64_t cut = 0;         // prefix, suffix_only: the first unit of the suffix
         std::uint64_t single = 0;      // all_but_one, only_one
         bool whole_writes = false;     // random_subset: whole writes survive, not single sectors
         bool tears = false;            // one sector survives in part
-        std::uint64_t torn_unit = 0;   // this one
-        std::uint64_t torn_at = 0;     // its bytes that are new; not of a torn shape
-        bool leaves_garbage = false;   // behind the tear
+        std::uint64_t torn_unit = 0;   // the unit that is torn
+        std::uint64_t torn_at = 0;     // how many of its bytes are new; unused for torn shapes
+        bool leaves_garbage = false;   // random bytes follow the tear
         bool shears = false;           // the rest of the torn page keeps its old bytes
         bool keeps_size = false;       // files that had grown keep their new size
-        std::uint64_t old_blocks = 0;  // what blocks show that were allocated and not written
+        std::uint64_t old_blocks = 0;  // random value that picks the content of unwritten blocks
 
         /// Whether the shape fixes where a sector is torn.
         [[nodiscard]] bool has_torn_shape() const { return shape >= SurvivalShape::first_torn; }
@@ -82,12 +82,13 @@ private:
             return shape == SurvivalShape::prefix || shape == SurvivalShape::suffix_only;
         }
     };
-    /// One write, and what surrounds it.
+    /// One unsynced write that a power loss hits, with its context.
     struct Struck {
         const FileChange& change;
-        std::uint64_t unit;  // its first one
-        bool whole_write;    // random_subset of whole writes: it survives
-        ByteSpan synced;     // the file's durable bytes before the power loss, if it may spoil them
+        std::uint64_t unit;  // the index of its first unit
+        bool whole_write;    // whether it survives, if Draws::whole_writes is set
+        /// The file's durable bytes before the power loss; empty with atomic sectors.
+        ByteSpan synced;
         LieFate lies;
     };
 
@@ -99,20 +100,20 @@ private:
                                CrashReport& report);
     void limit_size(FileBytes& durable, std::uint64_t old_size, std::uint64_t first_lost,
                     const Draws& draws) const;
-    /// The first unit of each change, by its sequence, if units are counted in the order of
-    /// completion, whatever the file.
+    /// Maps the sequence number of each unsynced change to its first unit, numbering the units of
+    /// all files in the order of completion.
     [[nodiscard]] std::map<std::uint64_t, std::uint64_t> units_by_sequence(
         const FileContents& contents) const;
     [[nodiscard]] std::uint64_t units_of(const FileChange& change) const;
 
     // Bytes that no write contained (unwritten_bytes.cpp).
     Bytes garbage(std::uint64_t length);
-    /// The drive stopped inside a sector and had no charge left to finish it, so the sector holds
-    /// neither old nor new bytes. Durable bytes in it are lost, too, if `struck.lies` allows that.
+    /// Fills a torn sector with garbage, as when a drive loses power in the middle of it. If the
+    /// sector holds durable bytes, this happens only if `struck.lies` allows their loss.
     void spoil_sector(DiskFile& file, const Struck& struck, std::uint64_t offset,
                       std::uint64_t length, CrashReport& report);
-    /// Where a file grew and nothing was written stand, by chance, not zeros but what its blocks
-    /// held before: random bytes, or those of another file. The size stays.
+    /// With a probability of one half, fills the range by which a file grew with stale block
+    /// content instead of zeros: random bytes, or those of another file. Does not change the size.
     void show_old_blocks(const FileContents& contents, DiskFile& file, std::uint64_t old_blocks,
                          CrashReport& report) const;
 

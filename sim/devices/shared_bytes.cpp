@@ -83,7 +83,7 @@ void SharedBytes::write(std::size_t offset, ByteSpan data) {
         move_to_own_buffer(std::max(end, capacity()));
     }
     Bytes& bytes = buffer_->edit();
-    bytes.resize(size_);  // drops what only a former copy read
+    bytes.resize(size_);  // drops bytes that only a destroyed copy used
     bytes.resize(std::max(size_, offset));
     std::size_t const replaced = std::min(data.size(), bytes.size() - offset);
     std::copy_n(data.begin(), replaced, bytes.begin() + static_cast<std::ptrdiff_t>(offset));

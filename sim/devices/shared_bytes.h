@@ -24,17 +24,18 @@ public:
     [[nodiscard]] broker::ByteSpan span() const {
         return buffer_ ? broker::ByteSpan{buffer_->items().data(), size_} : broker::ByteSpan{};
     }
-    /// Appends a part to `target`, and loads nothing else. Requires offset + length <= size().
+    /// Appends a range to `target` without loading a spilled buffer.
+    /// Requires offset + length <= size().
     void copy(std::size_t offset, std::size_t length, broker::Bytes& target) const;
-    /// Neither loads nor compares bytes if one is a copy of the other, which has only grown since.
+    /// Takes constant time, and loads nothing, if both objects share their buffer.
     [[nodiscard]] bool starts_with(const SharedBytes& prefix) const;
-    /// How many bytes it can hold before it moves.
+    /// How many bytes fit without a reallocation.
     [[nodiscard]] std::size_t capacity() const { return buffer_ ? buffer_->items().capacity() : 0; }
 
     void reserve(std::size_t capacity);
     /// Fills a gap before `offset` with zeros. `data` must not point into this object.
     void write(std::size_t offset, broker::ByteSpan data);
-    /// Drops the bytes behind `size`, if there are any.
+    /// Drops the bytes past `size`, if there are any.
     void truncate(std::size_t size) { size_ = std::min(size_, size); }
 
     /// Also spills the bytes of the copies that share them.
@@ -52,11 +53,11 @@ private:
     [[nodiscard]] bool disturbs_copies(std::size_t offset, broker::ByteSpan data) const;
     void move_to_own_buffer(std::size_t capacity);
 
-    std::shared_ptr<Buffer> buffer_;  // none: empty, also after a move
-    std::size_t size_ = 0;  // Invariant: at most that of the buffer, whose rest other copies read.
+    std::shared_ptr<Buffer> buffer_;  // null if empty, also after a move
+    std::size_t size_ = 0;  // Invariant: <= the buffer's size; other copies may use the rest.
 };
 
-/// Whether the bytes are equal. Takes no time for those that two copies share.
+/// Whether the bytes are equal. Takes constant time if both spans view the same memory.
 bool is_equal(broker::ByteSpan a, broker::ByteSpan b);
 bool is_zero(broker::ByteSpan bytes);
 

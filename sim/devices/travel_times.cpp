@@ -11,10 +11,10 @@ TravelTimes::TravelTimes(std::uint64_t seed, const Distribution& between_brokers
       to_clients_{to_clients},
       scheduler_{scheduler},
       links_{links} {
-    take_other_seed(seed);
+    reseed(seed);
 }
 
-void TravelTimes::take_other_seed(std::uint64_t seed) {
+void TravelTimes::reseed(std::uint64_t seed) {
     streams_.clear();
     streams_.reserve(links_.count());
     for (std::uint64_t link = 0; link < links_.count(); ++link) {

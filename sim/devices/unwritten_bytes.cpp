@@ -59,7 +59,7 @@ void PowerLoss::show_old_blocks(const FileContents& contents, DiskFile& file,
     std::uint64_t const way = old_blocks % 4;  // zeros in two of four
     std::uint64_t end = 0;
     for (const FileChange& change : file.unsynced) {
-        // A preallocation may add a gibibyte, of which old blocks show only at the beginning.
+        // A preallocation may add a GiB; only its first MiB shows old blocks.
         std::uint64_t const limit =
             is_zero(change.data) ? file.durable.size + unwritten_bytes_max : UINT64_MAX;
         end = std::max(end, std::min(limit, change.offset + change.data.size()));

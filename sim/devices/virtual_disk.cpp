@@ -1,4 +1,4 @@
-// Operations as they are submitted, and the order in which a crash goes through the parts.
+// Submits and completes disk operations, and applies crashes to the parts of the disk.
 #include "sim/devices/virtual_disk.h"
 
 #include "broker_core/base/check.h"
@@ -23,15 +23,14 @@ FileHandle handle_of(std::uint32_t inode) {
     return FileHandle{inode + 1};
 }
 
-/// Segments and bases of a log; the other files hold term and vote.
+/// Whether the file is a log segment or a snapshot, as opposed to, for example, the hard state.
 bool is_of_log(std::string_view name) {
     std::optional<broker::wal::ParsedName> const parsed = broker::wal::parse_name(name);
     return parsed && (parsed->segment != broker::SegmentId{} || parsed->base != broker::LogIndex{});
 }
 
-/// How many files may be open now. Those under a temporary name do not count: a log with segments
-/// as small as those of a run prepares one for every batch that waits, and one with real segments
-/// does not.
+/// The current limit of open files. Temporary files do not count against it: with the tiny segments
+/// of a simulation, a log prepares one for every waiting batch, which a real log never does.
 std::uint32_t open_files_max(const DiskSpec& spec, const DiskFiles& files) {
     const FileContents& contents = files.contents();
     if (contents.open_files() < spec.open_files) {
@@ -43,7 +42,7 @@ std::uint32_t open_files_max(const DiskSpec& spec, const DiskFiles& files) {
         complete += !temporary && contents.at(inode).handles > 0 ? 1U : 0U;
     }
     for (const DiskFile& file : contents.all()) {
-        complete += !file.in_use && file.handles > 0 ? 1U : 0U;  // removed
+        complete += !file.in_use && file.handles > 0 ? 1U : 0U;  // deleted, but still open
     }
     return spec.open_files + contents.open_files() - complete;
 }
@@ -80,13 +79,14 @@ std::vector<std::string> VirtualDisk::list_with_prefix(std::string_view prefix) 
 broker::UnwrittenEnd VirtualDisk::unwritten_end(std::string_view name) {
     broker::UnwrittenEnd const zeros = files_.zeros_at_end(name);
     if (zeros.size_bytes > 0) {
-        operations_.count_read_at_once();  // instead of the read that finds the end of the file
+        // This call replaces the read that would find the end of the file.
+        operations_.count_read_at_once();
     }
     return zeros;
 }
 
 broker::Result<Bytes> VirtualDisk::read(std::string_view name, std::uint64_t offset) {
-    // As PosixDisk, it stops before the unwritten end. Reading on takes no time.
+    // Like PosixDisk, stop before the unwritten end. A read that continues there takes no time.
     std::uint64_t const end = files_.zeros_at_end(name).begin;
     if (offset != end) {
         operations_.count_read_at_once();
@@ -148,7 +148,8 @@ std::uint64_t VirtualDisk::spare_reserve_bytes() const {
             taken += op.offset;
         }
     }
-    std::uint64_t const spare = spec_.reserve - spec_.reserve / 4;  // the rest: starts and bases
+    // A quarter of the reserve is kept for broker starts and snapshots.
+    std::uint64_t const spare = spec_.reserve - spec_.reserve / 4;
     return spare - std::min(spare, taken);
 }
 
@@ -215,7 +216,7 @@ DiskDone VirtualDisk::complete(std::uint32_t slot) {
 
 CrashReport VirtualDisk::crash_process() {
     CrashReport report;
-    // In the order of submission, as far as ids tell.
+    // Ascending by id, which approximates the order of submission.
     std::vector<DiskOperation> in_flight = operations_.take_all();
     for (DiskOperation& op : in_flight) {
         runner_.interrupt(op, report);
@@ -225,7 +226,7 @@ CrashReport VirtualDisk::crash_process() {
             files_.contents().report_cut_write(op.inode, op.offset + op.data.size());
         }
     }
-    // Nothing will write the rest of these, and the file may hold the same bytes there.
+    // No process will complete these short writes, but the file may already hold the missing bytes.
     DiskAnswers const answers = std::exchange(faults_.answers, {});
     for (const DiskAnswers::ShortWrite& one : answers.short_writes) {
         files_.contents().report_held(one.inode, one.end, one.missing);
@@ -245,8 +246,9 @@ CrashReport VirtualDisk::crash_power(std::optional<SurvivalShape> shape, LieFate
     report.shape = shape.value_or(static_cast<SurvivalShape>(drawn));
     power_loss_.keep_changes(files_.contents(), report.shape, lies, report);
     report.names_lost += files_.lose_names(names, spec_.traits.sync_commits_names, random_);
-    // Pages that failed are gone with the power, reported or not. If a sync had reported them as
-    // durable, the lies themselves say what became of them; else they were not lost yet.
+    // A power loss drops the pages of failed writebacks, reported or not. If the failed sync
+    // poisoned them, that loss is the fault's effect. Otherwise the recorded lies decide what is
+    // lost.
     OwedErrors::Elements const owed = faults_.owed.take_all();
     if (spec_.traits.sync_failure == SyncFailure::poisons) {
         faults_.errors.mark_effective(owed);
@@ -257,7 +259,7 @@ CrashReport VirtualDisk::crash_power(std::optional<SurvivalShape> shape, LieFate
         power_loss_.expose_lies(files_, faults_, report);
     }
     faults_.lies.clear();
-    faults_.answers = {};  // the watcher reads anew what survives
+    faults_.answers = {};  // the watcher rereads the surviving files below
     files_.read_from_media();
     return report;
 }

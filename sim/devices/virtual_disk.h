@@ -8,10 +8,9 @@
 //   PowerLoss        which unsynced changes survive
 //   DiskFaults       errors, damage and lies of syncs that the faults in force cause
 //
-// Crashes: of the process (what completed stays cached and stays unsynced; each operation in flight
-// may have happened wholly, in part, or not at all) and of power (of the changes that no completed
-// sync covers, a drawn subset of sectors survives, the last one perhaps torn inside; of the pending
-// changes of names a drawn subset).
+// After a process crash, completed changes stay in the cache, unsynced, and each operation in
+// flight has happened fully, in part or not at all. After a power loss, a random subset of the
+// unsynced sectors and directory operations survives, and one sector may be torn.
 #pragma once
 
 #include "broker_core/base/random.h"
@@ -59,18 +58,18 @@ public:
     void remove(OpId op, std::string_view name) override;
     void sync_dir(OpId op) override;
 
-    /// The operation in `slot` completes now.
+    /// Completes the operation in `slot`, and returns its result.
     broker::DiskDone complete(std::uint32_t slot);
     /// See DiskOperations::retract().
     void retract(std::uint64_t count) { operations_.retract(count); }
 
-    /// The process dies. Operations in flight happen in part, as drawn.
+    /// Simulates a process crash. A random part of the operations in flight takes effect.
     CrashReport crash_process();
-    /// Power fails. `shape`: given, or drawn. With LieFate::lost a drawn part, at least one sector,
-    /// of the bytes that syncs lied about is lost.
+    /// Simulates a power loss. `shape` is random if it is not given. With LieFate::lost, a random
+    /// part of the bytes that syncs lied about is lost, at least one sector.
     CrashReport crash_power(std::optional<SurvivalShape> shape = std::nullopt,
                             LieFate lies = LieFate::come_true, NamesFate names = NamesFate::drawn);
-    /// From now on there is space, and syncs do not lie because of the disk's profile.
+    /// Lifts the capacity limit, and stops the lying syncs that the disk's profile causes.
     void heal();
 
     [[nodiscard]] const DiskOperations& operations() const { return operations_; }
@@ -84,14 +83,14 @@ private:
     DiskWatcher& watcher_;
     DiskSpec spec_;
     DiskFaults faults_;
-    broker::Random random_;  // what crashes and failed operations leave
+    broker::Random random_;  // draws the effects of crashes and failed operations
     DiskOperations operations_;
     DiskFiles files_;
     OperationRunner runner_;
     PowerLoss power_loss_;
 };
 
-/// Whether the disk has space for so many bytes more.
+/// Whether `bytes` more fit on the disk.
 [[nodiscard]] inline bool has_room(const VirtualDisk& disk, std::uint64_t bytes) {
     std::uint64_t const capacity = disk.files().spec().capacity;
     return capacity == 0 || disk.files().contents().allocated_bytes() + bytes <= capacity;

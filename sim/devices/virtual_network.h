@@ -1,4 +1,4 @@
-// The simulated network: its parts, and what concerns several of them.
+// VirtualNetwork: owns the parts of the simulated network, and the operations that span them.
 //
 //   Links        cuts and message faults in force, and which of them took effect
 //   TravelTimes  how long messages take
@@ -38,11 +38,12 @@ public:
     [[nodiscard]] const Connections& connections() const { return connections_; }
 
     /// From now on the times that messages take are drawn from another seed.
-    void take_other_times(std::uint64_t seed) { times_.take_other_seed(seed); }
-    /// Of any message, without faults.
+    void reseed_latencies(std::uint64_t seed) { times_.reseed(seed); }
+    /// The highest possible latency of any message, without faults.
     [[nodiscard]] Duration largest_latency() const { return times_.largest(); }
 
-    /// Ends the message fault of this element, if it is in force. What it held back travels on.
+    /// Ends the message fault of this element, if it is active, and releases the datagrams that it
+    /// held back.
     void end(std::uint32_t element) {
         if (std::optional<MessageFault> const fault = links_.end(element)) {
             datagrams_.release(*fault);
@@ -57,7 +58,7 @@ public:
     [[nodiscard]] Duration delay_of(std::uint32_t from, std::uint32_t to) const {
         return links_.delay_of(from, to, times_.largest_between_brokers());
     }
-    /// See Links::state_of(). A limit of queues may lose messages, too.
+    /// See Links::state_of(). With a queue limit, a healthy link counts as lossy.
     [[nodiscard]] LinkState state_of(std::uint32_t from, std::uint32_t to,
                                      Duration delay_max) const {
         LinkState const state =

@@ -300,7 +300,7 @@ private:
     LogRecording recording_;
     ClaimNotes notes_{recording_};
     LatencyTimer timer_;
-    NobodyWatches nobody_;
+    NullDiskWatcher nobody_;
     VirtualDisk disk_;
     RecordingDisk recording_disk_;
     broker::OpIds ops_;

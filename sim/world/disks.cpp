@@ -310,7 +310,7 @@ CrashReport Disks::lose_power(Host& host, const Survival& loss) {
         names = most ? NamesFate::kept : NamesFate::lost;
     }
     bool const is_checked =
-        checks_.enabled() && !syncs_may_lie(traits) && host.disk->faults().damage.met() == 0;
+        checks_.enabled() && !syncs_may_lie(traits) && host.disk->faults().damage.bad_reads() == 0;
     if (is_checked) {
         checks_.raft().before_honest_power_loss(host.number);
     }

@@ -10,8 +10,8 @@ namespace brokersim {
 
 DiskTrouble trouble_of(const VirtualDisk& disk) {
     const DiskFaults& faults = disk.faults();
-    return {faults.errors.reported(), faults.errors.refused(), faults.damage.met(),
-            faults.damage.met_for_good(), faults.errors.failed_cleanups()};
+    return {faults.errors.reported(), faults.errors.refused(), faults.damage.bad_reads(),
+            faults.damage.persistent_bad_reads(), faults.errors.failed_cleanups()};
 }
 
 bool Host::has_stored_logs(const broker::Topics& topics) const {
@@ -31,12 +31,12 @@ bool Host::met_trouble(const broker::WalTuning& tuning) const {
 }
 
 bool Host::met_permanent_damage() const {
-    return disk->faults().damage.met_for_good() > process.trouble_before.permanent_damage;
+    return disk->faults().damage.persistent_bad_reads() > process.trouble_before.permanent_damage;
 }
 
 Scene Host::scene(Time now) const {
     bool const has_misread =
-        process.recovered && disk->faults().damage.met() > process.damage_at_recovery;
+        process.recovered && disk->faults().damage.bad_reads() > process.damage_at_recovery;
     ReadHistory const reads =
         node() == nullptr ? inherited.reads : inherited.reads.with(node()->probes(), has_misread);
     return {number,
@@ -45,7 +45,7 @@ Scene Host::scene(Time now) const {
             process.event,
             clock.at(now).monotonic,
             process.recovered ? std::optional{process.files_at_recovery} : std::nullopt,
-            disk->faults().damage.met() > process.trouble_before.damage,
+            disk->faults().damage.bad_reads() > process.trouble_before.damage,
             met_permanent_damage(),
             {inherited.mistakes, reads}};
 }

@@ -155,7 +155,8 @@ void Steps::credit_memory(Host& host) {
     if (setting_.trace.observer() != nullptr) {
         setting_.trace.observer()->on_step(host.number, incarnation, node);
     }
-    bool const damage_met = host.disk->faults().damage.met() > host.process.trouble_before.damage;
+    bool const damage_met =
+        host.disk->faults().damage.bad_reads() > host.process.trouble_before.damage;
     const ProcessTimers::Timer& timer = host.process.timers.next();
     checks_.on_step(host.number, node,
                     {done.event, done.clock, damage_met, done.began_in,
@@ -272,7 +273,7 @@ void Steps::note_recovered(Host& host) {
     host.process.recovered = true;
     host.process.files_at_recovery =
         static_cast<std::uint32_t>(host.disk->files().contents().all().size());
-    host.process.damage_at_recovery = host.disk->faults().damage.met();
+    host.process.damage_at_recovery = host.disk->faults().damage.bad_reads();
     host.disk->files().unlink_lost();
     checks_.losses().recovered(host.number);
     announcements_.tell("node_recovered", host.index());

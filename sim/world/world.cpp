@@ -130,7 +130,7 @@ void World::spill_and_branch() {
     }
     if (events == branch_.event) {
         scheduler_.reseed_ties(branch_.seed);
-        network_.take_other_times(branch_.seed);
+        network_.reseed_latencies(branch_.seed);
         parts_.faults.withdraw_random(branch_.withdrawn);
     }
     static_assert(livelock_check_every % spill_check_every == 0);

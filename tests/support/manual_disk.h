@@ -54,7 +54,7 @@ public:
 
 private:
     ManualTimer timer_;
-    NobodyWatches nobody_;
+    NullDiskWatcher nobody_;
 
 public:
     VirtualDisk disk;

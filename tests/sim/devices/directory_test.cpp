@@ -13,7 +13,7 @@ using Files = std::vector<std::uint32_t>;
 namespace {
 
 struct Bench {
-    brokersim::NobodyWatches watcher;
+    brokersim::NullDiskWatcher watcher;
     Directory directory{1, watcher};
     broker::Random random{1, "test.directory", 1};
 };

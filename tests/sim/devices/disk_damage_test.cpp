@@ -67,7 +67,7 @@ TEST_CASE("damage: a file reads as damaged until the fault is healed", "[sim]") 
     CHECK(at.read(log_name) == "aXXa");
     CHECK(at.read(state_name) == "ssss");
     CHECK(at.disk.files().is_damaged());
-    CHECK(at.disk.faults().damage.met() == 1);
+    CHECK(at.disk.faults().damage.bad_reads() == 1);
     CHECK(at.disk.faults().damage.chances(7) == 1);
     CHECK(at.disk.faults().damage.take_effective() == std::vector<std::uint32_t>{7});
     CHECK(text_of(at.disk.files().durable_bytes(at.inode(log_name)).span()) == "aaaa");
@@ -135,8 +135,8 @@ TEST_CASE("damage: an unreadable sector fails the read, a misdirected read only 
     CHECK(at.read(state_name) == "ttss");
     at.disk.drop_cached(state_name);
     CHECK(at.read(state_name) == "ssss");
-    CHECK(at.disk.faults().damage.met() == 3);
-    CHECK(at.disk.faults().damage.met_for_good() == 2);
+    CHECK(at.disk.faults().damage.bad_reads() == 3);
+    CHECK(at.disk.faults().damage.persistent_bad_reads() == 2);
 }
 
 TEST_CASE("damage: a new write or the removal of the file ends it", "[sim]") {
@@ -202,7 +202,7 @@ TEST_CASE("damage: a read stops before an unreadable sector", "[sim]") {
     auto const begin = at.disk.read(log_name, 0);
     REQUIRE(begin.has_value());
     CHECK(begin->size() == 2);
-    CHECK(at.disk.faults().damage.met() == 0);
+    CHECK(at.disk.faults().damage.bad_reads() == 0);
     CHECK_FALSE(at.disk.read(log_name, 2).has_value());
     CHECK(at.disk.faults().damage.take_effective() == std::vector<std::uint32_t>{7});
     CHECK(at.disk.read(log_name, 3)->size() == 1);
@@ -297,18 +297,18 @@ TEST_CASE("disk: an image has the written data, and counts the zeros after it", 
     SECTION("it compares as it reads") {
         at.write(at.log, 100, std::string(100, '\0'));
         at.sync(at.log);
-        CHECK(at.disk.files().is_like(image));
+        CHECK(at.disk.files().matches_image(image));
         CHECK(at.disk.files().image() == image);
         at.write(at.log, 200, "b");
         at.sync(at.log);
-        CHECK_FALSE(at.disk.files().is_like(image));
+        CHECK_FALSE(at.disk.files().matches_image(image));
         CHECK_FALSE(at.disk.files().image() == image);
     }
     SECTION("a file of another size is another file") {
         at.disk.truncate(OpId{21}, at.log, mebibyte - 1);
         at.complete_all();
         at.sync(at.log);
-        CHECK_FALSE(at.disk.files().is_like(image));
+        CHECK_FALSE(at.disk.files().matches_image(image));
         CHECK_FALSE(at.disk.files().image() == image);
     }
     SECTION("put back, the file is as long as it was") {

@@ -32,7 +32,7 @@ struct LooseFiles {
 
     DiskSpec spec;
     DiskFaults faults;
-    NobodyWatches watcher;
+    NullDiskWatcher watcher;
     FileContents contents{1, watcher, faults};
 };
 
