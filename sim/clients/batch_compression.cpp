@@ -1,4 +1,4 @@
-// The frames of four codecs, around bytes that stay as they are.
+// Writes and reads the frames of four codecs, with uncompressed content.
 #include "sim/clients/batch_compression.h"
 
 #include "broker_core/base/crc32c.h"
@@ -22,8 +22,8 @@ void put(Bytes& target, std::initializer_list<unsigned char> bytes) {
     }
 }
 
-/// Calls `block` (ByteSpan part, bool is_last) for each part of up to `size_max` bytes; for no
-/// bytes once, with an empty part.
+/// Calls `block(ByteSpan part, bool is_last)` for each part of up to `size_max` bytes. Empty input
+/// gives one call with an empty part.
 template <class Block>
 void for_each_block(ByteSpan plain, std::size_t size_max, Block block) {
     do {
@@ -132,7 +132,7 @@ Block next_block(Codec codec, broker::ByteReader& reader) {
             return {size, is_last};
         }
         case Codec::snappy: {
-            bool is_empty = true;  // by the size of all blocks together, seven bits per byte
+            bool is_empty = true;  // the total size comes first, as a varint
             for (std::uint8_t byte = 0x80; (byte & 0x80U) != 0;) {
                 byte = reader.le<std::uint8_t>();
                 is_empty = is_empty && (byte & 0x7fU) == 0;
@@ -156,7 +156,7 @@ Block next_block(Codec codec, broker::ByteReader& reader) {
     return {0, true};
 }
 
-/// What stands before the first block, and behind the last one.
+/// The sizes in bytes of a frame's header and trailer.
 std::pair<std::size_t, std::size_t> margins_of(Codec codec) {
     switch (codec) {
         case Codec::none:

@@ -1,10 +1,9 @@
-// Compressed batches: as simulated producers send them, and as every reader opens them.
+// Compressed record batches: how simulated producers write them, and how readers decode them.
 //
-// The bytes of a batch are part of the trace hash. What a compression library writes depends on its
-// version and on the processor, so these frames are made here. They follow the format of their
-// codec to the letter, but store the records as they are: what a reader has to undo is the framing.
-// So the simulator links no codec, and programs that use it need none; a test reads every frame
-// with the codecs of brokerd.
+// The bytes of a batch are part of the trace hash, but the output of a compression library depends
+// on its version and on the processor. So this file writes the frames itself. They follow each
+// codec's format exactly, but store the records uncompressed. The simulator therefore links no
+// codec; a test decodes every frame with the codecs of brokerd.
 //
 //   gzip    one member of stored blocks (RFC 1951, 3.2.4; RFC 1952)
 //   snappy  one block of literals (snappy, format_description.txt)
@@ -18,10 +17,11 @@
 
 namespace brokersim {
 
-/// Returns `plain` in the format of the codec; none: unchanged.
+/// Wraps `plain` in the frame of the codec. Codec::none returns it unchanged.
 [[nodiscard]] broker::Bytes framed(broker::partition::Codec codec, broker::ByteSpan plain);
 
-/// Undoes framed(), as a broker::partition::Decompressor. Errors: corrupt (another frame), limit.
+/// Undoes framed(), as a broker::partition::Decompressor. Errors: corrupt (not a frame of
+/// framed()), limit (larger than `size_max_bytes`).
 [[nodiscard]] broker::Result<broker::Bytes> unframed(broker::partition::Codec codec,
                                                      broker::ByteSpan framed,
                                                      std::size_t size_max_bytes);
@@ -36,11 +36,11 @@ public:
 
     /// Reads the next record, which is valid as long as this object and the batch; false: the end.
     bool next(broker::partition::Record& record) { return reader_.next(record); }
-    /// Of the record that next() returned last.
+    /// The offset of the record that next() returned last.
     [[nodiscard]] broker::Offset offset() const { return reader_.offset(); }
 
 private:
-    broker::Bytes plain_;  // of a compressed batch
+    broker::Bytes plain_;  // the decoded records, if the batch is compressed
     broker::partition::RecordReader reader_;
 };
 

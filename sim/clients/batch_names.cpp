@@ -1,5 +1,5 @@
-// The bytes of a producer's batches: their names (id, epoch, sequence), how a naive producer
-// changes them, and the timestamps of their records.
+// Producer: gives batches their identity (producer id, epoch, sequence), encodes them, and
+// renumbers them after a naive epoch bump.
 #include "broker_core/partition/record_batch.h"
 #include "sim/clients/batch_compression.h"
 #include "sim/clients/client_clock.h"
@@ -16,7 +16,7 @@ using broker::ProducerEpoch;
 using broker::ProducerId;
 using broker::Sequence;
 
-void Producer::name_batch(Partition& state, Batch& batch) const {
+void Producer::assign_sequence(Partition& state, Batch& batch) const {
     auto const count = static_cast<std::int32_t>(batch.messages.size());
     batch.ordinal = state.next_ordinal++;
     batch.epoch = state.epoch;
@@ -33,7 +33,7 @@ void Producer::encode_batch(std::uint32_t partition, Batch& batch) {
         identity = partition_ns::BatchProducer{ProducerId{batch.pid}, ProducerEpoch{batch.epoch},
                                                Sequence{batch.base_sequence}};
     }
-    // One allocation for all: a record has at most so many bytes besides its value.
+    // Reserve once: a record needs at most this many bytes besides its value.
     constexpr std::size_t record_overhead_bytes = 28;
     std::size_t size = partition_ns::batch_header_size_bytes;
     for (const ProducerMessage& message : batch.messages) {
@@ -65,7 +65,7 @@ void Producer::encode_batch(std::uint32_t partition, Batch& batch) {
     }
     batch.crc = partition_ns::RecordBatchView{batch.records}.crc();
     if (times_.is_kept()) {
-        if (has_append_time) {  // it overrides the timestamps inside the records
+        if (has_append_time) {  // the batch's timestamp overrides those of its records
             std::int64_t const latest_ms = *std::max_element(times.begin(), times.end());
             times.assign(times.size(), latest_ms);
         }
@@ -76,7 +76,7 @@ void Producer::encode_batch(std::uint32_t partition, Batch& batch) {
 void Producer::bump_epoch(std::uint32_t partition) {
     Partition& state = partitions_[partition];
     if (state.epoch == std::numeric_limits<std::int16_t>::max()) {
-        return;  // there is no higher epoch: from here on it behaves like any other producer
+        return;  // no higher epoch exists, so it retries like any other producer
     }
     ++state.epoch;
     // A new epoch begins at sequence 0, whatever sequence the first epoch began at.
@@ -84,18 +84,18 @@ void Producer::bump_epoch(std::uint32_t partition) {
     state.next_unwrapped = 0;
     for (Batch& batch : state.batches) {
         if (batch.state == BatchState::in_flight) {
-            // The producer no longer waits for the response to the old name.
+            // The producer stops waiting for the response to the old epoch and sequence.
             batch.maybe_appended = true;
-            batch.maybe_under_name = true;
+            batch.identity_maybe_stored = true;
             retry(partition, batch);
         }
         ++next_cookie_;
         batch.cookie = next_cookie_;
-        if (batch.maybe_under_name) {
-            ++batch.names_maybe_stored;
-            batch.maybe_under_name = false;
+        if (batch.identity_maybe_stored) {
+            ++batch.identities_maybe_stored;
+            batch.identity_maybe_stored = false;
         }
-        name_batch(state, batch);
+        assign_sequence(state, batch);
         encode_batch(partition, batch);
     }
 }

@@ -114,7 +114,7 @@ void Client::send(std::uint32_t broker, const RequestTag& tag, Duration timeout,
 
 void Client::send_without_answer(std::uint32_t broker, const RequestTag& tag, Bytes frame) {
     CHECK(links_[broker].open);
-    links_[broker].has_unanswerable = true;
+    links_[broker].has_sent_acks_zero = true;
     port_.send(*links_[broker].connection, tag, std::move(frame));
 }
 
@@ -159,7 +159,7 @@ void Client::break_link(Link& link, bool close) {
     }
     auto const broker = static_cast<std::uint32_t>(&link - links_.data());
     // With acks=0, a broker that no longer leads can say so only by closing the connection.
-    if (std::exchange(link.has_unanswerable, false) || !was_open || !failed.empty()) {
+    if (std::exchange(link.has_sent_acks_zero, false) || !was_open || !failed.empty()) {
         if (broker == cluster_.contact()) {
             cluster_.next_contact();
         }
@@ -167,7 +167,7 @@ void Client::break_link(Link& link, bool close) {
     }
     for (const Request& request : failed) {
         if (request.tag.kind == RequestKind::api_versions) {
-            continue;  // no request was sent to the broker yet
+            continue;  // the subclass has no request on this connection yet
         }
         if (request.tag.kind == RequestKind::metadata) {
             metadata_asked_ = false;
@@ -196,7 +196,7 @@ void Client::on_response(std::uint32_t connection, const FrameInFlight& answer) 
         ByteSpan{answer.bytes}.subspan(protocol::frame_length_size_bytes));
     if (!frame || link->requests.empty() ||
         frame->correlation_id != link->requests.front().tag.correlation_id) {
-        break_link(*link, true);  // the broker does not support the client's versions
+        break_link(*link, true);  // the response is malformed, or matches no request
         pump();
         return;
     }
@@ -218,7 +218,7 @@ void Client::on_response(std::uint32_t connection, const FrameInFlight& answer) 
 
 void Client::on_timer() {
     if (now() < armed_) {
-        return;  // an earlier timer, replaced by a later one
+        return;  // a stale wake-up; a later one is scheduled
     }
     armed_ = Time::never();
     for (Link& link : links_) {

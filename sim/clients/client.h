@@ -23,7 +23,7 @@
 
 namespace brokersim {
 
-/// What a client may do to the world.
+/// A client's interface to the simulated world: time, connections and timers.
 class ClientPort {
 public:
     explicit ClientPort(const Scheduler& scheduler) : scheduler_{scheduler} {}
@@ -35,9 +35,10 @@ public:
     virtual std::uint32_t open(std::uint32_t client, std::uint32_t broker) = 0;
     virtual void send(std::uint32_t connection, const RequestTag& tag, Bytes frame) = 0;
     virtual void close(std::uint32_t connection) = 0;
-    /// Calls on_timer() at `at` or a little later. An earlier call that was requested still comes.
+    /// Calls on_timer() at `at` or a little later. Wake-ups that were requested before still
+    /// happen.
     virtual void wake(std::uint32_t client, Time at) = 0;
-    /// Whether the partition was deleted, as an administrator would confirm where no broker knows
+    /// Whether the partition was deleted. Stands for asking an administrator when no broker knows
     /// the topic.
     [[nodiscard]] virtual bool was_deleted(std::uint32_t partition) const {
         (void)partition;
@@ -54,7 +55,7 @@ private:
 };
 
 struct ClientConfig {
-    std::uint32_t id = 0;  // member number among clients
+    std::uint32_t id = 0;  // its index among all clients, from 0
     std::uint64_t seed = 0;
     std::uint32_t first_contact = 0;  // 0-based broker asked first
     Duration request_timeout{1'000'000'000};
@@ -78,13 +79,13 @@ public:
     void on_closed(std::uint32_t connection);  // broke, or was refused
     void on_response(std::uint32_t connection, const FrameInFlight& frame);
     void on_timer();
-    /// Its number among the clients.
+    /// The index of this client among all clients, from 0.
     [[nodiscard]] std::uint32_t id() const { return config_.id; }
     /// Sends what can be sent now; called once to start and after every event.
     void pump();
 
     [[nodiscard]] bool has_requests() const;
-    /// A script chooses the broker that this client asks first from now on.
+    /// Sets the broker that this client asks for metadata next. For scripted workloads.
     void set_contact(std::uint32_t broker);
     /// The partition exists from now on, and this client begins to use it.
     virtual void on_created(std::uint32_t partition);
@@ -97,10 +98,10 @@ protected:
         Time deadline;
     };
 
-    /// Does what can be done now. Called once per event.
+    /// Sends the requests that are due. Called once per event.
     virtual void work() = 0;
     virtual void answered(const Request& request, ByteSpan body) = 0;
-    /// No answer: the fate of the request is unknown.
+    /// The request timed out or its connection broke, so its outcome is unknown.
     virtual void unanswered(const Request& request) = 0;
     /// Whether this client needs to know leaders now.
     virtual bool wants_metadata() const = 0;
@@ -111,7 +112,7 @@ protected:
     [[nodiscard]] std::size_t in_flight(std::uint32_t broker) const;
     /// Requires reach(broker).
     void send(std::uint32_t broker, const RequestTag& tag, Duration timeout, Bytes frame);
-    /// The same for a produce request with acks=0, which has no response.
+    /// Sends a produce request with acks=0, which has no response. Requires reach(broker).
     void send_without_answer(std::uint32_t broker, const RequestTag& tag, Bytes frame);
     std::int32_t next_correlation() { return ++correlation_; }
 
@@ -124,15 +125,15 @@ protected:
     ClientPort& port_;
     MetadataCache cluster_;
     broker::Random random_;
-    const FrameInFlight* answer_ = nullptr;  // being handled
+    const FrameInFlight* answer_ = nullptr;  // the response that is being handled
 
 private:
     struct Link {
         std::optional<std::uint32_t> connection;
-        bool open = false;              // connected, and the broker's versions are known to fit
-        bool has_unanswerable = false;  // it has carried a request with acks=0
+        bool open = false;                // connected, and ApiVersions has succeeded
+        bool has_sent_acks_zero = false;  // the connection has carried a request with acks=0
         Time connect_deadline = Time::never();
-        Time retry_at;  // not before
+        Time retry_at;  // the earliest time to reconnect
         broker::Fifo<Request> requests;
     };
 

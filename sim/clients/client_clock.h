@@ -1,4 +1,4 @@
-// What the clock of a client shows, with which it stamps its records.
+// The clock with which a simulated client stamps its records, which may be wrong.
 #pragma once
 
 #include "broker_core/base/time.h"
@@ -8,7 +8,8 @@
 
 namespace brokersim {
 
-/// In ms, at a true time: since the run began, or, of a live run, since 1970.
+/// The record timestamp that this kind of clock gives at `now`. `now` counts from the start of the
+/// run, or from 1970 in a live run.
 constexpr std::int64_t shown_ms(Timestamps clock, Time now) {
     constexpr std::int64_t day_ms = 86'400'000;
     std::int64_t const now_ms = now.nanoseconds() / 1'000'000;

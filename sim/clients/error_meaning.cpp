@@ -43,7 +43,7 @@ bool definitely_not_appended(KafkaError error) {
         case KafkaError::fenced_leader_epoch:
         case KafkaError::unknown_leader_epoch:
         case KafkaError::offset_not_available:
-        // The rest answers consumer groups.
+        // The remaining codes belong to consumer group requests.
         case KafkaError::offset_metadata_too_large:
         case KafkaError::coordinator_not_available:
         case KafkaError::not_coordinator:

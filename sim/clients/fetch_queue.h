@@ -21,14 +21,14 @@ public:
     [[nodiscard]] auto begin() const { return queued_.begin(); }
     [[nodiscard]] auto end() const { return queued_.end(); }
 
-    /// Returns the partition to its place, unless it is queued.
+    /// Queues the partition at its former position, unless it is already queued.
     void add(std::uint32_t partition) {
         auto const place = place_of(partition);
         if (place == queued_.end() || *place != partition) {
             queued_.insert(place, partition);
         }
     }
-    /// Requires that it is queued. It also stays behind the partitions that return later.
+    /// Moves a queued partition to the end, also behind the partitions that add() returns later.
     void move_to_end(std::uint32_t partition) {
         auto const place = place_of(partition);
         std::rotate(place, place + 1, queued_.end());

@@ -12,7 +12,7 @@ using broker::ByteSpan;
 
 namespace {
 
-// Length, attributes, two deltas, three lengths: a byte each (KIP-98, record format v2).
+// The smallest record: length, attributes, two deltas and three lengths, one byte each (KIP-98).
 constexpr std::uint64_t record_bytes_min = 7;
 
 }  // namespace
@@ -46,7 +46,7 @@ void FetchedRecords::note_corrupt(const partition_ns::RecordBatchView& header, s
         std::uint64_t const size = partition_ns::batch_length_overhead_bytes +
                                    static_cast<std::uint64_t>(std::max<std::int64_t>(length, 0));
         if (length < 0 || size > batches.size()) {
-            // The last batch of a response may be cut off; the first one is whole, or no batch.
+            // A response may end with a partial batch, but a partial first batch is corrupt.
             if (whole == batches.size()) {
                 note_corrupt(header, 0);
             }

@@ -17,8 +17,8 @@ class FetchedRecords {
 public:
     explicit FetchedRecords(Recorder& recorder) : recorder_{recorder} {}
 
-    /// Reads the batches of a response and forgets those of the last one. from: the requested
-    /// offset; earlier records are skipped. position: the reader's next offset.
+    /// Parses the batches of a response, replacing the previous result. from: the requested offset;
+    /// earlier records are skipped. position: the reader's next offset.
     void read(broker::ByteSpan batches, std::int64_t from, std::int64_t position);
 
     /// The reader's next offset, after all that was read.
@@ -30,7 +30,7 @@ public:
     [[nodiscard]] const std::vector<std::int64_t>& corrupt() const { return corrupt_; }
 
 private:
-    /// A batch that is damaged, of `size` bytes.
+    /// Records the offsets of a damaged batch of `size` bytes, and skips them.
     void note_corrupt(const broker::partition::RecordBatchView& header, std::uint64_t size);
 
     Recorder& recorder_;

@@ -26,15 +26,15 @@ public:
         const std::optional<std::uint32_t>& leader = leaders_[partition];
         return leader.has_value() && *leader == broker;
     }
-    /// A response, or its absence, shows that another broker may lead.
+    /// Call when a response or a timeout suggests that another broker may lead the partition.
     void forget_leader(std::uint32_t partition) {
         set(partition, in_use_[partition], std::nullopt);
     }
-    /// The connection to this broker broke, so other brokers may lead its partitions now.
+    /// Forgets all partitions' leaders that are this broker, after the connection to it broke.
     void forget_leader_at(std::uint32_t broker);
     /// Whether the leader of some partition in use is unknown.
     [[nodiscard]] bool lacks_leaders() const { return lacking_ > 0; }
-    /// Reads a metadata response. Leaders that are known stay. Returns false if it is no response.
+    /// Fills in unknown leaders from a metadata response. Returns false if it cannot be decoded.
     bool read(ByteSpan body, std::int16_t version);
 
     void use(std::uint32_t partition) { set(partition, true, leaders_[partition]); }
@@ -43,7 +43,7 @@ public:
     /// The broker to ask about the cluster.
     [[nodiscard]] std::uint32_t contact() const { return contact_; }
     void set_contact(std::uint32_t broker) { contact_ = broker; }
-    /// That broker did not help.
+    /// Moves on to the next broker, round robin.
     void next_contact();
 
 private:

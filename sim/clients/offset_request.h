@@ -13,7 +13,7 @@ namespace brokersim {
 [[nodiscard]] RequestTag offset_tag(std::int32_t correlation_id, std::uint32_t partition,
                                     std::int64_t timestamp_ms);
 
-/// The request that the tag describes, with its length.
+/// Encodes the request that the tag describes, including the length prefix.
 [[nodiscard]] Bytes offset_request(const RequestTag& tag, const broker::Topics& topics);
 
 }  // namespace brokersim

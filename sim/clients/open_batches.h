@@ -1,4 +1,4 @@
-// Questions about the open batches of one partition.
+// Searches in the open (unfinished) batches of one partition.
 #pragma once
 
 #include "sim/clients/send_history.h"

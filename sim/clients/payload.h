@@ -5,8 +5,8 @@
 // compared by their number alone: the script in the incident did that, and reported a foreign log
 // as a loss.
 //
-// The checksum is a masked CRC-32C. All texts that end with their own plain CRC have one and the
-// same CRC, so the checksums of batches and frames could not tell two such messages apart.
+// The checksum is a masked CRC-32C. All byte strings that contain their own plain CRC at the end
+// have the same CRC, so the checksums of batches and frames could not tell two such messages apart.
 #pragma once
 
 #include "broker_core/base/bytes.h"
@@ -27,11 +27,11 @@ struct MessageIdentity {
 
 inline constexpr std::size_t payload_identity_bytes = 20;
 
-/// Appends a value of `size_bytes`, at least payload_identity_bytes. content: of the filler; zeros
-/// look like a disk that was never written, which must not fool recovery.
+/// Appends a value of `size_bytes`, at least payload_identity_bytes. content: the kind of filler.
+/// Zeros look like unwritten disk space, which must not fool recovery.
 void append_payload(broker::Bytes& target, const MessageIdentity& identity, std::size_t size_bytes,
                     PayloadContent content = PayloadContent::random);
-/// The identity of a value; empty if it is no intact value of any run.
+/// The identity in a value; empty if the value is too short or its checksum is wrong.
 std::optional<MessageIdentity> read_payload(broker::ByteSpan value);
 
 }  // namespace brokersim

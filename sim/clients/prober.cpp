@@ -72,7 +72,7 @@ void Prober::work() {
             return;
         }
         RequestTag tag = offset_tag(next_correlation(), i, draw_question(i));
-        tag.version = 4;  // its answers name the leader epoch of the offset
+        tag.version = 4;  // the first version whose responses carry the leader epoch
         partitions_[i].asked = true;
         partitions_[i].next_at = now() + interval_;
         schedule(i);
@@ -104,7 +104,7 @@ void Prober::answered(const Request& request, ByteSpan body) {
         protocol::decode_list_offsets_response(body, request.tag.version);
     bool const is_readable =
         response && response->topics.size() == 1 && response->topics[0].partitions.size() == 1;
-    if (is_readable && means_elsewhere(response->topics[0].partitions[0].error)) {
+    if (is_readable && means_stale_leader(response->topics[0].partitions[0].error)) {
         cluster_.forget_leader(partition);
     }
 }

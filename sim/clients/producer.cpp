@@ -1,4 +1,4 @@
-// Batching, retries and fates.
+// Producer: forms batches, sends them, and handles their responses.
 #include "sim/clients/producer.h"
 
 #include "broker_core/base/check.h"
@@ -95,7 +95,8 @@ void Producer::work() {
         ask_producer_id();
     }
     busy_.for_each([this](std::uint32_t partition) {
-        if (!partitions_[partition].is_idle()) {  // its batches may have left with another's
+        // A request for another partition may have sent its batches.
+        if (!partitions_[partition].is_idle()) {
             work_on(partition);
         }
     });
@@ -119,7 +120,7 @@ void Producer::ask_producer_id() {
     Client::send(cluster_.contact(), tag, config_.request_timeout, std::move(frame));
 }
 
-void Producer::begin_anew(std::uint32_t partition) {
+void Producer::restart_sequence(std::uint32_t partition) {
     Partition& state = partitions_[partition];
     if ((producer_.flavour == ProducerFlavour::bump ||
          producer_.flavour == ProducerFlavour::implicit_ack) &&
@@ -156,7 +157,7 @@ void Producer::expire(std::uint32_t partition) {
     }
     std::size_t count = std::min<std::size_t>(state.queued.size(), producer_.batch_records);
     while (state.queued[count - 1].accepted > now()) {
-        --count;  // it waits for the end of a pause
+        --count;  // this message waits for the end of a pause
     }
     bool const full = count == producer_.batch_records;
     if (!full && linger == Linger::holds &&
@@ -164,9 +165,9 @@ void Producer::expire(std::uint32_t partition) {
         return false;
     }
     if (producer_.idempotent && (state.pid != pid_ || state.raises_epoch)) {
-        // A new id or epoch begins at sequence 0, once everything of the old one has an outcome.
+        // A new id or epoch begins at sequence 0, once every batch of the old one has an outcome.
         bool const is_done = std::all_of(state.batches.begin(), state.batches.end(),
-                                         [](const Batch& batch) { return batch.is_outlived; });
+                                         [](const Batch& batch) { return batch.is_zombie; });
         if (!is_done) {
             return false;
         }
@@ -191,7 +192,7 @@ void Producer::expire(std::uint32_t partition) {
     }
     if (producer_.idempotent) {
         batch.pid = pid_;
-        name_batch(state, batch);
+        assign_sequence(state, batch);
     }
     encode_batch(partition, batch);
     history_.on_send(now(), partition, batch);
@@ -222,7 +223,7 @@ inline void Producer::work_on(std::uint32_t partition) {
 }
 
 std::vector<Producer::Part> Producer::with_others(const Part& first, std::uint32_t broker) {
-    // One for each partition: a second batch of it could move the first in memory.
+    // At most one batch per partition: forming a second could invalidate the pointer to the first.
     std::vector<Part> parts{first};
     for (bool const later : {true, false}) {  // round robin, from the first part on
         busy_.for_each([&](std::uint32_t other) {
@@ -235,7 +236,7 @@ std::vector<Producer::Part> Producer::with_others(const Part& first, std::uint32
         });
     }
     std::sort(parts.begin(), parts.end(), [](const Part& left, const Part& right) {
-        return left.partition < right.partition;  // those of one topic together
+        return left.partition < right.partition;  // keeps the partitions of a topic together
     });
     return parts;
 }
@@ -255,7 +256,8 @@ std::vector<Producer::Part> Producer::with_others(const Part& first, std::uint32
         of.first_sequence = parts[place].batch->base_sequence;
         of.batch = parts[place].batch->cookie;
     });
-    // Without an answer the broker could refuse it only by closing the connection.
+    // No nonexistent partition with acks=0: the broker could refuse it only by closing the
+    // connection.
     if (producer_.partitions_per_request > 1 && producer_.acks != ProducerAcks::none) {
         tag.missing_at = draw_missing(request_random_);
     }
@@ -347,14 +349,16 @@ void Producer::on_part(const RequestTag& tag, const protocol::ProducePartitionRe
     batch->maybe_appended = batch->maybe_appended || unknown;
     if (part.error == KafkaError::not_leader_or_follower ||
         part.error == KafkaError::unknown_topic_or_partition ||
-        part.error == KafkaError::kafka_storage_error) {  // as in Kafka's: another broker may lead
+        // As in Kafka's producer: the leader may have moved.
+        part.error == KafkaError::kafka_storage_error) {
         cluster_.forget_leader(partition);
     }
     if (part.error == KafkaError::unknown_topic_or_partition && port_.was_deleted(partition)) {
         on_deleted(partition);
         return;
     }
-    // Behind a failed batch of the same producer this code is transient: the head comes first.
+    // This error is transient if an earlier batch of the producer failed: that one is retried
+    // first.
     bool const out_of_order = part.error == KafkaError::out_of_order_sequence_number;
     if (protocol::retriable(part.error) || out_of_order) {
         if (unknown) {
@@ -399,11 +403,11 @@ void Producer::finish(std::uint32_t partition, std::uint64_t cookie, OpType outc
     open_messages_ -= at->messages.size();
     counts_.failed += outcome == OpType::fail ? at->messages.size() : 0;
     state.is_known = state.is_known || (outcome == OpType::ok && at->pid == state.pid);
-    bool const is_given_up = outcome != OpType::ok && at->pid == pid_ && !at->is_outlived;
+    bool const is_given_up = outcome != OpType::ok && at->pid == pid_ && !at->is_zombie;
     state.retries.remove(*at);
     state.batches.erase(at);
     if (producer_.idempotent && is_given_up) {
-        begin_anew(partition);  // the sequence of a batch given up must not name another one
+        restart_sequence(partition);  // no other batch may reuse the sequence of an abandoned one
     }
 }
 

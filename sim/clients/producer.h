@@ -1,17 +1,16 @@
 // Producer: sends messages in batches, retries, and records the responses.
 //
-// Per partition the unanswered batches stand in a queue in sequence order. A batch that failed with
-// a retriable code, or whose fate is unknown, is sent again; with an idempotent producer no later
-// batch overtakes one that waits for its retry. A batch is given up once its delivery time,
-// its attempts or the retry budget are used up: failed if every attempt was definitely not
-// appended, else of unknown fate. After giving up a batch that may have been appended, an
-// idempotent producer takes a new producer id, or (flavour bump) the next epoch of the one it has,
-// so that no sequence number ever names two batches. It uses the new id or epoch once every batch
-// of the old one has an outcome.
+// The unanswered batches of each partition are queued in sequence order. A batch that failed with a
+// retriable code, or whose outcome is unknown, is sent again; with an idempotent producer no later
+// batch overtakes one that waits for its retry. A batch is given up once its delivery time, its
+// attempts or the retry budget are used up. It then counts as failed if no attempt can have been
+// appended, else as unknown. After giving up a batch, an idempotent producer takes a new producer
+// id, or (flavours bump and implicit_ack) its next epoch, so that no two batches share a sequence
+// number. It uses the new id or epoch once every batch of the old one has an outcome.
 //
-// A request carries the next batches of several partitions that one broker leads, if the producer
-// may name so many (partitions_per_request). As in Kafka's, the first one that is due takes the
-// others along, whatever their linger time.
+// A request carries the next batches of up to partitions_per_request partitions that one broker
+// leads. As in Kafka's producer, the first batch that is due takes the others along, whatever their
+// linger time.
 //
 // A broker that is not strict accepts an unknown producer at any sequence (as Kafka does since 2.5,
 // KIP-360). If it rejected the first batch before the append and accepted the second, the two would
@@ -22,17 +21,17 @@
 // does. It never sends its first batch alone, and an acknowledgement counts for all earlier
 // batches, too. A first attempt may overtake requests to a former leader; a retry waits for them.
 //
-// A producer of flavour naive_bump does what KIP-360 forbids: as soon as the fate of a batch is
+// A producer of flavour naive_bump does what KIP-360 forbids: as soon as the outcome of a batch is
 // unknown, or its sequence is refused, it raises its epoch and sends everything unanswered again
 // under new sequences. Brokers cannot recognise those batches as retries, so each may be stored
-// once for every name under which it was sent. That many copies, and only of those batches, are
+// once for every epoch in which it was sent. That many copies, and only of those batches, are
 // declared legal (T18).
 //
-// A producer may pause now and then, also for longer than brokers remember it (pause_for). Or, with
-// flavour bump, another instance takes over meanwhile: it raises the epoch and goes on, and the
-// first instance returns with a batch of the old epoch, which brokers must refuse once they have
-// one of the new epoch. Sources: KIP-98, KIP-91 (delivery timeout), KIP-360, KAFKA-5494 (retries
-// with several in flight).
+// A producer may pause now and then, even for longer than brokers remember it (pause_for). With
+// flavour bump, another instance may take over meanwhile and raise the epoch. The first instance
+// then returns as a zombie with a batch of the old epoch, which brokers must refuse once they have
+// seen the new epoch. Sources: KIP-98, KIP-91 (delivery timeout), KIP-360, KAFKA-5494 (retries with
+// several in flight).
 #pragma once
 
 #include "broker_core/protocol/produce.h"
@@ -66,15 +65,15 @@ struct ProducerCounts {
     std::uint64_t implicit_acks = 0;
 };
 
-/// What brokers remember of a producer, as far as the producer relies on it.
+/// How brokers keep and expire producer state, as far as it affects what a producer may expect.
 struct BrokerMemory {
     Copies copies = Copies::of_none;  // see SendHistory::allow_copies()
     /// An unknown producer may begin at any sequence.
     bool accepts_any_sequence = false;
     /// Epochs are never forgotten, so another instance may take over while this one pauses.
     bool keeps_epochs = false;
-    // It may expire between two attempts of a batch, or even while one is under way: see
-    // allow_copies_with_first().
+    // Whether the producer's state may expire between two attempts of a batch, and even during one.
+    // See allow_copies_with_first().
     bool expires_during_retries = false;
     bool expires_during_attempt = false;
 };
@@ -91,15 +90,15 @@ public:
         memory_ = memory;
         history_.allow_copies(memory.copies);
     }
-    /// The faults are over: the producer returns from its pause, and begins no other one.
+    /// Ends the current pause and disables further ones. Called when the faults are over.
     void end_pauses();
     void on_deleted(std::uint32_t partition) override;
-    /// Nothing is queued or unanswered.
+    /// Whether no message is queued or unanswered.
     [[nodiscard]] bool idle() const { return open_messages_ == 0; }
-    /// The end of the run: batches without an outcome get an unknown fate, or "failed" if that is
-    /// certain.
+    /// Finishes all open batches at the end of the run: as failed if that is certain, else as
+    /// unknown.
     void give_up();
-    /// The same of one partition only.
+    /// Like give_up(), for one partition.
     void give_up(std::uint32_t partition);
 
     [[nodiscard]] const ProducerCounts& counts() const { return counts_; }
@@ -116,12 +115,12 @@ private:
         OpenBatches batches;
         RetryQueue retries;               // empty with idempotence, which keeps `batches` short
         std::int32_t next_sequence = 0;   // of the idempotent producer; wraps to 0
-        std::int64_t next_unwrapped = 0;  // the same without the wrap, for the history
-        std::int64_t pid = -1;            // the id its next batch will carry
+        std::int64_t next_unwrapped = 0;  // next_sequence without wrap-around, for the history
+        std::int64_t pid = -1;            // the producer id of its current sequence
         std::int16_t epoch = 0;
         std::uint32_t next_ordinal = 0;
-        bool raises_epoch = false;  // with its next batch
-        bool is_known = false;      // the log has a batch of this id
+        bool raises_epoch = false;  // the next batch begins a new epoch
+        bool is_known = false;      // a batch of this producer id was acknowledged
 
         [[nodiscard]] bool is_idle() const { return queued.empty() && batches.empty(); }
     };
@@ -140,29 +139,29 @@ private:
     /// The batch of the partition that the caller must send now; nullptr: none.
     Batch* next_batch(std::uint32_t partition, Linger linger);
     /// Gives a batch the next sequences of its partition.
-    void name_batch(Partition& state, Batch& batch) const;
+    void assign_sequence(Partition& state, Batch& batch) const;
     void encode_batch(std::uint32_t partition, Batch& batch);
-    /// naive_bump: new names for all that is unanswered.
+    /// naive_bump: raises the epoch, and renumbers and resends all open batches.
     void bump_epoch(std::uint32_t partition);
-    /// An attempt of the batch may have been appended, or not.
+    /// Handles an attempt that may or may not have been appended.
     void on_unknown_fate(std::uint32_t partition, Batch& batch);
     /// One partition of a request, with the batch that is sent to it.
     struct Part {
         std::uint32_t partition;
         Batch* batch;
     };
-    /// The part, and those of other partitions that can travel with it.
+    /// Returns `first` and the batches of other partitions that can share its request to `broker`.
     [[nodiscard]] std::vector<Part> with_others(const Part& first, std::uint32_t broker);
     void send_batches(std::span<const Part> parts, std::uint32_t broker);
-    /// part: of the answer; nullptr: it says nothing about this batch.
+    /// Handles the response for one batch. part: nullptr if the response omits its partition.
     void on_part(const RequestTag& tag, const broker::protocol::ProducePartitionResponse* part);
     void retry(std::uint32_t partition, Batch& batch);
     void finish(std::uint32_t partition, std::uint64_t cookie, reports::OpType outcome,
                 std::int64_t base_offset);
-    /// No further batch of the partition continues the present sequence.
-    void begin_anew(std::uint32_t partition);
-    /// Another instance takes over, while this one keeps the messages that wait in the partition.
-    /// Returns whether it could.
+    /// Makes the next batch of the partition start at sequence 0, with a new epoch or producer id.
+    void restart_sequence(std::uint32_t partition);
+    /// Lets a new instance of the producer take over. The old one keeps the queued messages as a
+    /// zombie batch. Returns whether a takeover was possible.
     bool hand_over(std::uint32_t partition);
 
     ProducerConfig producer_;
@@ -171,7 +170,7 @@ private:
     SendHistory history_;
     std::uint64_t run_id_;
     RecordTimes& times_;
-    broker::Bytes value_;  // of the record that is encoded, kept for its memory
+    broker::Bytes value_;  // scratch buffer for the value of one record
     broker::Random payload_random_;
     broker::Random age_random_;
     broker::Random request_random_;
@@ -179,7 +178,7 @@ private:
     RetryBudget retry_budget_;
     std::vector<Partition> partitions_;
     IndexSet busy_;                    // Invariant: holds every partition that is not idle.
-    std::uint32_t next_sequence_ = 0;  // of messages
+    std::uint32_t next_sequence_ = 0;  // of the next message's identity; not a Kafka sequence
     std::uint64_t next_cookie_ = 0;
     std::uint64_t open_messages_ = 0;
     ProducerCounts counts_;

@@ -1,8 +1,8 @@
 // ProducerPauses: when a producer pauses, for longer than brokers may remember it.
 //
-// The producer sends nothing new meanwhile. Or another instance of it takes over (hand_over in
-// producer.h). Most of those pause as well, after their first message: brokers may then forget the
-// epoch which must refuse the first instance when it returns.
+// The producer sends nothing new during a pause. Alternatively, another instance takes over
+// (Producer::hand_over()). Most successors pause as well, after their first message, so that
+// brokers may forget the epoch that should fence the first instance when it returns.
 #pragma once
 
 #include "broker_core/base/random.h"
@@ -15,11 +15,11 @@ namespace brokersim {
 
 class ProducerPauses {
 public:
-    /// length: 0: there are no pauses.
+    /// length: the duration of each pause; 0 disables pauses.
     ProducerPauses(broker::Duration length, std::uint64_t seed, std::uint32_t producer)
         : length_{length}, random_{seed, "producer.pause", producer} {}
 
-    /// Whether one begins after the present message.
+    /// Draws whether a pause begins after the current message.
     [[nodiscard]] bool is_due(broker::Time now) {
         constexpr std::uint64_t messages_between = 8;
         if (successor_pauses_) {
@@ -29,7 +29,7 @@ public:
         return length_ != broker::Duration{} && now >= back_at_ &&
                random_.below(messages_between) == 0;
     }
-    /// is_replaced: another instance goes on.
+    /// Begins a pause. is_replaced: another instance takes over and keeps sending.
     void begin(broker::Time now, bool is_replaced) {
         successor_pauses_ = is_replaced && random_.below(4) != 0;
         back_at_ = is_replaced ? back_at_ : now + length_;
@@ -46,7 +46,7 @@ private:
     broker::Duration length_;
     broker::Random random_;
     broker::Time back_at_;
-    bool successor_pauses_ = false;  // after its next message
+    bool successor_pauses_ = false;  // the new instance pauses after its next message
 };
 
 }  // namespace brokersim

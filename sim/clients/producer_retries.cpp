@@ -21,7 +21,7 @@ void Producer::retry(std::uint32_t partition, Batch& batch) {
 
 void Producer::on_unknown_fate(std::uint32_t partition, Batch& batch) {
     batch.maybe_appended = true;
-    batch.maybe_under_name = true;
+    batch.identity_maybe_stored = true;
     retry(partition, batch);
     if (producer_.flavour == ProducerFlavour::naive_bump && producer_.idempotent) {
         bump_epoch(partition);
@@ -58,8 +58,8 @@ Producer::Batch* Producer::next_batch(std::uint32_t partition, Linger linger) {
         }
         Batch& batch = state.batches[i];
         bool const waits = batch.state == BatchState::backing_off && batch.retry_at > now();
-        if (waits && !batch.is_outlived) {
-            return nullptr;  // no batch may overtake it
+        if (waits && !batch.is_zombie) {
+            return nullptr;  // no later batch may overtake a retry
         }
         if (batch.state != BatchState::in_flight && batch.expires <= now()) {
             return nullptr;  // batches are given up in order

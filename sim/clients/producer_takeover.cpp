@@ -16,7 +16,7 @@ bool Producer::hand_over(std::uint32_t partition) {
         return false;
     }
     Batch& left = state.batches.back();
-    left.is_outlived = true;
+    left.is_zombie = true;
     left.state = BatchState::backing_off;
     left.retry_at = now() + producer_.pause_for;
     left.expires = left.retry_at + producer_.delivery_timeout;
@@ -31,7 +31,7 @@ void Producer::end_pauses() {
             queued.accepted = std::min(queued.accepted, now());
         }
         for (Batch& batch : state.batches) {
-            if (batch.is_outlived) {
+            if (batch.is_zombie) {
                 batch.retry_at = std::min(batch.retry_at, now());
                 batch.expires = std::min(batch.expires, now() + producer_.delivery_timeout);
             }

@@ -144,7 +144,7 @@ bool Reader::may_ask(std::uint32_t index) {
 }
 
 void Reader::maybe_start_over(Partition& partition) const {
-    // However short that is, it reads something each time.
+    // Each pass sends at least one fetch, however short reread_after is.
     if (habits_.reread_after == Duration{} || !partition.fetched ||
         now() < partition.began + habits_.reread_after) {
         return;
@@ -207,8 +207,8 @@ RequestTag Reader::fetch_tag(std::uint32_t first, std::uint32_t broker) {
 void Reader::ask_records(std::uint32_t partition, std::uint32_t broker) {
     protocol::FetchRequest request;
     RequestTag tag = fetch_tag(partition, broker);
-    // Answers come in the order of the requests: where each of them waited for records, the last
-    // one, and every request after it, would time out before its turn.
+    // At most one long poll per broker. Responses come in request order, so further long polls, and
+    // every request behind them, would time out.
     bool const kept = waiting_[broker] > 0;
     bool const waits = role_ == ReaderRole::consumer && !kept;
     request.max_wait_ms = waits ? fetch_max_wait_ms : 0;
@@ -283,7 +283,7 @@ void Reader::on_offset_answer(std::uint32_t index, ByteSpan body, std::int16_t v
         on_offset(index, part->offset.value());
         return;
     }
-    if (part != nullptr && means_elsewhere(part->error)) {
+    if (part != nullptr && means_stale_leader(part->error)) {
         cluster_.forget_leader(index);
     }
     back_off(partition);
@@ -292,7 +292,7 @@ void Reader::on_offset_answer(std::uint32_t index, ByteSpan body, std::int16_t v
 void Reader::on_offset(std::uint32_t index, std::int64_t offset) {
     Partition& partition = partitions_[index];
     if (partition.asks_end) {
-        partition.asks_end = false;  // its lag, which only a dashboard would show
+        partition.asks_end = false;  // the consumer only measured its lag; the result is unused
         return;
     }
     if (partition.seeks) {
@@ -341,11 +341,11 @@ void Reader::on_fetch(const RequestTag& tag, std::size_t place,
     partition.epoch = part.error == KafkaError::none ? answer_->epoch(place) : -1;
     if (part.error != KafkaError::none) {
         end_poll(index, reports::OpType::info);
-        if (means_elsewhere(part.error)) {
+        if (means_stale_leader(part.error)) {
             cluster_.forget_leader(index);
         }
         if (part.error == KafkaError::offset_out_of_range) {
-            partition.seeks = true;  // retention went past it
+            partition.seeks = true;  // retention has deleted the position
         }
         back_off(partition);
         return;
@@ -374,7 +374,7 @@ void Reader::on_fetch(const RequestTag& tag, std::size_t place,
     }
     reports::PollPart poll;
     poll.key = recorder_.key(index);
-    // A watermark of an unknown term cannot be compared with others.
+    // A high watermark from an unknown term cannot be compared with others.
     std::int64_t const epoch = answer_->epoch(place);
     poll.hw = epoch >= 0 ? part.high_watermark.value() : reports::absent;
     poll.from = from;
@@ -395,7 +395,7 @@ void Reader::end_poll(std::uint32_t partition, reports::OpType type,
 void Reader::write_drain(std::uint32_t index) {
     Partition& partition = partitions_[index];
     partition.complete = true;
-    // Reading may have gone past the sampled end; what lies behind it is not part of the sample.
+    // Fetches may have returned records past the sampled end; the drain excludes them.
     std::int64_t const end = *partition.end;
     std::erase_if(partition.records, [end](const reports::Record& r) { return r.offset >= end; });
     std::erase_if(partition.control, [end](std::int64_t offset) { return offset >= end; });

@@ -23,14 +23,13 @@ namespace brokersim {
 enum class ReaderRole : std::uint8_t { consumer, drain };
 
 struct ReaderHabits {
-    /// After this time a consumer seeks to the log start and reads everything again; 0: never.
+    /// A consumer seeks to the log start and rereads everything at this interval; 0: never.
     Duration reread_after;
-    /// The most bytes of one partition that it requests at once. A larger batch is returned
-    /// nevertheless (KIP-74).
+    /// The fetch size limit per partition. A larger first batch is still returned (KIP-74).
     std::int32_t fetch_bytes = 1 << 18;
-    /// For so many the broker keeps its fetch waiting.
+    /// Kafka's fetch.min.bytes: the broker holds a fetch until this many bytes are available.
     std::int32_t fetch_min_bytes = 1;
-    /// How many partitions of one broker it names in a fetch request, at most.
+    /// The maximum number of partitions in one fetch request.
     std::uint32_t partitions_per_request = 1;
 };
 
@@ -42,19 +41,18 @@ public:
     void set_habits(const ReaderHabits& habits) { habits_ = habits; }
     void on_created(std::uint32_t partition) override;
     void on_deleted(std::uint32_t partition) override;
-    /// A drain begins; a consumer begins by being pumped.
+    /// Starts a drain. A consumer needs no such call: it starts with its first pump().
     void begin();
-    /// Drain, before it begins: excludes a partition that cannot be read; the history says nothing
-    /// about it.
+    /// Excludes an unreadable partition from a drain and from its history. Call before begin().
     void leave_out(std::uint32_t partition) { partitions_[partition].complete = true; }
-    /// No more requests; what is in flight is ignored.
+    /// Stops sending requests, and ignores the responses to those in flight.
     void stop() { stopped_ = true; }
-    /// Drain: every partition was read to its sampled end and written to the history.
+    /// For a drain: whether every partition was read to its sampled end and written to the history.
     [[nodiscard]] bool complete() const;
     [[nodiscard]] std::int64_t position(std::uint32_t partition) const {
         return partitions_[partition].position;
     }
-    /// Fetches that returned records, including records that it had read before.
+    /// The number of fetches that advanced the position, including those of a reread.
     [[nodiscard]] std::int64_t moves(std::uint32_t partition) const {
         return partitions_[partition].moves;
     }
@@ -62,23 +60,23 @@ public:
 private:
     struct Partition {
         std::int64_t position = 0;
-        std::int64_t start = 0;  // drain: of what may be read
-        bool seeks = false;      // the position is gone: asks where the records begin
-        bool asks_end = false;   // consumer: how far it is behind, before it starts over
-        std::optional<std::uint32_t> waits_at;  // broker that keeps its fetch until there is more
-        Time began;                             // reading from the start on
-        bool fetched = false;                   // it has asked for records since
-        std::int64_t moves = 0;                 // fetches that advanced it
-        std::int64_t epoch = -1;                // of the leader that answered last; -1: unknown
+        std::int64_t start = 0;  // drain: the log start offset
+        bool seeks = false;      // must look up the log start offset before it fetches
+        bool asks_end = false;   // consumer: looks up the log end offset before it rereads
+        std::optional<std::uint32_t> waits_at;  // the broker that holds its long poll
+        Time began;                             // when the current pass over the log began
+        bool fetched = false;                   // has sent a fetch in the current pass
+        std::int64_t moves = 0;                 // fetches that advanced the position
+        std::int64_t epoch = -1;                // leader epoch of the last response; -1: unknown
         std::optional<std::int64_t> end;
-        std::vector<reports::Record> records;  // drain: all of them
+        std::vector<reports::Record> records;  // drain: all records read so far
         std::vector<std::int64_t> control;
         std::vector<std::int64_t> corrupt;
         bool asked = false;
-        bool complete = false;  // or the partition does not exist: nothing to read
+        bool complete = false;  // drained, left out or nonexistent: nothing to read
         Time retry_at;
 
-        /// Whether its next question is for records.
+        /// Whether the next request is a Fetch, and not a ListOffsets.
         [[nodiscard]] bool wants_records(ReaderRole role) const {
             return !seeks && !asks_end && (role == ReaderRole::consumer || end);
         }
@@ -91,26 +89,26 @@ private:
     [[nodiscard]] Time own_deadline() const override;
     void maybe_start_over(Partition& partition) const;
 
-    /// The request for the partition was answered, or has failed.
+    /// Call when the request for the partition was answered or has failed.
     void end_request(std::uint32_t partition);
     void ask_offset(std::uint32_t partition, std::uint32_t broker);
     void on_offset(std::uint32_t partition, std::int64_t offset);
-    /// Whether it has a question about the partition, for the broker that leads it.
+    /// Whether a request for the partition is due, and its leader is known and connected.
     [[nodiscard]] bool may_ask(std::uint32_t partition);
     void ask_records(std::uint32_t partition, std::uint32_t broker);
-    /// The leader epoch that the next fetch names; -1: none. Now and then a consumer has heard of a
-    /// later one, from another broker, than the leader that it still asks.
+    /// Draws current_leader_epoch for the next fetch; -1: none. Occasionally it is one too high, as
+    /// if the consumer had learned of a newer leader from another broker.
     [[nodiscard]] std::int32_t draw_epoch(const Partition& partition);
     [[nodiscard]] RequestTag fetch_tag(std::uint32_t first, std::uint32_t broker);
     void on_offset_answer(std::uint32_t partition, ByteSpan body, std::int16_t version);
-    /// place: of the partition in the request. part: nullptr: the answer says nothing about it.
+    /// place: the index of the partition in the request. part: nullptr if the response omits it.
     void on_fetch(const RequestTag& tag, std::size_t place,
                   const broker::protocol::FetchPartitionResponse* part);
-    /// Ends the poll that this consumer recorded when it asked.
+    /// Records in the history the end of the poll that a consumer's fetch began.
     void end_poll(std::uint32_t partition, reports::OpType type,
                   std::span<const reports::PollPart> parts = {});
     void write_drain(std::uint32_t partition);
-    /// Whether an answer about the partition no longer matters.
+    /// Whether to ignore a response, because the reader has stopped or the partition was deleted.
     bool is_over(std::uint32_t partition);
     void back_off(Partition& partition);
     [[nodiscard]] bool active() const;
@@ -118,13 +116,13 @@ private:
     ReaderRole role_;
     ReaderHabits habits_;
     FetchQueue queue_;
-    std::vector<std::uint32_t> waiting_;  // by broker: the partitions of its long poll
+    std::vector<std::uint32_t> waiting_;  // by broker: the number of partitions in its long poll
     Recorder& recorder_;
     std::optional<std::uint64_t> stops_at_;
     bool begun_ = false;
     bool stopped_ = false;
     std::vector<Partition> partitions_;
-    FetchedRecords fetched_;  // by the last response
+    FetchedRecords fetched_;  // the content of the last response
     std::uint64_t records_read_ = 0;
     broker::Random request_random_;
     broker::Random epoch_random_;

@@ -1,7 +1,7 @@
 // RecordTimes: which timestamp a producer gave to each record.
 //
-// Clients that look up offsets choose their times among these, and the rule B17 judges the answers
-// by them: brokers and files have them only inside of batches, which may be compressed.
+// Probers choose the times of their lookups from these timestamps, and rule B17 checks the answers
+// against them. Brokers and files hold them only inside batches, which may be compressed.
 #pragma once
 
 #include "broker_core/base/random.h"
@@ -19,23 +19,22 @@ public:
 
     explicit RecordTimes(std::size_t partitions) : partitions_(partitions) {}
 
-    /// Producers report their batches from here on. Without it they need not: no client looks up
-    /// offsets.
+    /// Makes producers report their batches from now on. Only runs with offset lookups need that.
     void keep() { is_kept_ = true; }
     [[nodiscard]] bool is_kept() const { return is_kept_; }
-    /// A producer is about to send a batch with this checksum.
+    /// Records the timestamps of a batch that a producer is about to send.
     void add(std::uint32_t partition, std::uint32_t batch_crc, Batch times);
-    /// The timestamps of that batch; nullptr: unknown, as no producer sent it, or two that differ
-    /// have this checksum.
+    /// The timestamps of the batch with this checksum; nullptr if there is none, or if different
+    /// batches share the checksum.
     [[nodiscard]] const Batch* of(std::uint32_t partition, std::uint32_t batch_crc) const;
-    /// The timestamp of any record sent to the partition; nullopt: there is none yet.
+    /// The timestamp of a random record sent to the partition; nullopt if there is none yet.
     [[nodiscard]] std::optional<std::int64_t> draw(std::uint32_t partition,
                                                    broker::Random& random) const;
 
 private:
     struct Partition {
-        std::map<std::uint32_t, Batch> batches;  // by checksum; empty: of several that differ
-        std::vector<std::int64_t> all;           // of every record, as sent
+        std::map<std::uint32_t, Batch> batches;  // by checksum; empty after a collision
+        std::vector<std::int64_t> all;           // the timestamps of all records, in the order sent
     };
 
     bool is_kept_ = false;

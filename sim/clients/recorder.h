@@ -19,14 +19,15 @@ public:
     [[nodiscard]] reports::History& history() { return history_; }
     [[nodiscard]] const reports::History& history() const { return history_; }
     [[nodiscard]] std::uint64_t run_id() const { return run_id_; }
-    /// Not part of the history: histories say nothing about timestamps.
+    /// The timestamps of the produced records, which the history does not contain.
     [[nodiscard]] RecordTimes& times() { return times_; }
     [[nodiscard]] reports::KeyId key(std::uint32_t partition) const { return keys_[partition]; }
     [[nodiscard]] reports::ProcessId process(std::uint32_t client) const {
         return processes_[client];
     }
-    /// A reader asks for several partitions at once; each of its fetches in flight is a process of
-    /// its own, so that an answer finds its request: (client + 1) * 1000 + partition.
+    /// The history process for one client's polls of one partition: (client + 1) * 1000 +
+    /// partition. A process has one operation in flight, but a reader polls several partitions at
+    /// once.
     [[nodiscard]] reports::ProcessId poller(std::uint32_t client, std::uint32_t partition) const {
         return pollers_[client * keys_.size() + partition];
     }

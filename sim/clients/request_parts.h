@@ -1,6 +1,7 @@
-// The partitions that a request names, and what its answer says about each.
+// Helpers for the per-partition parts of requests and responses.
 //
-// Clients and rules read answers alike: by topic and number, in whatever order a broker lists them.
+// Clients and invariants both find a part by topic name and partition index, in whatever order the
+// broker lists them.
 #pragma once
 
 #include "broker_core/base/random.h"
@@ -23,7 +24,7 @@ void for_each_part(Tag& tag, Visit visit) {
     }
 }
 
-/// Gives a tag as many partitions as that; `name` fills in each of them.
+/// Extends the tag to `count` partitions, and calls `name` to fill in the tag of each.
 template <class Name>
 void name_parts(RequestTag& tag, std::size_t count, Name name) {
     if (count > 1) {
@@ -32,8 +33,8 @@ void name_parts(RequestTag& tag, std::size_t count, Name name) {
     for_each_part(tag, name);
 }
 
-/// The part of a decoded request or response about one partition, by the name of its topic;
-/// nullptr if it has none, or cannot be read.
+/// Finds one partition, by topic name and index, in a decoded request or response. Returns nullptr
+/// if it is absent or decoding failed.
 template <class Decoded>
 [[nodiscard]] auto part_named(const Decoded& message, std::string_view topic, std::int32_t index)
     -> decltype(&message->topics[0].partitions[0]) {
@@ -60,22 +61,22 @@ template <class Decoded>
     return part_named(message, topics.topics()[info.topic].name, info.index);
 }
 
-/// The number of a partition that the topic of `partition` does not have.
+/// A partition index that does not exist in the topic of `partition`.
 [[nodiscard]] inline std::int32_t missing_index(const broker::Topics& topics,
                                                 std::uint32_t partition) {
     return static_cast<std::int32_t>(topics.topic_of(broker::PartitionId{partition}).partitions);
 }
 
-/// Of requests of clients that name several partitions, one in 16 also names one that does not
-/// exist: its place, or nothing.
+/// One in 16 multi-partition requests also names a nonexistent partition. Draws the position of
+/// that partition, or nothing.
 [[nodiscard]] inline std::optional<std::uint32_t> draw_missing(broker::Random& random) {
     constexpr std::uint64_t one_in = 16;
     return random.below(one_in) == 0 ? std::optional{static_cast<std::uint32_t>(random.below(2))}
                                      : std::nullopt;
 }
 
-/// Adds the partitions of a request to its message, those of one topic together. `add` receives the
-/// tag and the new part; for the missing partition of `tag`, the tag of the first one.
+/// Adds the partitions of `tag` to a request, grouped by topic. Calls `add` with the tag and the
+/// new part of each; the nonexistent partition gets the tag of the first one.
 template <class Message, class Add>
 void add_parts(Message& message, const RequestTag& tag, const broker::Topics& topics, Add add) {
     std::size_t place = 0;

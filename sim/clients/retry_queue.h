@@ -43,7 +43,7 @@ public:
     }
 
 private:
-    std::set<std::pair<Time, std::uint64_t>> timers_;  // with the cookie
+    std::set<std::pair<Time, std::uint64_t>> timers_;  // (backoff end or expiry, cookie)
     std::set<std::uint64_t> due_;
 };
 

@@ -64,11 +64,11 @@ bool SendHistory::track_straggler(std::uint32_t partition, const ProducerBatch& 
     if (straggler == stragglers_.end()) {
         return false;
     }
-    std::uint32_t& first_unrepeated = straggler->second.first_unrepeated;
+    std::uint32_t& first_unretried = straggler->second.first_unretried;
     if (batch.attempts <= 1) {
-        first_unrepeated = std::min(first_unrepeated, batch.ordinal);
+        first_unretried = std::min(first_unretried, batch.ordinal);
     }
-    return batch.ordinal < first_unrepeated;
+    return batch.ordinal < first_unretried;
 }
 
 bool SendHistory::may_follow_later_epoch(std::uint32_t partition,
@@ -86,8 +86,8 @@ void SendHistory::on_outcome(Time now, std::uint32_t partition, const ProducerBa
     if (follows_straggler || copies_ == Copies::of_any || batch.may_be_copied ||
         (copies_ == Copies::of_first && batch.base_sequence < with_first)) {
         fields.max_copies = fields.attempts;
-    } else if (batch.names_maybe_stored > 1) {
-        fields.max_copies = batch.names_maybe_stored;
+    } else if (batch.identities_maybe_stored > 1) {
+        fields.max_copies = batch.identities_maybe_stored;
     }
     if (outcome == reports::OpType::info && may_follow_later_epoch(partition, batch)) {
         fields.idempotent = reports::Choice::no;
