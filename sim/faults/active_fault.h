@@ -18,25 +18,25 @@
 
 namespace brokersim {
 
-/// The element, and what it may use while it acts. Made anew for each call.
+/// The context of one call to a fault: its plan element, its targets, and its access to the run.
 struct FaultScene : FaultReach {
     Element& element;  // values drawn when it fires are stored in it, for reports
     std::uint32_t index;
     std::vector<std::uint32_t>& hosts;  // the hosts its target resolved to, 0-based
     TargetFinder targets;
-    broker::Random& random;  // of this element alone, as are the draws of `targets`
+    broker::Random& random;  // this fault's own stream, which `targets` also uses
     Downtimes& downtimes;
-    std::uint64_t seed;      // of the run
-    std::uint64_t name;      // of the element, for further streams: not its place in the plan
-    bool keep_quorum;        // the limits require that a majority stays up and connected
-    bool allowed;            // whether the limits let it take its hosts down now
-    bool running;            // false: the heal phase ends everything, and starts every node itself
-    bool effective = false;  // set: something happened only because of this fault
-    std::string refusal;     // set, and begin() false: the limits forbid it
-    bool refused_in_part = false;  // set with `refusal`: for some hosts, partitions or stages
+    std::uint64_t seed;            // of the run
+    std::uint64_t name;            // hash of the element's id; keys its further random streams
+    bool keep_quorum;              // the limits require that a majority stays up and connected
+    bool allowed;                  // whether the limits let it take its hosts down now
+    bool running;                  // false in the heal phase, which starts every node itself
+    bool effective = false;        // output: the fault has changed the run
+    std::string refusal;           // output: why the limits forbid the fault
+    bool refused_in_part = false;  // output: `refusal` concerns only some hosts or stages
 
     [[nodiscard]] Time now() const { return scheduler.now(); }
-    /// Its own random stream, which changes no other draw.
+    /// A further random stream of this fault, independent of all other draws.
     [[nodiscard]] broker::Random stream(std::string_view purpose) const {
         return broker::Random{seed, purpose, name};
     }
@@ -48,7 +48,7 @@ struct FaultScene : FaultReach {
     bool restart(std::uint32_t host) const {
         return !downtimes.keep_down(host) && processes.start(host);
     }
-    /// For a fault that has begun, and ends without its power loss because it is not `allowed`.
+    /// Records that the fault ends without its planned power loss, because the limits forbid that.
     void refuse_power_loss() {
         refusal = "max_down or keep_quorum did not let its power fail";
         refused_in_part = true;
@@ -72,26 +72,27 @@ public:
 
     /// Starts the fault. Returns false if there was nothing to act on.
     virtual bool begin(FaultScene& scene) = 0;
-    /// A later stage that begin(), end() or another stage asked for.
+    /// Runs a later stage that was scheduled with FaultScene::stage_in().
     virtual void on_stage(FaultScene& scene) { (void)scene; }
-    /// Undoes the fault. Returns whether it is over; if not, end() is called again (end_in()).
+    /// Undoes the fault, and returns true if it is over. Otherwise the fault must schedule another
+    /// call with FaultScene::end_in().
     virtual bool end(FaultScene& scene) {
         (void)scene;
         return true;
     }
-    /// A `heal` is about to end it.
+    /// Called just before a `heal` element ends the fault.
     virtual void skip_later_stages() {}
-    /// After every step of a host, if watches_steps().
+    /// Called after every step of a host, if watches_steps().
     virtual void on_step(FaultScene& scene, std::uint32_t host) {
         (void)scene;
         (void)host;
     }
-    /// One of its hosts went down while the fault is active.
+    /// Called when one of the fault's hosts goes down while the fault is active.
     virtual void on_host_down(const FaultScene& scene, std::uint32_t host) {
         (void)scene;
         (void)host;
     }
-    /// A broker became the leader of a partition after this began, if watches_leaders().
+    /// Called when a broker becomes the leader of a partition after begin(), if watches_leaders().
     virtual void on_leader(FaultScene& scene, std::uint32_t host, std::uint32_t partition) {
         (void)scene;
         (void)host;
@@ -100,29 +101,30 @@ public:
     [[nodiscard]] virtual bool watches_steps() const { return false; }
     [[nodiscard]] virtual bool watches_leaders() const { return false; }
 
-    /// Whether it stays active after begin(), until its time is over.
+    /// Whether the fault stays active after begin(), until its time is over.
     [[nodiscard]] virtual bool lasting() const { return true; }
-    /// Nothing to act on yet: how long to wait before looking again. None: it has no target.
+    /// After begin() returned false: how long to wait before trying again. Empty: give up.
     [[nodiscard]] virtual std::optional<Duration> look_again(const FaultScene& scene) {
         (void)scene;
         return std::nullopt;
     }
-    /// All its hosts are down: whether that ends it.
+    /// Whether the fault ends once all its hosts are down.
     [[nodiscard]] virtual bool ends_with_hosts() const { return false; }
 
-    /// The nodes, from 1, that it keeps from a majority of the brokers for as long as it lasts.
+    /// The nodes, numbered from 1, that the fault separates from the majority while it lasts.
     [[nodiscard]] virtual std::vector<std::uint32_t> cut_off(const FaultScene& scene) const {
         (void)scene;
         return {};
     }
 
-    /// Messages, operations or events it could have acted on so far; the engine takes differences.
+    /// A running count of the messages, operations or events that the fault could have acted on.
+    /// The engine subtracts the value at its start.
     [[nodiscard]] virtual std::uint64_t chances(const FaultScene& scene) const {
         (void)scene;
         return 0;
     }
-    /// Whether so many chances were enough to expect an effect. They are counted apart from the
-    /// fault itself, so that a fault that does nothing cannot excuse itself.
+    /// Whether `chances` opportunities are enough to expect an effect. They are counted
+    /// independently of the fault, so that a broken fault that does nothing is noticed.
     [[nodiscard]] virtual bool had_chance(const Element& element, std::uint64_t chances) const {
         (void)element;
         (void)chances;
@@ -133,7 +135,7 @@ public:
 /// The fault of a kind, before it begins. Not for `heal`, which the engine does itself.
 std::unique_ptr<ActiveFault> make_fault(FaultKind kind);
 
-// One function per family, each in the file of its name.
+// One factory per family of faults.
 std::unique_ptr<ActiveFault> make_crash();
 std::unique_ptr<ActiveFault> make_shutdown();
 std::unique_ptr<ActiveFault> make_restart();

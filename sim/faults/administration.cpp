@@ -1,5 +1,5 @@
-// Requests of an administrator, composed when the element fires from the leader's state at that
-// time.
+// Administrative requests: leadership transfers, membership changes and record deletion. Each is
+// built from the leader's state at the time when its element fires.
 #include "sim/faults/active_fault.h"
 
 #include <algorithm>
@@ -13,8 +13,8 @@ using Members = std::vector<Member>;
 using View = PartitionView;
 using Hosts = std::vector<std::uint32_t>;
 
-constexpr Duration until_leader_free{3'000'000};  // between attempts while no leader can do it
-constexpr std::int64_t patience = 20;             // of drawn elements, in election timeouts
+constexpr Duration until_leader_free{3'000'000};  // retry interval while no leader accepts
+constexpr std::int64_t patience = 20;             // election timeouts until a random fault gives up
 
 /// Whether the broker is a member, with its current disk or an earlier one.
 bool has_broker(const Members& members, std::uint32_t host) {
@@ -34,7 +34,7 @@ void join(Members& members, const Member& member) {
     members.insert(std::upper_bound(members.begin(), members.end(), member), member);
 }
 
-/// A role names its partition.
+/// Whether the target is a role, such as leader, and so refers to a partition.
 bool has_partition(const Target& target) {
     return target.kind == TargetKind::leader || target.kind == TargetKind::follower ||
            target.kind == TargetKind::followers || target.kind == TargetKind::voters ||
@@ -45,26 +45,27 @@ bool has_partition(const Target& target) {
 
 /// The brokers that can hold a partition, by their role in it. A broker with a new disk is no
 /// member yet, and may join; its identity from the old disk is still a member, and may be removed.
-class Standing {
+class ReplicaRoles {
 public:
-    Standing(const FaultScene& scene, const View& view, std::uint32_t partition)
+    ReplicaRoles(const FaultScene& scene, const View& view, std::uint32_t partition)
         : cluster_{scene.cluster}, members_{view.members}, partition_{partition} {}
 
-    [[nodiscard]] Hosts able() const {
-        return those([](std::uint32_t) { return true; });
+    [[nodiscard]] Hosts eligible() const {
+        return hosts_where([](std::uint32_t) { return true; });
     }
     [[nodiscard]] Hosts voters() const {
-        return those([this](std::uint32_t host) { return votes(host); });
+        return hosts_where([this](std::uint32_t host) { return votes(host); });
     }
     [[nodiscard]] Hosts learners() const {
-        return those([this](std::uint32_t host) { return !votes(host) && learns(host); });
+        return hosts_where([this](std::uint32_t host) { return !votes(host) && learns(host); });
     }
     [[nodiscard]] Hosts outside() const {
-        return those([this](std::uint32_t host) { return !votes(host) && !learns(host); });
+        return hosts_where([this](std::uint32_t host) { return !votes(host) && !learns(host); });
     }
     /// Voters that can be removed.
     [[nodiscard]] Hosts leavers() const {
-        return those([this](std::uint32_t host) { return has_broker(members_.voters, host); });
+        return hosts_where(
+            [this](std::uint32_t host) { return has_broker(members_.voters, host); });
     }
 
 private:
@@ -75,7 +76,7 @@ private:
         return has_member(members_.learners, cluster_.member(host));
     }
     template <class Fits>
-    [[nodiscard]] Hosts those(Fits fits) const {
+    [[nodiscard]] Hosts hosts_where(Fits fits) const {
         Hosts hosts;
         for (std::uint32_t host = 0, brokers = cluster_.brokers(); host < brokers; ++host) {
             if (fits(host) && cluster_.may_hold(host, partition_)) {
@@ -91,7 +92,7 @@ private:
     std::uint32_t partition_;
 };
 
-/// The brokers of `from` that the target selects; one of them is drawn if it does not say.
+/// Picks at most one of the brokers `from`: a random one of those that match the target.
 Hosts pick_broker(FaultScene& scene, std::uint32_t partition, const Hosts& from) {
     if (from.empty()) {
         return {};
@@ -115,10 +116,10 @@ Hosts pick_broker(FaultScene& scene, std::uint32_t partition, const Hosts& from)
     return meant;
 }
 
-/// The members after a change of one broker; empty if no broker fits. Sets the hosts of the scene
-/// to the broker that the change concerns.
+/// The membership after adding, removing, promoting or replacing one broker; empty if no broker
+/// fits. Sets scene.hosts to that broker.
 std::optional<broker::ChangeMembers> change_of_one(FaultScene& scene, std::uint32_t partition,
-                                                   const View& view, const Standing& standing) {
+                                                   const View& view, const ReplicaRoles& roles) {
     FaultKind const kind = scene.element.kind;
     bool const joins = kind == FaultKind::add_voter || kind == FaultKind::add_learner;
     bool const leaves = kind == FaultKind::remove_voter || kind == FaultKind::replace_voter;
@@ -126,9 +127,9 @@ std::optional<broker::ChangeMembers> change_of_one(FaultScene& scene, std::uint3
         return std::nullopt;
     }
     scene.hosts = pick_broker(scene, partition,
-                              joins    ? standing.outside()
-                              : leaves ? standing.leavers()
-                                       : standing.learners());
+                              joins    ? roles.outside()
+                              : leaves ? roles.leavers()
+                                       : roles.learners());
     if (scene.hosts.empty()) {
         return std::nullopt;
     }
@@ -143,8 +144,8 @@ std::optional<broker::ChangeMembers> change_of_one(FaultScene& scene, std::uint3
              scene.cluster.member(host));
     }
     if (kind == FaultKind::replace_voter) {
-        Hosts replacements = standing.outside();
-        std::ranges::copy(standing.learners(), std::back_inserter(replacements));
+        Hosts replacements = roles.outside();
+        std::ranges::copy(roles.learners(), std::back_inserter(replacements));
         if (replacements.empty()) {
             return std::nullopt;
         }
@@ -156,29 +157,29 @@ std::optional<broker::ChangeMembers> change_of_one(FaultScene& scene, std::uint3
     return change;
 }
 
-/// Voters drawn among all that can be: as many as there are, or as the partition began with. Where
-/// that leaves no other set, one fewer.
+/// Draws a new voter set from all eligible brokers. Its size is the current or the initial number
+/// of voters, or one less if every eligible broker already votes.
 std::optional<broker::ChangeMembers> drawn_voters(FaultScene& scene, std::uint32_t partition,
-                                                  const View& view, const Standing& standing) {
+                                                  const View& view, const ReplicaRoles& roles) {
     broker::ChangeMembers change{{}, view.members.learners};
-    Hosts able = standing.able();
+    Hosts eligible = roles.eligible();
     std::size_t const now = std::max<std::size_t>(view.members.voters.size(), 1);
     std::size_t const before = scene.cluster.replicas_of(partition).size();
     std::size_t size = now < before && scene.random.below(2) == 0 ? before : now;
-    if (size >= able.size() && size == now) {
-        size = able.size() - 1;
+    if (size >= eligible.size() && size == now) {
+        size = eligible.size() - 1;
     }
-    size = std::min(size, able.size());
+    size = std::min(size, eligible.size());
     if (size == 0) {
         return std::nullopt;
     }
     scene.hosts.clear();
     while (scene.hosts.size() < size) {
-        std::uint64_t const at = scene.random.below(able.size());
-        scene.hosts.push_back(able[at]);
-        leave(change.learners, able[at]);
-        join(change.voters, scene.cluster.member(able[at]));
-        able.erase(able.begin() + static_cast<std::ptrdiff_t>(at));
+        std::uint64_t const at = scene.random.below(eligible.size());
+        scene.hosts.push_back(eligible[at]);
+        leave(change.learners, eligible[at]);
+        join(change.voters, scene.cluster.member(eligible[at]));
+        eligible.erase(eligible.begin() + static_cast<std::ptrdiff_t>(at));
     }
     std::sort(scene.hosts.begin(), scene.hosts.end());
     return change.voters == view.members.voters ? std::nullopt : std::optional{change};
@@ -192,12 +193,12 @@ std::optional<broker::AdminRequested> compose(FaultScene& scene, std::uint32_t p
     if (!view || (!view->high_watermark && !scene.element.asks_early)) {
         return std::nullopt;
     }
-    Standing const standing{scene, *view, partition};
+    ReplicaRoles const roles{scene, *view, partition};
     broker::AdminRequested request;
     request.partition = broker::PartitionId{partition};
     request.number = scene.index;
     if (kind == FaultKind::transfer_leader) {
-        Hosts others = standing.voters();
+        Hosts others = roles.voters();
         std::erase(others, view->leader);
         scene.hosts = pick_broker(scene, partition, others);
         if (scene.hosts.empty()) {
@@ -217,12 +218,13 @@ std::optional<broker::AdminRequested> compose(FaultScene& scene, std::uint32_t p
         return request;
     }
     std::optional<broker::ChangeMembers> const change =
-        kind == FaultKind::joint_change ? drawn_voters(scene, partition, *view, standing)
-                                        : change_of_one(scene, partition, *view, standing);
+        kind == FaultKind::joint_change ? drawn_voters(scene, partition, *view, roles)
+                                        : change_of_one(scene, partition, *view, roles);
     if (!change) {
         return std::nullopt;
     }
-    if (kind == FaultKind::replace_voter || scene.element.reassigns) {  // as a client asks for it
+    // As a Kafka client would request it.
+    if (kind == FaultKind::replace_voter || scene.element.reassigns) {
         request.what = broker::ReassignPartition{broker::raft::ids_of(change->voters)};
     } else {
         request.what = *change;
@@ -230,8 +232,8 @@ std::optional<broker::AdminRequested> compose(FaultScene& scene, std::uint32_t p
     return request;
 }
 
-/// Whether the element asks for a broker to join that did so by itself: one on a new disk does not
-/// wait for an administrator.
+/// Whether the broker that the element is to add has already joined by itself, as a broker with a
+/// new disk does.
 bool has_joined(const FaultScene& scene, std::uint32_t partition) {
     const Element& element = scene.element;
     bool const joins =
@@ -282,7 +284,7 @@ public:
         return true;
     }
     [[nodiscard]] bool lasting() const override { return false; }
-    /// An element of a scenario keeps asking; a drawn one gives up after a while.
+    /// A scripted fault retries indefinitely; a random one gives up after a while.
     [[nodiscard]] std::optional<Duration> look_again(const FaultScene& scene) override {
         Time const now = scene.now();
         if (!asked_since_) {
@@ -312,9 +314,10 @@ public:
     }
 
 private:
-    std::optional<Time> asked_since_;         // no leader has accepted it yet
-    std::optional<std::uint32_t> transfers_;  // the partition, until it has a new leader
-    std::uint64_t transfers_before_ = 0;      // that the successor had received
+    std::optional<Time> asked_since_;         // the time of the first attempt
+    std::optional<std::uint32_t> transfers_;  // the partition whose transfer is pending
+    // TimeoutNow messages that the successor had received before.
+    std::uint64_t transfers_before_ = 0;
 };
 
 }  // namespace

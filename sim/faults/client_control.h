@@ -1,4 +1,4 @@
-// ClientControl: what faults may do to the clients' connections.
+// ClientControl: how faults break the connections of clients.
 #pragma once
 
 #include "broker_core/base/random.h"
@@ -19,9 +19,9 @@ public:
     /// Clients are numbered producers first, then consumers, then the harness's own.
     [[nodiscard]] virtual std::uint32_t count() const = 0;
     [[nodiscard]] virtual std::uint32_t producers_count() const = 0;
-    /// Breaks the client's connections that have requests in flight; returns how many. point: of a
-    /// reset; nothing: data vanishes from now on, and neither side is notified. random: for what
-    /// `point` leaves open.
+    /// Breaks the client's connections that have requests in flight, and returns their number.
+    /// point: when a reset strikes; empty makes them half-open, so that data vanishes and neither
+    /// side is notified. random: for the choices that `point` leaves open.
     virtual std::uint32_t break_connections(std::uint32_t client, std::optional<ResetPoint> point,
                                             broker::Random& random) = 0;
 };

@@ -1,4 +1,4 @@
-// ClusterView: what faults, targets and triggers may ask about brokers and partitions.
+// ClusterView: the read-only view of brokers and partitions that faults, targets and triggers use.
 #pragma once
 
 #include "broker_core/raft/configuration.h"
@@ -18,16 +18,16 @@ constexpr std::uint32_t bit_of(ArmOn work) {
 /// if nothing arrived that it could have acted on.
 struct Activity {
     std::uint64_t events = 0;              // datagrams and disk completions, paused or not
-    std::uint64_t steps = 0;               // of the node
-    std::uint64_t steps_with_effects = 0;  // that sent a message or used the disk
-    std::uint64_t close_events = 0;        // that arrived while a slow CPU would still be busy
+    std::uint64_t steps = 0;               // steps of the node
+    std::uint64_t steps_with_effects = 0;  // steps that sent a message or used the disk
+    std::uint64_t close_events = 0;        // events that came while a slow CPU would still be busy
     std::uint64_t timers = 0;              // deadlines served
-    std::uint64_t disk_met = 0;            // disk operations at which a stall would have shown
+    std::uint64_t disk_met = 0;            // disk operations that a stall could have held
     std::uint64_t disk_timed = 0;          // disk operations that take time
     std::uint64_t transfers = 0;           // TimeoutNow messages received
 };
 
-/// What the leader of a partition reports about it.
+/// The state of a partition as its leader reports it.
 struct PartitionView {
     std::uint32_t leader = 0;
     broker::raft::Configuration members;
@@ -44,20 +44,20 @@ public:
     virtual ~ClusterView() = default;
 
     [[nodiscard]] virtual std::uint32_t brokers() const = 0;
-    /// Up, and not in a graceful stop.
+    /// Whether the broker is running, and not in a graceful stop.
     [[nodiscard]] virtual bool is_up(std::uint32_t host) const = 0;
-    /// Its process exists, also during a graceful stop.
+    /// Whether the broker's process exists, even if it is in a graceful stop.
     [[nodiscard]] virtual bool is_running(std::uint32_t host) const = 0;
-    /// Its process has finished recovery.
+    /// Whether the broker has finished recovery.
     [[nodiscard]] virtual bool is_serving(std::uint32_t host) const = 0;
-    /// Its broker failed and will not start again in this run.
+    /// Whether the broker has failed and will not start again in this run.
     [[nodiscard]] virtual bool is_failed(std::uint32_t host) const = 0;
     [[nodiscard]] virtual std::uint32_t incarnation(std::uint32_t host) const = 0;
     [[nodiscard]] virtual const Activity& activity(std::uint32_t host) const = 0;
-    /// Disk operations submitted so far, and those that completed.
+    /// The numbers of disk operations that the host has submitted and completed.
     [[nodiscard]] virtual std::uint64_t disk_activity(std::uint32_t host) const = 0;
     [[nodiscard]] virtual std::uint64_t disk_completions(std::uint32_t host) const = 0;
-    /// Those of the kinds of work that the host is doing now. kinds: bit_of() each.
+    /// Returns those of `kinds` that the host has in flight now. Both are masks of bit_of(ArmOn).
     [[nodiscard]] virtual std::uint32_t in_flight(std::uint32_t host,
                                                   std::uint32_t kinds) const = 0;
 
@@ -67,19 +67,19 @@ public:
     /// The voters at the creation of the partition.
     [[nodiscard]] virtual const std::vector<broker::BrokerId>& replicas_of(
         std::uint32_t partition) const = 0;
-    /// The present voters, ascending: those of the leader, or without one the newest that are
-    /// known. Includes the outgoing voters of a joint configuration, except in a live run.
+    /// The current voters, ascending: by the leader's configuration, or else by the newest known
+    /// one. Includes the outgoing voters of a joint configuration, except in a live run.
     [[nodiscard]] virtual std::vector<std::uint32_t> voters_of(std::uint32_t partition) const = 0;
-    /// Candidates, learners, the lagging voter, the tiebreaker or the former leader of a partition,
-    /// ascending.
+    /// The hosts, ascending, that have this role in the partition: candidate, learner, lagging,
+    /// tiebreaker or former_leader.
     [[nodiscard]] virtual std::vector<std::uint32_t> hosts_in_role(
         TargetKind role, std::uint32_t partition) const = 0;
-    /// Empty without a leader.
+    /// The leader's view of the partition; empty if there is no leader.
     [[nodiscard]] virtual std::optional<PartitionView> partition_view(
         std::uint32_t partition) const = 0;
     /// The broker with its current disk, as Raft configurations name it.
     [[nodiscard]] virtual broker::Member member(std::uint32_t host) const = 0;
-    /// Whether its first disk was lost.
+    /// Whether the broker's original disk has been replaced.
     [[nodiscard]] virtual bool has_new_disk(std::uint32_t host) const = 0;
     /// Whether the partition may be placed on this broker.
     [[nodiscard]] virtual bool may_hold(std::uint32_t host, std::uint32_t partition) const = 0;

@@ -4,7 +4,7 @@
 namespace brokersim {
 namespace {
 
-constexpr Duration until_in_flight{3'000'000};  // while nothing is in flight
+constexpr Duration until_in_flight{3'000'000};  // retry interval while no request is in flight
 
 /// Breaks the connections of clients that have requests in flight. After a reset, both sides learn
 /// of it. A half-open connection fails silently: neither side is notified before its own timeout.

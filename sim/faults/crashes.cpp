@@ -6,10 +6,12 @@
 namespace brokersim {
 namespace {
 
-constexpr Duration wait_for_stop{10'000'000};    // of a restart, for a node still stopping
-constexpr Duration wait_for_limits{50'000'000};  // of a scripted power loss
+constexpr Duration wait_for_stop{10'000'000};  // poll interval while a node is still stopping
+// Poll interval while the limits forbid a power loss.
+constexpr Duration wait_for_limits{50'000'000};
 
-/// Random faults may shorten each other's downtimes: that is one more way to vary them.
+/// Reserves the downtime of a scripted fault. Random faults may shorten each other's downtimes,
+/// which adds variety.
 void begin_downtime(const FaultScene& scene) {
     if (scene.element.lasts && !is_by_chance(scene.element)) {
         scene.downtimes.begin(scene.index, scene.hosts);
@@ -28,8 +30,8 @@ public:
         }
         return crash(scene, kind == CrashKind::serve_then_power ? CrashKind::process : kind);
     }
-    /// Power fails after the restarted nodes have read their page caches and acted on what they
-    /// read.
+    /// The second stage of serve_then_power: power fails after the restarted nodes have read their
+    /// page caches and acted on that data.
     void on_stage(FaultScene& scene) override {
         awaits_limits_ = !scene.allowed && !is_by_chance(scene.element);
         if (awaits_limits_) {
@@ -50,10 +52,10 @@ public:
     bool end(FaultScene& scene) override {
         scene.downtimes.end_of_element(scene.index);
         for (std::uint32_t const host : scene.hosts) {
-            scene.processes.spare(host, scene.index);  // if it took no further step
+            scene.processes.spare(host, scene.index);  // cancels a pending crash_in_step()
             scene.downtimes.spare(scene.index, host);
         }
-        // Their steps from here on no longer count as chances.
+        // Later steps of these hosts no longer count as chances.
         steps_passed_ = chances(scene);
         lives_.clear();
         if (!scene.running) {
@@ -109,14 +111,14 @@ private:
         return acted;
     }
 
-    /// A host that is to crash inside a step, with its state at the time of that decision.
+    /// A host that is to crash inside a step, with its incarnation and step count at that request.
     struct Life {
         std::uint32_t host;
         std::uint32_t incarnation;
         std::uint64_t steps;
     };
     std::vector<Life> lives_;
-    std::uint64_t steps_passed_ = 0;  // with effects, of incarnations that did not crash
+    std::uint64_t steps_passed_ = 0;  // steps with effects that the hosts took before end()
     bool served_ = false;
     bool awaits_limits_ = false;  // the power loss is overdue
 };
@@ -164,7 +166,7 @@ public:
     }
 
 private:
-    std::vector<std::uint32_t> lives_;  // by host of the scene: the incarnation that was stopped
+    std::vector<std::uint32_t> lives_;  // for each of scene.hosts: the incarnation that was stopped
 };
 
 class Restart final : public ActiveFault {

@@ -1,4 +1,4 @@
-// A cut: pairs of members of which one cannot reach the other, cut and healed together.
+// Cut: a set of directed network links that one fault blocks and unblocks together.
 #pragma once
 
 #include "sim/faults/active_fault.h"
@@ -11,8 +11,8 @@ namespace brokersim {
 
 using Pairs = std::vector<std::pair<std::uint32_t, std::uint32_t>>;  // from, to
 
-/// The size of the largest group of brokers that are up and reach each other, without the given
-/// brokers and with the given cuts in addition to the present ones.
+/// The size of the largest fully connected group of running brokers, if the brokers `without` were
+/// down and the links `cut` were blocked as well.
 std::uint32_t largest_group(const ClusterView& cluster, const VirtualNetwork& network,
                             const std::vector<std::uint32_t>& without, const Pairs& cut);
 
@@ -27,9 +27,9 @@ public:
     /// Applies the cut. Returns false if it blocks nothing, or if the limits require a majority
     /// that it would split.
     bool make(FaultScene& scene);
-    void mend(FaultScene& scene);
+    void heal(FaultScene& scene);
     [[nodiscard]] bool made() const { return made_; }
-    /// The nodes, from 1, that can exchange messages with no majority of the brokers.
+    /// The nodes, numbered from 1, that this cut separates from a majority of the brokers.
     [[nodiscard]] std::vector<std::uint32_t> cut_off(std::uint32_t brokers) const;
     /// Messages sent across the cut so far while it was applied. The network counts them before it
     /// checks for cuts.
@@ -40,8 +40,8 @@ private:
 
     Pairs pairs_;
     bool made_ = false;
-    std::uint64_t wanted_before_ = 0;  // when it was last applied
-    std::uint64_t met_ = 0;            // while it was applied earlier
+    std::uint64_t wanted_before_ = 0;  // wanted() when the cut was last applied
+    std::uint64_t met_ = 0;            // messages that met the cut in earlier periods
 };
 
 }  // namespace brokersim

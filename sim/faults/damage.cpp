@@ -1,10 +1,10 @@
 // Disks that store or return wrong data: bit_rot, sector_error, misdirected_write, read_flip,
 // misdirected_read, lost_fsync, stale_image. damaged_places.h names the files of the other kinds.
 //
-// A broker reads its disk when it starts, so damage comes with a restart, which makes sure that the
-// broker reads it. Only places that a recovery can tell from a torn tail are damaged (class D):
-// what it cannot tell is silent loss (class S), which lost_fsync and stale_image bring, within
-// their own budget. All damage asks the budget first, scripted or not.
+// A broker reads its disk when it starts, so damage comes with a restart. Only places where
+// recovery can tell damage from a torn tail are damaged (DamageClass::detectable). Loss that it
+// cannot detect (DamageClass::silent) comes from lost_fsync and stale_image, within their own
+// budget. Every fault, scripted or not, asks the budget first.
 #include "broker_core/wal/hard_state.h"
 #include "sim/faults/damaged_places.h"
 #include "sim/oracle/disk_truth.h"
@@ -17,8 +17,8 @@ namespace {
 
 using broker::ByteSpan;
 
-/// The content with one to eight bits flipped; empty if there is none.
-Bytes rotten(FaultScene& scene, ByteSpan content) {
+/// A copy of the content with one to eight bits flipped; empty if the content is empty.
+Bytes with_flipped_bits(FaultScene& scene, ByteSpan content) {
     Bytes shown{content.begin(), content.end()};
     if (shown.empty()) {
         return shown;
@@ -30,7 +30,7 @@ Bytes rotten(FaultScene& scene, ByteSpan content) {
         shown[at] ^= static_cast<std::byte>(1U << bit);
     }
     if (std::equal(content.begin(), content.end(), shown.begin())) {
-        shown.front() ^= std::byte{1};  // the same bit twice
+        shown.front() ^= std::byte{1};  // the flips cancelled each other
     }
     return shown;
 }
@@ -54,13 +54,13 @@ std::vector<Spot> spots_for(FaultScene& scene, std::uint32_t host) {
     return {};
 }
 
-/// 2, or 4 with their mirrors.
+/// The number of slots in a hard-state file: 2, or 4 if they are mirrored.
 std::uint64_t slots_in(const FaultScene& scene, std::uint32_t host, std::uint32_t inode) {
     std::uint64_t const size = scene.disks.disk(host).files().durable_bytes(inode).size();
     return size > broker::wal::hard_state_mirror_offset ? 4 : 2;
 }
 
-class BitRot final : public WithRestart {
+class BitRot final : public DamageWithRestart {
     bool strike(FaultScene& scene, std::uint32_t host) override {
         std::vector<Spot> const spots = spots_for(scene, host);
         if (spots.empty()) {
@@ -72,16 +72,16 @@ class BitRot final : public WithRestart {
             slots_in(scene, host, spot.inode) > 2) {
             return strike_mirrored(scene, host, spot);
         }
-        Bytes shown = rotten(scene, bytes_at(scene, host, spot));
+        Bytes shown = with_flipped_bits(scene, bytes_at(scene, host, spot));
         if (shown.empty() || !allowed(scene, host, DamageClass::detectable)) {
             return false;
         }
         damage.show(scene.index, spot.inode, spot.offset, std::move(shown));
         if (scene.element.damage_at == DamageAt::hard_state) {
-            // One bad slot looks like an update that a power loss interrupted: the broker would use
-            // the other.
+            // Damage both slots. One bad slot looks like a torn update, and the broker would simply
+            // use the other.
             spot.offset += broker::wal::hard_state_slot_stride;
-            Bytes other = rotten(scene, bytes_at(scene, host, spot));
+            Bytes other = with_flipped_bits(scene, bytes_at(scene, host, spot));
             if (!other.empty()) {
                 damage.show(scene.index, spot.inode, spot.offset, std::move(other));
             }
@@ -89,7 +89,8 @@ class BitRot final : public WithRestart {
         return true;
     }
 
-    /// One copy of a slot, or all four: both copies of only one slot look like a torn update.
+    /// Damages one of the four slot copies, or all four. Damage to both copies of just one slot
+    /// would look like a torn update.
     static bool strike_mirrored(FaultScene& scene, std::uint32_t host, Spot spot) {
         DiskDamage& damage = scene.disks.disk(host).faults().damage;
         if (!allowed(scene, host, DamageClass::detectable)) {
@@ -102,14 +103,15 @@ class BitRot final : public WithRestart {
             spot.offset = slot * broker::wal::hard_state_slot_stride;
             if (all || slot == drawn) {
                 damage.show(scene.index, spot.inode, spot.offset,
-                            rotten(scene, bytes_at(scene, host, spot)));
+                            with_flipped_bits(scene, bytes_at(scene, host, spot)));
             }
         }
         return true;
     }
 };
 
-/// The spot of a hard state is its first slot, and either slot may hold the newest vote.
+/// Moves a spot in a hard-state file to a random slot, because any slot may hold the newest vote.
+/// Returns other spots unchanged.
 Spot in_either_slot(FaultScene& scene, std::uint32_t host, Spot spot) {
     std::vector<Spot> const states = spots_of(scene, host, DamageAt::hard_state);
     if (std::ranges::count(states, spot.inode, &Spot::inode) > 0) {
@@ -119,7 +121,7 @@ Spot in_either_slot(FaultScene& scene, std::uint32_t host, Spot spot) {
     return spot;
 }
 
-class SectorError final : public WithRestart {
+class SectorError final : public DamageWithRestart {
     bool strike(FaultScene& scene, std::uint32_t host) override {
         std::vector<Spot> const spots = spots_for(scene, host);
         if (spots.empty() || !allowed(scene, host, DamageClass::detectable)) {
@@ -136,9 +138,9 @@ class SectorError final : public WithRestart {
     }
 };
 
-/// A write for one proven frame went to the place of another: the media keep the old bytes at the
-/// first place, and hold at the second what belongs to the first.
-class MisdirectedWrite final : public WithRestart {
+/// The header of one frame was written over the header of another, and its own place keeps zeros.
+/// Both are frames whose loss recovery can detect.
+class MisdirectedWrite final : public DamageWithRestart {
     bool strike(FaultScene& scene, std::uint32_t host) override {
         std::vector<Spot> const spots = spots_of(scene, host, DamageAt::header);
         if (spots.size() < 2 || !allowed(scene, host, DamageClass::detectable)) {
@@ -158,7 +160,7 @@ class MisdirectedWrite final : public WithRestart {
 
 /// One read from the media returns wrong data. Any place may be chosen, because another read from
 /// the media shows the right data.
-class WrongReading final : public WithRestart {
+class WrongReading final : public DamageWithRestart {
 public:
     explicit WrongReading(FaultKind kind) : kind_{kind} {}
 
@@ -179,7 +181,7 @@ private:
         ByteSpan const right = bytes_at(scene, host, spot);
         Bytes wrong;
         if (kind_ == FaultKind::read_flip) {
-            wrong = rotten(scene, right);
+            wrong = with_flipped_bits(scene, right);
         } else {
             std::uint64_t const other = scene.random.below(spots.size() - 1);
             ByteSpan const from = bytes_at(scene, host, spots[other + (other >= at ? 1 : 0)]);
@@ -223,7 +225,7 @@ public:
         if (scene.running && scene.element.then_power && !scene.allowed) {
             scene.refuse_power_loss();
         }
-        if (fails && is_by_chance(scene.element) && tried_ < tries && !would_show(scene)) {
+        if (fails && is_by_chance(scene.element) && tried_ < tries && !would_lose_data(scene)) {
             wait(scene);
             return false;
         }
@@ -241,15 +243,15 @@ public:
         scene.end_in(Duration{scene.random.between(1'000'000, 500'000'000)});
         return false;
     }
-    /// Its time is over. Waits until a power loss would lose something.
+    /// Runs after the fault's duration is over, and waits until a power loss would lose data.
     void on_stage(FaultScene& scene) override {
-        if (++tried_ < tries && !would_show(scene)) {
+        if (++tried_ < tries && !would_lose_data(scene)) {
             wait(scene);
         } else {
             scene.end_in(Duration{});
         }
     }
-    /// Power losses that could have exposed a false sync from before them.
+    /// The number of hosts at which a power loss could have exposed a lie of this fault.
     [[nodiscard]] std::uint64_t chances(const FaultScene& scene) const override {
         if (down_) {
             return met_;  // syncs are honest again
@@ -275,7 +277,7 @@ private:
     }
 
     /// Whether a power loss may now lose data that a sync falsely reported as durable.
-    bool would_show(FaultScene& scene) const {
+    bool would_lose_data(FaultScene& scene) const {
         for (std::size_t i = 0; i < synced_before_.size(); ++i) {
             std::uint32_t const host = scene.hosts[i];
             bool const lied =
@@ -290,15 +292,17 @@ private:
         return false;
     }
 
-    std::vector<std::uint64_t> synced_before_;  // by host of the scene
+    // For each of scene.hosts: synced writes when the fault began.
+    std::vector<std::uint64_t> synced_before_;
     std::uint64_t met_ = 0;
     std::uint32_t tried_ = 0;
     bool down_ = false;
 };
 
-/// An older image of the whole disk, taken when it begins and put back when it ends. Term and vote
-/// must be the same in both, and every entry that is lost must be on a quorum of other brokers.
-class StaleImage final : public Budgeted {
+/// Takes an image of the whole disk when the fault begins, and restores it when the fault ends.
+/// Term and vote must not have changed, and every entry that is lost must be on a quorum of other
+/// brokers.
+class StaleImage final : public BudgetedDamage {
 public:
     bool begin(FaultScene& scene) override {
         if (scene.hosts.size() != 1 || !scene.cluster.is_up(scene.hosts.front())) {
@@ -310,7 +314,7 @@ public:
     bool end(FaultScene& scene) override {
         over_ = over_ || !scene.running || proceed(scene);
         if (over_) {
-            image_ = {};  // it would keep files that the disk has removed
+            image_ = {};  // the image would keep deleted files in memory
         }
         return over_;
     }
@@ -320,7 +324,7 @@ public:
             scene.end_in(Duration{});
         }
     }
-    /// Whether the image may be put back is decided when the element ends.
+    /// No effect is expected: the budget may forbid the restore, which is known only at the end.
     [[nodiscard]] bool had_chance(const Element& element, std::uint64_t chances) const override {
         (void)element;
         return chances > 0;
@@ -328,20 +332,21 @@ public:
 
 private:
     static constexpr std::uint32_t retakes = 20;
-    static constexpr std::uint32_t waits = 200;  // for an entry to lose, and for the budget
+    // Attempts to find something to lose within the budget.
+    static constexpr std::uint32_t waits = 200;
 
     /// Puts the image back if the budget allows it. Returns whether the element is over; if not, it
     /// tries again later.
     bool proceed(FaultScene& scene) {
         std::uint32_t const host = scene.hosts.front();
         if (states_of(scene) != states_) {
-            // No broker may forget a term or a vote: take an image of the present state, while
-            // there is time.
+            // No broker may forget a term or a vote. They have changed, so take a new image and try
+            // again later.
             take(scene);
             scene.stage_in(scene.element.lasts.value_or(Duration{50'000'000}));
             return ++retaken_ == retakes;
         }
-        bool const changed = !scene.disks.disk(host).files().is_like(image_);
+        bool const changed = !scene.disks.disk(host).files().matches_image(image_);
         std::optional<BudgetAnswer> const answer =
             changed && scene.allowed ? before_power_loss(scene, host) : std::nullopt;
         if (!answer) {

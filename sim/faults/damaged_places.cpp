@@ -17,7 +17,7 @@ ByteSpan bytes_at(const FaultScene& scene, std::uint32_t host, const Spot& spot)
 
 namespace {
 
-/// The place within one frame; of length 0 if the frame has no such part.
+/// The part of a frame that `where` names; of length 0 if the frame has no such part.
 Spot spot_in(const FaultScene& scene, std::uint32_t host, const FrameSpan& frame, DamageAt where) {
     namespace wal = broker::wal;
     constexpr std::uint64_t length_at = 8;  // frame.h
@@ -39,7 +39,7 @@ Spot spot_in(const FaultScene& scene, std::uint32_t host, const FrameSpan& frame
     return {frame.inode, end, frame.end - std::min(end, frame.end)};
 }
 
-/// Adds the indexes or the marks of a partition, each as a whole.
+/// Adds one spot for each whole index file, or each marker file, of a partition.
 void add_side_files(const DiskFiles& files, broker::PartitionId partition, DamageAt where,
                     std::vector<Spot>& spots) {
     namespace wal = broker::wal;

@@ -23,23 +23,23 @@ inline ByteSpan part_of(ByteSpan file, const Spot& spot) {
     std::uint64_t const begin = std::min<std::uint64_t>(spot.offset, file.size());
     return file.subspan(begin, std::min<std::uint64_t>(spot.length, file.size() - begin));
 }
-/// The durable bytes at this place.
+/// The durable bytes of the spot.
 ByteSpan bytes_at(const FaultScene& scene, std::uint32_t host, const Spot& spot);
 
-/// Places of one kind on a disk, over all of its partitions.
+/// All spots of one kind on the host's disk, over all partitions.
 std::vector<Spot> spots_of(const FaultScene& scene, std::uint32_t host, DamageAt where);
 
-/// Repeats its question to the budget for a while, because the number of copies changes with every
-/// append. A drawn element also waits for something to damage, and tries another broker each time
-/// if its target is any broker.
-class Budgeted : public ActiveFault {
+/// Base of the faults that need the damage budget. A refused fault retries for a while, because the
+/// number of copies changes with every append. A random fault also waits for something to damage,
+/// and draws another broker each time if its target is `one`.
+class BudgetedDamage : public ActiveFault {
 public:
     [[nodiscard]] std::optional<Duration> look_again(const FaultScene& scene) override {
-        constexpr std::uint32_t tries_of_a_script = 40;
-        constexpr std::uint32_t tries_of_chance = 80;
+        constexpr std::uint32_t scripted_tries = 40;
+        constexpr std::uint32_t random_tries = 80;
         bool const drawn = is_by_chance(scene.element);
         bool const waits = drawn || !scene.refusal.empty();
-        if (!waits || ++tried_ >= (drawn ? tries_of_chance : tries_of_a_script)) {
+        if (!waits || ++tried_ >= (drawn ? random_tries : scripted_tries)) {
             return std::nullopt;
         }
         if (drawn && scene.element.target.kind == TargetKind::one) {
@@ -56,9 +56,9 @@ protected:
         }
         return answer.allowed;
     }
-    /// The same for damage that begins with a power loss, after which the disk may also hold
-    /// operations that were in flight. If it exceeds the budget, the caller must report the damage
-    /// with struck().
+    /// Asks the budget about silent damage that begins with a power loss, without recording it;
+    /// empty if the damage is forbidden. The caller must pass the answer to struck() once the
+    /// damage is done.
     static std::optional<BudgetAnswer> before_power_loss(FaultScene& scene, std::uint32_t host) {
         BudgetAnswer answer = scene.disks.peek_budget(host, DamageClass::silent);
         if (answer.allowed || (scene.disks.may_exceed_budget() && !answer.always)) {
@@ -73,7 +73,7 @@ protected:
         }
     }
     /// Narrows the hosts of the element to those that it struck. Returns whether there are any.
-    static bool keep_struck(FaultScene& scene, const std::vector<std::uint32_t>& hosts) {
+    static bool keep_damaged_hosts(FaultScene& scene, const std::vector<std::uint32_t>& hosts) {
         if (!hosts.empty()) {
             scene.refused_in_part = !scene.refusal.empty();
             scene.hosts = hosts;
@@ -86,7 +86,7 @@ private:
 };
 
 /// Takes hosts down, damages their disks, and starts them a while later.
-class Striking : public Budgeted {
+class StagedDamage : public BudgetedDamage {
 public:
     void on_stage(FaultScene& scene) override {
         for (std::uint32_t const host : struck_) {
@@ -94,10 +94,10 @@ public:
         }
         has_restarted_ = true;
     }
-    /// The engine drops the stages of a fault that has ended.
+    /// Restarts the hosts if that is still pending: the engine runs no stage after the end.
     bool end(FaultScene& scene) override {
         if (scene.running && !has_restarted_) {
-            Striking::on_stage(scene);
+            StagedDamage::on_stage(scene);
         }
         return true;
     }
@@ -107,9 +107,9 @@ protected:
     static void next_stage(const FaultScene& scene) {
         scene.stage_in(Duration{scene.random.between(1'000'000, 200'000'000)});
     }
-    /// Starts the hosts that were taken down. Returns whether there are any.
+    /// Schedules the restart of the damaged hosts. Returns whether there are any.
     bool stage_start(FaultScene& scene) const {
-        if (!keep_struck(scene, struck_)) {
+        if (!keep_damaged_hosts(scene, struck_)) {
             return false;
         }
         next_stage(scene);
@@ -122,9 +122,10 @@ private:
     bool has_restarted_ = false;
 };
 
-/// Damages the disk of each host and restarts its broker, so that the broker reads the damage: at
-/// once, or (while_up) later, unless the broker has read it before then while it served.
-class WithRestart : public Striking {
+/// Damages the disk of each host and restarts its broker, so that the broker reads the damage. With
+/// while_up the restart comes later, and only if the running broker has not read the damage by
+/// then.
+class DamageWithRestart : public StagedDamage {
 public:
     bool begin(FaultScene& scene) override {
         for (std::uint32_t const host : scene.hosts) {
@@ -137,7 +138,7 @@ public:
                 }
             }
         }
-        if (scene.element.while_up && keep_struck(scene, struck_)) {
+        if (scene.element.while_up && keep_damaged_hosts(scene, struck_)) {
             constexpr std::int64_t longest_ns = 2'000'000'000;
             scene.stage_in(Duration{scene.random.between(1'000'000, longest_ns)});
             return true;
@@ -152,7 +153,7 @@ public:
             if (!scene.element.while_up || !unmet) {
                 continue;
             }
-            if ((!scene.allowed && scene.cluster.is_up(host)) || would_be_taken_back(scene, host)) {
+            if ((!scene.allowed && scene.cluster.is_up(host)) || must_delay_restart(scene, host)) {
                 waits = true;
             } else if (scene.processes.crash(host, CrashKind::process)) {
                 restarts = true;
@@ -163,11 +164,11 @@ public:
         } else if (waits) {
             scene.stage_in(Duration{scene.random.between(1'000'000, 50'000'000)});
         } else {
-            Striking::on_stage(scene);
+            StagedDamage::on_stage(scene);
         }
     }
-    /// The broker will read its disk when it starts again, and has acknowledged more entries since
-    /// the damage. Damage that the budget no longer allows is undone.
+    /// Asks the budget again, because the broker may have acknowledged more entries since the
+    /// damage, and will read it at its next start. Undoes damage that is no longer allowed.
     void on_host_down(const FaultScene& scene, std::uint32_t host) override {
         if (std::erase(serving_, host) == 0) {
             return;
@@ -215,9 +216,9 @@ public:
     }
 
 private:
-    /// The broker has just acknowledged an entry that no other broker holds yet: its restart waits
-    /// for that.
-    bool would_be_taken_back(const FaultScene& scene, std::uint32_t host) {
+    /// Whether the budget would now undo the damage, because the broker has just acknowledged an
+    /// entry that too few others hold. The restart then waits, for a limited time.
+    bool must_delay_restart(const FaultScene& scene, std::uint32_t host) {
         constexpr std::uint32_t waits_max = 40;
         bool const serves = std::find(serving_.begin(), serving_.end(), host) != serving_.end();
         return serves && !scene.disks.may_exceed_budget() &&
@@ -225,12 +226,12 @@ private:
                ++waited_ <= waits_max;
     }
 
-    std::vector<std::uint32_t> serving_;  // damaged, and not restarted since
+    std::vector<std::uint32_t> serving_;  // hosts that were damaged and have not restarted since
     std::uint32_t waited_ = 0;
 
-    /// If not, the budget has no say.
+    /// Whether the damage is persistent. If not, the budget does not apply.
     [[nodiscard]] virtual bool damages_media() const { return true; }
-    /// Returns whether there was anything to damage.
+    /// Damages the host's disk. Returns whether it did.
     virtual bool strike(FaultScene& scene, std::uint32_t host) = 0;
 };
 

@@ -28,20 +28,20 @@ public:
     /// more than the budget, the answer records the excess as done. by: the fault, for reports.
     [[nodiscard]] virtual BudgetAnswer ask_budget(std::uint32_t host, DamageClass damage,
                                                   std::string_view by) = 0;
-    /// The same question without consequences: it permits no damage.
+    /// Like ask_budget(), but records nothing and grants no permission.
     [[nodiscard]] virtual BudgetAnswer peek_budget(std::uint32_t host,
                                                    DamageClass damage) const = 0;
     /// Whether max_damaged allows damage to all of these disks at once.
     [[nodiscard]] virtual BudgetAnswer peek_max_damaged(
         std::span<const std::uint32_t> hosts) const = 0;
-    /// Records damage beyond the budget that the caller does in this instant.
+    /// Records that the caller is doing damage beyond the budget now.
     virtual void pass_budget(std::uint32_t host, DamageClass damage, std::string_view by,
                              std::string_view why) = 0;
     /// Whether the scenario allows damage beyond the budget.
     [[nodiscard]] virtual bool may_exceed_budget() const = 0;
-    /// The machine loses power and comes back, down, with other content on its disk.
+    /// Cuts the host's power and replaces the content of its disk. The host stays down.
     virtual void replace_disk(std::uint32_t host, const DiskImage& image, bool new_identity) = 0;
-    /// An operator removed the cause that kept the broker from starting.
+    /// Records that an operator has removed the damage that kept the broker from starting.
     virtual void repair(std::uint32_t host) = 0;
 };
 

@@ -1,5 +1,5 @@
 // Disks that report errors: sync_error, write_error, file_error, read_error, disk_full. Also disks
-// that process only part of a request and report that, which no broker has to stop for:
+// that process only part of a request and report that, which a broker must tolerate:
 // short_write, short_read.
 //
 // A broker that receives an error stops, because its view of the disk may be wrong. A full disk
@@ -37,7 +37,7 @@ public:
         VirtualDisk& disk = scene.disks.disk(host);
         if (!disk.faults().errors.has(scene.index) &&
             !disk.files().owed_errors().owes(scene.index)) {
-            scene.downtimes.spare(scene.index, host);  // the error is spent
+            scene.downtimes.spare(scene.index, host);  // this error cannot stop the host again
         }
     }
     bool end(FaultScene& scene) override {

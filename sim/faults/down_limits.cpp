@@ -21,7 +21,8 @@ std::string exceeded_limit(const FaultLimits& limits, const FaultReach& reach,
     if (downs == Downs::all) {
         doomed.insert(doomed.end(), hosts.begin(), hosts.end());
     }
-    std::uint32_t const next = downs == Downs::one_by_one ? 1 : 0;  // whichever it is
+    // A rolling fault takes one more host down.
+    std::uint32_t const next = downs == Downs::one_by_one ? 1 : 0;
     std::uint32_t const quorum = reach.cluster.brokers() / 2 + 1;
     if (limits.keep_quorum &&
         largest_group(reach.cluster, reach.network, doomed, {}) < quorum + next) {

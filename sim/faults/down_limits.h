@@ -11,7 +11,8 @@
 
 namespace brokersim {
 
-/// The limit that forbids it, in words; empty if none does. Doomed hosts count as down.
+/// Describes the limit that forbids taking `hosts` down; empty if none does. Hosts that another
+/// fault may still stop (Downtimes::doomed()) count as down.
 [[nodiscard]] std::string exceeded_limit(const FaultLimits& limits, const FaultReach& reach,
                                          const Downtimes& downtimes, FaultKind kind,
                                          std::span<const std::uint32_t> hosts);

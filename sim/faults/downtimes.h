@@ -15,7 +15,8 @@ namespace brokersim {
 
 class Downtimes {
 public:
-    /// The element must start these hosts (0-based) after end_of_element().
+    /// Keeps these hosts (0-based) down until end_of_element(). The fault must then start them
+    /// itself.
     void begin(std::uint32_t element, std::span<const std::uint32_t> hosts) {
         for (std::uint32_t const host : hosts) {
             downtimes_.push_back({element, host});
@@ -31,7 +32,7 @@ public:
         return std::ranges::find(downtimes_, host, &Downtime::host) != downtimes_.end();
     }
 
-    /// The element may stop these hosts at any time, until it spares them.
+    /// Records that the fault may stop these hosts at any time, until spare().
     void doom(std::uint32_t element, std::span<const std::uint32_t> hosts) {
         for (std::uint32_t const host : hosts) {
             doomed_.emplace_back(element, host);

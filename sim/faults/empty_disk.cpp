@@ -6,7 +6,7 @@
 namespace brokersim {
 namespace {
 
-class Wipe final : public Budgeted {
+class Wipe final : public BudgetedDamage {
 public:
     bool begin(FaultScene& scene) override {
         bool const keeps = scene.element.keeps_identity;
@@ -19,14 +19,14 @@ public:
                 wiped.push_back(host);
             }
         }
-        scene.effective = keep_struck(scene, wiped);
+        scene.effective = keep_damaged_hosts(scene, wiped);
         return scene.effective;
     }
     [[nodiscard]] bool lasting() const override { return false; }
 };
 
-/// Gives a broker an empty disk, and looks whether it votes again. The fault lasts until then.
-class Replace final : public Budgeted {
+/// Gives a broker an empty disk. The fault lasts until no partition has the old disk as a member.
+class Replace final : public BudgetedDamage {
 public:
     bool begin(FaultScene& scene) override {
         for (std::uint32_t const host : scene.hosts) {
@@ -38,9 +38,9 @@ public:
             }
         }
         if (!replaced_.empty()) {
-            scene.stage_in(between_looks);
+            scene.stage_in(poll_interval);
         }
-        scene.effective = keep_struck(scene, replaced_);
+        scene.effective = keep_damaged_hosts(scene, replaced_);
         return scene.effective;
     }
     void on_stage(FaultScene& scene) override {
@@ -53,12 +53,12 @@ public:
         if (over) {
             scene.end_in(Duration{});
         } else {
-            scene.stage_in(between_looks);
+            scene.stage_in(poll_interval);
         }
     }
 
 private:
-    static constexpr Duration between_looks{20'000'000};
+    static constexpr Duration poll_interval{20'000'000};
 
     /// Whether the broker is a member of any partition.
     static bool is_member(const FaultScene& scene, std::uint32_t host) {
@@ -71,7 +71,8 @@ private:
         return false;
     }
 
-    /// Whether the members no longer name the former disk. The broker sees to that itself.
+    /// Whether the partition's configuration no longer names the old disk. The broker requests that
+    /// change itself.
     static bool is_back(const FaultScene& scene, std::uint32_t host, std::uint32_t partition) {
         std::optional<PartitionView> const view = scene.cluster.partition_view(partition);
         if (!view || view->members.joint()) {

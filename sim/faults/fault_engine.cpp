@@ -1,5 +1,5 @@
-// Triggers, limits and accounting of elements. The other files of this directory hold what each
-// kind does.
+// Triggers, limits and accounting of plan elements. The other files of this folder implement the
+// kinds of fault.
 #include "sim/faults/fault_engine.h"
 
 #include "faults/kinds.h"
@@ -12,7 +12,7 @@
 namespace brokersim {
 namespace {
 
-constexpr Duration look_for_role_every{10'000'000};  // for two election timeouts
+constexpr Duration role_poll_interval{10'000'000};  // retried for two election timeouts
 
 /// The disk operations of a host that this trigger counts.
 std::uint64_t io_count(const Trigger& trigger, const ClusterView& cluster, std::uint32_t host) {
@@ -52,7 +52,7 @@ FaultEngine::FaultEngine(std::vector<Element> plan, const FaultLimits& limits, s
     states_.reserve(plan.size());
     for (Element& element : plan) {
         if (element.age > Duration{}) {
-            // If the time of the trigger is known, the image is taken this much earlier.
+            // A stale_image with an `age` begins that much earlier, if its trigger is a fixed time.
             bool const timed = element.trigger.kind == Trigger::Kind::at;
             element.lasts = timed ? std::min(element.age, element.trigger.at) : element.age;
             element.trigger.at = timed ? element.trigger.at - *element.lasts : element.trigger.at;
@@ -164,7 +164,7 @@ bool FaultEngine::try_armed(std::uint32_t element, std::uint32_t host) {
         io_count(armed, reach_.cluster, host) < state.io_before[host] + armed.nth) {
         return false;
     }
-    // A role is resolved again each time; a drawn target is any broker with such work.
+    // Roles are resolved again on each attempt. The target `one` accepts any broker with such work.
     const Target& target = state.element.target;
     std::vector<std::uint32_t> hosts = target.kind == TargetKind::one
                                            ? std::vector{host}
@@ -221,7 +221,7 @@ std::optional<std::uint32_t> FaultEngine::source_of(const Trigger& trigger, std:
     if (trigger.event.starts_with("fault_")) {
         hosts = resolved(std::string{of});
         if (hosts.empty()) {
-            hosts = wanted;  // a fault without brokers of its own concerns all
+            hosts = wanted;  // a fault without target hosts concerns all hosts
         }
     }
     auto const found = std::ranges::find_first_of(hosts, wanted);
@@ -240,9 +240,9 @@ void FaultEngine::trigger(std::uint32_t element) {
         state.done = true;
         return;
     }
-    // Faults of links act on those of their target; without one on all, which needs no draw.
+    // A link fault acts on the links of its target. With the target `all`, no hosts are resolved.
     TargetUse const use = rules_of(what.kind).target;
-    // Whether an administrator's request can succeed is known only after asking.
+    // Administrative requests resolve their own targets, from the state of the leader.
     bool const on_hosts = (use == TargetUse::brokers && !is_administration(what.kind)) ||
                           (use == TargetUse::links && what.target.kind != TargetKind::all);
     if (use == TargetUse::none && rules_of(what.kind).downs == Downs::all) {
@@ -254,11 +254,11 @@ void FaultEngine::trigger(std::uint32_t element) {
         }
     }
     if (on_hosts && state.hosts.empty()) {
-        // A role that no broker has now may soon be taken.
+        // No broker has the role now, for example during an election. Try again soon.
         Time const now = reach_.scheduler.now();
         state.unresolved_since = state.unresolved_since.value_or(now);
         if (now < *state.unresolved_since + reach_.cluster.largest_election_timeout() * 2) {
-            reach_.scheduler.push(now + look_for_role_every,
+            reach_.scheduler.push(now + role_poll_interval,
                                   Work{WorkKind::fault_fire, element, 0, 0});
             return;
         }
@@ -309,7 +309,7 @@ void FaultEngine::fire(std::uint32_t element) {
         }
     }
     if (trace_.observer() != nullptr &&
-        !looks_again) {  // before it acts, while roles are still the targeted ones
+        !looks_again) {  // before the fault acts and changes the brokers' roles
         trace_.observer()->on_fault(element, state, true);
     }
     FaultScene scene = scene_of(element);
@@ -322,7 +322,7 @@ void FaultEngine::fire(std::uint32_t element) {
     if (!acted) {
         deactivate(element);
         if (std::optional<Duration> const wait = state.fault->look_again(scene)) {
-            // Less and less often, so that a fault whose time does not come costs few events.
+            // Back off, so that a fault that never finds anything to act on costs few events.
             constexpr std::int64_t share = 32;
             Time const now = reach_.scheduler.now();
             state.looks_since = state.looks_since.value_or(now);
@@ -370,7 +370,8 @@ void FaultEngine::end_at_once(std::uint32_t element) {
 }
 
 void FaultEngine::on_leader(std::uint32_t host, std::uint32_t partition) {
-    // A leader accepts a further transfer only after it has abandoned the one before.
+    // Only the latest transfer counts: a leader accepts a new one only after abandoning the
+    // previous.
     std::optional<std::uint32_t> latest;
     leader_watchers_.for_each([&](std::uint32_t i) {
         if (states_[i].fate == ElementFate::effective) {
@@ -436,7 +437,8 @@ void FaultEngine::on_host_down(std::uint32_t down) {
 bool FaultEngine::heal(const std::string& id) {
     bool ended = false;
     active_.for_each([&](std::uint32_t i) {
-        // A fault with an age is active from its image on, and strikes when it ends.
+        // A general heal skips a stale_image with an `age`, because ending it is what does the
+        // damage.
         if (id.empty() ? states_[i].element.age == Duration{} : states_[i].element.id == id) {
             states_[i].fault->skip_later_stages();
             finish(i);

@@ -26,7 +26,7 @@
 
 namespace brokersim {
 
-/// One element and its state.
+/// One element of the plan, with its progress in this run.
 struct ElementState {
     ElementState(Element what, std::uint64_t seed)
         : element{std::move(what)},
@@ -35,28 +35,29 @@ struct ElementState {
 
     Element element;
     std::uint64_t name;
-    broker::Random random;  // its own, so that leaving an element out of a plan changes no other
+    broker::Random random;  // its own stream, so that removing one element changes no other
     ElementFate fate = ElementFate::scheduled;
     Time fired_at;
-    Time effective_at;                     // when it first took effect
-    std::vector<std::uint32_t> hosts;      // resolved, 0-based
-    std::vector<std::uint64_t> io_before;  // armed on an nth operation: counts when it was armed
-    std::unique_ptr<ActiveFault> fault;    // once it fired
-    bool active = false;                   // the fault is in force
+    Time effective_at;                 // when it first took effect
+    std::vector<std::uint32_t> hosts;  // the hosts that its target resolved to, 0-based
+    /// By host: the disk operations so far when the element was armed.
+    std::vector<std::uint64_t> io_before;
+    std::unique_ptr<ActiveFault> fault;  // null until the element fires
+    bool active = false;                 // the fault is in force
     bool done = false;
-    bool told_over = false;  // fault_ended was reported; some faults need several attempts to end
-    bool had_chance = true;  // if not, a missing effect proves nothing
-    std::uint64_t seen = 0;  // of its `when` event
+    bool told_over = false;  // the observer was told of the end, which may take several attempts
+    bool had_chance = true;  // false: a missing effect proves nothing
+    std::uint64_t seen = 0;  // occurrences of its `when` event so far
     std::optional<std::uint32_t> source;  // the host of the occurrence that triggered it
     std::uint64_t chances_before = 0;
-    std::optional<Time> unresolved_since;  // its trigger came, and no host fitted its target
-    std::optional<Time> looks_since;       // it began, and found nothing to act on
-    std::string refusal;                   // refused: which limit forbade it
-    bool refused_in_part = false;          // for some hosts, partitions or stages
-    std::string spared;  // why the budget let its lying syncs come true at a power loss
+    std::optional<Time> unresolved_since;  // since when no host has matched its target
+    std::optional<Time> looks_since;       // since when it has found nothing to act on
+    std::string refusal;                   // the limit that forbade it, if it was refused
+    bool refused_in_part = false;          // only some hosts, partitions or stages were refused
+    std::string spared;  // why the budget kept a power loss from exposing its lying syncs
 };
 
-/// What an element does, for signatures and reports: "crash.power", "partition".
+/// The name of a fault in signatures and reports: "crash.power", "partition".
 std::string fault_text(const Element& element);
 
 class FaultEngine {
@@ -68,31 +69,32 @@ public:
     FaultEngine(std::vector<Element> plan, const FaultLimits& limits, std::uint64_t seed,
                 const FaultReach& reach, Trace& trace, Announce announce);
 
-    /// The run phase begins.
+    /// Schedules the plan, at the start of the run phase.
     void begin(Time now);
-    /// Time that does not count for the windows of triggers, as in a live run.
+    /// Excludes this much time from the windows of triggers. For live runs.
     void postpone(Duration by) { began_ = began_ + by; }
-    /// No further element fires, and active faults end. behind: by host, whether it stays as it is;
-    /// the end of a fault that struck only such hosts is not reported. Empty: no host stays as it
-    /// is.
+    /// Ends the active faults, and cancels all others. behind: by host, whether it is left
+    /// unhealed; empty if all heal. The end of a fault that struck only unhealed hosts is not
+    /// reported.
     void end(const std::vector<bool>& behind = {});
     /// Cancels the pending random faults among the first `count` elements.
     void withdraw_random(std::size_t count);
 
     void on_fire(std::uint32_t element);
     void on_end(std::uint32_t element);
-    /// A named event happened `times` times on a host (0-based). of: the fault that an event is
-    /// about, for fault_started and fault_ended. partition: set if the event is reported for one
-    /// partition; triggers without a partition react only to the event of the host.
+    /// Reports that a named event happened `times` times on a host (0-based). of: the id of the
+    /// fault, for fault_started and fault_ended. partition: set if the event concerns one
+    /// partition; a trigger without a partition matches only events without one.
     void on_event(std::string_view event, std::uint32_t host, std::uint64_t times,
                   std::string_view of = {}, std::optional<std::uint32_t> partition = {});
-    /// After every event of a host: armed elements check whether their work is in flight, and
-    /// faults that watch a host are notified.
+    /// Call after every event of a host. Fires armed elements whose awaited work is in flight, and
+    /// notifies the faults that watch steps.
     void look(std::uint32_t host);
     [[nodiscard]] bool looks() const { return !watchers_.empty(); }
-    /// A host went down: a pause of it is over.
+    /// Notifies the faults on a host that went down, and ends those that end with it, such as
+    /// pauses.
     void on_host_down(std::uint32_t down);
-    /// A broker became the leader of a partition: a leadership transfer to it has taken effect.
+    /// Notifies the faults that wait for a new leader, such as leadership transfers.
     void on_leader(std::uint32_t host, std::uint32_t partition);
     void mark_effective(std::uint32_t element);
     void mark_spared(std::uint32_t element, std::string_view why) { states_[element].spared = why; }
@@ -106,8 +108,8 @@ public:
     std::vector<std::uint32_t> resolve(const Target& target, broker::Random& random) {
         return finder(random).hosts(target);
     }
-    /// The host of an event that fits the target of a trigger. The event of a fault `of` happens on
-    /// all its hosts.
+    /// The host of an event if it matches the trigger's target; else empty. An event about the
+    /// fault `of` counts as happening on all hosts of that fault.
     std::optional<std::uint32_t> source_of(const Trigger& trigger, std::uint32_t host,
                                            std::string_view of, broker::Random& random);
 
@@ -127,7 +129,7 @@ private:
                 [this](const std::string& id) { return resolved(id); }, source};
     }
     void settle(const FaultScene& scene);
-    /// Returns whether anything in force was ended.
+    /// Ends the active fault with this id, or all if `id` is empty. Returns whether any was ended.
     bool heal(const std::string& id);
     [[nodiscard]] std::vector<std::uint32_t> resolved(const std::string& id) const;
 
@@ -142,7 +144,7 @@ private:
     bool running_ = false;
     StepWatchers watchers_;
     IndexSet active_;
-    IndexSet leader_watchers_;              // their faults watch leaders, and may still take effect
+    IndexSet leader_watchers_;              // elements that a new leader may still make effective
     std::vector<std::uint32_t> listeners_;  // ascending: elements that a named event triggers
 };
 

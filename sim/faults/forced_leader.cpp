@@ -1,6 +1,6 @@
-// force_leader: an operator recovers a partition that has lost its majority, by the steps of
-// broker_core/README.md. The replica with the most advanced log continues alone, even a learner or
-// a damaged one, and the partition is then reassigned to its first brokers.
+// force_leader: an operator recovers a partition that has lost its majority, as with `brokerd
+// --force-leader`. The replica with the most advanced log continues alone, even a learner or a
+// damaged one, and the partition is then reassigned to its original brokers.
 //
 // Unlike force_reconfigure, this replaces no disk: the other replicas return with their old logs.
 #include "sim/faults/active_fault.h"
@@ -8,7 +8,7 @@
 namespace brokersim {
 namespace {
 
-constexpr Duration between_looks{50'000'000};
+constexpr Duration poll_interval{50'000'000};
 constexpr Duration between_reassignments{500'000'000};  // a restart forgets a reassignment
 
 class ForcedLeader final : public ActiveFault {
@@ -23,7 +23,7 @@ public:
                 scene.topics.replica_to_force(partition)) {
                 bool const is_forced = force(scene, partition);
                 if (is_forced) {
-                    scene.stage_in(between_looks);
+                    scene.stage_in(poll_interval);
                 }
                 return is_forced;
             }
@@ -32,7 +32,7 @@ public:
         return false;
     }
     [[nodiscard]] std::optional<Duration> look_again(const FaultScene& scene) override {
-        return scene.refusal.empty() ? std::optional{between_looks} : std::nullopt;
+        return scene.refusal.empty() ? std::optional{poll_interval} : std::nullopt;
     }
 
     void on_stage(FaultScene& scene) override {
@@ -45,13 +45,13 @@ public:
         } else if (view->high_watermark && scene.now() >= next_request_ && reassign(scene)) {
             next_request_ = scene.now() + between_reassignments;
         }
-        scene.stage_in(between_looks);
+        scene.stage_in(poll_interval);
     }
     void on_leader(FaultScene& scene, std::uint32_t host, std::uint32_t partition) override {
         scene.effective |= partition == partition_ && scene.hosts == std::vector{host};
     }
     [[nodiscard]] bool watches_leaders() const override { return true; }
-    /// The broker may go down before it leads.
+    /// No effect is guaranteed: the broker may go down before it leads.
     [[nodiscard]] bool had_chance(const Element&, std::uint64_t) const override { return false; }
 
 private:

@@ -18,7 +18,7 @@ namespace {
 
 using Hosts = std::vector<std::uint32_t>;
 
-constexpr Duration until_leaderless{50'000'000};  // a quorum is up, or a leader still active
+constexpr Duration until_leaderless{50'000'000};  // retry while a quorum or a leader is left
 
 class ForcedReconfiguration final : public ActiveFault {
 public:
@@ -45,7 +45,7 @@ public:
         return scene.refusal.empty() && tried_ < tries ? std::optional{until_leaderless}
                                                        : std::nullopt;
     }
-    /// They elected a leader, which the old voters had no quorum for.
+    /// The fault takes effect when the remaining voters elect a leader without the old quorum.
     void on_leader(FaultScene& scene, std::uint32_t host, std::uint32_t partition) override {
         bool const left =
             std::find(scene.hosts.begin(), scene.hosts.end(), host) != scene.hosts.end();
@@ -53,7 +53,7 @@ public:
         scene.effective = scene.effective || (left && forced);
     }
     [[nodiscard]] bool watches_leaders() const override { return true; }
-    /// The remaining voters may go down, too, before they elect a leader.
+    /// No effect is guaranteed: the remaining voters may go down before they elect a leader.
     [[nodiscard]] bool had_chance(const Element& element, std::uint64_t chances) const override {
         (void)element;
         (void)chances;
@@ -84,7 +84,8 @@ private:
                 gone.push_back(host);
             }
         }
-        // A disk unknown to the remaining brokers may have followed a leader that is lost.
+        // A replica outside the known configuration may hold entries from a lost leader, so it is
+        // replaced too.
         for (std::uint32_t host = 0; host < scene.cluster.brokers(); ++host) {
             auto const& stored =
                 scene.disks.truth().stored_log(host + 1, broker::PartitionId{partition});

@@ -1,8 +1,9 @@
 // lost_file and cut_file: a segment vanishes or loses its end, as after a repair of the file system
 // or an incomplete copy.
 //
-// Its successor or the hard state records its name and size, so a recovery must report the damage.
-// The faults spare what neither records: that loss is silent, like that of stale_image.
+// The next segment or the hard state records a segment's name and size, so recovery must report the
+// damage. The faults spare data that neither records: its loss would be silent, like that of
+// stale_image.
 #include "sim/faults/damaged_places.h"
 #include "sim/oracle/disk/proven_frames.h"
 #include "sim/oracle/disk_truth.h"
@@ -20,7 +21,8 @@ std::vector<RecordedSegment> recorded_on(const FaultScene& scene, std::uint32_t 
     return all;
 }
 
-/// A log has many sealed segments, so newest ones get a share of their own.
+/// Draws a segment. Sealed segments far outnumber the newest ones, so a third of the draws choose
+/// among the newest only.
 RecordedSegment draw_segment(FaultScene& scene, std::vector<RecordedSegment> segments) {
     if (std::ranges::any_of(segments, &RecordedSegment::is_newest) && scene.random.below(3) == 0) {
         std::erase_if(segments, [](const RecordedSegment& one) { return !one.is_newest; });
@@ -28,7 +30,7 @@ RecordedSegment draw_segment(FaultScene& scene, std::vector<RecordedSegment> seg
     return segments[scene.random.below(segments.size())];
 }
 
-class LostFile final : public WithRestart {
+class LostFile final : public DamageWithRestart {
     bool strike(FaultScene& scene, std::uint32_t host) override {
         std::vector<RecordedSegment> const segments = recorded_on(scene, host);
         if (segments.empty() || !allowed(scene, host, DamageClass::detectable)) {
@@ -40,7 +42,7 @@ class LostFile final : public WithRestart {
     }
 };
 
-class CutFile final : public WithRestart {
+class CutFile final : public DamageWithRestart {
     bool strike(FaultScene& scene, std::uint32_t host) override {
         std::vector<RecordedSegment> segments = recorded_on(scene, host);
         std::erase_if(segments, [](const RecordedSegment& one) { return one.frames.empty(); });
@@ -49,7 +51,7 @@ class CutFile final : public WithRestart {
         }
         RecordedSegment const segment = draw_segment(scene, segments);
         const FrameSpan& frame = segment.frames[scene.random.below(segment.frames.size())];
-        // A cut between two frames leaves no torn one.
+        // Half of the cuts fall between two frames, and leave no torn frame.
         std::uint64_t const kept =
             scene.random.below(2) == 0 ? 0 : scene.random.below(frame.end - frame.offset);
         scene.disks.disk(host).faults().damage.cut(scene.index, segment.inode, frame.offset + kept);

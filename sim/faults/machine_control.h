@@ -10,7 +10,7 @@ namespace brokersim {
 
 class HostClock;
 
-/// What slows a host down, and by how much.
+/// The active faults that slow a host down, by resource.
 struct Slowness {
     Strengths disk;    // factor on the duration of disk operations
     Strengths cpu;     // nanoseconds that each step takes
@@ -27,12 +27,12 @@ public:
     /// Returns whether there was a process to pause. until: Time::never() if only the heal phase
     /// ends it.
     virtual bool pause(std::uint32_t host, broker::Time until, std::uint32_t element) = 0;
-    /// Ends the pause, or the stall, of this element; those of other elements continue.
+    /// Ends the pause or disk stall of this element; those of other elements continue.
     virtual void end_pause(std::uint32_t host, std::uint32_t element) = 0;
     virtual void end_stall(std::uint32_t host, std::uint32_t element) = 0;
     virtual void stall_disk(std::uint32_t host, broker::Time until, std::uint32_t element) = 0;
     [[nodiscard]] virtual HostClock& clock(std::uint32_t host) = 0;
-    /// Must follow each change of a clock: deadlines are due at other virtual times now.
+    /// Call after each change of a clock, to reschedule the host's timers.
     virtual void clock_changed(std::uint32_t host) = 0;
     [[nodiscard]] virtual Slowness& slowness(std::uint32_t host) = 0;
 };

@@ -4,7 +4,7 @@
 namespace brokersim {
 namespace {
 
-/// One bit per host; without hosts, every broker.
+/// A bit mask of the hosts; an empty list means all brokers.
 std::uint32_t mask_of(const std::vector<std::uint32_t>& hosts) {
     std::uint32_t mask = 0;
     for (std::uint32_t const host : hosts) {
@@ -33,12 +33,13 @@ public:
         scene.network.end(scene.index);
         return true;
     }
-    /// The network counts them message by message, without those that a cut stopped.
+    /// The number of matching messages, excluding those that a cut stopped.
     [[nodiscard]] std::uint64_t chances(const FaultScene& scene) const override {
         return scene.network.links().chances(scene.index);
     }
-    /// With a probability, it takes this many expected hits before a missing effect proves
-    /// anything. One of two copies may be lost, and few late messages are overtaken.
+    /// A probabilistic fault needs a minimum of expected hits before a missing effect proves
+    /// anything. Duplicates and reordering need more: one copy may be lost, and few late messages
+    /// are overtaken.
     [[nodiscard]] bool had_chance(const Element& element, std::uint64_t chances) const override {
         constexpr std::uint64_t certain = 1'000'000'000;
         std::uint64_t const hits = kind_ == FaultKind::drop        ? 10

@@ -1,10 +1,10 @@
 // Disks that keep or return the bytes from before a write: lost_write, stale_read.
 //
-// A lost write was reported durable and never reached the media. In the middle of a log later
-// frames prove the gap, and recovery refuses the disk (class D). At the tail nothing does: the
-// broker starts with a shorter log without noticing (class S), as after an older image. Old bytes
-// that one read returns are gone at the next. Term and vote are spared: the broker would trust
-// their older slot, and a second vote is never legal.
+// A lost write was reported as durable but never reached the media. In the middle of a log, later
+// frames prove the gap, and recovery detects the damage. At the tail nothing proves it: the broker
+// silently starts with a shorter log, as after stale_image. A stale read returns old bytes only
+// once. Term and vote are spared: the broker would trust their older slot, and a second vote is
+// never legal.
 #include "broker_core/base/check.h"
 #include "broker_core/wal/frame.h"
 #include "sim/faults/damaged_places.h"
@@ -18,9 +18,10 @@
 namespace brokersim {
 namespace {
 
-constexpr std::uint64_t frames_max = 4;  // of one write
+constexpr std::uint64_t frames_max = 4;  // frames that one lost write may span
 
-/// From the start of the first of some adjoining places to the end of the last one.
+/// Merges up to `count` consecutive spots from `first` on into one, stopping at the end of the
+/// file.
 Spot run_of(std::span<const Spot> spots, std::size_t first, std::uint64_t count) {
     Spot run = spots[first];
     for (std::size_t i = first + 1; i < spots.size() && i < first + count; ++i) {
@@ -32,13 +33,13 @@ Spot run_of(std::span<const Spot> spots, std::size_t first, std::uint64_t count)
     return run;
 }
 
-/// The whole sectors that a place touches.
+/// Widens a spot to whole sectors.
 Spot sectors_of(const Spot& spot) {
     std::uint64_t const begin = spot.offset / broker::wal::sector_bytes * broker::wal::sector_bytes;
     return {spot.inode, begin, broker::wal::sector_end(spot.offset + spot.length) - begin};
 }
 
-/// The first places, as far as they are in one file. Requires that there are any.
+/// The leading spots that lie in the same file as the first. Requires !spots.empty().
 std::span<const Spot> first_file_of(std::span<const Spot> spots) {
     auto const is_other = [&](const Spot& spot) { return spot.inode != spots.front().inode; };
     return {spots.begin(), std::ranges::find_if(spots, is_other)};
@@ -57,7 +58,7 @@ std::vector<Spot> proven_spots(const FaultScene& scene, std::uint32_t host,
     return spots;
 }
 
-class LostInTheMiddle final : public WithRestart {
+class LostInTheMiddle final : public DamageWithRestart {
     bool strike(FaultScene& scene, std::uint32_t host) override {
         std::vector<Spot> const spots = proven_spots(scene, host);
         if (spots.empty() || !allowed(scene, host, DamageClass::detectable)) {
@@ -72,7 +73,7 @@ class LostInTheMiddle final : public WithRestart {
 };
 
 /// The machine loses power, and the last synced frames of a partition are missing on its media.
-class LostAtTheTail final : public Striking {
+class LostAtTheTail final : public StagedDamage {
 public:
     bool begin(FaultScene& scene) override {
         for (std::uint32_t const host : scene.hosts) {
@@ -98,11 +99,11 @@ public:
         return stage_start(scene);
     }
     [[nodiscard]] bool had_chance(const Element& element, std::uint64_t chances) const override {
-        return !gone_ && Striking::had_chance(element, chances);
+        return !gone_ && StagedDamage::had_chance(element, chances);
     }
 
 private:
-    bool gone_ = false;  // the power loss itself has removed the file, or sealed it
+    bool gone_ = false;  // the power loss itself removed or sealed the segment
 
     /// The last synced frames of a partition, whose existence nothing else on the disk proves.
     struct Tail {
@@ -121,13 +122,14 @@ private:
         }
         return tails;
     }
-    /// The disk with zeros from the frame `kept` of the tail to its end.
+    /// An image of the disk in which the tail is zeroed from its frame number `kept` on. Empty if
+    /// the power loss has removed or sealed that segment.
     static std::optional<DiskImage> without(const FaultScene& scene, std::uint32_t host,
                                             const Tail& tail, std::uint64_t kept) {
         std::vector<std::uint32_t> const chain =
             chain_files(scene.disks.truth().files(host + 1, tail.partition));
         if (!chain.empty() && chain.back() != tail.frames[kept].inode) {
-            return std::nullopt;  // a successor has survived the power loss
+            return std::nullopt;  // a newer segment has survived the power loss
         }
         const VirtualDisk& disk = scene.disks.disk(host);
         DiskImage image = disk.files().image();
@@ -143,7 +145,7 @@ private:
     }
 };
 
-/// One of the two, as the element says or as drawn when it fires.
+/// Delegates to LostInTheMiddle or LostAtTheTail, as `lost_at` says or at random.
 class LostWrite final : public ActiveFault {
 public:
     bool begin(FaultScene& scene) override {
@@ -173,7 +175,8 @@ private:
     std::unique_ptr<ActiveFault> fault_;
 };
 
-/// A disk changes when an operation completes, its process ends, or it reverts.
+/// Identifies the state of a disk, which changes only when an operation completes, the process
+/// ends, or data is reverted.
 struct DiskVersion {
     std::uint32_t host;
     std::uint32_t incarnation;
@@ -186,7 +189,7 @@ struct DiskVersion {
 
 /// Remembers the content of a disk. A while later, one read of a run of sectors returns that old
 /// content.
-class StaleRead final : public WithRestart {
+class StaleRead final : public DamageWithRestart {
 public:
     bool begin(FaultScene& scene) override {
         for (std::uint32_t const host : scene.hosts) {
@@ -199,14 +202,14 @@ public:
         // A log that grows slowly takes a while to write frames after the changed sectors.
         std::uint32_t const tries = is_by_chance(scene.element) ? 320 : 40;
         if (struck_) {
-            WithRestart::on_stage(scene);
-        } else if (scene.allowed && WithRestart::begin(scene)) {
+            DamageWithRestart::on_stage(scene);
+        } else if (scene.allowed && DamageWithRestart::begin(scene)) {
             struck_ = true;
         } else if (!scene.allowed || ++tried_ < tries) {
             scene.stage_in(Duration{scene.random.between(1'000'000, 50'000'000)});
             return;
         }
-        before_ = {};  // whole disks, of which a long run would keep dozens
+        before_ = {};  // frees the disk images; a long run would keep dozens
         changed_ = std::vector<Spot>{};
     }
 
@@ -221,7 +224,7 @@ private:
                                                        before(scene, host, spot));
         return true;
     }
-    /// What the media held of a file; it ends where nothing was written yet.
+    /// The durable bytes of a file when the fault began, without its unwritten end.
     [[nodiscard]] SharedBytes file_before(const FaultScene& scene, std::uint32_t host,
                                           std::uint32_t inode) const {
         auto const place = static_cast<std::size_t>(
@@ -237,7 +240,8 @@ private:
         bytes.resize(spot.length);
         return bytes;
     }
-    /// The proven frames that may have changed. Most attempts find the disk as the last one did.
+    /// The proven frames that may have changed since the fault began. The result is cached, because
+    /// the disk is usually unchanged between two attempts.
     std::span<const Spot> changed_frames(const FaultScene& scene, std::uint32_t host) {
         DiskVersion const version{
             host, scene.cluster.incarnation(host), scene.cluster.is_running(host),
@@ -254,8 +258,8 @@ private:
         });
         return changed_;
     }
-    /// Sectors that have changed since and are followed by a proven frame outside of them: the
-    /// proof of that frame covers all frames before it.
+    /// The runs of sectors that have changed since the fault began and are followed by a proven
+    /// frame, so that recovery can detect their old content.
     [[nodiscard]] std::vector<Spot> stale_spots(FaultScene& scene, std::uint32_t host) {
         std::vector<Spot> spots;
         const DiskFiles& files = scene.disks.disk(host).files();
@@ -278,7 +282,7 @@ private:
         return spots;
     }
 
-    std::vector<std::vector<SharedBytes>> before_;  // by host of the scene, then by file
+    std::vector<std::vector<SharedBytes>> before_;  // for each of scene.hosts, by inode
     std::optional<DiskVersion> changed_in_;
     std::vector<Spot> changed_;
     std::uint32_t tried_ = 0;

@@ -19,8 +19,8 @@ std::vector<std::uint32_t> others(const FaultScene& scene, const Group& side) {
     return rest;
 }
 
-/// The groups as listed; none if a target has no member now. A member that two groups name stays in
-/// the first.
+/// Resolves the listed groups; empty if a target matches no member. A member that two groups name
+/// goes into the first.
 std::vector<Group> draw_listed_groups(FaultScene& scene) {
     std::vector<Group> groups;
     std::vector<bool> named(scene.cluster.brokers() + scene.clients.count(), false);
@@ -55,7 +55,8 @@ std::vector<Group> draw_listed_groups(FaultScene& scene) {
     return groups;
 }
 
-/// A target such as `one` may draw the only member of another group; it then draws again.
+/// Like draw_listed_groups(), but draws again if a group is empty, as when `one` picks the only
+/// member of another group.
 std::vector<Group> listed_groups(FaultScene& scene) {
     constexpr int draws_max = 64;
     std::vector<Group> first = draw_listed_groups(scene);
@@ -84,7 +85,7 @@ Group drawn_leader(const FaultScene& scene) {
     return {leaders[scene.random.below(leaders.size())]};
 }
 
-/// One side of a shape with two sides; empty if no broker fits.
+/// Draws one side of a two-sided partition; empty if no broker fits.
 Group side_of(FaultScene& scene) {
     std::uint32_t const brokers = scene.cluster.brokers();
     switch (scene.element.shape) {
@@ -120,10 +121,10 @@ std::vector<Group> groups_of(FaultScene& scene) {
         return groups;
     }
     if (element.shape == Shape::bridge) {
-        // The first one drawn stands between the two sides and is cut from neither.
+        // The first broker of the order is the bridge, which stays connected to both sides.
         Group order = scene.targets.draw_order();
         if (brokers == 3 && scene.cluster.leader_of(0) == order.front()) {
-            std::swap(order[0], order[1]);  // two followers send each other nothing
+            std::swap(order[0], order[1]);  // a cut between two followers would stop no message
         }
         auto const middle = order.begin() + 1 + (brokers - 1) / 2;
         groups.emplace_back(order.begin() + 1, middle);
@@ -155,18 +156,18 @@ std::vector<Group> groups_of(FaultScene& scene) {
 class OnLinks : public ActiveFault {
 public:
     bool end(FaultScene& scene) override {
-        cut_.mend(scene);
+        cut_.heal(scene);
         return true;
     }
     [[nodiscard]] std::uint64_t chances(const FaultScene& scene) const override {
         return cut_.chances(scene);
     }
     [[nodiscard]] bool had_chance(const Element& element, std::uint64_t chances) const override {
-        // Messages are not counted by subject, so a missing effect of a cut with `only` proves
+        // Messages are not counted by type, so a missing effect of a cut with `only` proves
         // nothing.
         return chances > 0 && element.only == 0;
     }
-    /// A role that no broker has now may soon be taken.
+    /// Retries for two election timeouts, because a targeted role may be vacant only briefly.
     [[nodiscard]] std::optional<Duration> look_again(const FaultScene& scene) override {
         if (!scene.refusal.empty() || scene.cluster.brokers() < 2) {
             return std::nullopt;
@@ -174,14 +175,14 @@ public:
         Time const now = scene.now();
         unresolved_since_ = unresolved_since_.value_or(now);
         bool const waits = now < *unresolved_since_ + scene.cluster.largest_election_timeout() * 2;
-        return waits ? std::optional{until_led} : std::nullopt;
+        return waits ? std::optional{retry_interval} : std::nullopt;
     }
 
 protected:
     Cut cut_;
 
 private:
-    static constexpr Duration until_led{10'000'000};
+    static constexpr Duration retry_interval{10'000'000};
 
     std::optional<Time> unresolved_since_;
 };
@@ -194,7 +195,7 @@ public:
     }
 };
 
-/// The same cut again and again: each state lasts half to one and a half times `by`.
+/// Applies and heals the same cut repeatedly. Each state lasts between 0.5 and 1.5 times `by`.
 class Flap final : public OnLinks {
 public:
     bool begin(FaultScene& scene) override {
@@ -206,7 +207,7 @@ public:
     }
     void on_stage(FaultScene& scene) override {
         if (cut_.made()) {
-            cut_.mend(scene);
+            cut_.heal(scene);
         } else {
             cut_.make(scene);
         }
@@ -236,7 +237,8 @@ public:
 }  // namespace
 
 std::vector<std::uint32_t> Cut::cut_off(std::uint32_t brokers) const {
-    std::vector<std::uint32_t> unreachable(brokers, 0);  // by host: a bit for each other one
+    // By host: bit mask of the hosts that it is cut from.
+    std::vector<std::uint32_t> unreachable(brokers, 0);
     for (const auto& [from, to] : pairs_) {
         if (from < brokers && to < brokers) {
             unreachable[from] |= 1U << to;
@@ -264,7 +266,7 @@ bool Cut::plan(FaultScene& scene) {
     }
     for (std::size_t i = 0; i < groups.size(); ++i) {
         for (std::size_t j = i + 1; j < groups.size(); ++j) {
-            // In a ring each reaches so many neighbours on both sides that all have a majority.
+            // In a ring, each broker keeps just enough neighbours on both sides to see a majority.
             std::size_t const apart = std::min(j - i, groups.size() - (j - i));
             std::size_t const reach = (groups.size() / 2 + 1) / 2;
             if (scene.element.shape == Shape::majorities_ring && apart <= reach) {
@@ -298,7 +300,7 @@ std::uint32_t largest_group(const ClusterView& cluster, const VirtualNetwork& ne
                             const std::vector<std::uint32_t>& without, const Pairs& cut) {
     std::uint32_t const brokers = cluster.brokers();
     std::vector<std::uint32_t> apart(brokers,
-                                     0);  // by broker, one bit for each broker that it is cut from
+                                     0);  // by broker: bit mask of the brokers that it is cut from
     auto const part = [&](std::uint32_t from, std::uint32_t to) {
         apart[from] |= 1U << to;
         apart[to] |= 1U << from;
@@ -320,7 +322,7 @@ std::uint32_t largest_group(const ClusterView& cluster, const VirtualNetwork& ne
         bool const taken = std::find(without.begin(), without.end(), host) != without.end();
         up |= cluster.is_up(host) && !taken ? 1U << host : 0U;
     }
-    // Brokers are few (9 at most): every set of them is examined.
+    // There are at most 9 brokers, so try every subset.
     int largest = 0;
     for (std::uint32_t set = 0; set < 1U << brokers; ++set) {
         bool whole = (set & ~up) == 0;
@@ -346,7 +348,7 @@ bool Cut::make(FaultScene& scene) {
     return !pairs_.empty();
 }
 
-void Cut::mend(FaultScene& scene) {
+void Cut::heal(FaultScene& scene) {
     if (!made_) {
         return;
     }

@@ -42,14 +42,14 @@ public:
     }
     void on_host_down(const FaultScene& scene, std::uint32_t host) override {
         for (const Held& held : held_) {
-            met_ += held.host == host ? came_for(scene, held) : 0;
+            met_ += held.host == host ? events_since_pause(scene, held) : 0;
         }
         std::erase_if(held_, [=](const Held& held) { return held.host == host; });
     }
     [[nodiscard]] std::uint64_t chances(const FaultScene& scene) const override {
         std::uint64_t sum = met_;
         for (const Held& held : held_) {
-            sum += came_for(scene, held);
+            sum += events_since_pause(scene, held);
         }
         return sum;
     }
@@ -71,12 +71,12 @@ private:
         std::uint32_t host;
         std::uint64_t events_before;
     };
-    static std::uint64_t came_for(const FaultScene& scene, const Held& held) {
+    static std::uint64_t events_since_pause(const FaultScene& scene, const Held& held) {
         return scene.cluster.activity(held.host).events - held.events_before;
     }
 
     std::vector<Held> held_;
-    std::uint64_t met_ = 0;  // by processes that have ended
+    std::uint64_t met_ = 0;  // events that arrived for paused processes that have since died
 };
 
 /// A pause of the machine: its monotonic clock may stop as well.
@@ -155,7 +155,8 @@ public:
         }
         return true;
     }
-    /// The timer of each host that was armed before it began fires in time.
+    /// Counts the timers that fired, except each host's first: that one was set before the fault
+    /// began.
     [[nodiscard]] std::uint64_t chances(const FaultScene& scene) const override {
         std::uint64_t sum = 0;
         for (std::size_t i = 0; i < timers_before_.size(); ++i) {
@@ -188,7 +189,7 @@ public:
         }
         return true;
     }
-    /// A broker with one request in flight at a time is not affected: one is always admitted.
+    /// No effect is guaranteed: a broker always admits one request, and may never get two at once.
     [[nodiscard]] bool had_chance(const Element& element, std::uint64_t chances) const override {
         (void)element;
         (void)chances;

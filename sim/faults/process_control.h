@@ -14,7 +14,7 @@ public:
     ProcessControl& operator=(const ProcessControl&) = delete;
     virtual ~ProcessControl() = default;
 
-    // Each returns whether the host was in a state that allowed it.
+    // start(), stop() and crash() return whether the host was in a state that allowed the call.
     virtual bool start(std::uint32_t host) = 0;
     /// Begins a graceful stop (SIGTERM).
     virtual bool stop(std::uint32_t host) = 0;
@@ -31,8 +31,8 @@ public:
     /// element lifts its limit.
     virtual void limit_memory(std::uint32_t host, std::uint64_t bytes, std::uint32_t element) = 0;
     virtual void lift_memory(std::uint32_t host, std::uint32_t element) = 0;
-    /// No process of the host can bind its address until the element frees it. declared: false ends
-    /// the run at the first start that fails for it.
+    /// Keeps the host's processes from binding their address until free_address(). Unless the
+    /// conflict is `declared`, the first start that fails for this reason ends the run.
     virtual void take_address(std::uint32_t host, std::uint32_t element, bool declared) = 0;
     virtual void free_address(std::uint32_t host, std::uint32_t element) = 0;
 };

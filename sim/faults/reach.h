@@ -1,4 +1,4 @@
-// What a fault can reach of a run: one small interface per subject. Hosts and clients are 0-based.
+// FaultReach: the interfaces through which faults act on a run. Hosts and clients are 0-based.
 #pragma once
 
 #include "sim/devices/virtual_network.h"

@@ -10,7 +10,7 @@ namespace {
 
 constexpr Duration until_stopped{10'000'000};
 
-/// The kind of one crash.
+/// Resolves the element's crash kind to `process` or `power` for one crash.
 CrashKind next_kind(FaultScene& scene) {
     CrashKind const kind = scene.element.crash;
     if (kind == CrashKind::mixed) {
@@ -19,7 +19,7 @@ CrashKind next_kind(FaultScene& scene) {
     return kind == CrashKind::serve_then_power ? CrashKind::power : kind;
 }
 
-/// The kind of all crashes of the element, which keeps it for reports.
+/// Like next_kind(), but stores a drawn kind in the element, for later crashes and for reports.
 CrashKind kind_for_all(FaultScene& scene) {
     CrashKind const kind = next_kind(scene);
     if (scene.element.crash == CrashKind::mixed) {
@@ -62,12 +62,13 @@ public:
         std::uint32_t const life = scene.cluster.incarnation(host);
         bool const started = scene.restart(host);
         bool const runs = scene.cluster.incarnation(host) != life && scene.cluster.is_running(host);
-        lonely_starts_ += !last && runs && !scene.cluster.is_running(order_[next_ + 1]) ? 1U : 0U;
+        starts_before_peer_ +=
+            !last && runs && !scene.cluster.is_running(order_[next_ + 1]) ? 1U : 0U;
         ++next_;
         if (next_ == order_.size()) {
             return true;
         }
-        // It starts while a peer that it will contact does not listen yet.
+        // start_order takes effect if a node starts while a peer is not listening yet.
         bool const alone = started && !scene.cluster.is_running(order_[next_]);
         scene.effective = kind_ == FaultKind::start_order && alone;
         std::int64_t const timeout = scene.cluster.largest_election_timeout().nanoseconds();
@@ -80,7 +81,7 @@ public:
     }
     [[nodiscard]] std::uint64_t chances(const FaultScene& scene) const override {
         (void)scene;
-        return lonely_starts_;
+        return starts_before_peer_;
     }
     [[nodiscard]] bool had_chance(const Element& element, std::uint64_t chances) const override {
         return element.kind == FaultKind::all_down || chances > 0;
@@ -90,7 +91,7 @@ private:
     FaultKind kind_;
     std::vector<std::uint32_t> order_;
     std::size_t next_ = 0;
-    std::uint64_t lonely_starts_ = 0;  // of a node while the next one was down
+    std::uint64_t starts_before_peer_ = 0;  // nodes that started while the next one was still down
 };
 
 /// One node after another goes down for `by` and restarts.
@@ -134,7 +135,7 @@ public:
             scene.refusal = "max_down or keep_quorum held it until the run phase ended";
             scene.refused_in_part = true;
         }
-        // If it ends early, reports must not name the nodes that it has not reached.
+        // If the fault ends early, reports must not name the nodes that it has not reached.
         scene.hosts.resize(std::min(scene.hosts.size(), next_ + 1));
         if (!scene.running || next_ == scene.hosts.size() || started_) {
             return true;
@@ -166,9 +167,9 @@ private:
 
     std::size_t next_ = 0;
     std::uint64_t turns_ = 0;
-    bool taken_ = false;    // the current one was up
-    bool started_ = false;  // and is restarting
-    bool is_held_ = false;  // the limits keep it from the next one
+    bool taken_ = false;    // the current node was up, and was taken down
+    bool started_ = false;  // the current node was started again
+    bool is_held_ = false;  // the limits forbid taking the next node down
 };
 
 /// Crashes that each hit the recovery from the previous one, in any of its steps. With `mixed`,
@@ -229,7 +230,7 @@ public:
         scene.effective = ended_in_recovery_ >= 2;
         scene.stage_in(start_after);
     }
-    /// Crashes of the host that had most.
+    /// The highest number of crashes that any one host had during or after a recovery.
     [[nodiscard]] std::uint64_t chances(const FaultScene& scene) const override {
         (void)scene;
         std::uint64_t most = 0;
@@ -238,7 +239,7 @@ public:
         }
         return most;
     }
-    /// One of them may come too late, after the recovery that it was to hit.
+    /// Two crashes must hit a recovery, and one more is allowed to come too late.
     [[nodiscard]] bool had_chance(const Element& element, std::uint64_t chances) const override {
         (void)element;
         return chances >= 3;
@@ -255,7 +256,7 @@ public:
 private:
     static constexpr Duration start_after{1'000'000};
 
-    /// About as many as a start takes: one for each disk operation of each log.
+    /// Estimates the steps of a recovery: one for each disk operation of each log.
     static std::uint64_t recovery_steps(const ClusterView& cluster, std::uint32_t host) {
         constexpr std::uint64_t steps_per_log = 14;
         std::uint64_t logs = 0;
@@ -269,11 +270,11 @@ private:
     struct Victim {
         std::uint32_t host = 0;
         std::uint32_t left = 0;      // crashes to come
-        std::uint64_t steps = 0;     // of this incarnation
-        std::uint64_t crash_at = 0;  // after so many of them
-        bool is_recovering = false;  // after its latest step
+        std::uint64_t steps = 0;     // steps of the current incarnation
+        std::uint64_t crash_at = 0;  // the crash comes after this many steps
+        bool is_recovering = false;  // still in recovery after its latest step
         bool recovered = false;      // this incarnation had a log to recover
-        std::uint64_t crashes = 0;   // of such incarnations
+        std::uint64_t crashes = 0;   // crashes of incarnations that had a log to recover
     };
     std::vector<Victim> victims_;
     std::uint32_t ended_in_recovery_ = 0;

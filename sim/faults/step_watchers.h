@@ -1,7 +1,7 @@
-// StepWatchers: the elements of a plan that look at every step of a broker.
+// StepWatchers: the plan elements that must be checked after every step of a broker.
 //
 // A plan has thousands of elements, and dozens may be armed at a time. Most steps concern none of
-// them, which this list tells without a look at their much larger state.
+// them, and this compact list shows that without touching their much larger state.
 #pragma once
 
 #include "faults/fault.h"
@@ -16,10 +16,11 @@ namespace brokersim {
 
 struct StepWatcher {
     std::uint32_t element = 0;
-    bool is_active = false;                     // a fault that watches steps; else an armed element
-    std::uint32_t waits_for = 0;                // bit_of() some work in flight; 0: it needs none
-    std::optional<std::uint32_t> leads;         // the partition, if its leader is the target
-    std::optional<std::uint32_t> needs_leader;  // the partition, if the target is a follower in it
+    bool is_active = false;              // true: an active fault; false: an armed element
+    std::uint32_t waits_for = 0;         // bit_of() the awaited kind of work; 0: none
+    std::optional<std::uint32_t> leads;  // the partition, if its leader is the target
+    /// The partition, if its follower or learner is the target.
+    std::optional<std::uint32_t> needs_leader;
 };
 
 class StepWatchers {
@@ -36,8 +37,8 @@ public:
     void remove_armed() {
         remove_if([](const StepWatcher& each) { return !each.is_active; });
     }
-    /// Visits those whose work and role the host has, in the order of the plan. `acts` may change
-    /// the cluster and add or remove watchers, and must then return true.
+    /// Calls `acts`, in plan order, for each watcher whose awaited work and role the host may have.
+    /// `acts` must return true if it changes the cluster or the watchers.
     template <class Acts>
     void for_each_concerned(const ClusterView& cluster, std::uint32_t host, Acts acts) {
         std::uint32_t idle = idle_work(cluster, host);
@@ -85,8 +86,8 @@ private:
     }
 
     std::vector<StepWatcher> watchers_;  // ascending by element
-    std::uint32_t awaited_ = 0;          // by any of them
-    bool all_wait_ = true;               // for some work
+    std::uint32_t awaited_ = 0;          // the union of all waits_for
+    bool all_wait_ = true;               // whether every watcher waits for some work
 };
 
 }  // namespace brokersim

@@ -1,4 +1,4 @@
-// Resolves a target to hosts at this moment: roles through ClusterView, "one of them" by a draw.
+// TargetFinder: resolves the target of a fault, such as "leader" or "one", to the current hosts.
 #pragma once
 
 #include "broker_core/base/random.h"
@@ -15,7 +15,7 @@ namespace brokersim {
 
 class TargetFinder {
 public:
-    /// resolved: hosts that the element of an id was resolved to.
+    /// Returns the hosts that the element with this id has resolved to.
     using Resolved = std::function<std::vector<std::uint32_t>(const std::string&)>;
     /// source: the host whose event triggered the element.
     TargetFinder(const ClusterView& cluster, const ClientControl& clients, broker::Random& random,
@@ -26,11 +26,11 @@ public:
           resolved_{std::move(resolved)},
           source_{source} {}
 
-    /// 0-based hosts. Empty if no host fits.
+    /// The 0-based hosts that the target means now; empty if no host fits.
     [[nodiscard]] std::vector<std::uint32_t> hosts(const Target& target) const;
-    /// The same without the choice of one: all hosts in the role, and any host for `one`.
+    /// Like hosts(), but returns all hosts that qualify where hosts() would pick one at random.
     [[nodiscard]] std::vector<std::uint32_t> candidates(const Target& target) const;
-    /// Members of the network: brokers, then clients.
+    /// Like hosts(), but also resolves clients. Returns member numbers: brokers, then clients.
     [[nodiscard]] std::vector<std::uint32_t> members(const Target& target) const;
     /// Draws `count` hosts whose broker has not failed through a bug, ascending.
     [[nodiscard]] std::vector<std::uint32_t> draw_some(std::uint32_t count) const;

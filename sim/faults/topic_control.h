@@ -10,10 +10,10 @@
 
 namespace brokersim {
 
-/// What an operator passes to `brokerd --force-leader`, and where.
+/// The broker on which an operator runs `brokerd --force-leader`, and the term that is passed.
 struct ForcedOrder {
     std::uint32_t host = 0;
-    broker::Term highest_term;  // of all replicas
+    broker::Term highest_term;  // the highest term of any replica
 
     friend bool operator==(const ForcedOrder&, const ForcedOrder&) = default;
 };
@@ -29,7 +29,7 @@ public:
     [[nodiscard]] virtual const std::vector<std::uint32_t>& existing_partitions() const = 0;
     /// Topics of which some partition exists, ascending.
     [[nodiscard]] virtual std::vector<std::uint32_t> existing_topics() const = 0;
-    /// Partitions of a topic of the run, whether they exist or not.
+    /// The partitions of a topic, including those that do not exist now.
     [[nodiscard]] virtual std::vector<std::uint32_t> partitions_of(std::uint32_t topic) const = 0;
     /// The first existing topic with this name, or created under it: "orders" also means
     /// "orders#2".
@@ -41,7 +41,7 @@ public:
     /// Sends a request to the partition's leader, and a reassignment to any broker. Returns whether
     /// that broker accepted it.
     virtual bool administrate(const broker::AdminRequested& request) = 0;
-    /// The administrator does not repeat an accepted deletion, so the partition may stay.
+    /// Records that an accepted deletion will not be retried, so the partition may survive.
     virtual void give_up_deletion(std::uint32_t partition) { (void)partition; }
     /// Forced reconfiguration: tells a broker that `left` are the only remaining voters. Returns
     /// whether it accepted.

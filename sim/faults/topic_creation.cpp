@@ -9,8 +9,8 @@
 namespace brokersim {
 namespace {
 
-constexpr Duration ask_again_after{20'000'000};  // while no broker receives the request
-constexpr std::int64_t creation_patience = 20;   // of drawn elements, in election timeouts
+constexpr Duration ask_again_after{20'000'000};  // retry interval until a broker accepts
+constexpr std::int64_t creation_patience = 20;   // election timeouts until a random fault gives up
 
 class TopicCreation final : public ActiveFault {
 public:
@@ -28,7 +28,7 @@ public:
         return taken;
     }
     [[nodiscard]] bool lasting() const override { return false; }
-    /// An element of a scenario keeps asking; a drawn one gives up after a while.
+    /// A scripted fault retries indefinitely; a random one gives up after a while.
     [[nodiscard]] std::optional<Duration> look_again(const FaultScene& scene) override {
         asked_since_ = asked_since_.value_or(scene.now());
         Time const until =
@@ -36,7 +36,7 @@ public:
         bool const goes_on = !is_by_chance(scene.element) || scene.now() < until;
         return goes_on ? std::optional{ask_again_after} : std::nullopt;
     }
-    /// It can be used once it has a leader.
+    /// The creation takes effect when a partition of the topic gets a leader.
     void on_leader(FaultScene& scene, std::uint32_t host, std::uint32_t partition) override {
         (void)host;
         bool const mine =
@@ -44,7 +44,8 @@ public:
         scene.effective = scene.effective || mine;
     }
     [[nodiscard]] bool watches_leaders() const override { return true; }
-    /// A broker that accepted it may go down before another one knows of it.
+    /// No effect is guaranteed: a broker may accept the request and go down before another learns
+    /// of it.
     [[nodiscard]] bool had_chance(const Element& element, std::uint64_t chances) const override {
         (void)element;
         (void)chances;
@@ -53,7 +54,7 @@ public:
 
 private:
     std::vector<std::uint32_t> partitions_;
-    std::optional<Time> asked_since_;  // no broker has accepted it yet
+    std::optional<Time> asked_since_;  // the time of the first attempt
 };
 
 }  // namespace

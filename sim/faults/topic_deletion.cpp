@@ -1,6 +1,6 @@
-// Deletes a topic: an administrator asks the leader of each of its partitions, and repeats that as
-// long as one is left, since what a leader accepted may be lost with its leadership. With gives_up,
-// the first round that some leader accepts is the last one.
+// Deletes a topic: an administrator asks the leader of each of its partitions, and retries while
+// any partition is left, because an accepted deletion can be lost in a leader change. With
+// gives_up, the administrator stops as soon as some leader has accepted.
 #include "sim/faults/active_fault.h"
 
 #include <algorithm>
@@ -9,7 +9,7 @@ namespace brokersim {
 namespace {
 
 constexpr Duration between_requests{20'000'000};
-constexpr std::int64_t deletion_patience = 20;  // of drawn elements, in election timeouts
+constexpr std::int64_t deletion_patience = 20;  // election timeouts until a random fault gives up
 
 class TopicDeletion final : public ActiveFault {
 public:
@@ -32,7 +32,7 @@ public:
         scene.effective = true;
         scene.end_in(Duration{});
     }
-    /// An element of a scenario keeps asking; a drawn one gives up after a while.
+    /// A scripted fault retries indefinitely; a random one gives up after a while.
     [[nodiscard]] std::optional<Duration> look_again(const FaultScene& scene) override {
         asked_since_ = asked_since_.value_or(scene.now());
         Time const until =
@@ -40,7 +40,7 @@ public:
         bool const goes_on = !is_by_chance(scene.element) || scene.now() < until;
         return goes_on ? std::optional{between_requests} : std::nullopt;
     }
-    /// There may be no leader in its time.
+    /// No effect is guaranteed: the partitions may have no leader while the fault lasts.
     [[nodiscard]] bool had_chance(const Element& element, std::uint64_t chances) const override {
         (void)element;
         (void)chances;
@@ -80,8 +80,8 @@ private:
         return begun;
     }
 
-    std::vector<std::uint32_t> partitions_;  // of the topic; empty: it does not exist yet
-    std::optional<Time> asked_since_;        // no leader has accepted it yet
+    std::vector<std::uint32_t> partitions_;  // of the chosen topic; empty until one is found
+    std::optional<Time> asked_since_;        // the time of the first attempt
     bool asked_ = false;
 };
 
