@@ -42,7 +42,7 @@ bool has_failed(const RunResult& run) {
     return run.verdict == RunVerdict::fail && !run.ended_by_watch;
 }
 
-/// timeline: its story, if the run was observed.
+/// Computes the signature of a failed run. Without a `timeline`, it replays the run to get one.
 void add_signature(const Scenario& scenario, RunResult& failed,
                    std::optional<reports::Timeline> timeline = {}) {
     if (!timeline) {
@@ -98,7 +98,8 @@ bool Candidates::attempt_same_seed(const Scenario& candidate, Grow grow) {
 }
 
 bool Candidates::attempt(const Scenario& candidate, Grow grow) {
-    // The same seed runs alone: it matches most often, and the others would be waited for in vain.
+    // The current seed runs first and alone: it matches most often, so the others are rarely
+    // needed.
     constexpr std::uint64_t others = 6;
     return attempt_batches(candidate, {Seeds{seed_}, seeds_after(seed_, others)}, grow);
 }
@@ -126,7 +127,8 @@ Candidates::Match Candidates::match(const Scenario& scenario, std::uint64_t seed
     if (other_rules_.contains(run.violated.front())) {
         return Match::none;
     }
-    // A fixed settle phase may be too short for an attempt, so a standstill proves no other bug.
+    // A fixed settle phase may be too short for a candidate, so a liveness failure does not
+    // indicate another bug.
     bool const may_lack_time =
         scenario.run.settle && run.stuck && run.stuck->id == run.violated.front();
     if (may_lack_time && !run_.violated.empty() && run.violated.front() != run_.violated.front()) {
@@ -136,7 +138,7 @@ Candidates::Match Candidates::match(const Scenario& scenario, std::uint64_t seed
     if (run.signature != signature_) {
         return may_lack_time || result_.others.contains(run.signature) ? Match::none : Match::other;
     }
-    // Of several mechanisms, reports name only the first.
+    // The required mechanism must also come first, because reports name only the first one.
     bool const is_explained =
         !options_.mechanism || (run.symptoms.front().at_first.contains(*options_.mechanism) &&
                                 run.symptoms.front().mechanisms.first() == *options_.mechanism);
@@ -147,7 +149,8 @@ std::vector<Candidates::Match> Candidates::match_seeds(
     const Scenario& scenario, const Seeds& seeds, Grow grow,
     std::map<std::uint64_t, RunResult>& runs) const {
     constexpr std::uint64_t bits = 2;
-    std::uint64_t first_same = seeds.size();  // of this process: later seeds cannot win
+    // First match in this process; later seeds are skipped.
+    std::uint64_t first_same = seeds.size();
     auto const match_at = [&](std::uint64_t place) -> std::uint64_t {
         if (place > first_same || (options_.stop && options_.stop())) {
             return 0;

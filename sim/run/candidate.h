@@ -1,4 +1,5 @@
-// Trying candidates: written, read back, run, and kept if the signature is the same.
+// Candidates: runs smaller scenarios for the shrinker, and keeps those that fail with the same
+// signature.
 #pragma once
 
 #include "sim/run/run.h"
@@ -16,20 +17,21 @@ namespace brokersim {
 
 using RuleSet = std::set<std::string, std::less<>>;
 
-/// ShrinkResult's scenario and size are always those of the best candidate.
+/// Keeps the scenario and size of the best candidate so far in the caller's ShrinkResult.
 class Candidates {
 public:
     Candidates(std::uint64_t seed, std::string signature, const ShrinkOptions& options,
                ShrinkResult& result);
 
-    /// Runs `candidate`; keeps it if it fails in the same way. grow: also if it takes more events
-    /// than the best one. A smaller scenario draws other random values, so it is tried with a few
-    /// other seeds, too; later candidates use the seed that showed the failure.
+    /// Whether a candidate may take more events than the best one so far.
     enum class Grow : std::uint8_t { no, yes };
+    /// Runs `candidate`, and keeps it if it fails in the same way. A smaller scenario draws other
+    /// random values, so a few other seeds are tried too; later candidates use the seed that
+    /// failed.
     bool attempt(const Scenario& candidate, Grow grow = Grow::no);
-    /// The same, with the seed of the best one only.
+    /// Like attempt(), but tries only the seed of the best candidate.
     bool attempt_same_seed(const Scenario& candidate, Grow grow = Grow::yes);
-    /// The same, also after a stop: for the last changes to the result.
+    /// Like attempt_same_seed(), but also runs after a stop request. For final edits to the result.
     void replace(const Scenario& candidate);
 
     [[nodiscard]] const Scenario& best() const { return result_.scenario; }
@@ -39,25 +41,26 @@ public:
 
 private:
     using Seeds = std::vector<std::uint64_t>;
-    /// How a run of a candidate ends, in two bits.
-    enum class Match : std::uint8_t { none, same, other };  // other: with a new signature
+    /// How the run of a candidate compares with the original failure. Must fit into two bits.
+    enum class Match : std::uint8_t { none, same, other };  // other: fails with a new signature
 
-    /// As from its file. None: it refers to a removed part, or the format forbids it.
+    /// The candidate after writing and parsing it. Empty if it is invalid, for example because it
+    /// refers to a removed part.
     [[nodiscard]] std::optional<Scenario> as_read(const Scenario& candidate) const;
-    /// Ends a run that may not grow once it takes more events than the best one. timeline: receives
-    /// its story.
+    /// Plays a candidate. With Grow::no, ends it once it takes more events than the best one.
+    /// timeline: receives the story of the run; may be nullptr.
     [[nodiscard]] RunResult run_within(const Scenario& scenario, std::uint64_t seed, Grow grow,
                                        reports::Timeline* timeline) const;
     /// Plays the seed into `run`, and diagnoses it if its signature matters.
     [[nodiscard]] Match match(const Scenario& scenario, std::uint64_t seed, Grow grow,
                               RunResult& run) const;
-    /// Tries the seeds in their order until one fails in the same way. Those of a batch may run at
-    /// the same time.
+    /// Tries the seeds in order until one fails in the same way. The seeds of one batch may run in
+    /// parallel.
     bool attempt_batches(const Scenario& candidate, std::vector<Seeds> batches, Grow grow);
-    /// The same for one batch. Moves from `scenario` if it returns true.
+    /// Tries one batch of seeds. Moves from `scenario` if it returns true.
     bool attempt_seeds(Scenario& scenario, const Seeds& seeds, Grow grow);
-    /// The matches of the seeds up to the first `same`; long runs use all cores. runs: those that
-    /// failed in this process, by seed.
+    /// The Match of each seed, up to the first `same`. Long runs use all cores. runs: receives the
+    /// matching runs that this process played, by seed.
     [[nodiscard]] std::vector<Match> match_seeds(const Scenario& scenario, const Seeds& seeds,
                                                  Grow grow,
                                                  std::map<std::uint64_t, RunResult>& runs) const;
@@ -70,7 +73,7 @@ private:
     ShrinkResult& result_;
     RunResult run_;
     std::set<std::tuple<std::uint64_t, std::uint64_t, Grow>> rejected_;  // scenario hash, seed
-    RuleSet other_rules_;  // first violations of ShrinkResult::others
+    RuleSet other_rules_;  // the rules that the runs in ShrinkResult::others violated first
     bool stopped_ = false;
 };
 

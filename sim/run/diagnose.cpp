@@ -16,7 +16,7 @@
 namespace brokersim {
 namespace {
 
-/// The name of the planted bug; empty for the broker as it is.
+/// The name of the planted bug; empty if none is planted.
 std::string mutant_named(const std::string& plant) {
     const MutantRow* const row = find_mutant(plant);
     return row == nullptr ? plant : std::string{row->name};
@@ -46,7 +46,7 @@ reports::Failure failure_of(const Scenario& scenario, const RunResult& result) {
     return failure;
 }
 
-/// That of the first symptom.
+/// The name and description of the first symptom's mechanism; empty if none is known.
 std::string mechanism_text(const RunResult& result) {
     if (result.symptoms.empty() || result.symptoms.front().mechanisms.empty()) {
         return "";
@@ -55,7 +55,7 @@ std::string mechanism_text(const RunResult& result) {
     return fmt::format("{}: {}", name_of(mechanism), words_of(mechanism));
 }
 
-/// The options of a run like this one, with another plan.
+/// Options that repeat a run with the given plan.
 RunOptions like(const RunOptions& options, const std::vector<Element>& plan) {
     RunOptions again;
     again.checks = options.checks;
@@ -98,7 +98,8 @@ reports::Moment& mark(reports::Timeline& timeline, std::uint64_t event, std::int
     return *timeline.moments.insert(after, std::move(moment));
 }
 
-/// Marks a failure that only the judge saw, where the message was lost, missed or doubled.
+/// Adds a mark to the timeline for a failure that only the judge saw, at the event where the
+/// message was lost, skipped or duplicated.
 void mark_anomaly(const RunResult& result, reports::Timeline& timeline) {
     const reports::Diagnosis& diagnosis = result.diagnosis;
     if (!result.violations.empty() || result.judgement.anomalies.empty() ||
@@ -138,7 +139,7 @@ void mark_violations(const RunResult& result, reports::Timeline& timeline) {
     }
 }
 
-/// The messages whose ladders reports::diagnose() and the explanation may read; some repeat.
+/// The messages whose steps reports::diagnose() and the explanation may read. May hold duplicates.
 std::vector<std::uint32_t> suspects_of(const StoryRecord& story, const reports::Failure& failure,
                                        const reports::Judgement& judgement) {
     std::vector<std::uint32_t> suspects = reports::judged_messages(story.outline, judgement);
@@ -164,7 +165,8 @@ reports::Timeline excerpt_for(const Scenario& scenario, const RunResult& result,
     if (result.verdict == RunVerdict::fail && !result.ended_by_watch) {
         reports::Failure const failure = failure_of(scenario, result);
         messages = suspects_of(story, failure, result.judgement);
-        // Of a failure that was found at the end, only the ladders tell the event.
+        // A failure that the judge found has no event, so derive one from the steps of its
+        // messages.
         event = failure.event > 0
                     ? failure.event
                     : reports::diagnose(excerpt_of(story, 0, messages), failure, result.judgement)
@@ -239,7 +241,8 @@ void diagnose(const Scenario& scenario, std::uint64_t seed, const RunOptions& op
               reports::Timeline& timeline, RunResult& result) {
     find_signature(scenario, seed, options, timeline, result);
     result.diagnosis.why = reports::cause_sentence(timeline, result.diagnosis);
-    if (!result.diagnosis.why.empty()) {  // of several lost messages, the judge may name another
+    // Names the message: if several were lost, the judge may name another.
+    if (!result.diagnosis.why.empty()) {
         result.diagnosis.why +=
             fmt::format(" (message {})", timeline.message_id(result.diagnosis.messages.front()));
     }

@@ -1,4 +1,4 @@
-// diagnose: which message a failed run is about, and why it failed.
+// Diagnosis of a failed run: which message it is about, and why it failed.
 #pragma once
 
 #include "sim/run/run.h"

@@ -1,5 +1,5 @@
-// Begins with points at equal distances, then halves the distance at the largest rise for as long
-// as chance cannot explain that rise.
+// Starts with evenly spaced branch points, then bisects the largest rise of the failure rate while
+// that rise is statistically significant.
 #include "sim/run/futures.h"
 
 #include "broker_core/base/hash.h"
@@ -17,7 +17,7 @@ using reports::FuturesAfter;
 constexpr std::uint64_t first_points = 12;
 constexpr std::size_t points_max = 40;
 
-/// The time of every event.
+/// Records the time of every event.
 class Times final : public RunObserver {
 public:
     void on_event(std::uint64_t /*number*/, Time time, const Work& /*work*/) override {
@@ -65,8 +65,8 @@ public:
     }
 
 private:
-    /// The plan of the run, which makes the past the same, then the random faults of another seed
-    /// that come later. The branch withdraws those of the run.
+    /// The plan of a future: the original plan, which reproduces the past, plus the later random
+    /// faults of the seed `drawn`. The branch cancels the original's pending random faults.
     [[nodiscard]] std::vector<Element> plan_after(const FuturesAfter& point,
                                                   std::uint64_t drawn) const {
         Duration const now = Duration{point.time_ns} - begins_;
@@ -80,7 +80,8 @@ private:
         return plan;
     }
 
-    /// Brokers are told at their start whether the plan may make a sync lie.
+    /// Whether adding this kind of fault would change the past: brokers are told at their start
+    /// whether the plan may make a sync lie.
     [[nodiscard]] bool changes_past(FaultKind kind) const {
         return (kind == FaultKind::lost_fsync || kind == FaultKind::sync_error) &&
                std::ranges::find(past_.plan, kind, &Element::kind) == past_.plan.end();
@@ -94,13 +95,13 @@ private:
     Duration begins_;
 };
 
-/// The points of a curve while it grows.
+/// Builds a FutureCurve by choosing and measuring branch points.
 class Points {
 public:
     Points(const Futures& futures, const FutureOptions& options)
         : futures_{futures}, options_{options} {}
 
-    /// Adds `count` points at equal distances, behind the last one and up to event `last`.
+    /// Adds `count` evenly spaced points after the last one, up to the event `last`.
     void extend(std::uint64_t last, std::uint64_t count) {
         std::vector<FuturesAfter>& points = curve_.points;
         if (points.empty() && !stops()) {
@@ -139,7 +140,7 @@ public:
 private:
     [[nodiscard]] bool stops() const { return options_.stops && options_.stops(); }
 
-    /// A point whose futures were interrupted is left out.
+    /// Measures and inserts a point, unless a stop request interrupts its futures.
     void add(std::size_t place, std::uint64_t event) {
         FuturesAfter const point = futures_.after(event);
         if (!stops()) {
@@ -148,10 +149,10 @@ private:
         }
     }
 
-    /// The largest significant rise between two points that are as few points apart as possible.
+    /// Finds the largest significant rise, among the closest pairs of points that have one.
     void choose_rise() {
         const std::vector<FuturesAfter>& points = curve_.points;
-        // In futures of a whole point; a point may have fewer.
+        // Scales the failures to `options_.runs`, because a point may have fewer judged futures.
         auto const failed = [&](const FuturesAfter& point) {
             return point.runs == 0 ? 0 : point.failed * options_.runs / point.runs;
         };

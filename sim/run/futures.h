@@ -1,4 +1,4 @@
-// Futures: how often a run fails if everything after one of its events is drawn anew. The event at
+// Futures: how often a run fails if everything after one of its events is redrawn. The event at
 // which that share jumps made the failure inevitable.
 #pragma once
 
@@ -15,19 +15,20 @@ namespace brokersim {
 using FutureFails = std::function<bool(std::uint64_t number, RunWatch* watch)>;
 
 struct FutureOptions {
-    std::uint64_t runs = 40;                      // futures for each point
+    std::uint64_t runs = 40;                      // futures per branch point
     std::uint64_t last = 0;                       // the event of the failure
     const std::vector<Element>* plan = nullptr;   // the recorded plan; nullptr: drawn
     std::function<bool(const RunResult&)> fails;  // whether a future counts as failed
-    std::function<bool()> stops;                  // true: that is enough
-    /// Plays the `runs` futures of a point, and sets `failed`; takes those without a verdict from
-    /// `runs`. Empty: the futures run here, one after the other.
+    std::function<bool()> stops;                  // returns true to stop early
+    /// Plays the `point.runs` futures of a point, sets `point.failed`, and subtracts futures
+    /// without a verdict from `point.runs`. If empty, the futures run sequentially in this process.
     std::function<void(reports::FuturesAfter& point, const FutureFails& fails)> count;
 };
 
-/// Draws anew, after each point: latencies, the order of simultaneous events, and random faults
-/// that had not begun. Scripted faults stay. The points are closest around the largest rise, and
-/// go on to the end of the run unless all futures fail at the event of the failure.
+/// Branches the run at several events, and measures how often it fails from each. A branch redraws
+/// latencies, the order of simultaneous events, and the random faults that had not begun; scripted
+/// faults stay. Branch points are densest around the largest rise. They extend to the end of the
+/// run unless all futures fail from the event of the failure on.
 reports::FutureCurve draw_futures(const Scenario& scenario, std::uint64_t seed,
                                   const FutureOptions& options);
 

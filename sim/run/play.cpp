@@ -15,7 +15,8 @@
 namespace brokersim {
 namespace {
 
-constexpr std::size_t long_history_ops = 500'000;  // after a shorter run, the next reuses the heap
+// Only longer runs release free heap before judging.
+constexpr std::size_t long_history_ops = 500'000;
 
 MakeSpillFile make_spill_file = nullptr;
 
@@ -46,7 +47,7 @@ void collect_outcome(const RunOptions& options, RunOutcome outcome, RunResult& r
     }
 }
 
-/// Requires the verdict, and the world as the run left it.
+/// Lists the symptoms of the run. Call after decide(), while the world still exists.
 void collect_symptoms(const Violations& violations, bool hung, RunResult& result) {
     if (!result.violations.empty()) {
         result.symptoms = violations.symptoms();
@@ -128,7 +129,8 @@ RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& o
     collect_faults(world.faults().elements(), result);
     collect_violated(result);
     collect_probes(scenario, config.tuning.raft.commit_before_own_sync, result);
-    // A finding may explain why the sums differ. Without one the harness is wrong.
+    // A violation may explain why the world's counts differ from the history. Without one, the
+    // harness has a bug.
     std::string const imbalance =
         result.violated.empty() && !hung && !cut_off ? world.imbalance() : std::string{};
     if (!imbalance.empty()) {

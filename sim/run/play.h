@@ -5,7 +5,8 @@
 
 namespace brokersim {
 
-/// That of the options, else a new one as spill_runs_with() says; nullptr: none.
+/// The spill file in the options, else a new one from spill_runs_with(); nullptr if there is
+/// neither.
 std::shared_ptr<SpillFile> spill_file_for(const RunOptions& options);
 
 /// Runs and judges, without a diagnosis of failures. observer: sees the run; nullptr: none. Uses

@@ -42,7 +42,7 @@ struct FaultCount {
     FaultKind kind = FaultKind::crash;
     std::uint64_t scheduled = 0;
     std::uint64_t fired = 0;
-    std::uint64_t due = 0;  // of those, had something to act on, so that an effect was expected
+    std::uint64_t due = 0;  // fired with something to act on, so an effect was expected
     std::uint64_t effective = 0;
 };
 reports::FaultTally tally_of(const FaultCount& count);
@@ -54,96 +54,98 @@ struct RunResult {
     /// Ids of rules and codes of anomalies that were violated, in the order in which they fired.
     std::vector<std::string> violated;
     std::string signature;  // empty unless the run failed
-    /// Of a failed run: which message it is about, and why. Made by running it again, observed.
+    /// For a failed run: which message it is about, and why. Comes from an observed replay.
     reports::Diagnosis diagnosis;
     std::vector<std::string> void_reasons;
-    std::vector<VoidReason> void_kinds;  // of the reasons, in their order
+    std::vector<VoidReason> void_kinds;  // the kind of each of void_reasons
     std::vector<std::string> inconclusive_reasons;
 
     std::uint64_t trace_hash = 0;
     std::vector<std::uint64_t> checkpoints;
-    std::vector<std::uint64_t> states;  // of the trace after every event, if asked for
-    /// A watch ended it. It has no trace hash then, and is not diagnosed.
+    std::vector<std::uint64_t> states;  // the trace state after each event, with keep_states
+    /// Whether a RunWatch ended the run early. Such a run has no trace hash and no diagnosis.
     bool ended_by_watch = false;
     std::uint64_t events = 0;
     std::int64_t virtual_ns = 0;
-    std::int64_t wall_ns = 0;  // of the caller's clock; not part of anything compared
+    std::int64_t wall_ns = 0;  // measured by the caller; never compared between runs
 
     std::vector<Violation> violations;
     std::optional<Stuck> stuck;
-    std::vector<BudgetExcess> excesses;  // damage beyond the budget, which is allowed and happened
+    std::vector<BudgetExcess> excesses;  // damage beyond the budget that the scenario allowed
     std::vector<std::string> excuses;  // partitions that could not make progress because of damage
     reports::Judgement judgement;
     reports::Trust trust;
     bool judged = false;      // false: the judge is off, or its sums do not balance (void_reasons)
     std::uint64_t asked = 0;  // messages that the scenario asks for
-    std::uint64_t never_sent = 0;  // of them, those that ran out of time before a first request
+    std::uint64_t never_sent = 0;  // messages that expired before their first request
     std::uint64_t retries = 0;
-    std::uint64_t progress_windows = 0;  // in which L6 applied
-    RuleCounts checks;                   // made by the invariants; 0 proves nothing
+    std::uint64_t progress_windows = 0;  // time windows in which rule L6 (progress) applied
+    RuleCounts checks;                   // how often each invariant was checked
 
     std::vector<NodeLife> lives;  // by node, then by incarnation
     MetricsSummary metrics;
     std::vector<Recovery> recoveries;  // in the order of the starts
     std::vector<std::string> failed_starts;
     std::vector<FaultLine> faults;
-    std::vector<Element> plan;                     // as run
-    std::vector<std::vector<AfterCut>> after_cut;  // by broker, then partition
+    std::vector<Element> plan;                     // the plan that was played
+    std::vector<std::vector<AfterCut>> after_cut;  // with a power_cut: by broker, then partition
     std::vector<FaultCount> fault_counts;          // kinds that were scheduled
     std::vector<std::string> drawn;
-    std::vector<std::string> notes_hit;  // judge.lost_excused and the like
-    /// What went wrong, in order: the violations, a standstill, and the anomalies of the judge.
+    std::vector<std::string> notes_hit;  // the judge's notes that occurred: "judge.lost_excused"
+    /// The failures, in order: the violations, a stuck cluster, and the anomalies of the judge.
     std::vector<Symptom> symptoms;
-    std::vector<std::string> unstarted_steps = {};  // of the workload, by id
+    std::vector<std::string> unstarted_steps = {};  // ids of workload steps that never began
 
     [[nodiscard]] bool violates(std::string_view property) const;
-    /// Those of the symptoms: "short_write_ignored", "R9.vote", "stuck", "LOST_ACKED".
+    /// The names of the symptoms: "short_write_ignored", "R9.vote", "stuck", "LOST_ACKED".
     [[nodiscard]] std::vector<std::string> symptom_names() const;
     /// The other mechanisms that can explain the first violation.
     [[nodiscard]] std::vector<std::string> resemblances() const;
     [[nodiscard]] std::uint64_t probe(broker::Probe which) const;
-    /// How often each check was made, by every judge that was enabled, and each stage reached.
+    /// How often each enabled invariant and judge rule was checked, and each produce stage was
+    /// reached.
     [[nodiscard]] reports::CheckCounts check_counts() const;
 };
 
 /// Asks for an excerpt (reports::Timeline::Excerpt) instead of the whole story of a long run. The
 /// diagnosis, the explanation and the lanes stay the same; pictures show less.
 struct ExcerptOptions {
-    std::string message;             // also the stations of this one: "PRODUCER/SEQUENCE"
-    std::size_t rows_min = 400'000;  // a story with fewer stations, flights and steps stays whole
+    std::string message;             // also keep the steps of this message: "PRODUCER/SEQUENCE"
+    std::size_t rows_min = 400'000;  // a story with fewer rows is kept whole
 };
 
 struct RunOptions {
     Checks checks;
     bool judge = true;
-    bool full_report = false;  // also data that only the readable report needs
+    bool full_report = false;  // also collect data that only the text report needs
     TraceSink* sink = nullptr;
-    RunObserver* observer = nullptr;  // sees this run, not its repetitions; unused with `timeline`
+    RunObserver* observer = nullptr;  // not used for replays, nor together with `timeline`
     bool diagnose = true;             // a failed run is run once more for its signature
-    bool keep_states = false;         // RunResult::states
+    bool keep_states = false;         // fills RunResult::states
     /// The plan to run instead of the one that would be drawn; nullptr: draw it.
     const std::vector<Element>* plan = nullptr;
     Branch branch;
-    const PowerCut* power_cut = nullptr;  // in addition, all brokers lose power at one instant
-    std::vector<std::uint64_t>* disk_events = nullptr;  // receives the instants to choose from
+    const PowerCut* power_cut = nullptr;  // if set, all brokers also lose power at one instant
+    /// Receives the candidate instants for power_cut.
+    std::vector<std::uint64_t>* disk_events = nullptr;
     reports::Timeline* timeline = nullptr;  // receives the story of the run, whatever its verdict
-    /// Receives the history before it is thrown away; may be empty.
+    /// Receives the history as JSON; may be nullptr.
     std::string* history_json = nullptr;
-    RunWatch* watch = nullptr;                 // sees this run, not its repetitions, and may end it
-    Spilling spilling;                         // without a file: as spill_runs_with() says
-    std::optional<ExcerptOptions> excerpt;     // of `timeline`
+    RunWatch* watch = nullptr;                 // may end the run early; not used for replays
+    Spilling spilling;                         // without a file, spill_runs_with() supplies one
+    std::optional<ExcerptOptions> excerpt;     // limits `timeline` to an excerpt
     std::size_t history_bytes_max = SIZE_MAX;  // `history_json` stays empty if it would be longer
-    std::size_t states_max = SIZE_MAX;         // `keep_states` keeps only so many
+    std::size_t states_max = SIZE_MAX;         // the most states that `keep_states` keeps
 };
 
-/// From now on each run gets a spill file of `make`, such as a TemporaryFile. Without this call,
-/// long runs take three times the memory. Call it before any other thread starts a run. A run with
-/// a spill file leaves its findings packed (reports::Judgement::packed).
+/// From now on each run gets a spill file from `make`, such as TemporaryFile::make. Without this
+/// call, long runs take three times the memory. Call it before any other thread starts a run. A run
+/// with a spill file leaves its findings packed (reports::Judgement::packed).
 using MakeSpillFile = std::shared_ptr<SpillFile> (*)();
 void spill_runs_with(MakeSpillFile make);
 
 /// Runs and judges. Depends on nothing but its arguments, and threads may call it at the same time.
-/// It runs the broker that is linked: Scenario::plant plants no bug.
+/// It runs the broker code that is linked in; Scenario::plant does not select a planted bug.
 /// Requires: the parser accepts the scenario.
 RunResult run_once(const Scenario& scenario, std::uint64_t seed, const RunOptions& options = {});
 

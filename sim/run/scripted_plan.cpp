@@ -1,4 +1,4 @@
-// States explicitly what a drawn fault leaves open until it fires.
+// Rewrites drawn faults and drawn values as explicit parts of a scenario.
 #include "sim/run/scripted_plan.h"
 
 #include "scenarios/src/draw/run_config.h"
@@ -24,7 +24,8 @@ Element as_scripted(Element element) {
 }
 
 ExpectSpec of_one_seed(ExpectSpec expect) {
-    // The parser refuses a property that no fault of the plan threatens. A run checks all anyway.
+    // The parser rejects a property that no fault threatens. Every run checks all properties
+    // anyway.
     if (expect.kind == ExpectSpec::Kind::holds) {
         expect.holds = {"safety", "liveness"};
     }
@@ -34,8 +35,8 @@ ExpectSpec of_one_seed(ExpectSpec expect) {
     return expect;
 }
 
-/// The parser refuses a fault that the drawn cluster rules out, such as the crash of a follower of
-/// the only broker.
+/// Sets may_miss on the faults that the drawn cluster rules out, such as the crash of a follower in
+/// a cluster of one. The parser would reject them otherwise.
 void let_impossible_faults_miss(Scenario& scenario) {
     std::vector<ScriptElement>& script = scenario.faults.script;
     for (const Diagnostic& found :

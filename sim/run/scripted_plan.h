@@ -8,9 +8,9 @@
 
 namespace brokersim {
 
-/// The scenario with this plan, which was drawn for it with `seed`, in place of random faults. Each
-/// fault fires as it did; one that found no target may miss again. Values that the plan depends on
-/// become fixed as well: the numbers of brokers and partitions, and the durations. The scenario
+/// Returns the scenario with its random faults replaced by `plan`, which `seed` drew for it. Each
+/// fault fires as it did; one that found no target may miss again. The values that the plan depends
+/// on become fixed as well: the numbers of brokers and partitions, and the durations. The scenario
 /// runs with that seed only.
 Scenario with_script(const Scenario& scenario, const std::vector<Element>& plan,
                      std::uint64_t seed);

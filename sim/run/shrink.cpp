@@ -25,7 +25,7 @@ void reduce_plan(Candidates& candidates) {
               });
 }
 
-/// Sends fewer messages at a lower rate, so that every fault still meets some.
+/// Lowers message count and rate together, so that the traffic still spans every fault.
 void reduce_rate(Candidates& candidates) {
     if (!candidates.best().workload.steps.empty()) {
         return;
@@ -183,9 +183,10 @@ Scenario as_starting_point(const Scenario& scenario, const std::vector<Element>&
     // The probes that the original had to reach say nothing about the failure, and would void a
     // small run.
     first.expect.reaches.clear();
-    if (first.expect.kind == ExpectSpec::Kind::voids) {  // the run failed instead
+    // The run was expected to be void, but failed.
+    if (first.expect.kind == ExpectSpec::Kind::voids) {
         first.expect.kind = ExpectSpec::Kind::violates;
-        first.expect.violates = "safety";  // finish() corrects it
+        first.expect.violates = "safety";  // a placeholder that finish() corrects
     }
     return first;
 }
@@ -207,8 +208,9 @@ bool start(Candidates& candidates, const Scenario& first, std::optional<Time> vi
     return true;
 }
 
-/// A fault that misses in a smaller run, or once the bug is fixed, must not void it. But a fault
-/// that may miss also aims as a random one does, which can change the run.
+/// Sets may_miss on as many faults as possible, so that a fault without effect does not void a
+/// smaller run, or a run after the fix. Each change is tested, because may_miss also affects how a
+/// fault picks its target.
 void let_faults_miss(Candidates& candidates) {
     auto const attempt = [&](std::size_t first, std::size_t count) {
         Scenario lenient = candidates.best();
@@ -226,14 +228,15 @@ void let_faults_miss(Candidates& candidates) {
     }
 }
 
-/// The result must meet its expectation now, and pass once the bug is fixed.
+/// Makes the result usable as a regression test: it must meet its expectation now, and pass once
+/// the bug is fixed.
 void finish(Candidates& candidates, const Scenario& original) {
     if (candidates.best().run.settle != original.run.settle) {
         Scenario patient = candidates.best();
         patient.run.settle = original.run.settle;
         candidates.replace(patient);
     }
-    // Only the first of the broken rules is kept for certain.
+    // Shrinking preserves only the first violated rule.
     if (const ExpectSpec& expect = candidates.best().expect;
         expect.kind == ExpectSpec::Kind::violates && !candidates.run().violates(expect.violates)) {
         Scenario exact = candidates.best();
@@ -253,7 +256,8 @@ ShrinkResult shrink(const Scenario& scenario, const std::vector<Element>& plan, 
     if (!result.started) {
         return result;
     }
-    // A later reduction may make an earlier one possible: until nothing changes, or three rounds.
+    // A later reduction may enable an earlier one, so repeat until nothing changes, at most three
+    // times.
     constexpr int rounds_max = 3;
     for (int round = 0; round < rounds_max && !candidates.stopped(); ++round) {
         std::uint64_t const before = candidates.run().events;

@@ -1,11 +1,11 @@
 // Shrink: the smallest scenario that still fails with the same signature and mechanism.
 //
-// Delta debugging over data, never over streams of draws: the time after the violation and the rate
-// of messages first, then elements of the plan and the gaps between them, then messages and
-// clients, then partitions and brokers, then time, then knobs back to their defaults, then values
-// rounded. Each candidate is written as a file, read back and run, so a candidate that is
-// kept is known to fail from the file alone. A candidate that fails in another way is not followed.
-// Source: Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (2002): ddmin.
+// Delta debugging on the scenario itself, not on its random streams. The reductions are, in order:
+// the time after the violation, the message rate, faults and the gaps between them, messages and
+// clients, partitions and brokers, durations, knobs (back to their defaults), and rounding of
+// values. Each candidate is written as a file, read back and run, so a candidate that is kept is
+// known to fail from the file alone. A candidate that fails in another way is not followed. Source:
+// Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (2002): ddmin.
 #pragma once
 
 #include "broker_core/base/time.h"
@@ -26,17 +26,17 @@ struct ShrinkSize {
     std::uint64_t events = 0;
     std::size_t faults = 0;
     std::uint64_t brokers = 0;
-    std::uint64_t messages = 0;  // that the workload asks for
+    std::uint64_t messages = 0;  // messages that the workload asks for
     std::int64_t virtual_ns = 0;
 };
 
 struct ShrinkResult {
-    bool started = false;    // false: not even the plan as a script fails in this way
+    bool started = false;    // false: the scripted plan did not reproduce the failure
     Scenario scenario;       // the smallest one found
-    std::uint64_t seed = 0;  // with which it fails
+    std::uint64_t seed = 0;  // the seed with which `scenario` fails
     ShrinkSize after;
     std::uint64_t tries = 0;
-    bool finished = false;  // every reduction was tried; else it was stopped
+    bool finished = false;  // true: all reductions were tried; false: stopped early
     /// Faults of the original: id, and whether the failure needs it.
     std::vector<std::pair<std::string, bool>> faults;
     /// Examples of other failures that appeared, by signature: the scenario and seed of each.
@@ -48,15 +48,17 @@ struct ShrinkOptions {
     std::function<bool()> stop;
     /// Called after each successful reduction.
     std::function<void(const ShrinkResult&)> progress;
-    /// Must explain the first violation of every candidate, since two bugs can share a signature.
+    /// If set, this mechanism must explain the first violation of every candidate, since two bugs
+    /// can share a signature.
     std::optional<Mechanism> mechanism;
     /// When the original first violated an invariant. The first attempt ends soon after.
     std::optional<broker::Time> violated_at;
-    Summing sum;       // empty: candidates run one after the other, with the same result
-    std::string path;  // where the file would be stored; files that it refers to are beside it
+    Summing sum;       // empty: candidates run sequentially, with the same result
+    std::string path;  // the path of the output; relative references are resolved against it
 };
 
-/// scenario: as it failed. plan: what was drawn for it with `seed`. signature: kept.
+/// Shrinks a failing scenario. plan: the faults that `seed` drew for it. signature: the failure to
+/// preserve.
 ShrinkResult shrink(const Scenario& scenario, const std::vector<Element>& plan, std::uint64_t seed,
                     const std::string& signature, const ShrinkOptions& options);
 

@@ -40,8 +40,9 @@ std::vector<T> minimised(std::vector<T> list, Candidates& candidates, Holds hold
     return list;
 }
 
-/// About the smallest number between `low` and `high` for which `holds`, if it holds for all above;
-/// in any case one for which it was seen to hold, or `high`. Small numbers are exact.
+/// Binary search for roughly the smallest number in [low, high] for which `holds` is true; exact
+/// for small numbers. Even if `holds` is not monotonic, the result is `high` or a number that
+/// passed.
 template <class Holds>
 std::int64_t lowest(std::int64_t low, std::int64_t high, Candidates& candidates, Holds holds) {
     if (low < high && holds(low)) {

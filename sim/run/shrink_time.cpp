@@ -33,7 +33,8 @@ std::vector<Duration> times_of(const std::vector<ScriptElement>& script) {
     return {times.begin(), times.end()};
 }
 
-/// Moves everything from `from` on to an earlier time.
+/// Moves all fault starts and ends from `from` on earlier by `by`, and shortens the run phase to
+/// match.
 void advance(Scenario& scenario, Duration from, Duration by, Duration run_phase) {
     for (ScriptElement& element : scenario.faults.script) {
         Duration const at = element.trigger.earliest();
@@ -46,7 +47,8 @@ void advance(Scenario& scenario, Duration from, Duration by, Duration run_phase)
     set_run_phase(scenario, std::max(run_phase - by, Duration{tenth}));
 }
 
-/// The target for the brokers that a fault struck, such as "n2", if that is a single one.
+/// Parses the hosts that a fault struck, such as "n2", into a target; empty unless it is one
+/// broker.
 std::optional<Target> broker_named(const std::string& struck) {
     if (struck.size() != 2) {
         return std::nullopt;
@@ -135,14 +137,14 @@ void reduce_time(Candidates& candidates) {
 }
 
 void limit_settle_phase(Candidates& candidates) {
-    // If the standstill is the failure, a shorter phase could cause it by itself.
+    // If being stuck is the failure itself, a shorter settle phase could cause it without the bug.
     const RunResult& run = candidates.run();
     bool const follows_violation = run.stuck && run.stuck->id != run.violated.front();
     if (candidates.best().run.settle || !follows_violation) {
         return;
     }
     // A cluster that the bug has broken uses the whole settle phase. Most others need a few
-    // election timeouts; this leaves more than ten of the longest.
+    // election timeouts, so twelve of the longest are ample.
     RunConfig const config = draw_run(candidates.best(), candidates.seed());
     Duration const timeout =
         config.tuning.raft.election_timeout + config.tuning.raft.election_jitter;

@@ -24,7 +24,7 @@ inline constexpr std::array stages = {
     Stage{"P2", broker::Probe::produce_admitted, broker::Probe::ack_sent},
     Stage{"P3", broker::Probe::produce_routed, broker::Probe::ack_sent},
     Stage{"P4", broker::Probe::produce_validated, broker::Probe::ack_sent},
-    Stage{"P5", broker::Probe::dedup_checked, std::nullopt},  // of idempotent producers
+    Stage{"P5", broker::Probe::dedup_checked, std::nullopt},  // idempotent producers only
     Stage{"P6", broker::Probe::offset_reserved, broker::Probe::ack_sent},
     Stage{"P7", broker::Probe::raft_proposed, broker::Probe::ack_sent},
     Stage{"P8", broker::Probe::wal_append_done, broker::Probe::ack_sent},

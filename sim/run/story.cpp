@@ -181,7 +181,8 @@ void Story::take_log(std::uint32_t node, std::uint32_t incarnation, const broker
 
 MessageIds Story::admitted_messages(std::uint32_t node, const broker::Replica& state,
                                     broker::LogIndex index) {
-    // A batch may have waited since an earlier step; a broken broker may not append it at once.
+    // Prefer the log, because the batch may come from a request of an earlier step. A buggy broker
+    // may not have appended it, so fall back to the current request.
     std::uint32_t const partition = state.partition().value();
     const broker::raft::Log& log = state.raft().log();
     if (index > log.start() && index <= log.last_index() && !log.at(index).control) {
@@ -289,7 +290,7 @@ void Story::look_at_disk(std::uint32_t node, std::uint32_t incarnation, std::uin
     Replica& mine = replica(node, partition);
     broker::PartitionId const id{partition};
     std::uint64_t const written = mine.shared_with(truth_->written_log(node, id));
-    // The media may still hold an earlier copy of an entry, whose truncation is only written.
+    // The media may still hold an earlier copy of an entry whose truncation is not synced yet.
     std::uint64_t const synced = std::min(written, mine.shared_with(truth_->durable_log(node, id)));
     if (written > mine.written) {
         rungs(Step::written, node, incarnation, partition, mine.written + 1, written);
@@ -321,7 +322,7 @@ void Story::on_answer(const Asked& asked, ByteSpan payload, reports::Rung facts,
     for_each_part(asked.tag, [&](const RequestTag& of, std::size_t place) {
         const protocol::ProducePartitionResponse* const part =
             part_about(response, *topics_, of.partition);
-        // Clients take the answer that a batch is a duplicate for a success without an offset.
+        // Clients treat DUPLICATE_SEQUENCE_NUMBER as a success without an offset.
         bool const has_offset = part != nullptr && part->error == protocol::KafkaError::none;
         bool const is_success =
             has_offset ||

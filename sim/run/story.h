@@ -22,14 +22,14 @@ namespace brokersim {
 
 /// Each level adds to the one before.
 enum class StoryDetail : std::uint8_t {
-    messages,  // their stations, which decide the signature
-    probes,    // what each step reached, for the circumstances of a failure
+    messages,  // the progress of each message (sent, synced, ...), which decides the signature
+    probes,    // the probes that each step hit, for the circumstances of a failure
     all,       // the traffic between brokers and the steps of the disks, for pictures
 };
 
 class Story final : public RunObserver {
 public:
-    /// file: takes most of a long story; may be nullptr.
+    /// file: receives most of a long story; may be nullptr.
     Story(StoryDetail detail, std::shared_ptr<SpillFile> file)
         : detail_{detail}, file_{std::move(file)}, record_{file_}, traffic_{record_.flights} {}
 
@@ -62,7 +62,8 @@ private:
         std::uint64_t term = 0;
         MessageIds messages;
     };
-    /// A partition on a node. The log begins behind `start`; ends are indexes of last entries.
+    /// One partition on one node. The log holds the entries after `start`; `written`, `synced` and
+    /// `committed` are indexes of last entries.
     struct Replica {
         explicit Replica(std::shared_ptr<SpillFile> file) : log{std::move(file)} {}
 
@@ -71,13 +72,14 @@ private:
         std::uint64_t written = 0;
         std::uint64_t synced = 0;
         std::uint64_t committed = 0;
-        std::uint64_t leads_in = 0;  // the term; 0: it does not lead
+        std::uint64_t leads_in = 0;  // the term in which it leads; 0: it does not lead
         bool exists = false;
         [[nodiscard]] std::uint64_t last() const { return start + log.size(); }
         [[nodiscard]] const Entry* at(std::uint64_t index) {
             return index > start && index <= last() ? &log[index - start - 1] : nullptr;
         }
-        /// The last entry that the disk has too; it may still hold a suffix that was truncated.
+        /// The last index at which the disk agrees with this log. The disk may still hold a
+        /// truncated suffix.
         [[nodiscard]] std::uint64_t shared_with(const FoldedLog& disk);
     };
     /// A produce request in flight, and the messages for each of its partitions.
@@ -91,11 +93,11 @@ private:
     [[nodiscard]] Replica& replica(std::uint32_t node, std::uint32_t partition) {
         return replicas_[(node - 1) * record_.outline.partitions.size() + partition];
     }
-    /// The messages that an answer reports as stored.
+    /// Adds a rung for each message that a produce response reports as stored.
     void on_answer(const Asked& asked, ByteSpan payload, reports::Rung facts, reports::Step step);
     void rung(reports::Step step, std::span<const std::uint32_t> messages,
               const reports::Rung& facts);
-    /// A rung for each message of the entries first..last.
+    /// Adds a rung for each message of the entries first..last.
     void rungs(reports::Step step, std::uint32_t node, std::uint32_t incarnation,
                std::uint32_t partition, std::uint64_t first, std::uint64_t last);
     void moment(reports::Change change, std::uint32_t node, std::uint32_t incarnation,
@@ -115,12 +117,14 @@ private:
     std::shared_ptr<SpillFile> file_;
     StoryRecord record_;
     Traffic traffic_;
-    std::optional<StoryMessages> messages_{record_.outline};  // until the run is done
+    std::optional<StoryMessages> messages_{record_.outline};  // released when the run is done
     const broker::Topics* topics_ = nullptr;
     const DiskTruth* truth_ = nullptr;
-    std::vector<Replica> replicas_;                                  // by node - 1, then partition
-    std::map<std::pair<std::uint32_t, std::int32_t>, Asked> asked_;  // connection, correlation
-    /// By node - 1: the messages that it admits next, with their partition.
+    std::vector<Replica> replicas_;  // by node - 1, then partition
+    /// By connection and correlation id.
+    std::map<std::pair<std::uint32_t, std::int32_t>, Asked> asked_;
+    /// By node - 1: the partitions and messages of the request that the node is handling in this
+    /// step.
     std::vector<std::vector<std::pair<std::uint32_t, MessageIds>>> received_;
     std::vector<std::size_t> faults_;     // by element: index into Timeline::faults
     std::vector<broker::Probes> probes_;  // by node - 1: the counts after its last step

@@ -14,8 +14,8 @@
 namespace brokersim {
 namespace {
 
-/// Identifies a batch everywhere, since a broker stamps only its header. The checksums of 32 bits
-/// would collide in a long run.
+/// A hash that identifies a batch on every replica. It skips the header, which brokers change. The
+/// batch's own 32-bit checksum would collide in a long run.
 std::uint64_t key_of(ByteSpan batch, std::uint32_t partition) {
     return broker::fold64(content_hash(batch.subspan(broker::partition::batch_header_size_bytes)),
                           partition);

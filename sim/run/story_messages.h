@@ -12,7 +12,7 @@
 
 namespace brokersim {
 
-/// The messages of a batch, as StoryMessages::ids() lists them.
+/// A handle for the messages of one batch; StoryMessages::ids() resolves it.
 struct MessageIds {
     std::uint32_t first = 0;
     std::uint32_t count = 0;
@@ -20,10 +20,10 @@ struct MessageIds {
 
 class StoryMessages {
 public:
-    /// outline: gets the messages and the name of the run; must outlive this object.
+    /// outline: receives the messages and the name of the run; must outlive this object.
     explicit StoryMessages(reports::Timeline& outline) : outline_{outline} {}
 
-    /// Of a batch in a request or in the log of a broker.
+    /// The messages of a batch, which may come from a request or from a broker's log.
     MessageIds of_batch(broker::ByteSpan batch, std::uint32_t partition);
     /// Indexes into Timeline::messages; valid until the next batch is read.
     [[nodiscard]] std::span<const std::uint32_t> ids(MessageIds messages) const {
@@ -44,10 +44,10 @@ private:
 
     reports::Timeline& outline_;
     std::map<std::uint32_t, std::vector<std::uint32_t>> ids_;  // by producer, then sequence
-    std::vector<std::uint32_t> batches_;                       // messages
-    std::vector<std::uint32_t> attempts_;                      // by message
-    std::vector<MessageIds> begun_by_;  // by message: the latest batch with it in front
-    std::array<Recent, 1024> recent_;   // by key: saves decompressing a batch on each replica
+    std::vector<std::uint32_t> batches_;   // the message ids of all batches, concatenated
+    std::vector<std::uint32_t> attempts_;  // by message
+    std::vector<MessageIds> begun_by_;     // by message: the latest batch that begins with it
+    std::array<Recent, 1024> recent_;  // cache by batch hash, so that replicas share one decoding
 };
 
 }  // namespace brokersim

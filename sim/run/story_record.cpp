@@ -48,8 +48,9 @@ std::vector<reports::Moment> with_commits(const std::vector<reports::Moment>& ot
     return all;
 }
 
-/// The rows about the replicas' logs that an excerpt keeps: all of its events, and a sample of the
-/// others. The sample has the last row of each replica before those events, and at the run's end.
+/// The rows about replicas' logs that an excerpt keeps: all rows in its range of events, and a
+/// sample of the others. The sample includes each replica's last row before that range, and its
+/// last row of the run.
 template <class Row>
 std::vector<Row> sampled_rows(const SpillingList<Row>& list, const Timeline& outline,
                               const Timeline::Excerpt& excerpt) {
@@ -87,7 +88,8 @@ std::vector<Row> sampled_rows(const SpillingList<Row>& list, const Timeline& out
 /// Returns the probe hits of the excerpt's events and each broker's last hits before them. Counts
 /// the rest in `omitted_hits`.
 std::vector<reports::ProbeHit> near_hits(const StoryRecord& story, Timeline::Excerpt& excerpt) {
-    std::vector<std::uint64_t> last_before(story.outline.brokers + 1, 0);  // by node: its event
+    // By node: the event of its last hit before the excerpt.
+    std::vector<std::uint64_t> last_before(story.outline.brokers + 1, 0);
     story.probe_hits.for_each([&](const reports::ProbeHit& hit) {
         last_before[hit.node] = hit.event < excerpt.from ? hit.event : last_before[hit.node];
     });

@@ -14,14 +14,14 @@
 
 namespace brokersim {
 
-/// A Moment of the kind `committed`, without the members that it does not use.
+/// A compact reports::Moment of the kind `committed`.
 struct CommitMoment {
     std::uint64_t event = 0;
     std::int64_t time_ns = 0;
     std::uint32_t node = 0;
     std::uint32_t incarnation = 0;
     std::uint32_t partition = 0;
-    std::uint32_t moments_before = 0;  // of the other kinds
+    std::uint32_t moments_before = 0;  // the number of moments of other kinds before it
     std::uint64_t term = 0;
     std::uint64_t committed = 0;
     std::uint64_t synced = 0;
@@ -33,11 +33,11 @@ struct StoryRecord {
     explicit StoryRecord(const std::shared_ptr<SpillFile>& file)
         : rungs{file}, commits{file}, flights{file}, disk_steps{file}, probe_hits{file} {}
 
-    /// A hit for each probe whose count has grown.
+    /// Adds a hit for each probe whose count has grown.
     void add_probe_hits(std::uint64_t event, std::uint32_t node, const broker::Probes& before,
                         const broker::Probes& after);
 
-    reports::Timeline outline;  // lacks what the lists below have
+    reports::Timeline outline;  // the timeline without the rows of the lists below
     SpillingList<reports::Rung> rungs;
     SpillingList<CommitMoment> commits;
     SpillingList<reports::Flight> flights;
@@ -48,12 +48,12 @@ struct StoryRecord {
 /// The number of items in all lists.
 [[nodiscard]] std::size_t rows_of(const StoryRecord& story);
 
-/// The same without heartbeats and probe hits, which also a quiet cluster produces.
+/// Like rows_of(), but without heartbeats and probe hits, which even an idle cluster produces.
 [[nodiscard]] std::size_t busy_rows_of(const StoryRecord& story);
 
 [[nodiscard]] reports::Timeline whole_timeline(const StoryRecord& story);
 
-/// The excerpt (reports::Timeline::Excerpt) around `event`, with the stations of `messages`.
+/// The excerpt (reports::Timeline::Excerpt) around `event`, with all steps of `messages`.
 [[nodiscard]] reports::Timeline excerpt_of(const StoryRecord& story, std::uint64_t event,
                                            std::span<const std::uint32_t> messages);
 

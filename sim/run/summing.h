@@ -1,4 +1,4 @@
-// Summing: how a caller lets independent runs share its cores.
+// Summing: the hook through which a caller runs independent attempts in parallel.
 #pragma once
 
 #include <cstdint>
@@ -6,7 +6,7 @@
 
 namespace brokersim {
 
-/// Adds up its second argument over the numbers below its first one, perhaps in other processes.
+/// Given `count` and `f`, returns f(0) + ... + f(count - 1). May call `f` in other processes.
 using Summing =
     std::function<std::uint64_t(std::uint64_t, const std::function<std::uint64_t(std::uint64_t)>&)>;
 

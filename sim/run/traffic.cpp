@@ -41,7 +41,7 @@ Cargo cargo_of(MessageKind kind) {
     return Cargo::other;
 }
 
-/// What a datagram says; false: nothing about the log of a partition.
+/// Fills in `flight` from a Raft message. Returns false for any other datagram.
 bool read(ByteSpan datagram, reports::Flight& flight) {
     broker::raft::Received received;
     if (broker::is_notice(datagram) || datagram.size() <= broker::datagram_header_bytes ||

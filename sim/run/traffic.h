@@ -19,9 +19,9 @@ public:
     /// flights: must outlive this object.
     explicit Traffic(SpillingList<reports::Flight>& flights) : flights_{flights} {}
 
-    /// file: for the numbers of old datagrams; may be nullptr.
+    /// file: spill file for the index of sent datagrams; may be nullptr.
     void begin(std::uint32_t brokers, const std::shared_ptr<SpillFile>& file);
-    /// The event in which everything below happens, until the next call.
+    /// Sets the current event, to which the following calls belong.
     void at(std::uint64_t event, std::int64_t time_ns) {
         event_ = event;
         time_ns_ = time_ns;
@@ -31,7 +31,7 @@ public:
     void on_request_sent(std::uint32_t connection, std::uint32_t node, const RequestTag& tag);
     void on_request_received(std::uint32_t connection, std::int32_t correlation);
     void on_answer_sent(std::uint32_t node, std::uint32_t connection, const RequestTag& tag);
-    /// The answer, if it is in flight, has an error for the partition at `place` of its request.
+    /// Marks the response in flight as an error for the partition at index `place` of its request.
     void mark_refused(std::uint32_t connection, std::int32_t correlation, std::size_t place);
     void on_answer_received(std::uint32_t connection, std::int32_t correlation);
 
@@ -43,7 +43,7 @@ private:
     void arrive(std::map<Call, std::vector<std::size_t>>& waiting, const Call& call);
 
     SpillingList<reports::Flight>& flights_;
-    std::vector<SpillingList<std::size_t>> links_;  // by two brokers: flights, by number - 1
+    std::vector<SpillingList<std::size_t>> links_;  // by link: index of each datagram's flight
     std::map<Call, std::vector<std::size_t>> requests_;
     std::map<Call, std::vector<std::size_t>> answers_;
     std::uint32_t brokers_ = 0;

@@ -14,7 +14,7 @@ namespace {
 
 using reports::Code;
 
-/// The rule behind an anomaly of the judge (its last column in the reference).
+/// The ids of the rules that an anomaly of the judge violates.
 std::vector<std::string_view> ids_of(Code code) {
     switch (code) {
         case Code::lost_acked:
@@ -279,7 +279,7 @@ bool judge_history(const reports::History& history, const RunOptions& options, R
         return false;
     }
     result.judgement = std::move(*judgement);
-    // Only the printed report of a run needs it.
+    // Only printed reports need the assessment of trust.
     if (result.judgement.verdict != reports::Verdict::pass || options.full_report) {
         result.trust = reports::assess_trust(history, result.judgement);
     }
