@@ -140,6 +140,8 @@ private:
     }
 };
 
+/// A timer that is set during the fault keeps its delay until the broker sets an earlier one, or
+/// its clock changes.
 class LateTimer final : public ActiveFault {
 public:
     bool begin(FaultScene& scene) override {

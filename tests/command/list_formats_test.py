@@ -131,7 +131,7 @@ def test_options(tmp_path):
                          ("--received-format=json:x", "write json"),
                          ("--sent-columns=value:a,offset", "ROLE:NAME")):
         gives(tmp_path, option, 2, [word], ["a"], ["a"], option)
-    page = (ROOT / "reports/RECORDING.md").read_text()
+    page = (ROOT / "docs/reference/list-formats.md").read_text()
     names = re.findall(r"^  ([a-z-]+)\S*  +\S", run("check", "--help").stdout.split(
         "different verdicts:")[1], re.MULTILINE)
     assert len(names) > 12 and all(re.search(rf"^\| .*`{name}[`:\[]", page, re.MULTILINE)

@@ -92,7 +92,7 @@ def test_github(tmp_path):
 def test_actions_run_on_node_24():
     """GitHub's runners no longer have Node 20."""
     first_major = {"checkout": 5, "upload-artifact": 6, "download-artifact": 7}
-    for path in (*READY.glob("github-*.yml"), READY.parent / "README.md"):
+    for path in (*READY.glob("github-*.yml"), ROOT / "docs/how-to/run-a-night.md"):
         used = re.findall(r"uses: actions/([\w-]+)@v(\d+)", path.read_text())
         assert used and all(int(major) >= first_major[name] for name, major in used), \
             f"the actions of {path.name}"

@@ -60,7 +60,7 @@ class Log:
 class TestHistories:
     def test_examples(self):
         """The example of the page and that of --help pass."""
-        page = (ROOT / "reports/RECORDING.md").read_text()
+        page = (ROOT / "docs/reference/history-format.md").read_text()
         for text in (check("--help")[1], re.search(r"```json\n(.*?)```", page, re.DOTALL).group(1)):
             lines = [line for line in text.splitlines() if line.startswith("{")]
             assert len(lines) > 3
