@@ -14,7 +14,7 @@ RELEASED = re.compile(r"/tests/released/[0-9a-f]{7}/")
 DETERMINISTIC = ("broker_core/", "sim/", "faults/", "scenarios/")
 AROUND_RUNS = re.compile(
     r"broker_core/posix/|sim/(process|planted|harness|locate|campaign|mutants|live|command)/|"
-    r"scenarios/src/\w+/(extends|library|parser|writer)\.(h|cpp)$")  # load and store files
+    r"scenarios/src/\w+/(extends|library|parser)\.(h|cpp)$")  # load and store files
 BANNED_HEADERS = {
     "thread", "mutex", "shared_mutex", "condition_variable", "atomic", "future", "random",
     "chrono", "ctime", "time.h", "sys/time.h", "filesystem", "fstream", "unordered_map",

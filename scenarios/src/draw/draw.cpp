@@ -3,6 +3,7 @@
 #include "faults/kinds.h"
 #include "scenarios/src/draw/draw_streams.h"
 #include "scenarios/src/draw/run_config.h"
+#include "scenarios/src/format/key_tables.h"
 #include "scenarios/src/format/knobs.h"
 #include "scenarios/src/format/scalar.h"
 
@@ -16,27 +17,53 @@ namespace {
 // In a swarm, a quarter of the knobs that the scenario does not set get an unusual value.
 constexpr std::uint64_t one_knob_in = 4;
 
+using key_tables::Pass;
+
+/// Draws one key from the stream of its JSON pointer.
+class KeyDrawer final : public key_tables::Drawer {
+public:
+    KeyDrawer(Draws& draws, std::string_view object, const KeyRow& row, std::uint64_t entity)
+        : draws_{&draws}, object_{object}, row_{&row}, entity_{entity} {}
+
+    std::int64_t draw(const Distribution& from) override {
+        return draws_->value(object_, *row_, from, entity_);
+    }
+
+private:
+    Draws* draws_;
+    std::string_view object_;
+    const KeyRow* row_;
+    std::uint64_t entity_;
+};
+
+/// Draws or copies every key of `table` that has this pass and names a field of `config`. object:
+/// the JSON pointer of `spec`. entity: the index of the broker or producer.
+template <class Spec, class Config>
+void draw_keys(Draws& draws, std::string_view object, const key_tables::Table<Spec>& table,
+               const Spec& spec, Config& config, std::uint64_t entity = 0,
+               Pass pass = Pass::usual) {
+    for (const key_tables::Key<Spec>& row : table.keys) {
+        if (row.config_type == &key_tables::type_tag<Config> && row.pass == pass) {
+            KeyDrawer drawer{draws, object, row, entity};
+            row.draw(drawer, spec, &config);
+        }
+    }
+}
+
+/// Draws a key whose row names no field of the RunConfig.
+std::int64_t draw_key(Draws& draws, std::string_view place, std::string_view key,
+                      const Distribution& from, std::uint64_t entity = 0) {
+    std::string object = "/" + std::string{place};
+    std::ranges::replace(object, '.', '/');
+    return draws.value(object, *find_key(place, key), from, entity);
+}
+
 void draw_topics(Draws& draws, const ClusterSpec& cluster, RunConfig& run) {
     for (const TopicSpec& spec : cluster.topics) {
-        std::string const at = "/cluster/topics/" + spec.name + "/";
-        auto const draw = [&](std::string_view key, const Distribution& from) {
-            return static_cast<std::uint32_t>(
-                draws.value(at + std::string{key}, "cluster.topics[]", key, from));
-        };
-        broker::TopicConfig topic;
-        topic.name = spec.name;
-        topic.partitions = draw("partitions", spec.partitions);
-        topic.replication_factor = std::min(
-            run.brokers,
-            spec.replication_factor ? draw("replication_factor", *spec.replication_factor) : 3);
-        topic.min_insync_replicas = std::min(draw("min_insync_replicas", spec.min_insync_replicas),
-                                             topic.replication_factor);
-        topic.retention_bytes = static_cast<std::uint64_t>(draws.value(
-            at + "retention_bytes", "cluster.topics[]", "retention_bytes", spec.retention_bytes));
-        topic.retention_time = Duration{draws.value(at + "retention_time", "cluster.topics[]",
-                                                    "retention_time", spec.retention_time)};
-        topic.first_offset = broker::Offset{draws.value(at + "first_offset", "cluster.topics[]",
-                                                        "first_offset", spec.first_offset)};
+        broker::TopicConfig topic{.replication_factor = 3};
+        draw_keys(draws, "/cluster/topics/" + spec.name, key_tables::topic_keys, spec, topic);
+        topic.replication_factor = std::min(topic.replication_factor, run.brokers);
+        topic.min_insync_replicas = std::min(topic.min_insync_replicas, topic.replication_factor);
         run.topics.push_back(std::move(topic));
     }
 }
@@ -44,13 +71,10 @@ void draw_topics(Draws& draws, const ClusterSpec& cluster, RunConfig& run) {
 /// Draws the clocks of all brokers. Equal rates would make all timers fire together and hide split
 /// votes, so a rate that another broker has is raised by one part per million.
 void draw_clocks(Draws& draws, const ClusterSpec& cluster, RunConfig& run) {
+    draw_keys(draws, "/cluster/clocks", key_tables::clock_keys, cluster, run);
     for (std::uint32_t i = 0; i < run.brokers; ++i) {
         NodeClock clock;
-        clock.offset = Duration{draws.value("/cluster/clocks/offset", "cluster.clocks", "offset",
-                                            cluster.clock_offset, i)};
-        clock.drift_ppm =
-            static_cast<std::int32_t>(draws.value("/cluster/clocks/drift_ppm", "cluster.clocks",
-                                                  "drift_ppm", cluster.clock_drift_ppm, i));
+        draw_keys(draws, "/cluster/clocks", key_tables::clock_keys, cluster, clock, i);
         auto const taken = [&] {
             return std::any_of(run.clocks.begin(), run.clocks.end(), [&](const NodeClock& other) {
                 return other.drift_ppm == clock.drift_ppm;
@@ -64,6 +88,7 @@ void draw_clocks(Draws& draws, const ClusterSpec& cluster, RunConfig& run) {
 }
 
 void draw_starts(Draws& draws, const ClusterSpec& cluster, RunConfig& run) {
+    draw_keys(draws, "/cluster/start", key_tables::start_keys, cluster, run);
     std::vector<std::uint32_t> order;
     for (std::uint32_t broker = 1; broker <= run.brokers; ++broker) {
         order.push_back(broker);
@@ -79,63 +104,33 @@ void draw_starts(Draws& draws, const ClusterSpec& cluster, RunConfig& run) {
     Duration at;
     for (std::size_t i = 0; i < order.size(); ++i) {
         run.starts.push_back({order[i], std::min(at, run.warm_up)});
-        at += Duration{draws.value("/cluster/start/stagger", "cluster.start", "stagger",
-                                   cluster.start_stagger, i)};
+        at += Duration{draw_key(draws, "cluster.start", "stagger", cluster.start_stagger, i)};
     }
 }
 
-void draw_producers(Draws& draws, const WorkloadSpec& workload, RunConfig& run) {
-    auto const draw = [&](std::string_view key, const Distribution& from, std::uint64_t entity) {
-        return draws.value("/workload/" + std::string{key}, "workload", key, from, entity);
+void draw_clients(Draws& draws, const WorkloadSpec& workload, RunConfig& run) {
+    auto const draw = [&](auto& config, Pass pass, std::uint64_t entity = 0) {
+        draw_keys(draws, "/workload", key_tables::workload_keys, workload, config, entity, pass);
     };
-    auto const producers = static_cast<std::uint64_t>(draw("producers", workload.producers, 0));
-    run.consumers = static_cast<std::uint32_t>(draw("consumers", workload.consumers, 0));
+    auto const producers =
+        static_cast<std::uint64_t>(draw_key(draws, "workload", "producers", workload.producers));
+    draw(run, Pass::early);
     ProducerConfig common;
-    common.batch_records =
-        static_cast<std::uint32_t>(draw("batch_records", workload.batch_records, 0));
-    common.max_in_flight =
-        static_cast<std::uint32_t>(draw("max_in_flight", workload.max_in_flight, 0));
-    run.partitions_per_request = static_cast<std::uint32_t>(
-        draw("partitions_per_request", workload.partitions_per_request, 0));
-    common.partitions_per_request = run.partitions_per_request;
+    draw(common, Pass::early);
     if (!run.tuning.broker.strict_unknown_producer) {
-        common.first_sequence =
-            static_cast<std::int32_t>(draw("first_sequence", workload.first_sequence, 0));
+        common.first_sequence = static_cast<std::int32_t>(
+            draw_key(draws, "workload", "first_sequence", workload.first_sequence));
     }
-    common.payload_content =
-        static_cast<PayloadContent>(draw("payload_content", workload.payload_content, 0));
-    common.record_age = workload.record_age;
-    common.linger = Duration{draw("linger", workload.linger, 0)};
-    common.retry_backoff = Duration{draw("retry_backoff", workload.retry_backoff, 0)};
-    common.retry_attempts =
-        static_cast<std::uint32_t>(draw("retry_attempts", workload.retry_attempts, 0));
-    common.retry_budget =
-        static_cast<std::uint64_t>(draw("retry_budget", workload.retry_budget, 0));
-    common.request_timeout = Duration{draw("request_timeout", workload.request_timeout, 0)};
-    common.ack_timeout = Duration{draw("ack_timeout", workload.ack_timeout, 0)};
-    common.delivery_timeout = Duration{draw("delivery_timeout", workload.delivery_timeout, 0)};
+    draw(common, Pass::usual);
     for (std::uint64_t i = 0; i < producers; ++i) {
         ProducerConfig producer = common;
-        producer.acks = static_cast<ProducerAcks>(draw("acks", workload.acks, i));
+        draw(producer, Pass::per_producer, i);
         // Sequence numbers are only effective with acks=all.
-        producer.idempotent =
-            draw("idempotent", workload.idempotent, i) != 0 && producer.acks == ProducerAcks::all;
-        producer.flavour = static_cast<ProducerFlavour>(draw("flavour", workload.flavour, i));
-        producer.timestamps = static_cast<Timestamps>(draw("timestamps", workload.timestamps, i));
-        producer.compression =
-            static_cast<Compression>(draw("compression", workload.compression, i));
-        producer.pause_for = Duration{draw("pause_for", workload.pause_for, i)};
+        producer.idempotent = producer.idempotent && producer.acks == ProducerAcks::all;
         run.producers.push_back(producer);
     }
-    run.fetch_bytes = static_cast<std::int32_t>(draw("fetch_bytes", workload.fetch_bytes, 0));
-    run.fetch_min_bytes =
-        static_cast<std::int32_t>(draw("fetch_min_bytes", workload.fetch_min_bytes, 0));
-    run.reread_after = Duration{draw("reread_after", workload.reread_after, 0)};
-    run.lookup_every = Duration{draw("lookup_every", workload.lookup_every, 0)};
-    run.read_via = workload.read_via;
-    if (workload.reader_stops_at) {
-        run.reader_stops_at = static_cast<std::uint64_t>(*workload.reader_stops_at);
-    }
+    draw(run, Pass::usual);
+    run.partitions_per_request = common.partitions_per_request;
 }
 
 /// Converts a rate per 1000 s to nanoseconds between messages.
@@ -143,41 +138,34 @@ Duration interval_of(std::int64_t rate_mhz) {
     return Duration{1'000'000'000'000 / rate_mhz};
 }
 
-/// Draws one field of the element at `pointer`, an object of `place`.
-std::int64_t draw_field(Draws& draws, const std::string& pointer, std::string_view place,
+/// Draws one field of the fault or step at `pointer`, an object of `place`.
+std::int64_t draw_field(Draws& draws, std::string pointer, std::string_view place,
                         const DrawnField& field) {
-    std::string_view const path = path_of(field.field);
-    std::size_t const slash = path.find('/');
-    bool const inner = slash != std::string_view::npos;  // the field is in `when` or `args`
-    return draws.value(pointer + std::string{path}, inner ? path.substr(0, slash) : place,
-                       inner ? path.substr(slash + 1) : path, field.value);
+    std::string_view key = path_of(field.field);
+    if (std::size_t const slash = key.find('/'); slash != std::string_view::npos) {
+        place = key.substr(0, slash);  // "when" or "args"
+        pointer += "/" + std::string{place};
+        key.remove_prefix(slash + 1);
+    }
+    return draws.value(pointer, *find_key(place, key), field.value);
 }
 
 void draw_steps(Draws& draws, const WorkloadSpec& workload, RunConfig& run) {
-    std::int64_t const rate = draws.value("/workload/rate", "workload", "rate", workload.rate_mhz);
+    std::int64_t const rate = draw_key(draws, "workload", "rate", workload.rate_mhz);
     if (workload.steps.empty()) {
-        StepConfig stream;
-        stream.id = "stream";
-        stream.messages = static_cast<std::uint32_t>(
-            draws.value("/workload/messages", "workload", "messages", workload.messages));
-        stream.interval = interval_of(rate);
-        run.steps.push_back(std::move(stream));
-        return;
+        std::int64_t const messages = draw_key(draws, "workload", "messages", workload.messages);
+        run.steps.push_back({.id = "stream",
+                             .messages = static_cast<std::uint32_t>(messages),
+                             .interval = interval_of(rate)});
     }
     for (const StepSpec& spec : workload.steps) {
-        StepConfig step{
-            .id = spec.id,
-            .trigger = spec.when ? *spec.when : Trigger{.at = spec.at.value_or(Duration{})},
-            .via = spec.via,
-        };
+        std::string const pointer = "/workload/steps/" + spec.id;
+        StepConfig step{.trigger = spec.when.value_or(Trigger{.at = spec.at.value_or(Duration{})})};
         for (const DrawnField& field : spec.drawn) {
-            set_field(
-                step.trigger, field.field,
-                draw_field(draws, "/workload/steps/" + spec.id + "/", "workload.steps[]", field));
+            set_field(step.trigger, field.field,
+                      draw_field(draws, pointer, "workload.steps[]", field));
         }
-        step.messages =
-            static_cast<std::uint32_t>(draws.value("/workload/steps/" + spec.id + "/messages",
-                                                   "workload.steps[]", "messages", spec.messages));
+        draw_keys(draws, pointer, key_tables::step_keys, spec, step);
         step.interval = interval_of(spec.rate_mhz > 0 ? spec.rate_mhz : rate);
         run.steps.push_back(std::move(step));
     }
@@ -186,8 +174,8 @@ void draw_steps(Draws& draws, const WorkloadSpec& workload, RunConfig& run) {
 /// Draws the disks after the topics and the tuning, because a small disk must have space for a
 /// little more than its logs.
 void draw_disks(Draws& draws, const ClusterSpec& cluster, RunConfig& run) {
-    bool const mixed =
-        draws.value("/cluster/disk/mixed", "cluster.disk", "mixed", cluster.disk_mixed) != 0;
+    draw_keys(draws, "/cluster/disk", key_tables::disk_keys, cluster, run);
+    bool const mixed = draw_key(draws, "cluster.disk", "mixed", cluster.disk_mixed) != 0;
     std::uint64_t partitions = 0;
     for (const broker::TopicConfig& topic : run.topics) {
         partitions += topic.partitions;
@@ -198,16 +186,9 @@ void draw_disks(Draws& draws, const ClusterSpec& cluster, RunConfig& run) {
             continue;
         }
         DiskOfBroker disk;
-        disk.profile = static_cast<DiskProfile>(draws.value(
-            "/cluster/disk/profile", "cluster.disk", "profile", cluster.disk_profile, broker));
-        disk.capacity = static_cast<std::uint64_t>(draws.value(
-            "/cluster/disk/capacity", "cluster.disk", "capacity", cluster.disk_capacity, broker));
-        if (cluster.disk_reserve) {
-            disk.reserve = static_cast<std::uint64_t>(draws.value(
-                "/cluster/disk/reserve", "cluster.disk", "reserve", *cluster.disk_reserve, broker));
-        }
-        bool const large = draws.value("/cluster/disk/sector", "cluster.disk", "sector",
-                                       cluster.disk_sector, broker) != 0;
+        draw_keys(draws, "/cluster/disk", key_tables::disk_keys, cluster, disk, broker);
+        bool const large =
+            draw_key(draws, "cluster.disk", "sector", cluster.disk_sector, broker) != 0;
         disk.sector = large ? 4096 : 512;
         if (disk.profile == DiskProfile::full && disk.capacity == 0) {
             constexpr std::uint64_t spare = 64 * 1024;
@@ -223,30 +204,26 @@ void draw_disks(Draws& draws, const ClusterSpec& cluster, RunConfig& run) {
             disk.slowness = 1;
         }
     }
-    run.disk_write = cluster.disk_write.times(slowness);
-    run.disk_sync = cluster.disk_sync.times(slowness);
-    if (cluster.disk_read) {
-        run.disk_read = cluster.disk_read->times(slowness);
+    run.disk_write = run.disk_write.times(slowness);
+    run.disk_sync = run.disk_sync.times(slowness);
+    if (run.disk_read) {
+        run.disk_read = run.disk_read->times(slowness);
     }
 }
 
 void draw_tuning(Draws& draws, const Scenario& scenario, RunConfig& run) {
     const TuningSpec& tuning = scenario.tuning;
-    run.tuning.broker.strict_unknown_producer =
-        draws.value("/cluster/strict_unknown_producer", "cluster", "strict_unknown_producer",
-                    scenario.cluster.strict_unknown_producer) != 0;
-    run.tuning.wal.durability = static_cast<broker::Durability>(
-        draws.value("/cluster/durability", "cluster", "durability", scenario.cluster.durability));
+    draw_keys(draws, "/cluster", key_tables::cluster_keys, scenario.cluster, run.tuning.broker);
+    draw_keys(draws, "/cluster", key_tables::cluster_keys, scenario.cluster, run.tuning.wal);
     // A preset sets the knobs of group commit, so a swarm does not change them.
     bool const preset = std::any_of(tuning.knobs.begin(), tuning.knobs.end(), [](const auto& knob) {
         return knob.name == "wal.group_preset";
     });
     for (const KnobRow& row : knob_table()) {
-        std::string const at = "/tuning/" + std::string{row.key.key};
         auto const named = std::find_if(tuning.knobs.begin(), tuning.knobs.end(),
                                         [&](const auto& knob) { return knob.name == row.key.key; });
         if (named != tuning.knobs.end()) {
-            row.set(run.tuning, draws.value(at, "tuning", row.key.key, named->value));
+            row.set(run.tuning, draws.value("/tuning", row.key, named->value));
             continue;
         }
         bool const of_preset =
@@ -254,6 +231,7 @@ void draw_tuning(Draws& draws, const Scenario& scenario, RunConfig& run) {
         if (!tuning.swarm || row.rare.empty() || of_preset) {
             continue;
         }
+        std::string const at = "/tuning/" + std::string{row.key.key};
         broker::Random random = draws.stream(at);
         if (random.below(one_knob_in) == 0) {
             std::int64_t const rare = row.rare[random.below(row.rare.size())];
@@ -270,15 +248,13 @@ void draw_plan(Draws& draws, const Scenario& scenario, RunConfig& run) {
     for (const ScriptElement& written : scenario.faults.script) {
         Element element = written;
         for (const DrawnField& field : written.drawn) {
-            set_field(
-                element, field.field,
-                draw_field(draws, "/faults/script/" + written.id + "/", "faults.script[]", field));
+            set_field(element, field.field,
+                      draw_field(draws, "/faults/script/" + written.id, "faults.script[]", field));
         }
         run.plan.push_back(std::move(element));
     }
     run.limits = scenario.faults.limits;
-    run.heal =
-        static_cast<HealMode>(draws.value("/faults/heal", "faults", "heal", scenario.faults.heal));
+    draw_keys(draws, "/faults", key_tables::fault_keys, scenario.faults, run);
     FaultPhase phase;
     phase.end = run.virtual_time - run.limits.stop_before_end;
     phase.timeout = run.tuning.raft.election_timeout + run.tuning.raft.election_jitter;
@@ -341,16 +317,16 @@ void add_created_topics(RunConfig& run) {
 
 }  // namespace
 
-std::int64_t Draws::value(std::string_view pointer, std::string_view place, std::string_view key,
+std::int64_t Draws::value(std::string_view object, const KeyRow& row,
                           const Distribution& distribution, std::uint64_t entity) {
+    if (distribution.kind() == Distribution::Kind::fixed) {
+        return distribution.low();
+    }
+    std::string const pointer = fmt::format("{}/{}", object, row.key);
     broker::Random random = stream(pointer, entity);
     std::int64_t const drawn = distribution.draw(random);
-    if (distribution.kind() != Distribution::Kind::fixed) {
-        const KeyRow* const row = find_key(place, key);
-        std::string const index = entity == 0 ? "" : fmt::format("[{}]", entity);
-        remember(std::string{pointer} + index,
-                 row == nullptr ? fmt::format("{}", drawn) : write_scalar(*row, drawn));
-    }
+    remember(entity == 0 ? pointer : fmt::format("{}[{}]", pointer, entity),
+             write_scalar(row, drawn));
     return drawn;
 }
 
@@ -363,26 +339,15 @@ RunConfig draw_run(const Scenario& scenario, std::uint64_t seed) {
     RunConfig run;
     run.seed = seed;
     run.run_id = broker::mix64(seed);
-    run.brokers = static_cast<std::uint32_t>(
-        draws.value("/cluster/brokers", "cluster", "brokers", scenario.cluster.brokers));
-    run.warm_up = Duration{draws.value("/run/warm_up", "run", "warm_up", scenario.run.warm_up)};
-    run.virtual_time = Duration{
-        draws.value("/run/virtual_time", "run", "virtual_time", scenario.run.virtual_time)};
-    run.settle = scenario.run.settle;
-    run.max_events = scenario.run.max_events;
-    run.wall_limit = scenario.run.wall_limit;
-    run.latency = scenario.cluster.latency;
-    run.client_latency = scenario.cluster.client_latency;
-    run.queue_capacity =
-        static_cast<std::uint32_t>(draws.value("/cluster/network/queue_capacity", "cluster.network",
-                                               "queue_capacity", scenario.cluster.queue_capacity));
-    run.payload = scenario.workload.payload;
+    draw_keys(draws, "/cluster", key_tables::cluster_keys, scenario.cluster, run);
+    draw_keys(draws, "/run", key_tables::run_keys, scenario.run, run);
+    draw_keys(draws, "/cluster/network", key_tables::network_keys, scenario.cluster, run);
     draw_topics(draws, scenario.cluster, run);
     draw_clocks(draws, scenario.cluster, run);
     draw_starts(draws, scenario.cluster, run);
     draw_tuning(draws, scenario, run);
     draw_disks(draws, scenario.cluster, run);
-    draw_producers(draws, scenario.workload, run);
+    draw_clients(draws, scenario.workload, run);
     draw_steps(draws, scenario.workload, run);
     draw_plan(draws, scenario, run);
     add_created_topics(run);

@@ -29,10 +29,10 @@ public:
     [[nodiscard]] broker::Random stream(std::string_view pointer, std::uint64_t entity = 0) const {
         return broker::Random{seed_, pointer, entity};
     }
-    /// Draws one value and records it, unless it is fixed. place, key: row of the table of keys,
-    /// which sets how the value is printed.
-    std::int64_t value(std::string_view pointer, std::string_view place, std::string_view key,
-                       const Distribution& distribution, std::uint64_t entity = 0);
+    /// Draws the key `row` of the object with this JSON pointer, and records the value unless it is
+    /// fixed.
+    std::int64_t value(std::string_view object, const KeyRow& row, const Distribution& distribution,
+                       std::uint64_t entity = 0);
     void remember(std::string_view pointer, std::string_view value);
 
     std::vector<std::string> lines;  // "pointer = value"

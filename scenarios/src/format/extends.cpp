@@ -317,6 +317,14 @@ std::string with_paths_of_bases(const SourceFile& file) {
     return text;
 }
 
+std::string path_written_in(const std::string& from, const std::string& path) {
+    return fs::path{path}.lexically_relative(fs::path{from}.parent_path()).generic_string();
+}
+
+std::string file_name_of(const std::string& path) {
+    return fs::path{path}.filename().string();
+}
+
 std::string stem_of(const std::string& path) {
     return fs::path{path}.stem().string();
 }

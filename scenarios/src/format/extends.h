@@ -27,11 +27,15 @@ bool is_distribution(const JsonValue& value);
 /// Resolves `written`, a path in the file `from`, relative to the working directory.
 std::string path_beside(const std::string& from, const std::string& written);
 
+/// The inverse of path_beside(): how the file `from` refers to `path`.
+std::string path_written_in(const std::string& from, const std::string& path);
+
 bool is_file(const std::string& path);
 
 /// Returns the text of a file, cut just above the size limit. Errors: why it cannot be read.
 tl::expected<Text, std::string> text_of_file(const std::string& path);
 
+std::string file_name_of(const std::string& path);
 /// The file name without folder and extension.
 std::string stem_of(const std::string& path);
 

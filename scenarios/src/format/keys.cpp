@@ -1,19 +1,156 @@
-// Joins the sections of the key table.
+// Joins the tables of keys into one, and looks up keys and knobs.
 #include "scenarios/src/format/keys.h"
 
-#include "scenarios/src/format/key_sections.h"
+#include "scenarios/src/format/key_tables.h"
+#include "scenarios/src/format/knobs.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
 
 namespace brokersim {
+namespace {
+
+/// Ends the rows of a place with "comment", unless the place has that key already.
+void add_comment_key(std::vector<KeyRow>& rows, std::string_view place) {
+    if (std::ranges::none_of(
+            rows, [&](const KeyRow& row) { return row.place == place && row.key == "comment"; })) {
+        rows.push_back({.place = place, .key = "comment", .text = "free text, ignored"});
+    }
+}
+
+template <class Spec>
+void add_keys(std::vector<KeyRow>& rows, const key_tables::Table<Spec>& table) {
+    for (const KeyRow& row : table.keys) {
+        rows.push_back(row);
+        rows.back().place = table.place;
+    }
+    add_comment_key(rows, table.place);
+}
+
+/// "faults.random" has a key for each kind that can be random. The common kinds come first.
+void add_random_kinds(std::vector<KeyRow>& rows) {
+    KeyRow const common{.words =
+                            "crash shutdown pause partition drop duplicate reorder delay reset "
+                            "disk_stall slow_disk sync_error write_error file_error "
+                            "read_error short_write short_read disk_full"};
+    std::vector<std::string_view> kinds = words_of(common);
+    for (const KindRules& rules : kind_rules()) {
+        if (rules.placement != Placement::never && !has_word(common.words, name_of(rules.kind))) {
+            kinds.push_back(name_of(rules.kind));
+        }
+    }
+    for (std::string_view const kind : kinds) {
+        rows.push_back({.place = "faults.random",
+                        .key = kind,
+                        .type = ValueType::object,
+                        .text = "random faults of this kind"});
+    }
+    add_comment_key(rows, "faults.random");
+}
+
+std::vector<KeyRow> join_tables() {
+    using namespace key_tables;
+    std::vector<KeyRow> rows;
+    auto const add = [&rows](const auto&... tables) { (add_keys(rows, tables), ...); };
+    add(file_keys, cluster_keys, topic_keys, network_keys, disk_keys, clock_keys, start_keys);
+    add(workload_keys, step_keys, tuning_keys);
+    add(fault_keys, script_keys, when_keys, arm_keys, argument_keys);
+    add_random_kinds(rows);
+    add(random_keys, limit_keys, run_keys, seed_keys, expect_keys, share_keys, regression_keys);
+    add(distribution_keys, exponential_keys);
+    return rows;
+}
+
+}  // namespace
 
 std::span<const KeyRow> key_table() {
-    static const std::vector<KeyRow> rows = [] {
-        std::vector<KeyRow> joined;
-        for (std::span<const KeyRow> const section : {setup_keys(), fault_keys(), run_keys()}) {
-            joined.insert(joined.end(), section.begin(), section.end());
-        }
-        return joined;
-    }();
+    static const std::vector<KeyRow> rows = join_tables();
     return rows;
+}
+
+const KeyRow* find_key(std::string_view place, std::string_view key) {
+    // Reading or writing a scenario asks for every key of every object.
+    using Name = std::pair<std::string_view, std::string_view>;
+    static const std::map<Name, const KeyRow*> rows = [] {
+        std::map<Name, const KeyRow*> by_name;
+        for (const KeyRow& row : key_table()) {
+            by_name.emplace(Name{row.key, row.place}, &row);
+        }
+        return by_name;
+    }();
+    if (auto const found = rows.find({key, place}); found != rows.end()) {
+        return found->second;
+    }
+    const KnobRow* const knob = place == "tuning" ? find_knob(key) : nullptr;
+    return knob == nullptr ? nullptr : &knob->key;
+}
+
+std::vector<KeyRow const*> keys_of(std::string_view place) {
+    std::vector<KeyRow const*> found;
+    if (place == "tuning") {
+        for (const KnobRow& knob : knob_table()) {
+            found.push_back(&knob.key);
+        }
+    }
+    const KeyRow* comment = nullptr;
+    for (const KeyRow& row : key_table()) {
+        if (row.place == place && row.key == "comment") {
+            comment = &row;
+        } else if (row.place == place) {
+            found.push_back(&row);
+        }
+    }
+    if (comment != nullptr) {
+        found.push_back(comment);
+    }
+    return found;
+}
+
+std::vector<std::string_view> words_of(const KeyRow& row) {
+    std::vector<std::string_view> words;
+    std::string_view left = row.words;
+    while (!left.empty()) {
+        std::size_t const end = std::min(left.find(' '), left.size());
+        words.push_back(left.substr(0, end));
+        left.remove_prefix(std::min(end + 1, left.size()));
+    }
+    return words;
+}
+
+std::string_view describe(ValueType type) {
+    switch (type) {
+        case ValueType::any:
+            return "any value";
+        case ValueType::text:
+        case ValueType::word:
+            return "a string";
+        case ValueType::texts:
+            return "a list of strings";
+        case ValueType::boolean:
+            return "true or false";
+        case ValueType::integer:
+            return "a whole number";
+        case ValueType::duration:
+            return "a duration such as \"250ms\"";
+        case ValueType::auto_or_duration:
+            return "\"auto\" or a duration such as \"30s\"";
+        case ValueType::size:
+            return "a size such as \"64KiB\"";
+        case ValueType::probability:
+            return "a probability such as 0.02";
+        case ValueType::rate:
+            return "a rate such as \"200/s\"";
+        case ValueType::seed:
+            return "a seed in quotes, such as \"0x9e37\"";
+        case ValueType::target:
+            return "a target such as \"n1\" or \"leader(orders/0)\"";
+        case ValueType::object:
+            return "an object";
+        case ValueType::list:
+            return "a list";
+    }
+    return "";
 }
 
 }  // namespace brokersim

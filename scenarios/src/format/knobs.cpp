@@ -1,6 +1,8 @@
 // The table of knobs: each is a field of broker::Tuning, in nanoseconds, bytes or a count.
 #include "scenarios/src/format/knobs.h"
 
+#include "scenarios/src/format/scalar.h"
+
 #include <array>
 #include <iterator>
 
@@ -53,24 +55,7 @@ constexpr KeyRow key(std::string_view name, ValueType type, std::int64_t low, st
             .text = text};
 }
 
-// Field access in both directions; a field is an integer, a Duration, a bool or an enum.
-template <class Field>
-constexpr Field from_number(std::int64_t value) {
-    return static_cast<Field>(value);
-}
-template <>
-constexpr Duration from_number<Duration>(std::int64_t value) {
-    return Duration{value};
-}
-template <class Field>
-constexpr std::int64_t to_number(Field value) {
-    return static_cast<std::int64_t>(value);
-}
-template <>
-constexpr std::int64_t to_number<Duration>(Duration value) {
-    return value.nanoseconds();
-}
-
+// The setter and the getter of a field of broker::Tuning.
 #define BROKERSIM_KNOB(field)                                      \
     [](Tuning& tuning, std::int64_t value) {                       \
         tuning.field = from_number<decltype(tuning.field)>(value); \

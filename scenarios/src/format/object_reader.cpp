@@ -171,12 +171,6 @@ std::optional<Distribution> ObjectReader::distribution(std::string_view key) {
     return value == nullptr ? std::nullopt : read_distribution(*row, *value, pointer(key));
 }
 
-void ObjectReader::read(std::string_view key, Distribution& into) {
-    if (std::optional<Distribution> found = distribution(key)) {
-        into = std::move(*found);
-    }
-}
-
 std::optional<std::string> ObjectReader::text(std::string_view key) {
     const JsonValue* const value = value_of(key);
     if (value == nullptr) {
@@ -205,9 +199,8 @@ std::vector<std::string> ObjectReader::texts(std::string_view key) {
     return read;
 }
 
-ObjectReader ObjectReader::object(std::string_view key, std::string_view place,
-                                  std::vector<std::string_view> not_required) {
-    ObjectReader made{*findings_, value_of(key), pointer(key), place, std::move(not_required)};
+ObjectReader ObjectReader::object(std::string_view key, std::string_view place) {
+    ObjectReader made{*findings_, value_of(key), pointer(key), place};
     if (value_of(key) == nullptr) {
         made.span_ = span_;
     }

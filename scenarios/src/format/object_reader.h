@@ -40,12 +40,10 @@ public:
     std::optional<std::int64_t> number(std::string_view key);
     /// The value of a key that allows a distribution; nullopt as for number().
     std::optional<Distribution> distribution(std::string_view key);
-    void read(std::string_view key, Distribution& into);
     std::optional<std::string> text(std::string_view key);
     std::vector<std::string> texts(std::string_view key);
     /// The object at `key`, read according to `place`; empty if absent.
-    ObjectReader object(std::string_view key, std::string_view place,
-                        std::vector<std::string_view> not_required = {});
+    ObjectReader object(std::string_view key, std::string_view place);
     /// The items of a list; an empty list is an error (SCN016).
     std::vector<JsonValue const*> list(std::string_view key);
 

@@ -1,82 +1,190 @@
-// The keys of run, expect and regressions, and of distributions. Times are in nanoseconds, sizes in
-// bytes.
-#include "scenarios/src/format/key_row.h"
-#include "scenarios/src/format/key_sections.h"
+// The keys of run, expect and regressions.
+#include "scenarios/src/draw/run_config.h"
+#include "scenarios/src/format/extends.h"
+#include "scenarios/src/format/key_tables.h"
 
-namespace brokersim {
+#include <fmt/format.h>
+
+#include <set>
+
+namespace brokersim::key_tables {
 namespace {
 
-using namespace key_row;
-using enum ValueType;
+constexpr std::int64_t automatic = -1;  // the number of "auto"
+
+void read_settle(Reading& in, RunSpec& run) {
+    if (std::int64_t const settle = read_number(in).value_or(automatic); settle != automatic) {
+        run.settle = Duration{settle};
+    }
+}
+
+std::string write_settle(const Writing& out, const RunSpec& run) {
+    return write_number(out, run.settle ? run.settle->nanoseconds() : automatic);
+}
+
+std::optional<std::uint64_t> seed_at(Reading& in, const JsonValue& value, std::string pointer) {
+    tl::expected<std::uint64_t, ValueError> read = read_seed(value);
+    if (!read) {
+        in.findings().add(value.span, std::move(pointer), std::move(read.error()));
+        return std::nullopt;
+    }
+    return *read;
+}
+
+std::string quoted_seed(std::uint64_t value) {
+    return fmt::format("\"{:#x}\"", value);
+}
+
+void read_seed_list(Reading& in, RunSpec& run) {
+    in.one_of({"count", "list"}, false);
+    std::size_t index = 0;
+    std::set<std::uint64_t> listed;  // a seed that repeats would only repeat its run
+    for (const JsonValue* item : in.list("list")) {
+        auto const value = seed_at(in, *item, pointer_to(in.pointer("list"), index++));
+        if (value && listed.insert(*value).second) {
+            run.seed_list.push_back(*value);
+            run.seed_count = run.seed_list.size();
+        }
+    }
+}
+
+std::string write_seed_list(const Writing& /*out*/, const RunSpec& run) {
+    std::vector<std::string> items;
+    for (std::uint64_t const value : run.seed_list) {
+        items.push_back(quoted_seed(value));
+    }
+    return as_list(items);
+}
+
+bool counts_seeds(const Writing& /*out*/, const RunSpec& run) {
+    return run.seed_list.empty();
+}
+
+void check_one_expectation(Reading& in, ExpectSpec& /*expect*/) {
+    in.one_of({"holds", "violates", "voids"}, false);
+}
+
+template <ExpectSpec::Kind kind>
+bool expects(const Writing& /*out*/, const ExpectSpec& expect) {
+    return expect.kind == kind;
+}
+
+void read_violates(Reading& in, ExpectSpec& expect) {
+    if (std::optional<std::string> violates = in.text("violates")) {
+        expect.kind = ExpectSpec::Kind::violates;
+        expect.violates = std::move(*violates);
+    }
+}
+
+// The words of "voids" are those of VoidReason after `none`.
+void read_voids(Reading& in, ExpectSpec& expect) {
+    if (std::optional<std::int64_t> const reason = read_number(in)) {
+        expect.kind = ExpectSpec::Kind::voids;
+        expect.voids = from_number<VoidReason>(*reason + 1);
+    }
+}
+
+std::string write_voids(const Writing& out, const ExpectSpec& expect) {
+    return expect.voids == VoidReason::none ? "" : write_number(out, to_number(expect.voids) - 1);
+}
+
+/// The parser refuses "in_seeds" in a file with a list of seeds.
+bool may_write_share(const Writing& out, const ExpectSpec& expect) {
+    return expect.kind == ExpectSpec::Kind::violates &&
+           (out.form == Form::hashed || out.scenario->run.seed_list.empty());
+}
+
+void read_failed_seed(Reading& in, Regression& regression) {
+    if (const JsonValue* const value = in.value_of("seed")) {
+        regression.seed = seed_at(in, *value, in.pointer("seed")).value_or(0);
+    }
+}
+
+std::string write_failed_seed(const Writing& /*out*/, const Regression& regression) {
+    return quoted_seed(regression.seed);
+}
+
+void read_repro(Reading& in, Regression& regression) {
+    if (std::optional<std::string> const repro = in.text("repro")) {
+        regression.repro = path_beside(in.findings().files[in.span("repro").file].path, *repro);
+    }
+}
+
+std::string write_repro(const Writing& out, const Regression& regression) {
+    return regression.repro.empty()
+               ? ""
+               : quote_json(path_written_in(out.scenario->path, regression.repro));
+}
 
 // clang-format off
-constexpr Row table[] = {
-    key("run", "warm_up", duration, "length of the warm-up before the run phase, without faults")
-        .range(0, 10 * minute).or_else("2s").drawn(),
-    key("run", "virtual_time", duration, "length of the run phase")
-        .range(ms, 24 * hour).or_else("10s").drawn(),
-    key("run", "settle", auto_or_duration,
+constexpr Key<RunSpec> run_rows[] = {
+    key<&RunSpec::warm_up, &RunConfig::warm_up>("warm_up", duration,
+        "length of the warm-up before the run phase, without faults")
+        .range(0, 10 * minute).or_else("2s"),
+    key<&RunSpec::virtual_time, &RunConfig::virtual_time>("virtual_time", duration,
+        "length of the run phase").range(ms, 24 * hour).or_else("10s"),
+    key<&RunSpec::settle, &RunConfig::settle>("settle", auto_or_duration,
         "time to recover after the faults; auto: derived from timeouts and sizes")
-        .range(0, 24 * hour).or_else("auto"),
-    key("run", "max_events", integer, "maximum events of a run; then it is cut off")
+        .range(0, 24 * hour).or_else("auto").read_by(read_settle).written_by(write_settle),
+    key<&RunSpec::max_events, &RunConfig::max_events>("max_events", integer,
+        "maximum events of a run; then it is cut off")
         .range(1, 1'000'000'000'000).or_else("20000000"),
-    key("run", "wall_limit", duration, "maximum processor time of a run; then it is cut off")
-        .range(ms, 24 * hour).or_else("60s"),
-    key("run", "seeds", object, "seeds of `run` without --seeds; the first ones of a campaign"),
-    key("run", "comment", any, "free text, ignored"),
+    key<&RunSpec::wall_limit, &RunConfig::wall_limit>("wall_limit", duration,
+        "maximum processor time of a run; then it is cut off")
+        .range(ms, 24 * hour).or_else("60s").omitted(Omit::from_hash),
+    group<RunSpec, seed_keys>("seeds",
+        "seeds of `run` without --seeds; the first ones of a campaign").omitted(Omit::from_hash),
+};
 
-    key("run.seeds", "count", integer, "number of seeds").range(1, 1'000'000'000),
-    key("run.seeds", "list", list, "list of seeds"),
-    key("run.seeds", "comment", any, "free text, ignored"),
+constexpr Key<RunSpec> seed_rows[] = {
+    key<&RunSpec::seed_count>("count", integer, "number of seeds")
+        .range(1, 1'000'000'000).written_if(counts_seeds),
+    key<RunSpec>("list", list, "list of seeds").read_by(read_seed_list).written_by(write_seed_list),
+};
 
-    key("expect", "holds", texts, "properties or groups that this scenario tests"),
-    key("expect", "violates", text, "the property that must be violated"),
-    key("expect", "voids", word, "why every run must be void")
-        .of("start_failed fault_without_effect fault_refused probe_not_reached broken_accounting"),
-    key("expect", "in_seeds", object,
-        "share of the seeds that must find the violation; default: all"),
-    key("expect", "reaches", texts, "probes that every run must reach"),
-    key("expect", "sometimes", texts, "probes or judge notes that at least one seed must reach"),
-    key("expect", "comment", any, "free text, ignored"),
+constexpr Key<ExpectSpec> expect_rows[] = {
+    key<&ExpectSpec::holds>("holds", texts, "properties or groups that this scenario tests")
+        .written_if(expects<ExpectSpec::Kind::holds>),
+    key<&ExpectSpec::violates>("violates", text, "the property that must be violated")
+        .read_by(read_violates).written_if(expects<ExpectSpec::Kind::violates>),
+    key<ExpectSpec>("voids", word, "why every run must be void")
+        .of("start_failed fault_without_effect fault_refused probe_not_reached broken_accounting")
+        .read_by(read_voids).written_by(write_voids).written_if(expects<ExpectSpec::Kind::voids>),
+    group<ExpectSpec, share_keys>("in_seeds",
+        "share of the seeds that must find the violation; default: all")
+        .written_if(may_write_share),
+    key<&ExpectSpec::reaches>("reaches", texts, "probes that every run must reach"),
+    key<&ExpectSpec::sometimes>("sometimes", texts,
+        "probes or judge notes that at least one seed must reach"),
+};
 
-    key("expect.in_seeds", "at_least", probability, "minimum share of the seeds")
+constexpr Key<ExpectSpec> share_rows[] = {
+    key<&ExpectSpec::in_seeds_at_least_ppb>("at_least", probability, "minimum share of the seeds")
         .range(0, 1'000'000'000).needed(),
-    key("expect.in_seeds", "of", integer, "number of seeds, used without --seeds")
-        .range(1, 1'000'000'000),
-    key("expect.in_seeds", "comment", any, "free text, ignored"),
+    key<&ExpectSpec::in_seeds_of>("of", integer, "number of seeds, used without --seeds")
+        .range(1, 1'000'000'000).omitted(Omit::if_below_range),
+};
 
-    key("regressions[]", "seed", seed, "the seed").needed(),
-    key("regressions[]", "violated", text,
+constexpr Key<Regression> regression_rows[] = {
+    key<Regression>("seed", seed, "the seed")
+        .needed().read_by(read_failed_seed).written_by(write_failed_seed),
+    key<&Regression::violated>("violated", text,
         "what the seed violated: a property, a check id or an anomaly code"),
-    key("regressions[]", "signature", text, "signature of the failure, as printed"),
-    key("regressions[]", "commit", text, "commit at which it failed"),
-    key("regressions[]", "issue", text, "issue that reports it"),
-    key("regressions[]", "found", text, "date of the failure, such as 2026-03-02"),
-    key("regressions[]", "repro", text, "path of a pinned file, relative to this file"),
-    key("regressions[]", "comment", any, "free text, ignored"),
-
-    key("distribution", "uniform", list, "[low, high], both inclusive"),
-    key("distribution", "log_uniform", list,
-        "[low, high]: each number of binary digits is equally likely, so [512, 1024] is 1024 "
-        "in half of the draws"),
-    key("distribution", "exponential", object, "exponential distribution with mean and max"),
-    key("distribution", "choice", list, "one of these values"),
-    key("distribution", "weights", list, "weights of the values of choice"),
-    key("distribution", "comment", any, "free text, ignored"),
-
-    key("exponential", "mean", any, "mean").needed(),
-    key("exponential", "max", any,
-        "upper limit; default: ten times the mean. No draw exceeds 6.24 times the mean"),
-    key("exponential", "comment", any, "free text, ignored"),
+    key<&Regression::signature>("signature", text, "signature of the failure, as printed"),
+    key<&Regression::commit>("commit", text, "commit at which it failed"),
+    key<&Regression::issue>("issue", text, "issue that reports it"),
+    key<&Regression::found>("found", text, "date of the failure, such as 2026-03-02"),
+    key<Regression>("repro", text, "path of a pinned file, relative to this file")
+        .read_by(read_repro).written_by(write_repro),
 };
 // clang-format on
 
-constexpr auto rows = plain(table);
-
 }  // namespace
 
-std::span<const KeyRow> run_keys() {
-    return rows;
-}
+constexpr Table<RunSpec> run_keys{"run", run_rows};
+constexpr Table<RunSpec> seed_keys{"run.seeds", seed_rows};
+constexpr Table<ExpectSpec> expect_keys{"expect", expect_rows, check_one_expectation};
+constexpr Table<ExpectSpec> share_keys{"expect.in_seeds", share_rows};
+constexpr Table<Regression> regression_keys{"regressions[]", regression_rows};
 
-}  // namespace brokersim
+}  // namespace brokersim::key_tables

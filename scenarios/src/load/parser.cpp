@@ -1,10 +1,12 @@
 // Parses a file, or each child of its matrix, and reports each mistake once.
 #include "scenarios/src/load/parser.h"
 
+#include "scenarios/src/check/check.h"
 #include "scenarios/src/format/extends.h"
 #include "scenarios/src/format/findings.h"
+#include "scenarios/src/format/key_tables.h"
 #include "scenarios/src/format/matrix.h"
-#include "scenarios/src/load/sections.h"
+#include "scenarios/src/format/writer.h"
 
 #include <fmt/format.h>
 
@@ -13,6 +15,21 @@
 
 namespace brokersim {
 namespace {
+
+/// Reads and checks a merged file. suffix: that of a child of a matrix, or "". A value with an
+/// error keeps its default.
+Scenario read_scenario(Findings& findings, const JsonValue& root, const std::string& path,
+                       const std::string& suffix) {
+    Scenario scenario;
+    scenario.path = path;
+    // A missing "format" has an error code of its own.
+    ObjectReader object{findings, &root, "", "", {"format"}};
+    read_object({std::move(object), &scenario.cluster.topics}, key_tables::file_keys, scenario);
+    scenario.name += suffix.empty() ? "" : "@" + suffix;
+    scenario.hash = hash_scenario(scenario);
+    check_meaning(findings, root, scenario);
+    return scenario;
+}
 
 /// Several children of a matrix may share a mistake; keeps it once.
 void drop_repeated(std::vector<Diagnostic>& sorted) {
@@ -38,7 +55,7 @@ std::optional<Scenario> read_children(Findings& findings, const JsonValue& root,
     for (const MatrixChild& child : matrix) {
         names.push_back(child.suffix);
         Scenario scenario =
-            read_sections(findings, apply_matrix(root, child), at.path, child.suffix);
+            read_scenario(findings, apply_matrix(root, child), at.path, child.suffix);
         if (!chosen && (at.suffix.empty() || at.suffix == child.suffix)) {
             chosen = std::move(scenario);
         }
@@ -60,7 +77,7 @@ ParseOutcome parse(const ChildPath& at, const std::optional<std::string>& text) 
         if (!matrix.empty()) {
             outcome.scenario = read_children(findings, *root, matrix, at, outcome.children);
         } else {
-            outcome.scenario = read_sections(findings, *root, at.path, "");
+            outcome.scenario = read_scenario(findings, *root, at.path, "");
             if (!at.suffix.empty()) {
                 findings.error(root->span, "", "SCN226",
                                "this scenario has no matrix, so it has no variants");

@@ -1,0 +1,198 @@
+// The keys at the top of a file, and those of tuning and of distributions.
+#include "broker_core/base/check.h"
+#include "faults/mutant_table.h"
+#include "scenarios/src/format/extends.h"
+#include "scenarios/src/format/key_tables.h"
+#include "scenarios/src/format/knobs.h"
+#include "scenarios/src/format/layout.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace brokersim::key_tables {
+namespace {
+
+constexpr std::size_t longest_name = 64;
+constexpr std::size_t longest_why = 200;
+
+void check_format(Reading& in, Scenario& /*scenario*/) {
+    const JsonValue* const format = in.value_of("format");
+    if (format == nullptr) {
+        in.error("format", "SCN003", "\"format\" is missing", R"(write "format": 1)");
+    } else if (!format->is(JsonValue::Kind::number) ||
+               (format->text != "1" && format->text != "1.0")) {
+        in.error("format", "SCN003", "this tool reads format 1", "write 1", "1");
+    }
+}
+
+std::string write_format(const Writing& /*out*/, const Scenario& /*scenario*/) {
+    return "1";
+}
+
+bool is_plain_name(std::string_view name) {
+    return name.size() >= 3 && name.size() <= longest_name &&
+           std::all_of(name.begin(), name.end(), [](char c) {
+               return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-';
+           });
+}
+
+void check_name(Reading& in, Scenario& scenario) {
+    if (!in.has("name") || in.findings().broken("/name")) {
+        return;
+    }
+    std::string const stem = stem_of(scenario.path);
+    if (!is_plain_name(scenario.name)) {
+        in.error("name", "SCN014", "a name is 3 to 64 lower-case letters, digits and hyphens");
+    } else if (scenario.name != stem && is_plain_name(stem)) {  // a copy "x (1).json" keeps name x
+        in.error("name", "SCN215",
+                 fmt::format("the name differs from the file name, {}", quote_json(stem)),
+                 "write " + quote_json(stem), quote_json(stem));
+    }
+}
+
+/// A child of a matrix is written with the name of its file.
+std::string write_name(const Writing& /*out*/, const Scenario& scenario) {
+    return quote_json(scenario.name.substr(0, scenario.name.find('@')));
+}
+
+void check_why(Reading& in, Scenario& scenario) {
+    if (characters(scenario.why) > longest_why) {
+        in.error("why", "SCN014",
+                 fmt::format("\"why\" has {} characters, but only {} are allowed",
+                             characters(scenario.why), longest_why));
+    }
+}
+
+void read_knobs(Reading& in, TuningSpec& tuning) {
+    for (const KnobRow& knob : knob_table()) {
+        if (std::optional<Distribution> value = in.distribution(knob.key.key)) {
+            tuning.knobs.push_back({std::string{knob.key.key}, std::move(*value)});
+        }
+    }
+}
+
+std::string write_tuning(const Writing& out, const Scenario& scenario) {
+    std::vector<std::string> members = write_members(out, tuning_keys, scenario.tuning);
+    for (const TuningSpec::Knob& knob : scenario.tuning.knobs) {
+        const KnobRow* const found = find_knob(knob.name);
+        CHECK(found != nullptr);
+        KeyOptions const row{found->key};
+        Writing const of_knob{.row = &row};
+        add_member(members, of_knob, write_field(of_knob, knob.value));
+    }
+    return as_object(members);
+}
+
+void read_plant(Reading& in, Scenario& scenario) {
+    std::vector<std::string> const planted = in.texts("plant");
+    if (planted.empty()) {
+        return;
+    }
+    scenario.plant = planted.front();
+    if (planted.size() > 1) {
+        in.error("plant", "SCN211", "only one bug can be planted at a time");
+    } else if (find_mutant(scenario.plant) == nullptr) {
+        std::vector<Candidate> candidates;
+        for (const MutantRow& row : mutant_table()) {
+            candidates.push_back({row.name});
+            candidates.push_back({row.id});
+        }
+        in.findings().add(
+            in.value_of("plant")->items.front().span, in.pointer("plant") + "/0",
+            unknown_word("SCN211",
+                         quote_json(scenario.plant) + " is not the id or name of a planted bug",
+                         scenario.plant, candidates, "`brokersim scenario doc plant` lists them"));
+    }
+}
+
+std::string write_plant(const Writing& /*out*/, const Scenario& scenario) {
+    return scenario.plant.empty() ? "" : as_list({quote_json(scenario.plant)});
+}
+
+void need_expect(Reading& in, Scenario& /*scenario*/) {
+    if (!in.has("expect")) {
+        in.error("expect", "SCN228", "\"expect\" is missing, and none is inherited",
+                 R"(write "expect": {"holds": ["safety", "liveness"]})");
+    }
+}
+
+// clang-format off
+constexpr Key<Scenario> file_rows[] = {
+    key<Scenario>("$schema", any, "path of the schema, for editors"),
+    key<Scenario>("format", integer, "version of the format")
+        .range(1, 1).needed().checked_by(check_format).written_by(write_format),
+    key<&Scenario::name>("name", text,
+        "file name without extension; 3 to 64 characters of [a-z0-9-]")
+        .needed().checked_by(check_name).written_by(write_name).omitted(Omit::from_hash),
+    key<&Scenario::why>("why", text, "what happens and what must hold, up to 200 characters")
+        .needed().checked_by(check_why).omitted(Omit::from_hash),
+    key<Scenario>("comment", any, "free text, ignored"),
+    key<&Scenario::covers>("covers", texts,
+        "ids of what this scenario tests: T07, FD-06, M34a, R16").omitted(Omit::from_hash),
+    key<&Scenario::tags>("tags", texts, "words to select scenarios by").omitted(Omit::from_hash),
+    key<Scenario>("extends", any,
+        "scenarios to inherit from: a path relative to this file, a name, or a list of them"),
+    section<&Scenario::cluster, cluster_keys>("cluster", "brokers, topics, network, disks, clocks"),
+    section<&Scenario::workload, workload_keys>("workload", "what the clients do"),
+    section<&Scenario::tuning, tuning_keys>("tuning", "knobs of the broker: its settings")
+        .written_by(write_tuning),
+    key<Scenario>("plant", texts, "a list with one planted bug, by id or name")
+        .read_by(read_plant).written_by(write_plant),
+    section<&Scenario::faults, fault_keys>("faults", "faults to inject"),
+    section<&Scenario::run, run_keys>("run", "length, limits and seeds"),
+    section<&Scenario::expect, expect_keys>("expect", "what a passing run must show")
+        .checked_by(need_expect),
+    key<Scenario>("matrix", object, "one scenario per combination of these values"),
+    objects<&Scenario::regressions, regression_keys, as_list>("regressions",
+        "seeds that failed before; they run first").omitted(Omit::from_hash),
+};
+
+// The other keys of this object are the knobs (knobs.cpp).
+constexpr Key<TuningSpec> tuning_rows[] = {
+    key<&TuningSpec::swarm>("swarm", boolean,
+        "true: a quarter of the knobs not given here get an unusual value").or_else("false"),
+};
+
+// ObjectReader reads these two objects for every key that allows a distribution.
+constexpr Key<Distribution> distribution_rows[] = {
+    key<Distribution>("uniform", list, "[low, high], both inclusive"),
+    key<Distribution>("log_uniform", list,
+        "[low, high]: each number of binary digits is equally likely, so [512, 1024] is 1024 in "
+        "half of the draws"),
+    key<Distribution>("exponential", object, "exponential distribution with mean and max"),
+    key<Distribution>("choice", list, "one of these values"),
+    key<Distribution>("weights", list, "weights of the values of choice"),
+};
+
+constexpr Key<Distribution> exponential_rows[] = {
+    key<Distribution>("mean", any, "mean").needed(),
+    key<Distribution>("max", any,
+        "upper limit; default: ten times the mean. No draw exceeds 6.24 times the mean"),
+};
+// clang-format on
+
+}  // namespace
+
+constexpr Table<Scenario> file_keys{"", file_rows};
+constexpr Table<TuningSpec> tuning_keys{"tuning", tuning_rows, read_knobs};
+constexpr Table<Distribution> distribution_keys{"distribution", distribution_rows};
+constexpr Table<Distribution> exponential_keys{"exponential", exponential_rows};
+
+std::vector<Candidate> candidates_of(std::span<const std::string_view> words) {
+    std::vector<Candidate> candidates;
+    for (std::string_view const one : words) {
+        candidates.push_back({one});
+    }
+    return candidates;
+}
+
+ValueError unknown_word(std::string code, std::string message, std::string_view unknown,
+                        const std::vector<Candidate>& candidates, std::string other_help) {
+    std::optional<std::string> const near = nearest(unknown, candidates);
+    return {std::move(code), std::move(message),
+            near ? fmt::format("did you mean \"{}\"?", *near) : std::move(other_help),
+            near ? quote_json(*near) : ""};
+}
+
+}  // namespace brokersim::key_tables

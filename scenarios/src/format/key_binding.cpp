@@ -1,0 +1,126 @@
+// Reads and writes the fields of keys, by their type.
+#include "scenarios/src/format/key_binding.h"
+
+#include "scenarios/src/format/targets.h"
+
+#include <fmt/format.h>
+
+namespace brokersim::key_tables {
+
+std::optional<std::int64_t> read_number(Reading& in) {
+    if (!in.row->field) {
+        return in.number(in.key());
+    }
+    std::optional<Distribution> value = in.distribution(in.key());
+    if (!value) {
+        return std::nullopt;
+    }
+    std::int64_t const smallest = value->smallest();
+    if (value->kind() != Distribution::Kind::fixed) {
+        in.drawn->push_back({*in.row->field, std::move(*value)});
+    }
+    return smallest;
+}
+
+void read_field(Reading& in, Distribution& field) {
+    field = in.distribution(in.key()).value_or(field);
+}
+
+void read_field(Reading& in, std::optional<Distribution>& field) {
+    field = in.distribution(in.key());
+}
+
+void read_field(Reading& in, std::string& field) {
+    field = in.text(in.key()).value_or(field);
+}
+
+void read_field(Reading& in, std::vector<std::string>& field) {
+    field = in.texts(in.key());
+}
+
+void read_field(Reading& in, std::optional<Target>& field) {
+    if (const JsonValue* const value = in.value_of(in.key())) {
+        field = read_target(in.findings(), *value, in.pointer(in.key()), *in.topics);
+    }
+}
+
+std::string write_number(const Writing& out, std::int64_t number) {
+    if (out.row->omit == Omit::if_below_range && number < out.row->low) {
+        return "";
+    }
+    for (const DrawnField& one : out.drawn) {
+        if (one.field == out.row->field) {
+            return write_field(out, one.value);
+        }
+    }
+    return write_scalar(*out.row, number);
+}
+
+std::string write_field(const Writing& out, const Distribution& field) {
+    auto const one = [&out](std::int64_t number) { return write_scalar(*out.row, number); };
+    switch (field.kind()) {
+        case Distribution::Kind::fixed:
+            break;
+        case Distribution::Kind::uniform:
+            return fmt::format(R"({{"uniform": [{}, {}]}})", one(field.low()), one(field.high()));
+        case Distribution::Kind::log_uniform:
+            return fmt::format(R"({{"log_uniform": [{}, {}]}})", one(field.low()),
+                               one(field.high()));
+        case Distribution::Kind::exponential:
+            return fmt::format(R"({{"exponential": {{"mean": {}, "max": {}}}}})", one(field.low()),
+                               one(field.high()));
+        case Distribution::Kind::choice: {
+            std::vector<std::string> values;
+            for (std::int64_t const number : field.values()) {
+                values.push_back(one(number));
+            }
+            return field.weights().empty()
+                       ? fmt::format(R"({{"choice": {}}})", as_list(values))
+                       : fmt::format(R"({{"choice": {}, "weights": [{}]}})", as_list(values),
+                                     fmt::join(field.weights(), ", "));
+        }
+    }
+    return one(field.low());
+}
+
+std::string write_field(const Writing& out, const std::string& field) {
+    return field.empty() && !out.row->required ? "" : quote_json(field);
+}
+
+std::string write_field(const Writing& /*out*/, const std::vector<std::string>& field) {
+    std::vector<std::string> items;
+    for (const std::string& text : field) {
+        items.push_back(quote_json(text));
+    }
+    return as_list(items);
+}
+
+std::string write_field(const Writing& /*out*/, const Target& field) {
+    return quote_json(field.text);
+}
+
+void add_member(std::vector<std::string>& members, const Writing& out, const std::string& json) {
+    const KeyOptions& row = *out.row;
+    bool const hashed = out.form == Form::hashed;
+    bool const omits_default =
+        row.omit == Omit::if_default || (row.omit == Omit::default_from_hash && hashed);
+    if (json.empty() || (row.omit == Omit::from_hash && hashed) ||
+        (omits_default && (json == row.fallback || json == quote_json(row.fallback)))) {
+        return;
+    }
+    members.push_back(quote_json(row.key) + ": " + json);
+}
+
+std::string as_object(const std::vector<std::string>& members) {
+    return fmt::format("{{{}}}", fmt::join(members, ", "));
+}
+
+std::string as_list(const std::vector<std::string>& items) {
+    return items.empty() ? "" : fmt::format("[{}]", fmt::join(items, ", "));
+}
+
+std::string as_lines(const std::vector<std::string>& items) {
+    return items.empty() ? "" : fmt::format("[\n    {}]", fmt::join(items, ",\n    "));
+}
+
+}  // namespace brokersim::key_tables

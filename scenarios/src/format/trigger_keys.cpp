@@ -1,0 +1,127 @@
+// The keys of triggers: "when" waits for an event, and "arm" for work in flight.
+#include "broker_core/base/probes.h"
+#include "scenarios/src/format/key_tables.h"
+#include "scenarios/src/format/properties.h"
+#include "scenarios/src/format/writer.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+namespace brokersim::key_tables {
+namespace {
+
+/// In the order of ArmOn.
+constexpr std::array<std::string_view, 11> arm_words = {
+    "io_submit", "io_done",    "write",       "sync",     "group_window", "queued_request",
+    "recovery",  "unsent_ack", "replication", "snapshot", "shutdown"};
+
+void check_awaited_event(Reading& in, Trigger& /*trigger*/) {
+    if (const JsonValue* const event = in.value_of("event")) {
+        check_event(in.findings(), *event, in.pointer("event"));
+    }
+}
+
+void check_event_has_partition(Reading& in, Trigger& trigger) {
+    auto const events = partition_events();
+    if (in.has("partition") && std::ranges::find(events, trigger.event) == events.end()) {
+        in.error("partition", "SCN224",
+                 fmt::format("event {} does not belong to a partition", quote_json(trigger.event)),
+                 fmt::format("events that do: {}", fmt::join(events, " ")));
+    }
+}
+
+void read_work(Reading& in, Trigger& trigger) {
+    std::optional<std::string> const work = in.text("on");
+    if (!work) {
+        return;
+    }
+    if (auto const* const found = std::ranges::find(arm_words, *work); found != arm_words.end()) {
+        trigger.on = from_number<ArmOn>(found - arm_words.begin());
+        return;
+    }
+    in.refuse("on", unknown_word("SCN229", "unknown work in flight " + quote_json(*work), *work,
+                                 candidates_of(arm_words),
+                                 fmt::format("words are {}", fmt::join(arm_words, ", "))));
+}
+
+std::string write_work(const Writing& /*out*/, const Trigger& trigger) {
+    return quote_json(name_of(trigger.on));
+}
+
+// clang-format off
+constexpr Key<Trigger> when_rows[] = {
+    key<&Trigger::event>("event", text,
+        "a probe, or an event of the simulation such as node_down or step_done")
+        .needed().checked_by(check_awaited_event),
+    key<&Trigger::target>("target", target, "broker on which the event happens"),
+    key<Trigger>("partition", text,
+        "partition of the event, as topic/number; only for events that have one")
+        .read_by(read_partition_key).checked_by(check_event_has_partition)
+        .written_by(write_partition_key),
+    key<&Trigger::of>("id", text, "id of the fault, or for step_done of the step"),
+    key<&Trigger::nth>("nth", integer, "which occurrence, from 1")
+        .range(1, 1'000'000'000).or_else("1"),
+    key<&Trigger::not_before>("not_before", duration,
+        "earliest time, from the start of the run phase")
+        .range(0, 24 * hour).or_else("0s").drawn_as(ElementField::not_before),
+    key<&Trigger::not_after>("not_after", duration, "latest time of the event; default: none")
+        .range(0, 24 * hour),
+    key<&Trigger::after>("after", duration, "delay after the event")
+        .range(0, 24 * hour).or_else("0s").drawn_as(ElementField::after),
+};
+
+constexpr Key<Trigger> arm_rows[] = {
+    key<Trigger>("on", text, "work in flight").needed().read_by(read_work).written_by(write_work),
+    key<&Trigger::nth>("nth", integer, "io_submit, io_done: which operation, from 1")
+        .range(1, 1'000'000'000).or_else("1"),
+};
+// clang-format on
+
+}  // namespace
+
+constexpr Table<Trigger> when_keys{"when", when_rows};
+constexpr Table<Trigger> arm_keys{"arm", arm_rows};
+
+void check_event(Findings& findings, const JsonValue& event, const std::string& pointer) {
+    auto const events = world_events();
+    if (!event.is(JsonValue::Kind::string) || broker::probe_named(event.text) ||
+        std::ranges::find(events, event.text) != events.end()) {
+        return;
+    }
+    std::vector<Candidate> candidates = candidates_of(events);
+    for (std::string_view const name : broker::probe_names) {
+        candidates.push_back({name});
+    }
+    findings.add(
+        event.span, pointer,
+        unknown_word("SCN229", "unknown event " + quote_json(event.text), event.text, candidates));
+}
+
+std::optional<Trigger> read_trigger(Reading& in, Arming arming) {
+    std::size_t const before = in.findings().diagnostics.size();
+    Trigger trigger;
+    read_field(in, trigger.at);
+    if (arming == Arming::refused) {
+        in.one_of({"at", "when"}, false);
+    } else if (!in.has("arm")) {
+        in.one_of({"at", "when", "arm"}, false);
+    } else {
+        in.one_of({"when", "arm"}, false);
+        trigger.kind = Trigger::Kind::arm;
+        read_inner(in, "arm", arm_keys, trigger);
+    }
+    if (in.has("when")) {
+        trigger.kind = Trigger::Kind::when;
+        read_inner(in, "when", when_keys, trigger);
+    }
+    return in.findings().diagnostics.size() == before ? std::optional{std::move(trigger)}
+                                                      : std::nullopt;
+}
+
+}  // namespace brokersim::key_tables
+
+std::string_view brokersim::name_of(ArmOn on) {
+    return key_tables::arm_words[static_cast<std::size_t>(on)];
+}
