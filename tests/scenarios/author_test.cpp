@@ -286,7 +286,8 @@ TEST_CASE("doc: the examples of a code trigger that code", "[scenarios]") {
 
 TEST_CASE("doc: every code that the sources report is in the table", "[scenarios]") {
     std::size_t codes = 0;
-    for (const auto& entry : std::filesystem::directory_iterator{BROKERSIM_LIBRARY_DIR "/.."}) {
+    for (const auto& entry :
+         std::filesystem::recursive_directory_iterator{BROKERSIM_LIBRARY_DIR "/../src"}) {
         if (entry.path().extension() != ".cpp") {
             continue;
         }
