@@ -10,7 +10,7 @@
 namespace brokersim {
 namespace {
 
-/// Checks that the first contact of a client is a single broker.
+/// Checks that the target which a client contacts first is a single broker.
 void check_contact(Meaning& m, const Target& target, const std::string& at) {
     switch (target.kind) {
         case TargetKind::node:
@@ -22,7 +22,7 @@ void check_contact(Meaning& m, const Target& target, const std::string& at) {
         case TargetKind::lagging:
         case TargetKind::tiebreaker:
         case TargetKind::former_leader:
-            check_number(m, target, at);
+            check_target_exists(m, target, at);
             return;
         case TargetKind::minority:
         case TargetKind::minority_third:
@@ -85,7 +85,8 @@ void check_topics(Meaning& m) {
         if (!m.good({at})) {
             continue;
         }
-        // Of a drawn number, a run with fewer brokers takes as many as it has.
+        // A run caps a drawn replication factor at its number of brokers, so only a fixed one can
+        // be too large.
         if (topic.replication_factor && topic.replication_factor->largest() > fewest &&
             topic.replication_factor->smallest() == topic.replication_factor->largest()) {
             m.error(factor_at, "SCN201",
@@ -97,7 +98,8 @@ void check_topics(Meaning& m) {
         }
         std::int64_t const copies =
             std::min(fewest, topic.replication_factor ? topic.replication_factor->smallest() : 3);
-        // Of a drawn number, a run with fewer replicas takes as many as it has.
+        // A run caps min_insync_replicas at the replication factor, so only its smallest value must
+        // fit.
         if (topic.min_insync_replicas.smallest() > copies) {
             m.error(at + "/min_insync_replicas", "SCN202",
                     fmt::format("min_insync_replicas {} is larger than the smallest "
@@ -145,7 +147,7 @@ void check_workload(Meaning& m) {
     }
 }
 
-/// Whether the run can last: heartbeats alone are events. heartbeat: the longest interval.
+/// Warns if heartbeats alone exceed run.max_events. heartbeat: the longest interval between two.
 void check_length(Meaning& m, std::int64_t heartbeat) {
     std::uint64_t links = 0;
     for (const TopicSpec& topic : m.scenario.cluster.topics) {
@@ -154,7 +156,7 @@ void check_length(Meaning& m, std::int64_t heartbeat) {
                                         : std::min<std::int64_t>(3, m.fewest_brokers());
         links += static_cast<std::uint64_t>(topic.partitions.smallest() * (copies - 1));
     }
-    // Each is sent and answered.
+    // Each heartbeat causes two events: the request and its reply.
     auto const beats =
         static_cast<std::uint64_t>(m.scenario.run.virtual_time.smallest() / heartbeat);
     std::uint64_t const events = beats * links * 2;
@@ -167,9 +169,9 @@ void check_length(Meaning& m, std::int64_t heartbeat) {
     }
 }
 
-/// Whether a leader can be elected and stay: a vote needs a round trip, a write and a sync within
-/// the election timeout (Raft paper, 5.6), and the timeouts of the voters must differ by more than
-/// a vote request takes (5.2). raft: has the shortest timeout and jitter.
+/// Warns if elections cannot succeed. A vote needs a round trip, a write and a sync within the
+/// election timeout (Raft paper, 5.6), and the timeouts of the voters must differ by more than a
+/// vote request takes (5.2). raft: the shortest timeout and jitter that can be drawn.
 void check_elections(Meaning& m, const broker::RaftTuning& raft) {
     std::int64_t const timeout = raft.election_timeout.nanoseconds();
     std::int64_t const jitter = raft.election_jitter.nanoseconds();

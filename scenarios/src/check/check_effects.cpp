@@ -1,5 +1,5 @@
-// Warns of keys that a run ignores, or does not play as they are written (SCN109). Format 1 accepts
-// them, so they are no errors.
+// Warns of keys that a run ignores or does not follow as written (SCN109). These are warnings, not
+// errors, because released files with such keys must stay valid.
 #include "faults/kinds.h"
 #include "scenarios/src/check/meaning.h"
 #include "scenarios/src/draw/draw_streams.h"
@@ -20,8 +20,9 @@ void warn_of_key(Meaning& m, const std::string& at, std::string message, std::st
     }
 }
 
-/// Whether the file has no base and states every default, as the scenario of a bundle does. The
-/// sample consists of keys that people rarely write together, and that every release has written.
+/// Whether the file is a resolved form, such as the scenario of a bundle: it has no base and states
+/// every default. The test samples keys that authors rarely write together and that the resolved
+/// form of every release contains.
 bool is_resolved(const Meaning& m) {
     constexpr std::array sample = {"payload_content", "first_sequence",   "flavour",
                                    "retry_backoff",   "delivery_timeout", "fetch_bytes",
@@ -65,7 +66,7 @@ void check_setup_effects(Meaning& m) {
     }
 }
 
-/// Whether the fault has a duration, at whose end it starts its brokers.
+/// Whether a fault has a duration, and so restarts its brokers when it ends.
 enum class Restarts : bool { no, yes };
 
 void check_crash_kind(Meaning& m, FaultKind kind, const Element& arguments, Restarts restarts,
@@ -106,14 +107,15 @@ void check_awaited(Meaning& m, const Element& element, const std::string& at) {
     }
 }
 
-/// Warns of `same(ID)` if that fault strikes no brokers of its own.
+/// Warns if the target is `same(ID)` and the fault ID affects no particular brokers.
 void check_same(Meaning& m, const Target& target, const std::string& at) {
     const std::vector<ScriptElement>& script = m.scenario.faults.script;
     auto const other = std::ranges::find(script, target.id, &Element::id);
     if (target.kind != TargetKind::same || other == script.end()) {
         return;
     }
-    // An armed fault takes the brokers of its target when one of them has the work.
+    // An armed fault resolves its target to brokers as soon as one of them has the awaited work in
+    // flight.
     bool const is_armed = other->trigger.kind == Trigger::Kind::arm;
     TargetUse const use = rules_of(other->kind).target;
     if (use == TargetUse::links && other->target.kind == TargetKind::all && !is_armed) {
@@ -141,7 +143,7 @@ void check_target_effect(Meaning& m, FaultKind kind, const Target& target, const
 
 void check_flap(Meaning& m, FaultKind kind, const Element& arguments,
                 const std::vector<DrawnField>& drawn, const std::string& at) {
-    // A range that begins at 0 hardly ever draws it.
+    // A range for `by` that begins at 0 is fine: it hardly ever draws 0.
     auto const by = std::ranges::find(drawn, ElementField::by, &DrawnField::field);
     bool const is_range = by != drawn.end() && by->value.kind() != Distribution::Kind::choice &&
                           by->value.largest() > 0;
@@ -151,7 +153,8 @@ void check_flap(Meaning& m, FaultKind kind, const Element& arguments,
     }
 }
 
-/// For faults that act when they end. ends: whether anything but the heal phase ends this one.
+/// Checks faults that take effect when they end. ends: whether this fault ends before the heal
+/// phase.
 void check_ending(Meaning& m, FaultKind kind, const Element& arguments, bool ends,
                   const std::string& at) {
     bool const has_age = arguments.age > Duration{};
@@ -169,7 +172,7 @@ void check_ending(Meaning& m, FaultKind kind, const Element& arguments, bool end
 void check_image_target(Meaning& m, FaultKind kind, const Target& target, const std::string& at) {
     bool const are_replicas =
         target.kind == TargetKind::followers || target.kind == TargetKind::voters;
-    if (kind == FaultKind::stale_image && (are_replicas || least_down(m, target) > 1)) {
+    if (kind == FaultKind::stale_image && (are_replicas || fewest_matched(m, target) > 1)) {
         warn_of_key(m, at + "/target", "stale_image has no effect on several brokers at once",
                     "use one fault for each broker");
     }
@@ -248,7 +251,7 @@ void check_random_effects(Meaning& m, const RandomFault& fault, const std::strin
         check_image_target(m, fault.kind, target, at);
         check_successor(m, fault.kind, fault.arguments, target, at);
     }
-    // A resolved scenario states the default, which is 1.
+    // The resolved form writes args.probability = 1, so that value gets no warning.
     if (rules_of(fault.kind).placement == Placement::per_message &&
         m.written(at + "/args", "probability") &&
         fault.arguments.probability.parts_per_billion < 1'000'000'000) {
@@ -260,7 +263,8 @@ void check_random_effects(Meaning& m, const RandomFault& fault, const std::strin
     }
     Duration const phase =
         Duration{m.scenario.run.virtual_time.smallest()} - m.scenario.faults.limits.stop_before_end;
-    // Thousands of exponential gaps, each at least the shortest, stay below this mean.
+    // An upper bound on the mean gap between faults. Over thousands of exponential draws, the
+    // average stays below 17/16 of the mean plus the minimum gap.
     const Distribution& every = *fault.every;
     Duration gap = std::max(shortest_fault_gap, Duration{every.largest()});
     if (every.kind() == Distribution::Kind::exponential && fault.kind != FaultKind::create_topic) {

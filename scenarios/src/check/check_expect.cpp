@@ -17,7 +17,7 @@ namespace brokersim {
 namespace {
 
 /// Whether any topic can delete records.
-bool lets_records_go(const Scenario& scenario) {
+bool may_delete_records(const Scenario& scenario) {
     const FaultSpec& faults = scenario.faults;
     auto const deletes = [](FaultKind kind) { return kind == FaultKind::delete_records; };
     return faults.swarm || scenario.tuning.swarm ||
@@ -38,7 +38,7 @@ bool lets_records_go(const Scenario& scenario) {
                        [&](const RandomFault& fault) { return deletes(fault.kind); });
 }
 
-/// The property that people mean by a common word for it.
+/// Returns the property that a common synonym stands for, such as no_duplicates for "exactly_once".
 std::optional<std::string> property_for(std::string_view word) {
     struct CommonWord {
         std::string_view word;
@@ -79,8 +79,9 @@ void check_property(Meaning& m, const std::string& name, const std::string& at, 
          near ? fmt::format("did you mean \"{}\"?", *near) : "", near ? quote_json(*near) : ""});
 }
 
-/// The property whose demands on the workload a rule shares; any other name is returned as it is.
-/// B4 is missing: it bounds the copies of a message also where retries make them legal.
+/// Maps a rule id to the property that needs the same kind of workload, and returns other names
+/// unchanged. B4 is not mapped: it limits the copies of a message even where retries make
+/// duplicates legal.
 std::string_view property_behind(std::string_view name) {
     return name == "B2"                    ? "no_lost_acks"
            : name == "B3"                  ? "no_duplicates"
@@ -90,7 +91,7 @@ std::string_view property_behind(std::string_view name) {
 }
 
 /// Reports properties and rules that this workload can never violate.
-void check_shown(Meaning& m, const std::string& name, const std::string& at) {
+void check_violable(Meaning& m, const std::string& name, const std::string& at) {
     const WorkloadSpec& workload = m.scenario.workload;
     if (!m.good({"/workload"})) {
         return;
@@ -99,7 +100,7 @@ void check_shown(Meaning& m, const std::string& name, const std::string& at) {
     auto const report = [&](std::string code, std::string message, std::string help = "") {
         if (property == name) {
             m.error(at, std::move(code), std::move(message), std::move(help));
-        } else {  // format 1 accepts the id of a rule with every workload
+        } else {  // only a warning, because released files name rule ids with any workload
             m.findings.warn(m.span(at), at, "SCN108", std::move(message), std::move(help));
         }
     };
@@ -116,7 +117,7 @@ void check_shown(Meaning& m, const std::string& name, const std::string& at) {
     } else if (property == "dedup_sound" && never_idempotent) {
         report("SCN212",
                "no producer in this scenario is idempotent, so the broker deduplicates nothing");
-    } else if (property == "retention_sound" && !lets_records_go(m.scenario)) {
+    } else if (property == "retention_sound" && !may_delete_records(m.scenario)) {
         report("SCN212", "no topic in this scenario deletes records");
     }
 }
@@ -171,7 +172,7 @@ void check_expect(Meaning& m) {
     }
     for (std::size_t i = 0; i < expect.holds.size(); ++i) {
         check_property(m, expect.holds[i], pointer_to("/expect/holds", i), false);
-        check_shown(m, expect.holds[i], pointer_to("/expect/holds", i));
+        check_violable(m, expect.holds[i], pointer_to("/expect/holds", i));
     }
     if (expect.kind == ExpectSpec::Kind::violates) {
         check_property(m, expect.violates, "/expect/violates", true);

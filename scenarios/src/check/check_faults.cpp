@@ -47,7 +47,7 @@ void check_fault_id(Meaning& m, const std::string& id, const std::string& at) {
             near ? fmt::format("did you mean \"{}\"?", *near) : "");
 }
 
-/// Whether the events that a fault waits for happen on a broker, which `source` then means.
+/// Whether the events that a fault waits for happen on a broker; the target `source` needs one.
 enum class HasSource : bool { no, yes };
 
 HasSource source_of(std::span<const std::string> events) {
@@ -57,7 +57,7 @@ HasSource source_of(std::span<const std::string> events) {
 
 void check_target(Meaning& m, const Target& target, const std::string& at,
                   HasSource has_source = HasSource::no) {
-    check_number(m, target, at);
+    check_target_exists(m, target, at);
     if (target.kind == TargetKind::source && has_source == HasSource::no) {
         m.error(
             at, "SCN224",
@@ -131,7 +131,7 @@ void check_groups(Meaning& m, const Element& element, const std::string& at) {
 
 }  // namespace
 
-void check_number(Meaning& m, const Target& target, const std::string& at) {
+void check_target_exists(Meaning& m, const Target& target, const std::string& at) {
     if (target.kind == TargetKind::node && m.good({"/cluster/brokers"}) &&
         target.number > m.fewest_brokers()) {
         m.error(at, "SCN204",
@@ -264,7 +264,7 @@ void check_random(Meaning& m) {
     }
 }
 
-std::int64_t least_down(Meaning& m, const Target& target) {
+std::int64_t fewest_matched(Meaning& m, const Target& target) {
     std::int64_t const n = m.fewest_brokers();
     switch (target.kind) {
         case TargetKind::all:
@@ -297,7 +297,7 @@ std::int64_t least_down(Meaning& m, const Target& target) {
     return 0;
 }
 
-/// Whether the damage is permanent: then the fault budget is checked each time it happens.
+/// Whether the damage stays on the disk. The fault budget is checked before each such fault.
 bool lasts_on_disk(FaultKind kind) {
     return is_damage(kind) && kind != FaultKind::read_flip && kind != FaultKind::misdirected_read &&
            kind != FaultKind::stale_read && kind != FaultKind::lost_fsync;
@@ -315,10 +315,10 @@ void check_damage(Meaning& m, const Element& element, const std::string& at) {
         m.error(at + "/args/keeps_identity", "SCN221",
                 "a wiped disk that keeps its identity needs limits.unsafe_wipe");
     }
-    std::int64_t const struck = least_down(m, element.target);
-    bool const everybody =
+    std::int64_t const struck = fewest_matched(m, element.target);
+    bool const all_brokers =
         element.target.kind == TargetKind::all || (struck > 0 && m.most_brokers() == 1);
-    if (everybody && limits.budget == Budget::strict && lasts_on_disk(element.kind)) {
+    if (all_brokers && limits.budget == Budget::strict && lasts_on_disk(element.kind)) {
         m.error(at + "/target", "SCN225",
                 fmt::format("{} on every broker leaves no intact replica", name_of(element.kind)),
                 R"(write "limits": {"budget": "beyond"}, or leave a quorum alone)");
@@ -367,8 +367,9 @@ void check_limits(Meaning& m) {
                     "add the tag \"demonstration\"");
         }
         bool const downs = rules_of(element.kind).downs == Downs::all;
-        bool const everybody = rules_of(element.kind).target == TargetUse::none;
-        std::int64_t const down = everybody ? m.fewest_brokers() : least_down(m, element.target);
+        bool const all_brokers = rules_of(element.kind).target == TargetUse::none;
+        std::int64_t const down =
+            all_brokers ? m.fewest_brokers() : fewest_matched(m, element.target);
         std::string const at = pointer_to("/faults/script", i);
         if (!downs || element.may_miss || !m.good({"/cluster/brokers", at, "/faults/limits"})) {
             continue;

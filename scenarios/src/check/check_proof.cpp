@@ -47,7 +47,7 @@ bool excuses_every_loss(Meaning& m) {
                    element.kind == FaultKind::heal || element.kind == FaultKind::restart;
                return undoes ||
                       (element.kind == FaultKind::crash && element.crash == CrashKind::power &&
-                       least_down(m, element.target) >= quorum);
+                       fewest_matched(m, element.target) >= quorum);
            });
 }
 
@@ -66,8 +66,8 @@ void check_threats(Meaning& m) {
         return;
     }
     for (std::size_t i = 0; i < expect.holds.size(); ++i) {
-        // A group names all checks that every run makes, also in a control run without faults, so
-        // it is allowed.
+        // The groups `safety` and `liveness` are always allowed: every run makes their checks, even
+        // a control run without faults.
         std::optional<std::string_view> const threats = threats_of(expect.holds[i]);
         std::string const at = pointer_to("/expect/holds", i);
         if (!threats || !m.good({at})) {
@@ -82,8 +82,8 @@ void check_threats(Meaning& m) {
             if (row != nullptr && m.scenario.cluster.image.empty()) {
                 m.error(at, "SCN231", std::move(message), std::move(help));
             } else {
-                // Format 1 accepts one of several rules of a property, and cluster.image as a
-                // threat.
+                // Only a warning, so that released files stay valid: they may name one of several
+                // rules of a property, or rely on cluster.image to threaten it.
                 m.findings.warn(m.span(at), at, "SCN108", std::move(message), std::move(help));
             }
         } else if (name == "no_lost_acks" && excuses_every_loss(m)) {
@@ -104,7 +104,7 @@ bool may_change_members(const FaultSpec& faults) {
 }
 
 /// Returns why a target can never match a broker, or "".
-std::string nobody(Meaning& m, const Target& target) {
+std::string why_unmatched(Meaning& m, const Target& target) {
     std::int64_t const most = m.most_brokers();
     const auto& topics = m.scenario.cluster.topics;
     bool const begins_single = std::ranges::all_of(topics, [](const TopicSpec& topic) {
@@ -153,7 +153,7 @@ bool some_broker_goes_down(const Scenario& scenario) {
 }
 
 /// Returns why a kind has no effect in every cluster that this scenario can draw, or "".
-std::string idle_kind(Meaning& m, FaultKind kind, bool groups) {
+std::string why_ineffective(Meaning& m, FaultKind kind, bool groups) {
     bool const between_brokers =
         acts_on_links(kind) && kind != FaultKind::delay && kind != FaultKind::slow_link;
     if (m.most_brokers() == 1 && between_brokers) {
@@ -167,9 +167,9 @@ std::string idle_kind(Meaning& m, FaultKind kind, bool groups) {
 
 void check_element(Meaning& m, const Element& element, const std::string& at) {
     const FaultSpec& faults = m.scenario.faults;
-    std::string why = idle_kind(m, element.kind, element.shape == Shape::groups);
+    std::string why = why_ineffective(m, element.kind, element.shape == Shape::groups);
     if (why.empty()) {
-        why = nobody(m, element.target);
+        why = why_unmatched(m, element.target);
     }
     if (element.kind == FaultKind::restart && !some_broker_goes_down(m.scenario)) {
         why = "no broker in this scenario goes down";
@@ -208,7 +208,7 @@ bool waits_for_itself(const FaultSpec& faults, const RandomFault& fault) {
 void check_random_fault(Meaning& m, const RandomFault& fault, const std::string& at) {
     Duration const end =
         Duration{m.scenario.run.virtual_time.largest()} - m.scenario.faults.limits.stop_before_end;
-    std::string why = idle_kind(m, fault.kind, false);
+    std::string why = why_ineffective(m, fault.kind, false);
     if (fault.enabled.parts_per_billion == 0 && !m.scenario.faults.swarm) {
         why = "\"enabled\" is 0, and faults.swarm is off";
     } else if (fault.enabled.parts_per_billion > 0 && !is_on(fault)) {
@@ -225,8 +225,8 @@ void check_random_fault(Meaning& m, const RandomFault& fault, const std::string&
         why = "the limits never allow it";
     } else if (!fault.targets.empty() && why.empty()) {
         bool const all = std::all_of(fault.targets.begin(), fault.targets.end(),
-                                     [&](const Target& t) { return !nobody(m, t).empty(); });
-        why = all ? nobody(m, fault.targets.front()) : "";
+                                     [&](const Target& t) { return !why_unmatched(m, t).empty(); });
+        why = all ? why_unmatched(m, fault.targets.front()) : "";
     }
     if (!why.empty()) {
         never(m, at, why);

@@ -30,7 +30,7 @@ void check_covers(Meaning& m) {
 
 /// Whether a pinned file belongs to this scenario. Each child of a matrix has its own hash, so
 /// children are not compared.
-bool is_of(const std::string& repro, const Scenario& scenario) {
+bool is_repro_of(const std::string& repro, const Scenario& scenario) {
     if (scenario.name.find('@') != std::string::npos) {
         return true;
     }
@@ -56,7 +56,7 @@ void check_regressions(Meaning& m) {
         if (!is_file(regression.repro)) {
             m.error(at + "/repro", "SCN217", "there is no such file",
                     "the path is relative to this file");
-        } else if (!is_of(regression.repro, m.scenario)) {
+        } else if (!is_repro_of(regression.repro, m.scenario)) {
             m.error(
                 at + "/repro", "SCN217",
                 "the pinned file belongs to another scenario, or to an older version of this one",

@@ -13,7 +13,7 @@ bool contains(const std::vector<std::string>& list, std::string_view word) {
 
 namespace {
 
-/// The steps of a JSON pointer, without indexes into lists.
+/// The keys in a JSON pointer, without the indexes into lists.
 std::vector<std::string_view> keys_in(std::string_view pointer) {
     std::vector<std::string_view> keys;
     while (!pointer.empty()) {
@@ -32,7 +32,7 @@ std::string_view key_in(std::string_view pointer) {
     return keys.empty() ? pointer : keys.back();
 }
 
-/// What to do about an inherited value that does not fit.
+/// Returns the help text for an error in an inherited value: how to override it.
 std::string advice(std::string_view pointer) {
     std::vector<std::string_view> const keys = keys_in(pointer);
     return keys.size() < 2 ? std::string{"write another value in this file"}

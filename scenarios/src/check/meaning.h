@@ -1,4 +1,4 @@
-// What the semantic checks share, and the functions for each subject.
+// The context of the semantic checks, and one function for each part of a scenario.
 #pragma once
 
 #include "scenarios/src/format/findings.h"
@@ -33,14 +33,14 @@ struct Meaning {
 
 bool contains(const std::vector<std::string>& list, std::string_view word);
 
-// SCN109
+// Warnings about keys without effect.
 void check_effects(Meaning& m);
-// SCN201-204, 208, 218, 230, 233
+// Cluster, workload and knobs.
 void check_disks(Meaning& m);
 void check_topics(Meaning& m);
 void check_workload(Meaning& m);
 void check_tuning(Meaning& m);
-// SCN204, 205, 219-224
+// Faults.
 void check_ids(Meaning& m);
 void check_script(Meaning& m);
 void check_random(Meaning& m);
@@ -48,14 +48,15 @@ void check_limits(Meaning& m);
 /// drawn: fields of the trigger that are drawn.
 void check_trigger(Meaning& m, const Trigger& trigger, const std::vector<DrawnField>& drawn,
                    const std::string& at);
-void check_number(Meaning& m, const Target& target, const std::string& at);
+/// Reports a broker or client number that the smallest drawn cluster or workload lacks.
+void check_target_exists(Meaning& m, const Target& target, const std::string& at);
 /// The smallest number of brokers that the target can match; 0 if unknown.
-std::int64_t least_down(Meaning& m, const Target& target);
-// SCN209-212, 216, 229
+std::int64_t fewest_matched(Meaning& m, const Target& target);
+// Expected properties and probes.
 void check_expect(Meaning& m);
-// SCN217, 227
+// Ids in `covers`, and pinned regressions.
 void check_references(Meaning& m);
-// SCN231, 232
+// Properties that cannot fail, and faults that cannot happen.
 void check_proof(Meaning& m);
 
 }  // namespace brokersim

@@ -51,7 +51,7 @@ bool has_range(const KeyRow& row) {
     return false;
 }
 
-/// "integer 1 to 9, default 3, may be drawn"
+/// Describes the values of a key, such as "a whole number, 1 to 9, default 3, may be drawn".
 std::string facts_of(const KeyRow& row) {
     std::string text{describe(row.type)};
     if (!row.words.empty()) {

@@ -21,7 +21,7 @@ constexpr std::array kind_texts = {
 #undef BROKERSIM_FAULT_TEXT
 };
 
-/// Words for things that the format calls otherwise.
+/// A common synonym, and the word that this format uses instead.
 struct OtherWord {
     std::string_view word;
     std::string_view ours;

@@ -312,7 +312,8 @@ std::string rules_of_whole(std::string_view place) {
     return "";
 }
 
-/// Returns what each kind requires: a target, a topology, an argument.
+/// Returns the conditions that require a target, a topology or an argument for certain kinds of
+/// faults.
 std::string kind_needs() {
     std::vector<std::string_view> aimed;
     std::vector<std::string_view> shaped;
@@ -368,7 +369,7 @@ std::string object_of(const std::string& place, Inherits inherits) {
         place == "faults.script[]" ? kind_needs() : "");
 }
 
-/// Returns what a file without `extends` must contain in objects that can be inherited.
+/// Returns the keys that a file without `extends` must contain, and that other files may inherit.
 std::string whole_file() {
     std::vector<std::string> kinds;
     for (const KindRules& rules : kind_rules()) {

@@ -199,7 +199,8 @@ void draw_disks(Draws& draws, const ClusterSpec& cluster, RunConfig& run) {
     }
     std::int64_t slowness = 1;
     if (!mixed) {
-        slowness = run.disks.front().slowness;  // applies to the whole run
+        // All disks are alike, so the times of the run are scaled.
+        slowness = run.disks.front().slowness;
         for (DiskOfBroker& disk : run.disks) {
             disk.slowness = 1;
         }
@@ -274,7 +275,7 @@ void draw_plan(Draws& draws, const Scenario& scenario, RunConfig& run) {
     }
 }
 
-/// Returns the name without the suffix that makes it unique.
+/// Returns a topic name without the suffix "#2" that makes a created topic unique.
 std::string_view plain_name(std::string_view topic) {
     return topic.substr(0, topic.find('#'));
 }

@@ -24,7 +24,8 @@ Target default_target(const RandomFault& fault) {
         case TargetUse::brokers:
             break;
     }
-    // The target of an administrator is the broker that joins or takes over.
+    // The target of an administrative operation is the broker that joins or takes over, not the
+    // source of the event.
     return fault.events.empty() || is_administration(fault.kind)
                ? Target{.kind = TargetKind::one, .text = "one"}
                : Target{.kind = TargetKind::source, .text = "source"};
@@ -185,7 +186,7 @@ void draw_random_fault(Draws& draws, const RandomFault& fault, const FaultPhase&
         element.id = drawn_id(fault.kind, number);
         element.trigger = draw_trigger(streams, fault, now, next, phase);
         if (element.trigger.not_after.value_or(now) < now) {
-            continue;  // its delay would end after the faults do
+            continue;  // its delay would extend past the end of the fault phase
         }
         if (fault.lasts) {
             element.lasts = Duration{fault.lasts->draw(streams.lasts)};

@@ -47,8 +47,8 @@ struct FaultPhase {
     Duration timeout;  // T_e: the longest election timeout that can be drawn
     std::uint32_t brokers = 1;
     bool unsafe_wipe = false;             // whether a wiped disk may keep its identity
-    std::vector<std::string> partitions;  // by dense id: "orders/0"
-    std::vector<std::uint32_t> replicas;  // by dense id: replicas at the start
+    std::vector<std::string> partitions;  // by partition id: "orders/0"
+    std::vector<std::uint32_t> replicas;  // by partition id: replicas at the start
 };
 
 /// Appends the elements of `fault` to the plan, ordered by time.
@@ -69,7 +69,8 @@ void arm_or_place(broker::Random& random, FaultKind kind, Duration at, Trigger& 
 
 /// The id of a drawn element, such as "crash#3" for the third drawn crash.
 std::string drawn_id(FaultKind kind, std::size_t number);
-/// Whether the id is such a one, or that of a fault which a drawn element brings along.
+/// Whether `id` comes from drawn_id(), or belongs to a precondition of such an element, as
+/// "add_voter#1.room" does.
 bool is_drawn_id(std::string_view id);
 
 }  // namespace brokersim

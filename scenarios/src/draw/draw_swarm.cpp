@@ -1,11 +1,12 @@
 // Swarm: each seed draws which classes of faults it has, how severe they are, and when they happen.
 //
 // 5 % of the seeds have no fault (control), 10 % exactly one class (so that a failure has one
-// cause), 10 % all classes; in all others each class has its own probability. Quiet windows of 3-10
-// T_e alternate with chaos windows of 5-20 T_e, and faults start only in chaos windows, so that the
-// run also shows how the cluster recovers. One in ten outages and network partitions lasts 20-100
-// T_e. An enabled class happens at least once, however rare it is, and its preconditions are drawn
-// with it: a broker outside the partition that can join, or a learner to promote.
+// cause), 10 % all classes; in all others each class has its own probability. Times are in T_e, the
+// longest election timeout. Quiet windows of 3-10 T_e alternate with chaos windows of 5-20 T_e, and
+// faults start only in chaos windows, so that the run also shows how the cluster recovers. One in
+// ten outages and network partitions lasts 20-100 T_e. An enabled class happens at least once,
+// however rare it is, and its preconditions are drawn with it: a broker outside the partition that
+// can join, or a learner to promote.
 #include "faults/kinds.h"
 #include "scenarios/src/draw/draw_streams.h"
 #include "scenarios/src/draw/swarm_classes.h"
@@ -143,7 +144,7 @@ void draw_links(ClassStreams& streams, const FaultPhase& phase, Element& element
 }
 
 /// One in four message faults affects only one or two kinds of messages.
-void draw_words(ClassStreams& streams, Element& element) {
+void draw_message_kinds(ClassStreams& streams, Element& element) {
     std::uint32_t const struck = words_struck_by(element.kind);
     if (struck == 0 || streams.only.below(4) != 0) {
         return;
@@ -154,10 +155,11 @@ void draw_words(ClassStreams& streams, Element& element) {
     }
 }
 
-/// Shapes that need a larger cluster, or that rarely cause a failure.
+/// One in four network partitions gets a shape that needs a larger cluster or rarely causes a
+/// failure.
 void draw_rare_shape(ClassStreams& streams, const FaultPhase& phase, Element& element) {
     constexpr std::uint32_t ring_needs = 5;
-    constexpr std::uint32_t bridge_needs = 4;  // 3 would do, but would change pinned seeds
+    constexpr std::uint32_t bridge_needs = 4;  // 3 suffice, but stored seeds would draw other plans
     constexpr std::array shapes = {Shape::minority_third, Shape::bridge, Shape::majorities_ring};
     std::size_t const possible = phase.brokers >= ring_needs     ? 3
                                  : phase.brokers >= bridge_needs ? 2
@@ -189,12 +191,14 @@ void draw_work(ClassStreams& streams, Element& element) {
     bool const waits =
         rules_of(element.kind).waits == Waits::mostly && element.trigger.kind == Trigger::Kind::arm;
     if (waits && streams.work.below(3) == 0) {
-        bool const anybody = element.target.kind == TargetKind::one;
-        element.trigger.on = works[streams.work.below(anybody ? works.size() : works.size() - 2)];
+        bool const any_broker = element.target.kind == TargetKind::one;
+        element.trigger.on =
+            works[streams.work.below(any_broker ? works.size() : works.size() - 2)];
     }
 }
 
-/// Draws a fault that lasts a whole chaos window; its intensity has a uniform logarithm.
+/// Draws the probability and delay of a message fault, both log-uniform. Such a fault lasts a whole
+/// chaos window.
 void draw_message_class(ClassStreams& streams, FaultKind kind, const FaultPhase& phase,
                         Element& element) {
     std::int64_t const parts = streams.intensity.log_uniform(1'000'000, 100'000'000);
@@ -222,7 +226,7 @@ void draw_details(ClassStreams& streams, const SwarmClass& row, const FaultPhase
                   Element& element) {
     const KindRules& rules = rules_of(row.kind);
     if (is_administration(row.kind)) {
-        // Its target is drawn from the possible ones when it happens.
+        // The broker is drawn when the fault fires, from those that are eligible then.
         element.target = word(TargetKind::one, "one");
         if (rules.target != TargetUse::brokers) {
             element.target = word(TargetKind::all, "all");
@@ -252,11 +256,11 @@ void draw_details(ClassStreams& streams, const SwarmClass& row, const FaultPhase
     if (rules.topology) {
         draw_rare_shape(streams, phase, element);
     }
-    draw_words(streams, element);
+    draw_message_kinds(streams, element);
     draw_work(streams, element);
 }
 
-/// Draws the partition that an operation of an administrator is about.
+/// Draws the partition of an administrative operation, sets it in `element`, and returns its id.
 std::size_t draw_partition(broker::Random& random, const FaultPhase& phase, Element& element) {
     std::size_t const partition = random.below(phase.partitions.size());
     element.partition = static_cast<std::uint32_t>(partition);
@@ -264,7 +268,8 @@ std::size_t draw_partition(broker::Random& random, const FaultPhase& phase, Elem
     return partition;
 }
 
-/// A fault that prepares `element`.
+/// Returns a fault that creates the precondition of `element`, `before` earlier. what: the suffix
+/// of its id.
 Element fault_before(FaultKind kind, std::string_view what, const Element& element,
                      Duration before) {
     Element fault;
@@ -309,10 +314,11 @@ void draw_members(ClassStreams& streams, const FaultPhase& phase, Element& eleme
     }
 }
 
-/// Two in three of these operations meet a leader that was cut off: it returns with entries that no
-/// other broker has, either after records were deleted in its absence, or to be made leader again.
-void draw_absence(ClassStreams& streams, const FaultPhase& phase, Element& element,
-                  std::vector<Element>& plan) {
+/// Two in three leadership transfers and record deletions follow a network partition that isolates
+/// the leader. It returns with entries that no other broker has: either records were deleted in its
+/// absence, or leadership is transferred back to it.
+void draw_isolated_leader(ClassStreams& streams, const FaultPhase& phase, Element& element,
+                          std::vector<Element>& plan) {
     bool const again = element.kind == FaultKind::transfer_leader;
     if ((!again && element.kind != FaultKind::delete_records) || phase.brokers < 3 ||
         streams.absence.below(3) == 0) {
@@ -366,12 +372,12 @@ void draw_class(Draws& draws, const SwarmClass& row, const std::vector<Window>& 
             element.trigger.at = window.begin;
             element.lasts = window.end - window.begin;
             draw_links(streams, phase, element);
-            draw_words(streams, element);
+            draw_message_kinds(streams, element);
             plan.push_back(std::move(element));
         }
         return;
     }
-    // From half to twice the mean in the table, with a uniform logarithm.
+    // The mean gap is log-uniform between half and twice the value in the table of classes.
     std::int64_t const scale = streams.intensity.log_uniform(50, 200);
     Duration const mean = tenths(phase.timeout, row.every) * scale / 100;
     draws.remember(at + "/every", write_duration(mean.nanoseconds()));
@@ -382,7 +388,7 @@ void draw_class(Draws& draws, const SwarmClass& row, const std::vector<Window>& 
         draw_details(streams, row, phase, element);
         draw_members(streams, phase, element, plan);
         draw_other_topic(streams, phase, element, plan);
-        draw_absence(streams, phase, element, plan);
+        draw_isolated_leader(streams, phase, element, plan);
         plan.push_back(std::move(element));
     };
     for (const Window& window : windows) {
@@ -398,7 +404,8 @@ void draw_class(Draws& draws, const SwarmClass& row, const std::vector<Window>& 
     }
     if (number == 0) {
         const Window& window = windows[streams.once.below(windows.size())];
-        // Early in the window, because its effects take time.
+        // The class must fire at least once: in the first half of a window, because its effects
+        // take time.
         Duration const span = (window.end - window.begin) / 2;
         strike(window.begin + streams.once.between(Duration{}, span));
     }
@@ -424,7 +431,7 @@ void draw_swarm_faults(Draws& draws, const std::vector<RandomFault>& replaced,
             draw_class(draws, classes[i], windows, phase, drawn);
         }
     }
-    // Some classes also draw faults of other kinds that prepare their own.
+    // A class may have added faults of a replaced kind as preconditions; those are dropped, too.
     std::erase_if(drawn, [&](const Element& element) { return is_replaced(element.kind); });
     std::move(drawn.begin(), drawn.end(), std::back_inserter(plan));
 }

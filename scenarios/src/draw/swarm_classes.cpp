@@ -1,5 +1,4 @@
-// The table of fault classes of the swarm, and how their arguments are drawn: usually ordinary
-// values.
+// The table of the fault classes of a swarm, and the functions that draw their arguments.
 #include "scenarios/src/draw/swarm_classes.h"
 
 #include <algorithm>
@@ -65,7 +64,7 @@ void clock_back(Random& random, const FaultPhase&, Element& element) {
 
 void drift(Random& random, const FaultPhase&, Element& element) {
     std::int64_t const way = sign(random);
-    // Every clock is wrong by up to 200 ppm anyway; a fault is larger.
+    // By default every clock drifts by up to 200 ppm, so a fault must drift more.
     element.ppm = static_cast<std::int32_t>(way * random.log_uniform(1'000, 50'000));
 }
 
@@ -81,7 +80,7 @@ void partition(Random& random, const FaultPhase& phase, Element& element) {
                                    Shape::minority, Shape::majority, Shape::halves};
     bool const even = phase.brokers % 2 == 0;
     element.shape = shapes[random.below(even ? shapes.size() : shapes.size() - 1)];
-    // Most network partitions block both directions; each one-way partition is a case of its own.
+    // Half of the network partitions block both directions, a quarter each only one.
     std::uint64_t const way = random.below(4);
     element.direction = way < 2 ? Direction::both : static_cast<Direction>(way - 1);
 }
@@ -127,14 +126,14 @@ void disk_full(Random& random, const FaultPhase& phase, Element& element) {
     element.full_at = static_cast<FullAt>(random.below(5));
 }
 
-/// Half of the damage is permanent.
+/// Half of these faults get no duration, so their damage is permanent.
 void lasting(Random& random, const FaultPhase&, Element& element) {
     if (coin(random)) {
         element.lasts.reset();
     }
 }
 
-/// And half of it affects a broker that keeps running.
+/// Draws as lasting() does; in half of the cases the broker also keeps running.
 void damage(Random& random, const FaultPhase& phase, Element& element) {
     lasting(random, phase, element);
     element.while_up = coin(random);
@@ -145,11 +144,11 @@ void wrong_reading(Random& random, const FaultPhase&, Element& element) {
 }
 
 void lost_fsync(Random& random, const FaultPhase&, Element& element) {
-    element.then_power =
-        random.below(4) != 0;  // otherwise an independent power loss must reveal it
+    // Without then_power, only an unrelated power loss reveals the lost syncs.
+    element.then_power = random.below(4) != 0;
 }
 
-/// Draws a new identity, unless the limits allow the old one.
+/// The wiped disk keeps its identity in half of the cases, if limits.unsafe_wipe allows that.
 void wipe(Random& random, const FaultPhase& phase, Element& element) {
     element.keeps_identity = coin(random) && phase.unsafe_wipe;
 }

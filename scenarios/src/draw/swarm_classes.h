@@ -15,10 +15,10 @@ using DrawArguments = void (*)(broker::Random&, const FaultPhase&, Element&);
 
 struct SwarmClass {
     FaultKind kind;
-    std::uint32_t on_percent;
+    std::uint32_t on_percent;  // probability that a seed enables the class
     // Mean intervals and durations in tenths of T_e, the longest election timeout that can be
     // drawn.
-    std::int64_t every;  // 0: it lasts for whole chaos windows
+    std::int64_t every;  // 0: the fault lasts for whole chaos windows
     std::int64_t shortest;
     std::int64_t longest;
     bool long_outages = false;  // one in ten lasts 20-100 T_e

@@ -79,7 +79,7 @@ constexpr std::array traps = {
             "the response to a batch is lost, and the retry reaches a new leader"},
 };
 
-constexpr int lessons = 36;  // of the incident: I-01 to I-36
+constexpr int lessons = 36;  // the lessons of the incident have the ids I-01 to I-36
 
 bool is_lesson(std::string_view id) {
     for (int i = 1; i <= lessons; ++i) {

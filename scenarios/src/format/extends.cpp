@@ -47,8 +47,9 @@ bool same(const JsonValue& a, const JsonValue& b) {
     });
 }
 
-/// Whether a later base of a list brings back the value of a shared ancestor, which an earlier base
-/// had changed. A file has a lower number than its bases, and those of a list ascend.
+/// Whether a later entry of `extends` restores the value of a shared ancestor that an earlier entry
+/// had overridden. Files are numbered as they are read: a file before its bases, and bases from
+/// left to right.
 bool reverts(const Findings& findings, const JsonMember& earlier, const JsonMember& later) {
     auto const file = findings.files.begin() + later.key_span.file;
     return earlier.key_span.file < later.key_span.file &&
@@ -131,7 +132,8 @@ bool is_inside(const fs::path& path, const fs::path& folder) {
     return folder.empty() || (!relative.empty() && *relative.begin() != "..");
 }
 
-/// Whether `extends` may mean a scenario of the library: "base-three-brokers".
+/// Whether an entry of `extends` can be the name of a library scenario, such as
+/// "base-three-brokers", rather than a path.
 bool is_name(const std::string& text) {
     return !text.empty() && text.find_first_of("/.@") == std::string::npos;
 }
@@ -197,7 +199,8 @@ public:
     }
 
 private:
-    /// Accepts comments in every file; warns at the first one if its name promises plain JSON.
+    /// Accepts comments in every file, but warns at the first one if the file name promises plain
+    /// JSON.
     JsonDocument read(const std::string& path, std::uint32_t file) {
         const SourceFile& source = findings_.files[file];
         JsonDocument document = read_json(source, file, true);

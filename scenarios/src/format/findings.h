@@ -31,7 +31,7 @@ public:
     [[nodiscard]] bool full() const { return diagnostics.size() >= 500; }
     /// Whether an error was reported for the value at `pointer` or for a value inside it.
     [[nodiscard]] bool broken(std::string_view pointer) const;
-    /// "note: WHAT is at file:line:column"
+    /// Returns the text "note: <what> is at file:line:column".
     [[nodiscard]] std::string place(std::string_view what, const Span& span) const;
 
 private:

@@ -54,10 +54,10 @@ inline constexpr char type_tag = 0;
 
 /// An object that is being read, with the context that its keys need.
 struct Reading : ObjectReader {
-    const std::vector<TopicSpec>* topics = nullptr;  // those read so far
-    std::vector<DrawnField>* drawn = nullptr;        // of the enclosing fault or step
-    const KindRules* rules = nullptr;                // of the enclosing fault; nullptr: unknown
-    const KeyOptions* row = nullptr;                 // the current key
+    const std::vector<TopicSpec>* topics = nullptr;  // the topics read so far
+    std::vector<DrawnField>* drawn = nullptr;  // receives the distributions of a fault or step
+    const KindRules* rules = nullptr;          // the kind of the enclosing fault, if known
+    const KeyOptions* row = nullptr;           // the current key
 
     [[nodiscard]] std::string_view key() const { return row->key; }
     [[nodiscard]] Reading inner(ObjectReader reader) const {
@@ -69,7 +69,7 @@ struct Reading : ObjectReader {
 struct Writing {
     Form form = Form::resolved;
     const Scenario* scenario = nullptr;  // nullptr for a single fault
-    std::span<const DrawnField> drawn;   // of the enclosing fault or step
+    std::span<const DrawnField> drawn;   // the distributions of the enclosing fault or step
     const KeyOptions* row = nullptr;     // the current key
 };
 
@@ -122,8 +122,8 @@ struct Table {
 
 // Reading and writing a field, by its type. A missing or wrong value leaves the field unchanged.
 
-/// The number of the current key. For a distribution, returns its smallest value and adds it to
-/// `in.drawn`.
+/// Returns the value of the current key as a number. For a distribution, returns its smallest value
+/// and adds the distribution to `in.drawn`.
 std::optional<std::int64_t> read_number(Reading& in);
 void read_field(Reading& in, Distribution& field);
 void read_field(Reading& in, std::optional<Distribution>& field);
@@ -199,7 +199,7 @@ void read_inner(Reading& in, std::string_view name, const Table<Spec>& table, Sp
 /// Appends `"key": json` for the current key, unless `json` is empty or the row omits it.
 void add_member(std::vector<std::string>& members, const Writing& out, const std::string& json);
 std::string as_object(const std::vector<std::string>& members);
-/// Both return "" for an empty list.
+/// Write a JSON list on one line, or with one item per line. Both return "" for an empty list.
 std::string as_list(const std::vector<std::string>& items);
 std::string as_lines(const std::vector<std::string>& items);
 

@@ -37,7 +37,7 @@ bool is_scenario(const fs::path& path) {
     return !begin || describe(kind_of(begin->text)).empty();
 }
 
-/// A broken link counts, so that the parser reports it.
+/// Whether the entry is a regular file or a broken link; the parser reports the latter.
 bool may_be_file(const fs::directory_entry& entry) {
     std::error_code error;
     return entry.is_regular_file(error) || error;
@@ -45,7 +45,8 @@ bool may_be_file(const fs::directory_entry& entry) {
 
 enum class UnreadableFolder : std::uint8_t { skip, refuse };
 
-/// name: opens only the files of that name.
+/// Returns the sorted paths of the scenarios below `roots`. With `name`, opens only files of that
+/// name.
 std::vector<std::string> scenarios_below(const std::vector<std::string>& roots,
                                          std::optional<std::string_view> name,
                                          UnreadableFolder unreadable = UnreadableFolder::skip) {
@@ -67,7 +68,8 @@ std::vector<std::string> scenarios_below(const std::vector<std::string>& roots,
     return paths;
 }
 
-/// Whether the scenarios are those that belong to the program, not those of the working directory.
+/// Whether the library is the one that came with the program, because the working directory has
+/// none.
 bool uses_shared() {
     static bool const uses = [] {
         std::error_code ignored;

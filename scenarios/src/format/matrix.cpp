@@ -14,7 +14,7 @@ namespace {
 
 struct Axis {
     std::string pointer;
-    std::string key;  // in the names of the children
+    std::string key;  // names this axis in the suffix of a child
     const JsonValue* values = nullptr;
 };
 
@@ -125,8 +125,8 @@ std::string text_of(const JsonValue& value) {
     return value.is(JsonValue::Kind::boolean) ? (value.boolean ? "true" : "false") : value.text;
 }
 
-/// Uses the whole path for axes whose last keys are equal.
-void tell_apart(std::vector<Axis>& axes) {
+/// Names axes by their whole path if their last keys are equal.
+void disambiguate(std::vector<Axis>& axes) {
     std::vector<bool> clashes(axes.size(), false);
     for (std::size_t i = 0; i < axes.size(); ++i) {
         for (std::size_t j = 0; j < axes.size(); ++j) {
@@ -177,7 +177,7 @@ std::vector<MatrixChild> read_matrix(Findings& findings, const JsonValue& root) 
     if (!good || axes.empty()) {
         return {};
     }
-    tell_apart(axes);
+    disambiguate(axes);
     std::vector<MatrixChild> children(count);
     for (std::size_t i = 0; i < count; ++i) {
         std::size_t block = count;

@@ -237,7 +237,8 @@ bool ObjectReader::one_of(const std::vector<std::string_view>& keys, bool none) 
         }
     }
     if (present.size() > 1) {
-        // Files are numbered in the order in which they were read; the scenario itself is first.
+        // Of two conflicting keys, the one in the later file is inherited: files are numbered as
+        // they are read, and the scenario itself is first.
         bool const second_inherited = span(present[1]).file > span(present[0]).file;
         bool const inherited = span(present[1]).file != span(present[0]).file;
         std::string_view const own = second_inherited ? present[0] : present[1];

@@ -21,8 +21,9 @@ namespace brokersim {
 
 class ObjectReader {
 public:
-    /// value: if it is not an object, that is reported (SCN012) and it is read as empty; nullptr is
-    /// read as empty. place: in the table of keys. `findings` must outlive the reader.
+    /// value: nullptr is read as an empty object; so is any other non-object, after error SCN012.
+    /// place: the path of the object in the key table, such as "cluster.disk". not_required:
+    /// required keys whose absence the caller reports. `findings` must outlive the reader.
     ObjectReader(Findings& findings, const JsonValue* value, std::string pointer,
                  std::string_view place, std::vector<std::string_view> not_required = {});
 
@@ -36,7 +37,8 @@ public:
     /// The position of the value of `key`, or of the object if the key is absent.
     [[nodiscard]] Span span(std::string_view key) const;
 
-    /// The number of a key; nullopt if the key is absent or its value is wrong (reported).
+    /// The value of a key as a number; nullopt if the key is absent or its value is wrong
+    /// (reported).
     std::optional<std::int64_t> number(std::string_view key);
     /// The value of a key that allows a distribution; nullopt as for number().
     std::optional<Distribution> distribution(std::string_view key);

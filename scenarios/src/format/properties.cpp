@@ -167,8 +167,8 @@ bool is_invariant(std::string_view id) {
 }
 
 std::optional<std::string_view> threats_of(std::string_view name) {
-    // Unlike the rest of recovery_sound, these need no restart: a leader that sends a snapshot or
-    // truncates a follower's log suffices.
+    // Unlike the other rules of recovery_sound, these two can fail without a restart: a leader that
+    // sends a snapshot or truncates a follower's log suffices.
     if (name == "R22" || name == "R25") {
         return "";
     }

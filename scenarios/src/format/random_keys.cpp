@@ -6,7 +6,7 @@
 namespace brokersim::key_tables {
 namespace {
 
-constexpr std::int64_t any_direction = 3;  // the number of the word "any"
+constexpr std::int64_t any_direction = 3;  // the index of "any" among the words of "direction"
 
 /// Calls `read` for the value of the current key, or for each item if the value is a list.
 template <class Read>

@@ -10,7 +10,7 @@
 namespace brokersim::key_tables {
 namespace {
 
-constexpr std::int64_t automatic = -1;  // the number of "auto"
+constexpr std::int64_t automatic = -1;  // read_scalar() returns this for "auto"
 
 void read_settle(Reading& in, RunSpec& run) {
     if (std::int64_t const settle = read_number(in).value_or(automatic); settle != automatic) {

@@ -48,8 +48,8 @@ struct Decimal {
     std::string_view rest;
 };
 
-/// Applies and removes an exponent at the begin of the rest, as programs print very small and very
-/// large numbers. Returns false if it is too large to matter to any key.
+/// Applies an exponent such as "e-5" at the start of `number.rest`, and removes it there. Returns
+/// false if the exponent is too large for any key.
 bool apply_exponent(Decimal& number) {
     std::string_view text = number.rest;
     if (text.empty() || (text[0] != 'e' && text[0] != 'E')) {
@@ -102,7 +102,7 @@ std::optional<Decimal> split_decimal(std::string_view text) {
     return apply_exponent(made) ? std::optional{made} : std::nullopt;
 }
 
-/// What programs print of a binary fraction: 0.30000000000000004 is 0.3.
+/// Whether floating-point noise is rounded away, so that 0.30000000000000004 is read as 0.3.
 enum class Noise : std::uint8_t { refused, rounded };
 
 /// Returns digits x factor / 10^places, or nullopt if that is not an integer or is too large.
@@ -165,7 +165,7 @@ Outcome read_duration(const KeyRow& row, const JsonValue& value) {
     if (value.is(JsonValue::Kind::number)) {
         std::optional<Decimal> const number = split_decimal(value.text);
         bool const is_plain = number && number->rest.empty();
-        // Seconds are a guess, which `scenario check --fix` names when it writes it.
+        // The replacement guesses seconds; `scenario check --fix` prints the value that it writes.
         std::string const fixed = is_plain ? quote_json(value.text + "s") : "";
         return wrong("SCN017", "a duration needs a unit",
                      is_plain ? fmt::format("write {} or \"{}ms\"", fixed, value.text)
@@ -288,7 +288,7 @@ Outcome read_rate(const KeyRow& row, const JsonValue& value) {
         return wrong("SCN012", fmt::format("{} is not a rate", quote_json(value.text)),
                      "write \"200/s\" or \"30/m\"");
     }
-    // Per 1000 s; a rate per minute is rounded down.
+    // The result is in messages per 1000 s; a rate per minute is rounded down.
     std::optional<std::int64_t> const per = whole(*decimal, 1'000'000);
     if (!per) {
         return wrong("SCN014", "the rate is too large or has too many decimals");
@@ -296,9 +296,10 @@ Outcome read_rate(const KeyRow& row, const JsonValue& value) {
     return in_range(row, decimal->rest == "/s" ? *per / 1'000 : *per / 60'000);
 }
 
-/// The word for what other programs call `text`; without one, `text`.
+/// Translates the spelling of other programs to the word of this format; returns any other text
+/// unchanged.
 std::string_view own_word(const KeyRow& row, std::string_view text) {
-    return row.key == "acks" && text == "-1" ? "all" : text;  // of Kafka's producers
+    return row.key == "acks" && text == "-1" ? "all" : text;  // Kafka's acks=-1
 }
 
 Outcome read_word(const KeyRow& row, const JsonValue& value) {

@@ -1,4 +1,4 @@
-// Compares the resolved form with the written tree.
+// Finds the origin of each value by walking the resolved form and the merged source tree together.
 #include "scenarios/src/load/origin.h"
 
 #include "scenarios/src/format/extends.h"

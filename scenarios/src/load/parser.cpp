@@ -31,7 +31,7 @@ Scenario read_scenario(Findings& findings, const JsonValue& root, const std::str
     return scenario;
 }
 
-/// Several children of a matrix may share a mistake; keeps it once.
+/// Removes duplicates, which arise when several children of a matrix share a mistake.
 void drop_repeated(std::vector<Diagnostic>& sorted) {
     sorted.erase(std::unique(sorted.begin(), sorted.end(),
                              [](const Diagnostic& a, const Diagnostic& b) {

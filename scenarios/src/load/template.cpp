@@ -13,14 +13,16 @@
 namespace brokersim {
 namespace {
 
-/// A fault that waits for a sync needs a later message.
+/// Whether producers still send after one second. A fault that waits for a sync from then on needs
+/// that.
 bool sends_for_over_a_second(const WorkloadSpec& workload) {
     constexpr std::int64_t milli = 1000;
     return workload.steps.empty() &&
            (workload.messages.smallest() - 1) * milli > workload.rate_mhz.largest();
 }
 
-/// Deletes the keys of the base's expectation that do not go with `holds`.
+/// Returns members such as `"voids": null`, which delete the inherited keys of "expect" that
+/// conflict with "holds".
 std::string deleted_expectation(const Scenario& from) {
     if (from.expect.kind == ExpectSpec::Kind::holds) {
         return "";

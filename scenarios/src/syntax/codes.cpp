@@ -1,4 +1,4 @@
-// The table of codes.
+// The table of diagnostic codes (SCN001 and so on), with their explanations and examples.
 #include "scenarios/src/syntax/codes.h"
 
 #include <algorithm>

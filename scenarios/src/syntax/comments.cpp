@@ -1,4 +1,5 @@
-// Finds the comments in one pass over the text, and their places in one pass over the tree.
+// Finds the comments of a file in one pass over its text, and attaches them to values in one pass
+// over its tree.
 #include "scenarios/src/syntax/comments.h"
 
 #include <algorithm>

@@ -162,7 +162,8 @@ public:
         JsonMistake const first = explain_json(text_, at, what);
         add_mistake(first, coded ? "SCN004" : "SCN001");
         if (first.at < text_.size() && (static_cast<unsigned char>(text_[first.at]) & 0x80U) != 0) {
-            // One foreign character seldom comes alone, and all can be replaced at once.
+            // Typographic quotes and the like seldom come alone: reporting all of them lets `--fix`
+            // replace them at once.
             for (const JsonMistake& other : foreign_characters(text_)) {
                 if (other.at > first.at && document.errors.size() < mistakes_max) {
                     add_mistake(other, "SCN001");
@@ -176,7 +177,7 @@ public:
     JsonDocument document;
 
     void finish(bool complete) {
-        // The library treats a NUL as the end of the text, even if more follows.
+        // nlohmann treats a NUL as the end of the text, even if more follows.
         std::size_t const nul = text_.find('\0');
         if (complete && nul != std::string_view::npos) {
             document.errors.push_back({positions_.span(nul, nul + 1), "SCN001",

@@ -25,7 +25,8 @@ std::string plain(std::string_view word) {
     return made;
 }
 
-/// May return any larger number once the distance exceeds `most`.
+/// The edit distance of two words, with case and punctuation. Once it exceeds `most`, returns any
+/// number above `most`.
 std::size_t distance_as_written(std::string_view a, std::string_view b,
                                 std::size_t most = SIZE_MAX) {
     std::vector<std::size_t> before(b.size() + 1);
@@ -63,7 +64,7 @@ std::optional<std::string> nearest(std::string_view word,
     if (word.size() > longest_word) {
         return std::nullopt;
     }
-    // One number is no misspelling of another.
+    // A number is never taken for a misspelling of another number.
     bool const is_number = !word.empty() && word.find_first_not_of("+-.0123456789") == word.npos;
     std::string const plain_word = plain(word);
     std::size_t const length = plain_word.size();
