@@ -14,7 +14,8 @@
 
 namespace brokersim {
 
-/// A partition that remembers so many expired producers forgets none: no run has more of them.
+/// Upper bound on the producer ids of a run. A partition that remembers this many expired producers
+/// never forgets one.
 inline constexpr std::uint32_t producers_of_a_run_max = 1000;
 
 struct ProducerConfig {
@@ -22,24 +23,25 @@ struct ProducerConfig {
     bool idempotent = true;
     std::uint32_t batch_records = 1;  // maximum records per batch
     std::uint32_t max_in_flight = 5;
-    std::uint32_t partitions_per_request = 1;  // at most
+    std::uint32_t partitions_per_request = 1;  // maximum partitions in a produce request
     std::int32_t first_sequence = 0;
     ProducerFlavour flavour = ProducerFlavour::careful;
     Timestamps timestamps = Timestamps::now;
     Distribution record_age;  // drawn for each record
     Compression compression = Compression::none;
     PayloadContent payload_content = PayloadContent::random;
-    Duration pause_for;  // now and then; 0: never
+    Duration pause_for;  // length of the pause after one message in 8; 0: no pauses
     Duration linger;
     Duration retry_backoff;
     std::uint32_t retry_attempts = INT32_MAX;
-    std::uint64_t retry_budget = 0;  // bytes of retries that may store a copy; 0: no limit
+    /// Bytes that may be resent at the risk of a duplicate; 0: no limit.
+    std::uint64_t retry_budget = 0;
     Duration request_timeout;
-    Duration ack_timeout;  // for which brokers may wait for replicas; 0: as long as the producer
+    Duration ack_timeout;  // how long brokers may wait for replicas; 0: request_timeout
     Duration delivery_timeout;
 
-    /// The timeout in a produce request. Kafka's own producer lets brokers wait as long as it waits
-    /// itself, librdkafka's a shorter time.
+    /// The timeout field of a produce request. Kafka's Java producer sends its own request timeout
+    /// there; librdkafka sends a shorter one.
     [[nodiscard]] Duration broker_timeout() const {
         return ack_timeout != Duration{} && ack_timeout < request_timeout ? ack_timeout
                                                                           : request_timeout;
@@ -61,8 +63,8 @@ struct NodeStart {
 };
 
 struct NodeClock {
-    Duration offset;             // of the wall clock
-    std::int32_t drift_ppm = 0;  // of wall and monotonic clock alike
+    Duration offset;             // how far the wall clock is ahead of the true time
+    std::int32_t drift_ppm = 0;  // applies to the wall clock and the monotonic clock alike
 };
 
 struct DiskOfBroker {
@@ -75,8 +77,8 @@ struct DiskOfBroker {
 
 struct RunConfig {
     std::uint64_t seed = 0;
-    /// Names the messages and disks. These names change compressed sizes and the order of members,
-    /// so only the seed decides them: an equivalent scenario must give the same run.
+    /// Part of the ids of messages and disks. These ids change compressed sizes and the order of
+    /// members, so only the seed decides it: an equivalent scenario must give the same run.
     std::uint64_t run_id = 0;
     std::uint32_t brokers = 3;
     std::vector<broker::TopicConfig> topics;
@@ -90,17 +92,17 @@ struct RunConfig {
     Distribution disk_write;
     Distribution disk_sync;
     std::optional<Distribution> disk_read;  // none: as a write, and no time in recovery
-    std::vector<DiskOfBroker> disks;        // by broker - 1
+    std::vector<DiskOfBroker> disks;        // index: broker number - 1
     Distribution payload;
 
-    std::vector<NodeClock> clocks;  // by broker - 1
+    std::vector<NodeClock> clocks;  // index: broker number - 1
     std::vector<NodeStart> starts;  // ascending by time; every broker once
 
     std::vector<ProducerConfig> producers;
     std::uint32_t consumers = 1;
     std::int32_t fetch_bytes = 1 << 18;  // bytes per partition that a consumer fetches at once
-    std::int32_t fetch_min_bytes = 1;    // for which a fetch waits
-    std::uint32_t partitions_per_request = 1;  // in a fetch, at most
+    std::int32_t fetch_min_bytes = 1;    // a fetch waits at the broker for this many bytes
+    std::uint32_t partitions_per_request = 1;  // maximum partitions in a fetch request
     Duration reread_after;                     // 0: consumers never start over
     Duration lookup_every;                     // 0: no client looks up offsets
     std::vector<StepConfig> steps;  // at least one: a continuous stream is one step at time 0
@@ -126,12 +128,12 @@ struct RunConfig {
 /// removing a key changes no other draw.
 RunConfig draw_run(const Scenario& scenario, std::uint64_t seed);
 
-/// Random faults for the cluster and the workload of `seed`, as another seed would draw them. They
-/// create no topics, because those are part of the cluster.
+/// Returns the random faults that the seed `other` draws for the cluster and workload of `seed`.
+/// None of them creates or deletes a topic, because topics are part of the cluster.
 std::vector<Element> draw_other_faults(const Scenario& scenario, std::uint64_t seed,
                                        std::uint64_t other);
 
-/// Whether the start of a partition's records may move.
+/// Whether retention or a fault may delete records, and so advance a log start offset.
 bool deletes_records(const RunConfig& config);
 
 }  // namespace brokersim

@@ -1,7 +1,8 @@
 // The table of all keys: where each is allowed, its type, range, default and meaning.
 //
-// The parser, range checks, suggestions and the editor schema all use this table, so they always
-// agree. A place is an object of the format, written as a key path: "cluster.topics[]".
+// The parser, the writer, suggestions, the documentation and the editor schema all use this table,
+// so they always agree. Its rows stand in the files *_keys.cpp; key_binding.h explains them. A
+// place is an object of the format, written as a key path: "cluster.topics[]".
 #pragma once
 
 #include <cstdint>
@@ -23,7 +24,7 @@ enum class ValueType : std::uint8_t {
     auto_or_duration,  // "auto": -1
     size,              // "64KiB": bytes
     probability,       // 0.02: parts per billion
-    rate,              // "200/s": per 1000 s
+    rate,              // "200/s": messages per 1000 s
     seed,              // "0x9e37": a string, because 64 bits do not survive JSON tools
     target,            // "leader(orders/0)"
     object,
@@ -40,7 +41,7 @@ struct KeyRow {
     std::string_view fallback;  // the default, as written in a file; empty: none
     bool distribution = false;  // a distribution is allowed
     bool required = false;
-    std::string_view text;  // what it means, for people
+    std::string_view text;  // the meaning of the key, for the documentation
 };
 
 /// All rows, in the order in which `scenario fmt` writes the keys; the rows of one place are

@@ -7,11 +7,11 @@
 
 namespace brokersim {
 
-/// Folders in which a scenario is found by its name: those of the checkout or, if the program is
-/// installed and runs elsewhere, the folder `scenarios` of the user and those of the program.
+/// The folders that are searched for a scenario name: those of the checkout. An installed program
+/// outside a checkout searches the user's folder `scenarios` and the installed folders.
 const std::vector<std::string>& library_roots();
 
-/// Folder of the library alone.
+/// The folder of the scenario library, without the regressions.
 std::string library_folder();
 
 /// Folder in which users write their scenarios.

@@ -1,4 +1,4 @@
-// What a scenario can expect: properties, the check ids behind them, anomalies, probes and notes.
+// The names that "expect" accepts: properties, their check ids, anomalies, probes and notes.
 #pragma once
 
 #include <optional>

@@ -2,7 +2,7 @@
 //
 // Keys and units are those of the file format (`brokersim scenario doc`); durations are
 // nanoseconds, sizes bytes, probabilities parts per billion. A Distribution is drawn once per run
-// unless noted.
+// unless noted. For a key that takes a word, the Distribution holds the index of the word.
 #pragma once
 
 #include "broker_core/base/tuning.h"
@@ -20,7 +20,7 @@
 
 namespace brokersim {
 
-/// A field of an element, or of a step's trigger, that can be a distribution.
+/// A field of a fault, or of a step's trigger, that a file can give as a distribution.
 enum class ElementField : std::uint8_t { at, not_before, after, lasts, grace, by, factor };
 
 /// The path of the field within its element: "for", "when/after", "args/by".
@@ -47,26 +47,27 @@ struct TopicSpec {
 
 struct ClusterSpec {
     Distribution brokers = Distribution::fixed(3);
-    Distribution durability = Distribution::fixed(0);  // words as broker::Durability
+    Distribution durability = Distribution::fixed(0);  // a broker::Durability
     Distribution strict_unknown_producer = Distribution::fixed(1);
     std::vector<TopicSpec> topics = {TopicSpec{}};
     // Drawn per message.
     Distribution latency = Distribution::uniform(200'000, 1'000'000);
     Distribution client_latency = Distribution::uniform(100'000, 500'000);
-    Distribution queue_capacity = Distribution::fixed(0);  // between two brokers; 0: no limit
+    Distribution queue_capacity = Distribution::fixed(0);  // datagrams per link; 0: no limit
     // Drawn per operation.
     Distribution disk_write = Distribution::uniform(20'000, 200'000);
     Distribution disk_sync = Distribution::exponential(2'000'000, 200'000'000);
-    std::optional<Distribution> disk_read;                // none: as disk_write; 0 in recovery
+    /// If absent, a read takes as long as a write, and no time during recovery.
+    std::optional<Distribution> disk_read;
     Distribution disk_sector = Distribution::fixed(0);    // 0: 512 bytes, 1: 4 KiB
-    Distribution disk_profile = Distribution::fixed(0);   // words as DiskProfile
+    Distribution disk_profile = Distribution::fixed(0);   // a DiskProfile
     Distribution disk_capacity = Distribution::fixed(0);  // bytes; 0: from the profile
-    Distribution disk_mixed = Distribution::fixed(0);     // 1: drawn for each broker
+    Distribution disk_mixed = Distribution::fixed(0);     // 1: each broker draws its own disk
     // Drawn per broker. Clock rates always differ: equal rates would hide split votes.
     Distribution clock_offset = Distribution::uniform(-1'000'000, 1'000'000);
     Distribution clock_drift_ppm = Distribution::uniform(-200, 200);
-    bool start_any_order = false;                         // else ascending
-    Distribution start_stagger = Distribution::fixed(0);  // between two starts
+    bool start_any_order = false;                         // false: brokers start in ascending order
+    Distribution start_stagger = Distribution::fixed(0);  // time between the starts of two brokers
     std::string image;                         // path; format 1 keeps the key, but it has no effect
     std::optional<Distribution> disk_reserve;  // bytes; none: 0
 };
@@ -77,11 +78,11 @@ enum class ProducerAcks : std::uint8_t { none, leader, all };
 struct StepSpec {
     std::string id;
     std::optional<Duration> at;   // from the start of the run phase
-    std::optional<Trigger> when;  // or on an event
+    std::optional<Trigger> when;  // instead of `at`: starts on an event
     Distribution messages = Distribution::fixed(1);
-    std::int64_t rate_mhz = 0;      // messages per 1000 s; 0: as the workload
+    std::int64_t rate_mhz = 0;      // messages per 1000 s; 0: the rate of the workload
     std::optional<Target> via;      // the broker contacted first
-    std::vector<DrawnField> drawn;  // of its trigger
+    std::vector<DrawnField> drawn;  // fields of the trigger that are distributions
 };
 
 /// The content of message values after their id.
@@ -95,22 +96,22 @@ enum class PayloadContent : std::uint8_t {
 /// it with the same id, epoch and sequence number. After the producer gives up the batch, no later
 /// batch may use that sequence number.
 enum class ProducerFlavour : std::uint8_t {
-    careful,       // then takes a new producer id; "default" in files
+    careful,       // after giving up, takes a new producer id; "default" in files
     naive_bump,    // retries at once under a new epoch, so brokers cannot recognise the batch
-    bump,          // then raises its epoch, as Kafka clients do since 2.5
-    implicit_ack,  // as bump, and takes an ack for that of all earlier batches, as librdkafka does
+    bump,          // after giving up, raises its epoch, as Kafka clients do since 2.5
+    implicit_ack,  // as bump; an ack also confirms all earlier batches, as in librdkafka
 };
 
-/// What the clock of a producer shows, which stamps its records.
+/// The clock with which a producer stamps its records.
 enum class Timestamps : std::uint8_t {
     now,           // the true time in milliseconds, as Kafka's format has it
-    seconds,       // the true time in another unit
-    microseconds,  // likewise
+    seconds,       // the true time, wrongly in seconds
+    microseconds,  // the true time, wrongly in microseconds
     ahead,         // two days ahead
     past,          // ten years ago; negative, as the clock of a run begins at 0
     skewed,        // 1.5 s ahead: about as long as the timeouts and limits of a run
     days_ahead,    // thirty days ahead: more milliseconds than a signed 32-bit integer holds
-    log_append,    // the true time, in batches marked LogAppendTime: records share the latest
+    log_append,    // the true time; batches are marked LogAppendTime and have one timestamp
 };
 
 /// The codec of a producer's batches, in the order of their numbers in Kafka's record format.
@@ -119,23 +120,23 @@ enum class Compression : std::uint8_t { none, gzip, snappy, lz4, zstd };
 struct WorkloadSpec {
     Distribution producers = Distribution::fixed(1);
     Distribution consumers = Distribution::fixed(1);
-    // Drawn per producer; words as ProducerAcks.
+    // Drawn per producer; acks holds a ProducerAcks.
     Distribution acks = Distribution::fixed(2);
     Distribution idempotent = Distribution::fixed(1);
     Distribution messages = Distribution::fixed(100);       // of all producers together
     Distribution rate_mhz = Distribution::fixed(100'000);   // messages per 1000 s, together
     Distribution payload = Distribution::fixed(100);        // bytes of a value, per message
-    Distribution payload_content = Distribution::fixed(0);  // words as PayloadContent
+    Distribution payload_content = Distribution::fixed(0);  // a PayloadContent
     Distribution batch_records = Distribution::fixed(1);    // maximum records per batch
     Distribution linger = Distribution::fixed(0);
     Distribution max_in_flight = Distribution::fixed(5);
     Distribution partitions_per_request = Distribution::fixed(1);
     Distribution first_sequence = Distribution::fixed(0);
-    Distribution flavour = Distribution::fixed(0);      // per producer; words as ProducerFlavour
-    Distribution timestamps = Distribution::fixed(0);   // per producer; words as Timestamps
-    Distribution record_age = Distribution::fixed(0);   // per record; at the time of its batch
-    Distribution compression = Distribution::fixed(0);  // per producer; words as Compression
-    Distribution pause_for = Distribution::fixed(0);    // per producer; 0: it never pauses
+    Distribution flavour = Distribution::fixed(0);      // per producer; a ProducerFlavour
+    Distribution timestamps = Distribution::fixed(0);   // per producer; a Timestamps value
+    Distribution record_age = Distribution::fixed(0);   // per record: age when batched
+    Distribution compression = Distribution::fixed(0);  // per producer; a Compression
+    Distribution pause_for = Distribution::fixed(0);    // per producer; 0: no pauses
     Distribution retry_backoff = Distribution::fixed(100'000'000);
     Distribution retry_attempts = Distribution::fixed(INT32_MAX);
     Distribution retry_budget = Distribution::fixed(0);  // bytes per producer; 0: no limit
@@ -147,8 +148,8 @@ struct WorkloadSpec {
     Distribution reread_after = Distribution::fixed(0);  // 0: consumers never start over
     Distribution lookup_every = Distribution::fixed(0);  // 0: no client looks up offsets
     std::optional<Target> read_via;                      // the broker consumers contact first
-    std::optional<std::int64_t> reader_stops_at;         // demonstrations only
-    std::vector<StepSpec> steps;                         // instead of one stream
+    std::optional<std::int64_t> reader_stops_at;         // consumers stop after this many records
+    std::vector<StepSpec> steps;                         // bursts; empty: one continuous stream
 };
 
 /// Knobs of the broker, each fixed or drawn; all others have their default.
@@ -164,21 +165,21 @@ struct TuningSpec {
 /// Random faults of one kind.
 struct RandomFault {
     FaultKind kind = FaultKind::crash;
-    Probability enabled{1'000'000'000};  // that a seed has this kind
-    std::optional<Distribution> every;   // between two of them; message faults: none
+    Probability enabled{1'000'000'000};  // probability that a seed has this kind
+    std::optional<Distribution> every;   // time between two faults; none for message faults
     Probability probability;             // per message, for drop, duplicate, reorder
     std::optional<Distribution> lasts;
-    std::vector<Target> targets;  // one is drawn
-    std::vector<Shape> shapes;    // partition: one is drawn
+    std::vector<Target> targets;  // each fault draws one target
+    std::vector<Shape> shapes;    // each network partition draws one shape
     Direction direction = Direction::both;
-    bool any_direction = false;         // drawn
-    Element arguments;                  // crash, grace, by, factor, point
-    std::vector<DrawnField> drawn;      // of the arguments, at each use
-    std::vector<std::string> events;    // each fault waits for one of them, drawn
-    std::optional<Distribution> after;  // its delay after that event
+    bool any_direction = false;         // each fault draws its direction
+    Element arguments;                  // holds the values of "args" and "only"
+    std::vector<DrawnField> drawn;      // arguments that each fault draws anew
+    std::vector<std::string> events;    // each fault draws one event and waits for it
+    std::optional<Distribution> after;  // delay between that event and the fault
 };
 
-/// An element of a script. Fields that are distributions have their smallest value until drawn.
+/// A scripted fault. A field given as a distribution holds its smallest value until a run draws it.
 struct ScriptElement : Element {
     ScriptElement() = default;
     // Implicit, so that a drawn plan can be written as a script.
@@ -195,18 +196,18 @@ struct FaultLimits {
     Budget budget = Budget::strict;
     bool keep_quorum = false;  // at most a minority down or cut off at a time
     std::optional<std::int64_t> max_down;
-    std::optional<std::int64_t> max_damaged;  // brokers at a time, whatever the budget
+    std::optional<std::int64_t> max_damaged;  // brokers with disk damage, whatever the budget
     bool unsafe_wipe = false;                 // a wiped disk may keep its identity
     Duration stop_before_end;
 };
 
-/// What heals when the faults end. core: only a drawn set of brokers with a quorum of every
-/// partition heals; all others stay as they are.
+/// The brokers that heal when the fault phase ends. core: only a drawn set of brokers with a quorum
+/// of every partition; all others stay as they are.
 enum class HealMode : std::uint8_t { all, core };
 
 struct FaultSpec {
     std::vector<ScriptElement> script;
-    bool swarm = false;  // draws kinds and intensities; `random` replaces them
+    bool swarm = false;  // draws kinds and intensities, except for the kinds in `random`
     std::vector<RandomFault> random;
     Distribution heal = Distribution::fixed(0);  // HealMode
     FaultLimits limits;
@@ -236,7 +237,7 @@ struct ExpectSpec {
     std::vector<std::string> holds;  // properties or groups that this scenario tests
     std::string violates;            // a property, an invariant id or an anomaly code
     std::uint64_t in_seeds_at_least_ppb = 1'000'000'000;
-    std::uint64_t in_seeds_of = 0;  // seeds without --seeds; 0: run.seeds
+    std::uint64_t in_seeds_of = 0;  // number of seeds, unless --seeds is given; 0: run.seeds
     VoidReason voids = VoidReason::none;
     std::vector<std::string> reaches;    // probes that every run must reach
     std::vector<std::string> sometimes;  // probes or judge notes that one seed must reach
@@ -246,7 +247,7 @@ struct ExpectSpec {
 struct Regression {
     std::uint64_t seed = 0;
     std::string violated;   // property, check id or anomaly; empty: unknown
-    std::string signature;  // as printed at the time
+    std::string signature;  // the failure's signature, as printed when it was found
     std::string commit;
     std::string issue;
     std::string found;  // date
@@ -254,11 +255,11 @@ struct Regression {
 };
 
 struct Scenario {
-    std::string name;  // of a child of a matrix: name@acks=1,brokers=3
+    std::string name;  // a child of a matrix has a suffix: name@acks=1,brokers=3
     std::string why;
     std::vector<std::string> tags;
     std::vector<std::string> covers;
-    std::string path;  // of the file it came from
+    std::string path;  // the file that the scenario was read from
     ClusterSpec cluster;
     WorkloadSpec workload;
     TuningSpec tuning;

@@ -15,8 +15,8 @@ namespace brokersim {
 std::optional<Target> read_target(Findings& findings, const JsonValue& value,
                                   const std::string& pointer, const std::vector<TopicSpec>& topics);
 
-/// Returns the dense id of "topic/number". Reports SCN203 and returns nullopt if there is no such
-/// partition.
+/// Returns the id of the partition "topic/number"; partitions are numbered over all topics, in
+/// order. Reports SCN203 and returns nullopt if there is no such partition.
 std::optional<std::uint32_t> read_partition(Findings& findings, const JsonValue& value,
                                             const std::string& pointer,
                                             const std::vector<TopicSpec>& topics);

@@ -48,7 +48,7 @@ public:
     /// The smallest and the largest value that can be drawn.
     [[nodiscard]] std::int64_t smallest() const;
     [[nodiscard]] std::int64_t largest() const;
-    // The arguments it was made from, to write it again.
+    // The parameters of the distribution, for writing it to a file.
     [[nodiscard]] std::int64_t low() const { return low_; }    // exponential: the mean
     [[nodiscard]] std::int64_t high() const { return high_; }  // exponential: the largest
     [[nodiscard]] const std::vector<std::int64_t>& values() const { return values_; }

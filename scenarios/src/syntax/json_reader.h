@@ -48,7 +48,7 @@ struct JsonMember {
     JsonValue value;
 };
 
-/// "an object", "a string", ..: for messages.
+/// Names a kind for messages: "an object", "a string" and so on.
 std::string_view describe(JsonValue::Kind kind);
 
 /// A file in memory.

@@ -10,7 +10,7 @@ namespace brokersim {
 
 struct Candidate {
     std::string_view word;
-    bool preferred = false;  // preferred in a tie, as a required key that is missing
+    bool preferred = false;  // wins a tie; set for a required key that is missing
 };
 
 /// The number of insertions, deletions, replacements and swaps of adjacent letters between two
