@@ -36,7 +36,7 @@
 
 #include "broker_core/protocol/produce.h"
 #include "reports/history/history.h"
-#include "scenarios/src/draw/run_config.h"
+#include "scenarios/src/format/run_config.h"
 #include "sim/clients/client.h"
 #include "sim/clients/producer_pauses.h"
 #include "sim/clients/recorder.h"

@@ -8,7 +8,7 @@
 #include "broker_core/base/fifo.h"
 #include "broker_core/base/time.h"
 #include "reports/history/history.h"
-#include "scenarios/src/draw/run_config.h"
+#include "scenarios/src/format/run_config.h"
 #include "sim/clients/recorder.h"
 
 #include <cstdint>

@@ -7,7 +7,7 @@
 
 #include "broker_core/base/fifo.h"
 #include "broker_core/env/instant.h"
-#include "scenarios/src/draw/run_config.h"
+#include "scenarios/src/format/run_config.h"
 
 #include <cstdint>
 

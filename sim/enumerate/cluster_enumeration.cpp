@@ -3,7 +3,7 @@
 
 #include "broker_core/base/check.h"
 #include "broker_core/base/hash.h"
-#include "scenarios/src/draw/run_config.h"
+#include "scenarios/src/format/run_config.h"
 
 #include <fmt/core.h>
 

@@ -6,7 +6,7 @@
 // Compaction happens at the scenario's snapshot threshold.
 #pragma once
 
-#include "scenarios/src/draw/run_config.h"
+#include "scenarios/src/format/run_config.h"
 #include "sim/devices/virtual_disk.h"
 #include "sim/engine/run_watch.h"
 #include "sim/enumerate/io_trace.h"

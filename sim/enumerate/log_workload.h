@@ -1,7 +1,7 @@
 // The workload of a recorded log: the scenario's batches, and the latencies of its disk.
 #pragma once
 
-#include "scenarios/src/draw/run_config.h"
+#include "scenarios/src/format/run_config.h"
 #include "sim/devices/virtual_disk.h"
 #include "sim/enumerate/io_trace.h"
 

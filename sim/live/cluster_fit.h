@@ -1,7 +1,7 @@
 // Adapts a run's configuration to an existing cluster.
 #pragma once
 
-#include "scenarios/src/draw/run_config.h"
+#include "scenarios/src/format/run_config.h"
 
 #include <cstdint>
 #include <string>

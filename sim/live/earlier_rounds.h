@@ -5,7 +5,7 @@
 // before it.
 #pragma once
 
-#include "scenarios/src/draw/run_config.h"
+#include "scenarios/src/format/run_config.h"
 #include "sim/clients/payload.h"
 #include "sim/oracle/invariants/violation.h"
 

@@ -1,7 +1,7 @@
 // Whether a scenario is about a failover: another broker takes over from a leader.
 #pragma once
 
-#include "scenarios/src/draw/run_config.h"
+#include "scenarios/src/format/run_config.h"
 
 #include <cstdint>
 #include <vector>

@@ -1,7 +1,7 @@
 // Observations: what the clients of a live run saw, in the order in which they saw it.
 #pragma once
 
-#include "scenarios/src/draw/run_config.h"
+#include "scenarios/src/format/run_config.h"
 #include "sim/clients/recorder.h"
 #include "sim/live/earlier_rounds.h"
 #include "sim/live/live_hosts.h"

@@ -1,7 +1,7 @@
 // Adapts a scenario to real machines, and lists the parts that only a simulation can play.
 #pragma once
 
-#include "scenarios/src/draw/run_config.h"
+#include "scenarios/src/format/run_config.h"
 #include "scenarios/src/format/scenario.h"
 
 #include <string>

@@ -1,7 +1,7 @@
 // Slows a run down, for brokers whose timeouts are longer than those of simulated ones.
 #pragma once
 
-#include "scenarios/src/draw/run_config.h"
+#include "scenarios/src/format/run_config.h"
 
 namespace brokersim {
 

@@ -6,7 +6,7 @@
 // log is. Of the final logs only the last entries are written.
 #pragma once
 
-#include "scenarios/src/draw/run_config.h"
+#include "scenarios/src/format/run_config.h"
 #include "sim/clients/recorder.h"
 #include "sim/oracle/invariants/send_invariants.h"
 #include "sim/oracle/loss_ledger.h"

@@ -8,7 +8,7 @@
 #include "reports/judge/finding.h"
 #include "reports/judge/trust.h"
 #include "reports/results/results.h"
-#include "scenarios/src/draw/run_config.h"
+#include "scenarios/src/format/run_config.h"
 #include "sim/engine/trace.h"
 #include "sim/oracle/invariants/rule.h"
 #include "sim/oracle/invariants/violation.h"

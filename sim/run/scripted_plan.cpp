@@ -1,7 +1,7 @@
 // Rewrites drawn faults and drawn values as explicit parts of a scenario.
 #include "sim/run/scripted_plan.h"
 
-#include "scenarios/src/draw/run_config.h"
+#include "scenarios/src/format/run_config.h"
 #include "scenarios/src/format/writer.h"
 #include "scenarios/src/load/parser.h"
 

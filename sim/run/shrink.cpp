@@ -1,7 +1,7 @@
 // The order of reductions, coarse to fine.
 #include "sim/run/shrink.h"
 
-#include "scenarios/src/draw/run_config.h"
+#include "scenarios/src/format/run_config.h"
 #include "sim/run/candidate.h"
 #include "sim/run/scripted_plan.h"
 #include "sim/run/shrink_search.h"

@@ -2,7 +2,7 @@
 #include "sim/run/shrink_time.h"
 
 #include "faults/kinds.h"
-#include "scenarios/src/draw/run_config.h"
+#include "scenarios/src/format/run_config.h"
 #include "sim/run/shrink_search.h"
 
 #include <algorithm>

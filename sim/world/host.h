@@ -4,7 +4,7 @@
 
 #include "broker_core/base/random.h"
 #include "broker_core/broker/node.h"
-#include "scenarios/src/draw/run_config.h"
+#include "scenarios/src/format/run_config.h"
 #include "sim/devices/virtual_disk.h"
 #include "sim/engine/holds.h"
 #include "sim/engine/host_clock.h"

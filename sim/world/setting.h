@@ -2,7 +2,7 @@
 #pragma once
 
 #include "broker_core/broker/topics.h"
-#include "scenarios/src/draw/run_config.h"
+#include "scenarios/src/format/run_config.h"
 #include "sim/clients/recorder.h"
 #include "sim/devices/virtual_network.h"
 #include "sim/engine/scheduler.h"

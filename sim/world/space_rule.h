@@ -6,7 +6,7 @@
 // cluster has settled.
 #pragma once
 
-#include "scenarios/src/draw/run_config.h"
+#include "scenarios/src/format/run_config.h"
 #include "sim/oracle/disk_truth.h"
 #include "sim/oracle/invariants/violation.h"
 #include "sim/world/host.h"

@@ -80,10 +80,7 @@ FORWARDING = {
 FORWARDING_TEST = "tests/sim/run/released_headers_test.cpp"
 
 # A scenario describes its topics with the type that the broker takes: plain data over base/ids.h.
-ALLOWED_FILES = {(f"scenarios/src/{folder}", "broker_core/broker/topics.h")
-                 for folder in ("format", "draw")}
-# The rows of the key table name fields of RunConfig, which is plain data over format/scenario.h.
-ALLOWED_FILES.add(("scenarios/src/format", "scenarios/src/draw/run_config.h"))
+ALLOWED_FILES = {("scenarios/src/format", "broker_core/broker/topics.h")}
 
 
 def folder_of(path):

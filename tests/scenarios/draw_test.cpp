@@ -1,7 +1,7 @@
 // Draws: the same everywhere, and unmoved by keys that have nothing to do with them.
 #include "broker_core/base/hash.h"
-#include "scenarios/src/draw/run_config.h"
 #include "scenarios/src/format/knobs.h"
+#include "scenarios/src/format/run_config.h"
 #include "scenarios/src/format/writer.h"
 #include "tests/scenarios/document.h"
 

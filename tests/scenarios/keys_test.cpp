@@ -2,7 +2,7 @@
 #include "scenarios/src/format/keys.h"
 
 #include "faults/kinds.h"
-#include "scenarios/src/draw/run_config.h"
+#include "scenarios/src/format/run_config.h"
 #include "scenarios/src/format/scalar.h"
 #include "scenarios/src/format/writer.h"
 #include "tests/scenarios/document.h"

@@ -1,8 +1,8 @@
 // The library: every file is right, small, and says the same when written again.
 #include "scenarios/src/format/library.h"
 
-#include "scenarios/src/draw/run_config.h"
 #include "scenarios/src/format/catalogue.h"
+#include "scenarios/src/format/run_config.h"
 #include "scenarios/src/format/writer.h"
 #include "tests/scenarios/document.h"
 

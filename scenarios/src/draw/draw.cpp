@@ -2,9 +2,9 @@
 #include "broker_core/base/hash.h"
 #include "faults/kinds.h"
 #include "scenarios/src/draw/draw_streams.h"
-#include "scenarios/src/draw/run_config.h"
 #include "scenarios/src/format/key_tables.h"
 #include "scenarios/src/format/knobs.h"
+#include "scenarios/src/format/run_config.h"
 #include "scenarios/src/format/scalar.h"
 
 #include <fmt/format.h>

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "broker_core/base/random.h"
-#include "scenarios/src/draw/run_config.h"
 #include "scenarios/src/format/keys.h"
+#include "scenarios/src/format/run_config.h"
 
 #include <cstdint>
 #include <string>

@@ -1,7 +1,7 @@
 // The keys of the cluster: brokers, topics, network, disks, clocks and the first start.
-#include "scenarios/src/draw/run_config.h"
 #include "scenarios/src/format/extends.h"
 #include "scenarios/src/format/key_tables.h"
+#include "scenarios/src/format/run_config.h"
 
 #include <algorithm>
 

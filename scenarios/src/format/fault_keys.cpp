@@ -1,6 +1,6 @@
 // The keys of "faults" and of its limits, and the parts that scripted and random faults share.
-#include "scenarios/src/draw/run_config.h"
 #include "scenarios/src/format/key_tables.h"
+#include "scenarios/src/format/run_config.h"
 
 #include <fmt/format.h>
 

@@ -1,7 +1,7 @@
 // The keys of run, expect and regressions.
-#include "scenarios/src/draw/run_config.h"
 #include "scenarios/src/format/extends.h"
 #include "scenarios/src/format/key_tables.h"
+#include "scenarios/src/format/run_config.h"
 
 #include <fmt/format.h>
 

@@ -1,6 +1,6 @@
 // The keys of the workload and of its steps.
-#include "scenarios/src/draw/run_config.h"
 #include "scenarios/src/format/key_tables.h"
+#include "scenarios/src/format/run_config.h"
 
 namespace brokersim::key_tables {
 namespace {

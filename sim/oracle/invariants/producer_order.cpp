@@ -1,7 +1,7 @@
 // The order of one producer's batches along the committed log.
 #include "sim/oracle/invariants/producer_order.h"
 
-#include "scenarios/src/draw/run_config.h"
+#include "scenarios/src/format/run_config.h"
 #include "sim/oracle/search_from_end.h"
 
 #include <fmt/core.h>
