@@ -5,15 +5,12 @@
 #include "reports/results/merge.h"
 #include "scenarios/src/format/properties.h"
 #include "sim/planted/mutant.h"
-#include "sim/process/cpu_limit.h"
-#include "sim/process/exit_code.h"
 #include "sim/process/own_executable.h"
 #include "sim/process/wall_clock.h"
 
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <csignal>
 
 namespace brokersim {
 namespace {
@@ -78,27 +75,21 @@ std::optional<Driver::Job> Driver::next_job() {
 
 bool Driver::send(Slot& slot) {
     const reports::CampaignScenario& scenario = manifest_.scenarios[slot.job->plan.scenario];
-    std::string const executable = executable_for(scenario);
-    bool const again = slot.job->first.has_value();
-    bool const fits = slot.process.running() && slot.process.executable() == executable && !again;
-    auto const environment =
-        again ? WorkerProcess::Environment::other_world : WorkerProcess::Environment::same;
-    if (!fits && !slot.process.start(executable, options_.memory_mib, environment)) {
-        no_process_ = true;
-        return false;
+    WorkerOptions worker{options_.memory_mib, options_.seed_timeout_ns};
+    if (slot.job->first) {
+        worker.environment = WorkerOptions::Environment::perturbed;
     }
     std::uint64_t const end = slot.job->plan.first_k + slot.job->plan.seeds;
-    slot.begun = false;
-    slot.clock.start(slot.process);
-    // If the worker has exited, reading its output shows it.
-    slot.process.tell(limit_line(options_.seed_timeout_ns));
     std::uint64_t const list_k =
         plan_.first_chunk_of(slot.job->plan.scenario) * reports::seeds_per_chunk;
     std::string const verb =
         plan_.is_listed(slot.next_k) ? fmt::format("listed {}", list_k) : "run";
-    slot.process.tell(fmt::format("{} {} {} {} {}", verb, manifest_.campaign_seed, slot.next_k,
-                                  end - slot.next_k, scenario.path));
-    return true;
+    bool const is_sent =
+        slot.process.ask(executable_for(scenario), worker,
+                         fmt::format("{} {} {} {} {}", verb, manifest_.campaign_seed, slot.next_k,
+                                     end - slot.next_k, scenario.path));
+    no_process_ = no_process_ || !is_sent;
+    return is_sent;
 }
 
 bool Driver::assign(Slot& slot, Job job) {
@@ -120,21 +111,11 @@ void Driver::write(const std::string& line) {
 }
 
 void Driver::on_line(Slot& slot, const std::string& line) {
-    if (!slot.job) {
-        return;
-    }
-    if (line.starts_with("@ ")) {
-        slot.begun = true;
-        slot.clock.start(slot.process);
+    if (!slot.job || line.starts_with("@ ")) {
         return;
     }
     if (line == "done") {
         finish(slot);
-        return;
-    }
-    if (std::optional<RunPlace> const place = hang_in(line)) {
-        slot.process.stop();
-        on_lost_seed(slot, "L5", "hang.wall_limit", place->hang_text());
         return;
     }
     reports::ResultLine const result = reports::parse_result_line(line);
@@ -169,8 +150,6 @@ void Driver::take(Slot& slot, const reports::SeedResult& seed) {
         slot.seeds.push_back(seed);
     }
     slot.next_k = seed.k + 1;
-    slot.begun = false;
-    slot.clock.start(slot.process);
     if (counts_seeds(slot)) {
         ++state_.seeds;
         state_.virtual_ns += seed.virtual_ns;
@@ -206,7 +185,7 @@ void Driver::finish(Slot& slot) {
         }
         ++state_.rechecked;
         write(reports::to_json(recheck));
-        slot.process.stop();  // its environment differs, see WorkerProcess::Environment
+        slot.process.stop();  // its environment differs, see WorkerOptions::Environment
         return;
     }
     bool const known = options_.done.contains(chunk.chunk);
@@ -235,8 +214,11 @@ void Driver::finish(Slot& slot) {
     }
 }
 
-void Driver::on_lost_seed(Slot& slot, const std::string& violated, const std::string& what,
-                          const std::string& summary) {
+void Driver::on_worker_end(Slot& slot, const WorkerEnd& end) {
+    if (end.kind == WorkerEnd::Kind::trouble) {
+        on_trouble(slot, end.text);
+        return;
+    }
     const reports::CampaignScenario& scenario = manifest_.scenarios[slot.job->plan.scenario];
     reports::SeedResult seed;
     seed.scenario = scenario.name;
@@ -246,10 +228,10 @@ void Driver::on_lost_seed(Slot& slot, const std::string& violated, const std::st
     seed.seed = plan_.seed_at(slot.next_k);
     seed.listed = plan_.is_listed(slot.next_k);
     seed.verdict = "fail";
-    seed.violated = {violated};
-    seed.signature = reports::unseen_signature(scenario.mutant, violated, what);
-    seed.summary = summary;
-    seed.expected = expects(scenario, violated);
+    seed.violated = {end.rule()};
+    seed.signature = reports::unseen_signature(scenario.mutant, end.rule(), end.cause);
+    seed.summary = end.text;
+    seed.expected = expects(scenario, end.rule());
     slot.lost = true;
     take(slot, seed);
     // For a second run, the lost seed is already the difference. One finding of a planted bug is
@@ -263,64 +245,41 @@ void Driver::on_lost_seed(Slot& slot, const std::string& violated, const std::st
     }
 }
 
-void Driver::on_death(Slot& slot, int status) {
-    if (!slot.job) {
-        return;
-    }
-    WorkerEnd const ended = end_of(status);
-    if (!ended.trouble.empty()) {
-        const reports::CampaignScenario& scenario = manifest_.scenarios[slot.job->plan.scenario];
-        std::uint64_t const seed = plan_.seed_at(slot.next_k);
-        ++state_.troubles;
-        discard_chunk(slot);
-        write(reports::to_json(
-            reports::Trouble{scenario.name, seed, ended.trouble, slot.job->plan.chunk}));
-        Job job = std::move(*slot.job);
-        slot.job.reset();
-        if (++job.troubles < troubles_max) {
-            again_.push_back(std::move(job));
-        }
-        return;
-    }
-    on_lost_seed(slot, "CRASH", ended.cause, ended.text);
-}
-
-void Driver::check_time(Slot& slot) {
-    if (slot.job && slot.process.running() && slot.clock.elapsed_ns() > options_.seed_timeout_ns) {
-        slot.process.stop();
-        on_lost_seed(slot, "L5", "hang.wall_limit",
-                     fmt::format("the seed took more than {} s and was stopped",
-                                 options_.seed_timeout_ns / second_ns));
+void Driver::on_trouble(Slot& slot, const std::string& trouble) {
+    const reports::CampaignScenario& scenario = manifest_.scenarios[slot.job->plan.scenario];
+    std::uint64_t const seed = plan_.seed_at(slot.next_k);
+    ++state_.troubles;
+    discard_chunk(slot);
+    write(reports::to_json(reports::Trouble{scenario.name, seed, trouble, slot.job->plan.chunk}));
+    Job job = std::move(*slot.job);
+    slot.job.reset();
+    if (++job.troubles < troubles_max) {
+        again_.push_back(std::move(job));
     }
 }
 
 void Driver::poll_workers() {
-    std::vector<const WorkerProcess*> workers;
-    std::vector<Slot*> whose;
+    std::vector<WorkerProcess*> workers;
+    std::vector<Slot*> busy_slots;
     for (const std::unique_ptr<Slot>& slot : slots_) {
-        if (slot->process.running()) {
+        if (slot->job) {
             workers.push_back(&slot->process);
-            whose.push_back(slot.get());
+            busy_slots.push_back(slot.get());
         }
     }
-    std::vector<std::size_t> const ready = wait_for_output(workers);
+    std::vector<WorkerProcess::News> const news = WorkerProcess::poll(workers);
     std::int64_t const now_ns = wall_clock_ns();
-    for (const Slot* const slot : whose) {
-        if (slot->job) {
-            order_.charge(slot->job->plan, now_ns - charged_until_ns_);
+    for (std::size_t i = 0; i < news.size(); ++i) {
+        Slot& slot = *busy_slots[i];
+        order_.charge(slot.job->plan, now_ns - charged_until_ns_);
+        for (const std::string& line : news[i].lines) {
+            on_line(slot, line);
+        }
+        if (news[i].end && slot.job) {
+            on_worker_end(slot, *news[i].end);
         }
     }
     charged_until_ns_ = now_ns;
-    for (std::size_t const i : ready) {
-        Slot& slot = *whose[i];
-        bool closed = false;
-        for (const std::string& line : slot.process.lines(closed)) {
-            on_line(slot, line);
-        }
-        if (closed && slot.process.running()) {
-            on_death(slot, slot.process.wait());
-        }
-    }
 }
 
 bool Driver::busy() const {
@@ -329,7 +288,6 @@ bool Driver::busy() const {
 }
 
 DriverEnd Driver::run(const std::function<void(const DriverState&)>& tell) {
-    std::signal(SIGPIPE, SIG_IGN);
     began_ns_ = wall_clock_ns();
     charged_until_ns_ = began_ns_;
     std::optional<std::int64_t> stopping_since;
@@ -367,9 +325,8 @@ DriverEnd Driver::run(const std::function<void(const DriverState&)>& tell) {
             (stopping_since || again_.empty())) {
             break;
         }
-        poll_workers();
-        for (const std::unique_ptr<Slot>& slot : slots_) {
-            check_time(*slot);
+        if (!no_process_) {
+            poll_workers();
         }
         tell(state_);
     }

@@ -84,8 +84,6 @@ private:
         WorkerProcess process;
         std::optional<Job> job;
         std::uint64_t next_k = 0;  // the current or next seed
-        bool begun = false;
-        SeedClock clock;
         reports::ChunkResult chunk;
         std::vector<reports::SeedResult> seeds;  // to be written to the result file
         bool lost = false;                       // a seed has no hash, so nothing can be compared
@@ -97,10 +95,8 @@ private:
     void on_line(Slot& slot, const std::string& line);
     void take(Slot& slot, const reports::SeedResult& seed);
     void finish(Slot& slot);
-    void on_death(Slot& slot, int status);
-    void on_lost_seed(Slot& slot, const std::string& violated, const std::string& what,
-                      const std::string& summary);
-    void check_time(Slot& slot);
+    void on_worker_end(Slot& slot, const WorkerEnd& end);
+    void on_trouble(Slot& slot, const std::string& trouble);
     /// Waits a moment, and charges that time to the chunks that ran in it.
     void poll_workers();
     [[nodiscard]] bool counts_seeds(const Slot& slot) const;

@@ -26,7 +26,6 @@
 #include "sim/process/own_executable.h"
 #include "sim/process/run_program.h"
 #include "sim/process/wall_clock.h"
-#include "sim/process/worker_process.h"
 
 #include <fmt/chrono.h>
 #include <fmt/core.h>

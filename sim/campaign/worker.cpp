@@ -10,6 +10,7 @@
 #include "sim/harness/subject.h"
 #include "sim/planted/mutant.h"
 #include "sim/planted/source_id.h"
+#include "sim/process/watched_process.h"
 #include "sim/run/run.h"
 
 #include <fmt/core.h>
@@ -19,7 +20,6 @@
 #include <iostream>
 #include <map>
 #include <sstream>
-#include <sys/prctl.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -111,11 +111,10 @@ void limit_memory(std::uint64_t mib) {
 }  // namespace
 
 ExitCode worker_command(const WorkerCommand& command) {
-    // If the driver is killed, this process must end by itself.
-    std::signal(SIGPIPE, SIG_IGN);
-    prctl(PR_SET_PDEATHSIG, SIGKILL);
+    std::signal(SIGPIPE, SIG_IGN);  // answer() reports a closed pipe
+    attach_to_watchdog();
     limit_memory(command.memory_mib);
-    RunLimit limit{.on_hang = &tell_hang};
+    RunLimit limit;
     std::map<std::string, Scenario> loaded;
     for (std::string line; std::getline(std::cin, line);) {
         std::istringstream words{line};

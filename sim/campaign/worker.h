@@ -1,15 +1,17 @@
 // A worker of a campaign: a process that runs seeds on request, over a pipe.
 //
-// For each line "run CAMPAIGN_SEED FIRST_K COUNT PATH" it answers, per seed, "@ K" before the run
-// and one seed line (results.h) after it; then "done", after the last seed or after the first one
-// that found the planted bug. "listed LIST_K" in place of "run" plays the seeds that the file lists
-// as the numbers from LIST_K on. "measure" does the same as "run", but with the bug of this
-// executable (or none) instead of the one that the file plants, and without signatures. "bundle
-// PATH" repeats the run of a bundle and answers its seed line. "source" answers the identity of the
-// sources. "limit NS" sets the processor time of each run that follows: at its end a run is cut
-// off, and "! PLACE" (harness/cpu_limit.h) tells that the broker does not end a step. A worker
-// keeps no other state: if it is killed, only the current seed is lost, and the driver knows which
-// one.
+//   run SEED FIRST_K COUNT PATH   per seed "@ K", then its seed line (results.h); at the end
+//   "done".
+//                                 Stops early at the first seed that finds the planted bug
+//   listed LIST_K SEED ...        as "run", but seed LIST_K + N is the N-th that the file lists
+//   measure SEED ...              as "run", but with the bug of this executable (or none) in place
+//                                 of the one that the file plants, and without a diagnosis
+//   bundle PATH                   repeats the run of a bundle; answers its seed line
+//   source                        answers the source id
+//   limit NS                      sets the CPU time after which each later run is cut off
+//
+// SEED is the campaign's seed. A worker keeps no other state: if it is killed, only the current
+// seed is lost, and the driver knows which one. The driver's side is sim/process/worker_process.h.
 #pragma once
 
 #include "sim/process/exit_code.h"

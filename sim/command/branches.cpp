@@ -4,10 +4,9 @@
 #include "files/escape.h"
 #include "files/installation.h"
 #include "files/output.h"
-#include "sim/command/hang_report.h"
 #include "sim/harness/event_log.h"
 #include "sim/harness/scenario_files.h"
-#include "sim/process/answers_apart.h"
+#include "sim/process/pool.h"
 #include "sim/run/run.h"
 
 #include <fmt/format.h>
@@ -51,7 +50,7 @@ BranchCounts count_branches(const Subject& subject, std::uint64_t event, std::ui
         return result.verdict == RunVerdict::fail ? result.violated.front() : "";
     };
     BranchCounts counts;
-    for (const std::string& rule : answers_apart(
+    for (const std::string& rule : run_isolated(
              branches, first_broken, subject.scenario.run.wall_limit.nanoseconds(), stop)) {
         ++counts.runs;
         if (!rule.empty()) {

@@ -5,12 +5,12 @@
 #include "files/installation.h"
 #include "scenarios/src/format/library.h"
 #include "sim/command/enumerate_cluster.h"
-#include "sim/command/enumeration_watch.h"
 #include "sim/command/enumeration_words.h"
 #include "sim/engine/check_tripped.h"
 #include "sim/enumerate/log_recording.h"
 #include "sim/harness/run_text.h"
 #include "sim/harness/scenario_files.h"
+#include "sim/process/run_program.h"
 #include "sim/process/wall_clock.h"
 
 #include <fmt/core.h>
@@ -151,6 +151,49 @@ ExitCode enumerate_recording(const EnumerateCommand& command, const Scenario& sc
     return judge_enumeration(scenario, report.clean());
 }
 
+ExitCode enumerate_scenario(const EnumerateCommand& command, const Scenario& scenario,
+                            const std::string& path) {
+    RunTimer watch{command.seed, scenario.run.wall_limit.nanoseconds(),
+                   RunTimer::AtLimit::keep_running};
+    if (command.cluster) {
+        return enumerate_cluster(command, scenario, path, watch);
+    }
+    try {
+        watch.on_event(0, {}, {});  // the broker may hang without a crash, too
+        tl::expected<LogRecording, std::string> recording =
+            enumeration::record_log(draw_run(scenario, command.seed));
+        watch.on_end();
+        if (!recording) {
+            say(fmt::format("brokersim: {}: cannot enumerate: {}\n", path, recording.error()));
+            return ExitCode::scenario;
+        }
+        recording->watch = &watch;
+        return enumerate_recording(command, scenario, path, *recording);
+    } catch (const CheckTripped& tripped) {
+        say(fmt::format("{}:{}: CHECK failed in {}: {}; no crash was needed\n",
+                        tripped.failure.file, tripped.failure.line, tripped.failure.function,
+                        tripped.failure.condition));
+        return judge_enumeration(scenario, false);
+    }
+}
+
+ExitCode report_hung_state(const EnumerateCommand& command, const Scenario& scenario) {
+    std::string const text =
+        "the broker does not end a step, so the remaining states were not played; in a debugger, "
+        "Ctrl-C shows where it hangs";
+    if (command.json) {
+        nlohmann::ordered_json const line = {
+            {"v", 1},
+            {"type", "enumerate_hang"},
+            {"scenario", scenario.name},
+            {"seed", seed_text(command.seed)},
+            {"findings", findings_json({ToldFinding{"L5", 1, command.state, text, ""}})}};
+        print_json_line(line.dump());
+    }
+    say(fmt::format("L5 in 1 state: {}\n", text));
+    return command.state.empty() ? judge_enumeration(scenario, false) : ExitCode::finding;
+}
+
 }  // namespace
 
 ExitCode enumerate_command(const EnumerateCommand& command,
@@ -172,27 +215,8 @@ ExitCode enumerate_command(const EnumerateCommand& command,
         return *handed;
     }
     say_ignored(command, *scenario);
-    EnumerationWatch watch{command, *scenario};
-    if (command.cluster) {
-        return enumerate_cluster(command, *scenario, path, watch);
-    }
-    try {
-        watch.on_event(0, {}, {});  // the broker may hang without a crash, too
-        tl::expected<LogRecording, std::string> recording =
-            enumeration::record_log(draw_run(*scenario, command.seed));
-        watch.on_end();
-        if (!recording) {
-            say(fmt::format("brokersim: {}: cannot enumerate: {}\n", path, recording.error()));
-            return ExitCode::scenario;
-        }
-        recording->watch = &watch;
-        return enumerate_recording(command, *scenario, path, *recording);
-    } catch (const CheckTripped& tripped) {
-        say(fmt::format("{}:{}: CHECK failed in {}: {}; no crash was needed\n",
-                        tripped.failure.file, tripped.failure.line, tripped.failure.function,
-                        tripped.failure.condition));
-        return judge_enumeration(*scenario, false);
-    }
+    return supervise([&] { return enumerate_scenario(command, *scenario, path); },
+                     [&](const Hang&) { return report_hung_state(command, *scenario); });
 }
 
 }  // namespace brokersim

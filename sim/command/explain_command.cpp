@@ -11,7 +11,6 @@
 #include "reports/pages/jepsen.h"
 #include "reports/pages/perfetto.h"
 #include "reports/pages/shiviz.h"
-#include "sim/command/hang_report.h"
 #include "sim/harness/run_text.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/subject.h"
@@ -23,26 +22,22 @@
 #include <sstream>
 
 namespace brokersim {
+namespace {
 
-ExitCode explain_command(const ExplainCommand& command, const std::vector<std::string>& arguments) {
-    tl::expected<Subject, ExitCode> const subject =
-        find_watched(command.subject, command.seed, false, arguments);
-    if (!subject) {
-        return subject.error();
-    }
+ExitCode explain_run(const Subject& subject, const ExplainCommand& command) {
     reports::Timeline timeline;
     RunOptions options;
     options.timeline = &timeline;
-    options.excerpt = ExcerptOptions{subject->message_id(command.message)};
+    options.excerpt = ExcerptOptions{subject.message_id(command.message)};
     options.full_report = true;
-    options.plan = subject->recorded_plan();
-    RunResult const result = run_subject(*subject, options);
-    warn_if_diverged(*subject, result.trace_hash);
-    std::string text = fmt::format("{}  seed {}  {}\n", subject->scenario.name,
-                                   seed_text(subject->seed), name_of(result.verdict));
+    options.plan = subject.recorded_plan();
+    RunResult const result = run_subject(subject, options);
+    warn_if_diverged(subject, result.trace_hash);
+    std::string text = fmt::format("{}  seed {}  {}\n", subject.scenario.name,
+                                   seed_text(subject.seed), name_of(result.verdict));
     if (!command.message.empty()) {
         std::optional<std::uint32_t> const message =
-            timeline.find(subject->message_id(command.message));
+            timeline.find(subject.message_id(command.message));
         if (!message) {
             say(
                 fmt::format("brokersim: there is no message {} in this run. An id is "
@@ -60,12 +55,23 @@ ExitCode explain_command(const ExplainCommand& command, const std::vector<std::s
                     reports::trust_text(result.judgement, result.trust);
         }
         text += fmt::format("\n{}to see it in a browser:\n    {} report {}\n", failure_text(result),
-                            program_call(), subject->as_typed());
+                            program_call(), subject.as_typed());
     } else {
         text += "nothing was violated; --message ID shows what happened to one message\n";
     }
     print_text(text);
     return ExitCode::ok;
+}
+
+}  // namespace
+
+ExitCode explain_command(const ExplainCommand& command, const std::vector<std::string>& arguments) {
+    tl::expected<Subject, ExitCode> const subject =
+        find_watched(command.subject, command.seed, false, arguments);
+    if (!subject) {
+        return subject.error();
+    }
+    return observe([&] { return explain_run(*subject, command); });
 }
 
 namespace {
@@ -110,35 +116,22 @@ ExitCode export_history(const std::string& path, const std::string& format) {
     return ExitCode::ok;
 }
 
-}  // namespace
-
-ExitCode export_command(const ExportCommand& command, const std::vector<std::string>& arguments) {
-    if (!command.message.empty() && command.format != "shiviz") {
-        say("brokersim: --message is ignored: it is only for --format shiviz\n");
-    }
-    if (is_history(command.subject)) {
-        return export_history(command.subject, command.format);
-    }
-    tl::expected<Subject, ExitCode> const subject =
-        find_watched(command.subject, command.seed, false, arguments);
-    if (!subject) {
-        return subject.error();
-    }
+ExitCode export_run(const Subject& subject, const ExportCommand& command) {
     reports::Timeline timeline;
     std::string text;
     RunOptions options;
     options.timeline = &timeline;
     options.history_json = &text;
-    options.plan = subject->recorded_plan();
-    RunResult const result = run_subject(*subject, options);
-    warn_if_diverged(*subject, result.trace_hash);
+    options.plan = subject.recorded_plan();
+    RunResult const result = run_subject(subject, options);
+    warn_if_diverged(subject, result.trace_hash);
     if (command.format == "perfetto") {
         text = reports::perfetto_json(timeline);
     } else if (command.format == "shiviz") {
         std::vector<std::uint32_t> messages = result.diagnosis.messages;
         if (!command.message.empty()) {
             std::optional<std::uint32_t> const message =
-                timeline.find(subject->message_id(command.message));
+                timeline.find(subject.message_id(command.message));
             if (!message) {
                 say(fmt::format("brokersim: there is no message {} in this run\n",
                                 command.message));
@@ -163,6 +156,23 @@ ExitCode export_command(const ExportCommand& command, const std::vector<std::str
     }
     print_bytes(text);
     return ExitCode::ok;
+}
+
+}  // namespace
+
+ExitCode export_command(const ExportCommand& command, const std::vector<std::string>& arguments) {
+    if (!command.message.empty() && command.format != "shiviz") {
+        say("brokersim: --message is ignored: it is only for --format shiviz\n");
+    }
+    if (is_history(command.subject)) {
+        return export_history(command.subject, command.format);
+    }
+    tl::expected<Subject, ExitCode> const subject =
+        find_watched(command.subject, command.seed, false, arguments);
+    if (!subject) {
+        return subject.error();
+    }
+    return observe([&] { return export_run(*subject, command); });
 }
 
 }  // namespace brokersim

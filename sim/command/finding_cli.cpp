@@ -2,7 +2,6 @@
 #include "sim/command/finding_cli.h"
 
 #include "sim/command/explain_command.h"
-#include "sim/command/hang_report.h"
 #include "sim/command/locate_command.h"
 #include "sim/command/replay_command.h"
 #include "sim/command/report_command.h"
@@ -12,7 +11,6 @@
 #include "sim/process/next_build.h"
 
 #include <CLI/CLI.hpp>
-#include <fmt/core.h>
 
 #include <algorithm>
 #include <cstdio>
@@ -133,10 +131,6 @@ struct FindingWords {
             ->needs(with_curve);
         report_app.add_option("--out", report.out,
                               "output file (default: report.html in the folder)");
-        for (CLI::App* const one :
-             {&replay_app, &explain_app, &report_app, &shrink_app, &export_app}) {
-            one->add_option("--hung", hung)->group("");  // of hang_report.h
-        }
     }
 
     CLI::App& replay_app;
@@ -157,7 +151,6 @@ struct FindingWords {
     bool watched = false;  // by the process that started this one
     std::string break_at;
     std::string branch_at;
-    std::string hung;
 };
 
 FindingCli::FindingCli(CLI::App& app) : words_{std::make_unique<FindingWords>(app)} {}
@@ -169,18 +162,7 @@ bool FindingCli::asked() const {
            words_->report_app.parsed() || words_->locate_app.parsed();
 }
 
-ExitCode FindingCli::run(const std::vector<std::string>& given) const {
-    std::vector<std::string> arguments = given;
-    if (auto const option = std::ranges::find(arguments, "--hung"); arguments.end() - option >= 2) {
-        arguments.erase(option, option + 2);
-    }
-    prepare_hang_of_subject(arguments);
-    std::optional<RunPlace> const hung = parse_place(words_->hung);
-    if (hung && !words_->replay_app.parsed()) {
-        say(fmt::format("brokersim: this run hangs, so it cannot be observed; use `replay`\n  {}\n",
-                        hung->hang_text()));
-        return ExitCode::unsupported;
-    }
+ExitCode FindingCli::run(const std::vector<std::string>& arguments) const {
     std::optional<std::uint64_t> seed;
     if (!words_->seed.empty()) {
         seed = seed_or_throw(words_->seed);
@@ -207,7 +189,6 @@ ExitCode FindingCli::run(const std::vector<std::string>& given) const {
     }
     ReplayCommand& replay = words_->replay;
     replay.seed = seed;
-    replay.hung = hung;
     replay.log = log_named(words_->log);
     replay.words.until = event_or_throw("--until", words_->until);
     replay.words.break_at = event_or_throw("--break-at", words_->break_at);

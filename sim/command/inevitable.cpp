@@ -4,11 +4,10 @@
 #include "files/installation.h"
 #include "files/output.h"
 #include "reports/diagnosis/headline.h"
-#include "sim/command/hang_report.h"
 #include "sim/harness/event_log.h"
 #include "sim/harness/run_text.h"
 #include "sim/harness/scenario_files.h"
-#include "sim/process/answers_apart.h"
+#include "sim/process/pool.h"
 #include "sim/run/futures.h"
 
 #include <fmt/format.h>
@@ -118,7 +117,7 @@ reports::FutureCurve find_decision(const Subject& subject, const RunResult& resu
         std::min(subject.scenario.run.wall_limit.nanoseconds(),
                  static_cast<std::int64_t>(result.events) * ns_per_event_max);
     options.count = [&](reports::FuturesAfter& point, const FutureFails& fails) {
-        std::vector<std::string> const answers = answers_apart(
+        std::vector<std::string> const answers = run_isolated(
             point.runs,
             [&](std::uint64_t number, RunWatch& watch) {
                 return fails(number, &watch) ? "fails" : "holds";

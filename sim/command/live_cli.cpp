@@ -7,14 +7,13 @@
 #include "sim/command/run_command.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/process/own_executable.h"
-#include "sim/process/worker_process.h"
+#include "sim/process/run_program.h"
 
 #include <CLI/CLI.hpp>
 #include <fmt/core.h>
 
 #include <cmath>
 #include <filesystem>
-#include <unistd.h>
 
 namespace brokersim {
 
@@ -121,14 +120,7 @@ LiveCommand LiveCli::command() const {
 ExitCode LiveCli::hand_over(const std::vector<std::string>& arguments) {
     std::filesystem::path const program =
         std::filesystem::path{own_executable()}.parent_path() / "brokersim-live";
-    std::vector<std::string> words = {program_call()};
-    words.insert(words.end(), arguments.begin(), arguments.end());
-    std::vector<char*> pointers;
-    for (std::string& word : words) {
-        pointers.push_back(word.data());
-    }
-    pointers.push_back(nullptr);
-    ::execv(program.c_str(), pointers.data());
+    become_executable(program.string(), arguments);
     say(
         fmt::format("brokersim: {} was not built, because librdkafka was not installed "
                     "(Debian: librdkafka-dev)\n",

@@ -7,7 +7,7 @@
 #include "files/output.h"
 #include "files/write_file.h"
 #include "reports/results/groups.h"
-#include "sim/command/hang_report.h"
+#include "sim/command/run_command.h"
 #include "sim/harness/bundle.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/scenario_runs.h"
@@ -64,6 +64,51 @@ std::vector<std::uint64_t> seeds_for(const Subject& subject, const LocateCommand
     return seeds;
 }
 
+ExitCode locate_in(const Subject& subject, const LocateCommand& command) {
+    StopSignal const stop;
+    LocateOptions options;
+    options.seeds = seeds_for(subject, command);
+    options.run = [&](std::uint64_t seed, const RunOptions& run) {
+        return run_timed(subject.scenario, seed, run, {.stop = &stop});
+    };
+    options.stops = [&] { return stop.asked(); };
+    options.plan = subject.recorded_plan();
+    tl::expected<Located, std::string> const located = locate(options);
+    if (!located) {
+        say(fmt::format("brokersim: {}\n", located.error()));
+        return ExitCode::environment;
+    }
+    if (stop.asked()) {
+        return stop.exit_code();
+    }
+    if (located->failures == 0) {
+        say(fmt::format("brokersim: none of {} runs fails\n", located->runs));
+        return ExitCode::nothing_ran;
+    }
+    bool const is_other =
+        ((command.seed || subject.repro) && located->seed != subject.seed) ||
+        (subject.repro && located->group != reports::group_of(subject.repro->signature));
+    if (is_other) {
+        say(
+            fmt::format("brokersim: the named failure does not occur in this build; the suspects "
+                        "are those of seed {:#018x}\n",
+                        located->seed));
+    } else if (!subject.folder.empty()) {
+        std::filesystem::path const path = std::filesystem::path{subject.folder} / suspects_file;
+        if (auto const written = write_file(path.string(), text_of(*located, command.shown));
+            !written) {
+            say(fmt::format("brokersim: cannot write {}: {}\n", path.string(), written.error()));
+            return ExitCode::environment;
+        }
+    }
+    if (command.json) {
+        print_json_line(json_of(*located, command.shown));
+    } else {
+        print_text(text_of(*located, command.shown));
+    }
+    return ExitCode::ok;
+}
+
 }  // namespace
 
 ExitCode locate_command(const LocateCommand& command, const std::vector<std::string>& arguments) {
@@ -82,54 +127,11 @@ ExitCode locate_command(const LocateCommand& command, const std::vector<std::str
     if (!subject) {
         return subject.error();
     }
-    StopSignal const stop;
-    LocateOptions options;
-    options.seeds = seeds_for(*subject, command);
-    RunLimit limit;
-    limit.on_hang = &report_hang;
-    limit.stop = &stop;
-    prepare_hang_report(
-        {"run", subject->folder.empty() ? subject->name : subject->folder + "/scenario.json"});
-    options.run = [&](std::uint64_t seed, const RunOptions& run) {
-        hang_report_seed(seed);
-        return run_timed(subject->scenario, seed, run, limit);
-    };
-    options.stops = [&] { return stop.asked(); };
-    options.plan = subject->recorded_plan();
-    tl::expected<Located, std::string> const located = locate(options);
-    if (!located) {
-        say(fmt::format("brokersim: {}\n", located.error()));
-        return ExitCode::environment;
-    }
-    if (stop.asked()) {
-        return stop.exit_code();
-    }
-    if (located->failures == 0) {
-        say(fmt::format("brokersim: none of {} runs fails\n", located->runs));
-        return ExitCode::nothing_ran;
-    }
-    bool const is_other =
-        ((command.seed || subject->repro) && located->seed != subject->seed) ||
-        (subject->repro && located->group != reports::group_of(subject->repro->signature));
-    if (is_other) {
-        say(
-            fmt::format("brokersim: the named failure does not occur in this build; the suspects "
-                        "are those of seed {:#018x}\n",
-                        located->seed));
-    } else if (!subject->folder.empty()) {
-        std::filesystem::path const path = std::filesystem::path{subject->folder} / suspects_file;
-        if (auto const written = write_file(path.string(), text_of(*located, command.shown));
-            !written) {
-            say(fmt::format("brokersim: cannot write {}: {}\n", path.string(), written.error()));
-            return ExitCode::environment;
-        }
-    }
-    if (command.json) {
-        print_json_line(json_of(*located, command.shown));
-    } else {
-        print_text(text_of(*located, command.shown));
-    }
-    return ExitCode::ok;
+    std::string const path =
+        subject->folder.empty() ? subject->name : subject->folder + "/scenario.json";
+    return supervise(
+        [&] { return locate_in(*subject, command); },
+        [&](const Hang& hang) { return report_hang({}, path, subject->scenario, hang); });
 }
 
 }  // namespace brokersim

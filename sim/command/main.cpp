@@ -127,10 +127,6 @@ int run_main(int argc, char** argv) {
                      "folder for the bundle of the first finding (default: runs/last)")
         ->check(is_folder_name());
 
-    std::string hung;
-    // Used by hang_report.h.
-    run_app->add_option("--hung", hung)->group("");
-
     FindingCli const finding{app};
     CampaignCli const campaign{app};
     EnumerateCli const enumerate{app};
@@ -155,7 +151,6 @@ int run_main(int argc, char** argv) {
             if (seeds_option->count() > 0 && !only_one) {
                 run.seeds = static_cast<std::uint64_t>(run_seeds);
             }
-            run.hung = parse_place(hung);
             run.net = net == "history"      ? Net::history
                       : net == "invariants" ? Net::invariants
                                             : Net::both;

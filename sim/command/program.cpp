@@ -1,4 +1,4 @@
-// Turns exceptions and lost output into exit codes.
+// Sets up the process, and explains a wrong command line.
 #include "sim/command/program.h"
 
 #include "files/gzip.h"
@@ -9,41 +9,22 @@
 #include "sim/run/run.h"
 
 #include <csignal>
-#include <cstdio>
 #include <iostream>
-#include <new>
 #include <optional>
 #include <sstream>
 #include <string>
-#include <system_error>
 #include <vector>
 
 namespace brokersim {
 
 int run_program(const std::function<int()>& work) {
     std::signal(SIGCHLD, SIG_DFL);  // if the caller ignores it, children leave no exit code
-    ExitCode code = ExitCode::ok;
-    try {
+    return static_cast<int>(finish_process([&] {
         begin_output();
         read_gzip();
         spill_runs_with(&TemporaryFile::make);
-        code = static_cast<ExitCode>(work());
-    } catch (const std::bad_alloc&) {
-        std::fputs("brokersim: out of memory\n", stderr);
-        code = ExitCode::environment;
-    } catch (const std::system_error& error) {
-        std::cerr << "brokersim: " << error.what() << '\n';
-        code = ExitCode::environment;
-    } catch (const std::exception& error) {
-        std::cerr << "brokersim: internal error: " << error.what() << '\n';
-        code = ExitCode::internal;
-    }
-    std::string const lost = end_output();
-    if (!lost.empty()) {
-        std::fprintf(stderr, "brokersim: standard output: %s\n", lost.c_str());
-        code = worse(code, ExitCode::environment);
-    }
-    return static_cast<int>(code);
+        return static_cast<ExitCode>(work());
+    }));
 }
 
 namespace {

@@ -7,7 +7,6 @@
 #include "reports/diagnosis/explain.h"
 #include "reports/diagnosis/lanes.h"
 #include "sim/command/branches.h"
-#include "sim/command/hang_report.h"
 #include "sim/command/inevitable.h"
 #include "sim/command/replay_comparison.h"
 #include "sim/command/replay_unseen.h"
@@ -20,7 +19,6 @@
 #include "sim/planted/mutant_build.h"
 #include "sim/process/own_executable.h"
 #include "sim/process/run_program.h"
-#include "sim/process/worker_process.h"
 #include "sim/run/run.h"
 
 #include <fmt/core.h>
@@ -320,6 +318,82 @@ bool is_window(const std::string& text) {
     return parse_window(text, 0) || parse_window(text, UINT64_MAX / 2);
 }
 
+ExitCode replay_subject(const Subject& subject, ReplayCommand command, const Filter& filter) {
+    warn_of_ignored_options(command);
+    if (subject.has_crashed() ||
+        (subject.is_unseen() && (command.inevitable || counts_from_failure(command.words)))) {
+        return replay_unseen(subject, command);
+    }
+    if (command.inevitable) {
+        return replay_inevitable(subject, command.branches.value_or(usual_futures));
+    }
+    if (std::uint32_t const brokers = draw_run(subject.scenario, subject.seed).brokers;
+        filter.node > brokers) {
+        say(fmt::format("brokersim: --filter: this run has no broker behind n{}\n", brokers));
+    }
+    number_events(subject, command);
+    if (command.branch_at) {
+        return replay_branches(subject, *command.branch_at, command.branches.value_or(100));
+    }
+    std::optional<EventWindow> const part = part_asked(command, filter);
+    ExitCode const stopped_early = command.bisect ? ExitCode::cannot_judge : ExitCode::ok;
+    if (part && !run_loudly(subject, command, *part, std::nullopt)) {
+        say("a part of a run has no verdict and marks no violations; --window A..B without --until "
+            "does\n");
+        return stopped_early;
+    }
+    if (subject.is_unseen()) {
+        return replay_unseen(subject, command);
+    }
+    Marked const now = run_marked(subject);
+    const RunResult& result = now.result;
+    if (command.break_at > result.events || command.until > result.events) {
+        say(fmt::format("brokersim: {}: the run ends with event {}\n",
+                        command.break_at > result.events ? "--break-at" : "--until",
+                        result.events));
+    }
+    std::optional<EventWindow> const window = window_asked(command, filter, result);
+    if (!window) {
+        return ExitCode::usage;
+    }
+    if (command.log == LogKind::brief) {
+        if (ExitCode const printed = print_lanes(subject, *window, filter);
+            printed != ExitCode::ok) {
+            return printed;
+        }
+    }
+    if (!part && (command.log == LogKind::full || command.break_at || command.until)) {
+        auto const only = events_left(subject, filter);
+        if (!only) {
+            return only.error();
+        }
+        if (!run_loudly(subject, command, *window, *only, result.violations)) {
+            return stopped_early;
+        }
+    }
+    flush_text();  // keeps the log before the report if both go to one file
+    Comparison const compared =
+        subject.repro ? compare_with_record(subject, now) : compare_with_itself(subject, now);
+    if (command.json) {
+        print_json_line(seed_line(result, subject.scenario.hash));
+    } else if (command.verbose && !command.bisect) {
+        say(report_text(result));
+    }
+    say(compared.text);
+    if (command.bisect) {
+        return bisect_code(compared.code, subject, result);
+    }
+    if (command.watch && result.verdict == RunVerdict::fail) {
+        say(fmt::format("{}to explain it:\n    {} explain {}\n", failure_text(result),
+                        program_call(), subject.as_typed()));
+    } else if (compared.code != ExitCode::ok) {
+        say(closing_block(result, subject.reproducing_path(), subject.repro ? subject.name : ""));
+    } else if (!command.json) {
+        say(verdict_text(result));
+    }
+    return compared.code;
+}
+
 }  // namespace
 
 std::optional<std::uint64_t> parse_event(const std::string& text, std::uint64_t fail) {
@@ -349,8 +423,7 @@ std::optional<EventWindow> parse_window(const std::string& text, std::uint64_t f
     return EventWindow{*from, *to};
 }
 
-ExitCode replay_command(const ReplayCommand& given, const std::vector<std::string>& arguments) {
-    ReplayCommand command = given;
+ExitCode replay_command(const ReplayCommand& command, const std::vector<std::string>& arguments) {
     std::optional<Filter> const filter = parse_filter(command.filter);
     if (!filter) {
         say(
@@ -380,83 +453,8 @@ ExitCode replay_command(const ReplayCommand& given, const std::vector<std::strin
         return command.bisect && *handed == ExitCode::unsupported ? ExitCode::cannot_judge
                                                                   : *handed;
     }
-    if (command.hung) {
-        return replay_hung(*subject, command);
-    }
-    warn_of_ignored_options(command);
-    if (subject->has_crashed() ||
-        (subject->is_unseen() && (command.inevitable || counts_from_failure(command.words)))) {
-        return replay_unseen(*subject, command);
-    }
-    if (command.inevitable) {
-        return replay_inevitable(*subject, command.branches.value_or(usual_futures));
-    }
-    if (std::uint32_t const brokers = draw_run(subject->scenario, subject->seed).brokers;
-        filter->node > brokers) {
-        say(fmt::format("brokersim: --filter: this run has no broker behind n{}\n", brokers));
-    }
-    number_events(*subject, command);
-    if (command.branch_at) {
-        return replay_branches(*subject, *command.branch_at, command.branches.value_or(100));
-    }
-    std::optional<EventWindow> const part = part_asked(command, *filter);
-    ExitCode const stopped_early = command.bisect ? ExitCode::cannot_judge : ExitCode::ok;
-    if (part && !run_loudly(*subject, command, *part, std::nullopt)) {
-        say("a part of a run has no verdict and marks no violations; --window A..B without --until "
-            "does\n");
-        return stopped_early;
-    }
-    if (subject->is_unseen()) {
-        return replay_unseen(*subject, command);
-    }
-    Marked const now = run_marked(*subject);
-    const RunResult& result = now.result;
-    if (command.break_at > result.events || command.until > result.events) {
-        say(fmt::format("brokersim: {}: the run ends with event {}\n",
-                        command.break_at > result.events ? "--break-at" : "--until",
-                        result.events));
-    }
-    std::optional<EventWindow> const window = window_asked(command, *filter, result);
-    if (!window) {
-        return ExitCode::usage;
-    }
-    if (command.log == LogKind::brief) {
-        if (ExitCode const printed = print_lanes(*subject, *window, *filter);
-            printed != ExitCode::ok) {
-            return printed;
-        }
-    }
-    if (!part && (command.log == LogKind::full || command.break_at || command.until)) {
-        auto const only = events_left(*subject, *filter);
-        if (!only) {
-            return only.error();
-        }
-        if (!run_loudly(*subject, command, *window, *only, result.violations)) {
-            return stopped_early;
-        }
-    }
-    flush_text();  // keeps the log before the report if both go to one file
-    Comparison const compared =
-        subject->repro ? compare_with_record(*subject, now) : compare_with_itself(*subject, now);
-    if (command.json) {
-        print_json_line(seed_line(result, subject->scenario.hash));
-    } else if (command.verbose && !command.bisect) {
-        say(report_text(result));
-    }
-    say(compared.text);
-    if (command.bisect) {
-        return bisect_code(compared.code, *subject, result);
-    }
-    if (command.watch && result.verdict == RunVerdict::fail) {
-        say(fmt::format("{}to explain it:\n    {} explain {}\n", failure_text(result),
-                        program_call(), subject->as_typed()));
-    } else if (compared.code != ExitCode::ok) {
-        say(closing_block(result, subject->reproducing_path(),
-                          subject->repro ? subject->name : ""));
-    } else if (!command.json) {
-        say(verdict_text(result));
-    }
-    return compared.code;
+    return supervise([&] { return replay_subject(*subject, command, *filter); },
+                     [&](const Hang& hang) { return replay_hung(*subject, command, hang); });
 }
 
 }  // namespace brokersim

@@ -1,7 +1,6 @@
 // `brokersim replay`: repeats a run and compares it with the recorded one.
 #pragma once
 
-#include "sim/process/cpu_limit.h"
 #include "sim/process/exit_code.h"
 
 #include <cstdint>
@@ -40,9 +39,8 @@ struct ReplayCommand {
     std::optional<std::uint64_t> branch_at;
     std::optional<std::uint64_t> branches;  // none: the usual number of the option
     bool watch = false;                     // the answer must fit on one screen
-    bool inevitable = false;       // replay_inevitable(), with `branches` futures for each event
-    bool bisect = false;           // exit 0: gone, 1: same signature, 125: anything else
-    std::optional<RunPlace> hung;  // do not run it: report that it hung there
+    bool inevitable = false;  // replay_inevitable(), with `branches` futures for each event
+    bool bisect = false;      // exit 0: gone, 1: same signature, 125: anything else
 };
 ExitCode replay_command(const ReplayCommand& command, const std::vector<std::string>& arguments);
 

@@ -2,7 +2,6 @@
 #include "sim/command/replay_comparison.h"
 
 #include "files/text_input.h"
-#include "sim/command/hang_report.h"
 #include "sim/engine/work_text.h"
 #include "sim/harness/event_log.h"
 #include "sim/harness/run_text.h"

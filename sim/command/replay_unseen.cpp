@@ -8,7 +8,6 @@
 #include "sim/harness/scenario_files.h"
 #include "sim/planted/source_id.h"
 #include "sim/process/own_executable.h"
-#include "sim/process/worker_process.h"
 
 #include <fmt/core.h>
 
@@ -70,19 +69,14 @@ ExitCode replay_unseen(const Subject& subject, const ReplayCommand& command) {
     return compare_ends(subject, *now, command);
 }
 
-ExitCode replay_hung(const Subject& subject, const ReplayCommand& command) {
+ExitCode replay_hung(const Subject& subject, const ReplayCommand& command, const Hang& hang) {
     if (subject.repro) {
-        return compare_ends(subject, hung_seed(*command.hung), command);
+        return compare_ends(subject, hung_seed(hang), command);
     }
-    RunCommand run;
-    run.scenarios = {with_children(subject.name).front()};
-    run.seed = subject.seed;
-    run.json = command.json;
-    run.hung = command.hung;
-    run.as_replay = true;
-    ExitCode const code = run_command(run, {});
+    report_hang({.json = command.json}, with_children(subject.name).front(), subject.scenario,
+                hang);
     tell_unmet_options(subject, command);
-    return code;
+    return ExitCode::finding;
 }
 
 }  // namespace brokersim

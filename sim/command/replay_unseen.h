@@ -9,7 +9,7 @@ namespace brokersim {
 /// Replays the bundle of such a run in a process of its own, and compares how it ends.
 ExitCode replay_unseen(const Subject& subject, const ReplayCommand& command);
 
-/// Reports that the run has hung at `command.hung`.
-ExitCode replay_hung(const Subject& subject, const ReplayCommand& command);
+/// Reports that the run has hung in this process's child.
+ExitCode replay_hung(const Subject& subject, const ReplayCommand& command, const Hang& hang);
 
 }  // namespace brokersim

@@ -6,7 +6,6 @@
 #include "reports/pages/campaign_page.h"
 #include "reports/results/summary.h"
 #include "sim/campaign/merge_command.h"
-#include "sim/command/hang_report.h"
 #include "sim/command/inevitable.h"
 #include "sim/harness/run_text.h"
 #include "sim/harness/scenario_files.h"
@@ -86,6 +85,46 @@ bool keep_recorded_page(const files::path& page) {
     return !error;
 }
 
+ExitCode report_run(const Subject& subject, const ReportCommand& command) {
+    reports::Timeline timeline;
+    RunOptions options;
+    options.timeline = &timeline;
+    options.excerpt.emplace();
+    options.full_report = true;
+    options.plan = subject.recorded_plan();
+    RunResult const result = run_subject(subject, options);
+    bool const diverged = warn_if_diverged(subject, result.trace_hash);
+    std::string const again = subject.as_typed();
+    std::string out = command.out;
+    if (subject.folder.empty()) {
+        std::string usual = fmt::format("{}-{:x}.html", subject.scenario.name, subject.seed);
+        std::ranges::replace(usual, '/', '-');  // of a matrix over rates
+        out = out.empty() ? usual : out;
+    } else if (out.empty()) {
+        out = (files::path{subject.folder} / "report.html").string();
+        if (diverged && !keep_recorded_page(out)) {
+            return ExitCode::environment;
+        }
+    }
+    BundleOf const of{subject.scenario, subject.repro ? subject.repro->scenario_path : again,
+                      subject.seed, subject.recorded_plan()};
+    StopSignal const stop;
+    std::optional<reports::FutureCurve> decision;
+    if (result.verdict == RunVerdict::fail) {
+        say(failure_text(result));
+        if (command.inevitable) {
+            decision =
+                find_decision(subject, result, command.futures.value_or(usual_futures), stop);
+            say(reports::futures_sentence(*decision) + "\n" + decision->deciding_lines);
+        }
+    }
+    PageExtras extras;
+    extras.futures = decision ? &*decision : nullptr;
+    extras.suspects = suspects_of(subject);
+    return worse(write_page(out, page_of(of, result, timeline, again, extras)),
+                 decision && decision->is_stopped ? stop.exit_code() : ExitCode::ok);
+}
+
 }  // namespace
 
 ExitCode report_command(const ReportCommand& command, const std::vector<std::string>& arguments) {
@@ -98,43 +137,7 @@ ExitCode report_command(const ReportCommand& command, const std::vector<std::str
     if (!subject) {
         return subject.error();
     }
-    reports::Timeline timeline;
-    RunOptions options;
-    options.timeline = &timeline;
-    options.excerpt.emplace();
-    options.full_report = true;
-    options.plan = subject->recorded_plan();
-    RunResult const result = run_subject(*subject, options);
-    bool const diverged = warn_if_diverged(*subject, result.trace_hash);
-    std::string const again = subject->as_typed();
-    std::string out = command.out;
-    if (subject->folder.empty()) {
-        std::string usual = fmt::format("{}-{:x}.html", subject->scenario.name, subject->seed);
-        std::ranges::replace(usual, '/', '-');  // of a matrix over rates
-        out = out.empty() ? usual : out;
-    } else if (out.empty()) {
-        out = (files::path{subject->folder} / "report.html").string();
-        if (diverged && !keep_recorded_page(out)) {
-            return ExitCode::environment;
-        }
-    }
-    BundleOf const of{subject->scenario, subject->repro ? subject->repro->scenario_path : again,
-                      subject->seed, subject->recorded_plan()};
-    StopSignal const stop;
-    std::optional<reports::FutureCurve> decision;
-    if (result.verdict == RunVerdict::fail) {
-        say(failure_text(result));
-        if (command.inevitable) {
-            decision =
-                find_decision(*subject, result, command.futures.value_or(usual_futures), stop);
-            say(reports::futures_sentence(*decision) + "\n" + decision->deciding_lines);
-        }
-    }
-    PageExtras extras;
-    extras.futures = decision ? &*decision : nullptr;
-    extras.suspects = suspects_of(*subject);
-    return worse(write_page(out, page_of(of, result, timeline, again, extras)),
-                 decision && decision->is_stopped ? stop.exit_code() : ExitCode::ok);
+    return observe([&] { return report_run(*subject, command); });
 }
 
 }  // namespace brokersim

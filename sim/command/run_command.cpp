@@ -5,13 +5,13 @@
 #include "files/write_file.h"
 #include "scenarios/src/format/library.h"
 #include "scenarios/src/syntax/diagnostic.h"
-#include "sim/command/hang_report.h"
 #include "sim/command/run_tally.h"
 #include "sim/harness/run_text.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/scenario_runs.h"
 #include "sim/planted/mutant.h"
 #include "sim/planted/mutant_build.h"
+#include "sim/process/run_program.h"
 #include "sim/process/stop_signal.h"
 #include "sim/process/wall_clock.h"
 
@@ -113,9 +113,9 @@ Seeds seeds_for(const RunCommand& command, const Scenario& scenario, Alone alone
     return seeds;
 }
 
-/// The command line for a process that reports a single seed.
-std::vector<std::string> arguments_for_one(const RunCommand& command, const std::string& path) {
-    std::vector<std::string> own = {"run", path, "--out", command.out};
+/// The command line for another executable, which runs only this one scenario.
+std::vector<std::string> arguments_for(const RunCommand& command, const std::string& path) {
+    std::vector<std::string> own = {"run", path, "--out", command.out, "--quiet"};
     if (command.json) {
         own.emplace_back("--json");
     }
@@ -134,13 +134,6 @@ std::vector<std::string> arguments_for_one(const RunCommand& command, const std:
     if (!command.history_path.empty()) {
         own.insert(own.end(), {"--history", command.history_path});
     }
-    return own;
-}
-
-/// The command line for another executable, which runs only this one scenario.
-std::vector<std::string> arguments_for(const RunCommand& command, const std::string& path) {
-    std::vector<std::string> own = arguments_for_one(command, path);
-    own.emplace_back("--quiet");
     if (command.seed) {
         own.insert(own.end(), {"--seed", seed_text(*command.seed)});
     }
@@ -169,40 +162,31 @@ private:
     std::int64_t next_ns_ = wall_clock_ns() + 10 * second_ns;
 };
 
-ExitCode run_one(const RunCommand& command, const LoadedScenario& loaded,
-                 const std::vector<std::string>& arguments, Alone alone) {
-    const Scenario& scenario = loaded.scenario;
-    if (std::optional<ExitCode> const handed = hand_over(scenario, arguments)) {
-        return *handed;
-    }
-    Seeds const seeds = seeds_for(command, scenario, alone);
-    std::string history;
+RunOptions options_for(const RunCommand& command, const Seeds& seeds) {
     RunOptions options;
-    if (!command.history_path.empty()) {
-        options.history_json = &history;
-    }
     options.full_report = command.verbose || seeds.all.size() == 1;
     options.checks.invariants = command.net != Net::history;
     options.judge = command.net != Net::invariants;
-    std::vector<std::string> report = arguments_for_one(command, loaded.path);
-    if (command.quiet || alone == Alone::no) {
-        report.emplace_back("--quiet");
+    return options;
+}
+
+ExitCode play_seeds(const RunCommand& command, const LoadedScenario& loaded, Alone alone,
+                    const StopSignal& stop) {
+    const Scenario& scenario = loaded.scenario;
+    Seeds const seeds = seeds_for(command, scenario, alone);
+    std::string history;
+    RunOptions options = options_for(command, seeds);
+    if (!command.history_path.empty()) {
+        options.history_json = &history;
     }
-    prepare_hang_report(report);
     Tally tally{command, loaded, options, seeds};
     Heartbeat heartbeat{command.json || command.quiet};
-    StopSignal const stop;
     std::size_t begun = 0;
     auto const play = [&](std::uint64_t seed) -> std::optional<RunResult> {
         heartbeat.beat(scenario.name, begun++, seeds.all.size());
-        hang_report_seed(seed);
-        if (command.hung) {
-            return hung_run(scenario, seed, *command.hung);
-        }
         // `check` cannot judge the history of an interrupted seed, so the one before is kept.
         std::string finished = std::exchange(history, {});
-        RunResult result =
-            run_timed(scenario, seed, options, {.on_hang = &report_hang, .stop = &stop});
+        RunResult result = run_timed(scenario, seed, options, {.stop = &stop});
         if (!stop.asked()) {
             return result;
         }
@@ -225,9 +209,7 @@ ExitCode run_one(const RunCommand& command, const LoadedScenario& loaded,
         scenario, outcome,
         command.seed ? 0 : pinned_among(scenario, std::span{seeds.all}.first(outcome.runs)),
         command.net));
-    if (!command.history_path.empty() && command.hung) {
-        say("brokersim: --history: a run that hangs leaves none\n");
-    } else if (!command.history_path.empty()) {
+    if (!command.history_path.empty()) {
         if (auto const written = write_file(command.history_path, history); !written) {
             say(fmt::format("brokersim: cannot write {}: {}\n", command.history_path,
                             written.error()));
@@ -239,14 +221,26 @@ ExitCode run_one(const RunCommand& command, const LoadedScenario& loaded,
         say(fmt::format("stopped after {} of {} seeds\n", outcome.runs, seeds.all.size()));
         return worse(outcome.failed > 0 ? outcome.code : ExitCode::ok, stop.exit_code());
     }
-    if (command.hung && command.as_replay) {
-        return ExitCode::finding;
-    }
-    if (command.hung) {
-        say("the process could not leave that event: what was to follow did not run, and the "
-            "summary counts no earlier seed\n");
-    }
     return tally.is_bundle_lost() ? worse(outcome.code, ExitCode::environment) : outcome.code;
+}
+
+ExitCode run_one(const RunCommand& command, const LoadedScenario& loaded,
+                 const std::vector<std::string>& arguments, Alone alone) {
+    if (std::optional<ExitCode> const handed = hand_over(loaded.scenario, arguments)) {
+        return *handed;
+    }
+    auto const on_hang = [&](const Hang& hang) {
+        RunCommand report = command;
+        report.quiet = command.quiet || alone == Alone::no;
+        ExitCode const code = report_hang(report, loaded.path, loaded.scenario, hang);
+        say("the process could not leave that event: later seeds of this scenario did not run, and "
+            "the summary counts no earlier seed\n");
+        return code;
+    };
+    StopSignal const stop;
+    ExitCode const code =
+        supervise([&] { return play_seeds(command, loaded, alone, stop); }, on_hang);
+    return stop.asked() ? worse(code, stop.exit_code()) : code;
 }
 
 /// Reads all selected scenarios before the first one runs, so that a mistake in the last file is
@@ -368,6 +362,28 @@ std::optional<std::uint64_t> parse_seed(const std::string& text) {
         return std::nullopt;
     }
     return value;
+}
+
+ExitCode report_hang(RunCommand command, const std::string& path, const Scenario& scenario,
+                     const Hang& hang) {
+    command.seed = hang.seed;
+    command.seeds.reset();
+    LoadedScenario const loaded{path, scenario};
+    Seeds const seeds{{hang.seed}, 1};
+    RunOptions const options = options_for(command, seeds);
+    Tally tally{command, loaded, options, seeds};
+    ScenarioOutcome const outcome = run_seeds(
+        scenario, seeds.all, [&](std::uint64_t) { return hung_run(scenario, hang); }, options,
+        [&tally](const RunResult& result) { return tally.add(result); });
+    if (command.counters) {
+        tally.print_counters(outcome);
+    }
+    say(summary_line(scenario, outcome, 0, command.net));
+    if (!command.history_path.empty()) {
+        say("brokersim: --history: a run that hangs leaves none\n");
+    }
+    tally.print_findings(outcome);
+    return tally.is_bundle_lost() ? worse(outcome.code, ExitCode::environment) : outcome.code;
 }
 
 ExitCode run_command(const RunCommand& command, const std::vector<std::string>& arguments) {

@@ -1,8 +1,9 @@
 // `brokersim run`: runs scenarios over their seeds.
 #pragma once
 
-#include "sim/process/cpu_limit.h"
+#include "scenarios/src/format/scenario.h"
 #include "sim/process/exit_code.h"
+#include "sim/process/watched_process.h"
 
 #include <cstdint>
 #include <optional>
@@ -28,8 +29,6 @@ struct RunCommand {
     bool quiet = false;
     bool counters = false;  // print how often faults took effect and checks were made
     Net net = Net::both;
-    std::optional<RunPlace> hung;   // do not run `seed`: report that it hung there
-    bool as_replay = false;         // with `hung`: the exit code says whether the run fails
     std::string history_path;       // file for the history of the last run; empty: none
     std::string out = "runs/last";  // folder for the bundle of a scenario's first finding
 
@@ -39,6 +38,10 @@ struct RunCommand {
     [[nodiscard]] bool names_folder() const { return out != RunCommand{}.out; }
 };
 ExitCode run_command(const RunCommand& command, const std::vector<std::string>& arguments);
+
+/// Reports the seed that hung as `run` would, and writes its bundle. path: of the scenario.
+ExitCode report_hang(RunCommand command, const std::string& path, const Scenario& scenario,
+                     const Hang& hang);
 
 /// Parses a seed: decimal, 0x hexadecimal, or a 40-digit git commit (its first 16 hex digits
 /// count). Nothing if `text` is none of these.

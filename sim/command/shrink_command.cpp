@@ -8,14 +8,13 @@
 #include "reports/judge/finding.h"
 #include "scenarios/src/format/writer.h"
 #include "scenarios/src/load/parser.h"
-#include "sim/command/hang_report.h"
 #include "sim/command/run_command.h"
 #include "sim/harness/bundle.h"
 #include "sim/harness/run_text.h"
 #include "sim/harness/scenario_files.h"
 #include "sim/harness/subject.h"
-#include "sim/process/hard_deadline.h"
-#include "sim/process/on_all_cores.h"
+#include "sim/process/pool.h"
+#include "sim/process/run_program.h"
 #include "sim/process/stop_signal.h"
 #include "sim/process/wall_clock.h"
 #include "sim/run/run.h"
@@ -129,20 +128,18 @@ std::string text_for(const ShrinkResult& result, const std::string& out) {
     return write_scenario(named);
 }
 
-/// Shrinks, and ends the process if a run outlasts the budget by far. The file then holds the last
-/// result that was stored on the way.
-ShrinkResult shrink_or_exit(const Subject& subject, const RunResult& original, ShrinkOptions how,
-                            const std::string& out, HardDeadline::Allowance allowance) {
-    // A stream, a pipe or a link to one of them would receive every result.
+/// Whether `out` can hold the result so far. A stream, a pipe or a link to one of them would
+/// receive every result.
+bool holds_partial_results(const std::string& out) {
     std::error_code error;
     files::file_status const status = files::symlink_status(out, error);
-    bool const is_stored =
-        out != standard_output && (!files::exists(status) || files::is_regular_file(status));
-    HardDeadline const deadline{
-        allowance,
-        fmt::format("brokersim: a run does not end within the budget, so shrinking stops{}\n",
-                    is_stored ? "; if there is a result so far, it is in " + out : ""),
-        ExitCode::inconclusive};
+    return out != standard_output && (!files::exists(status) || files::is_regular_file(status));
+}
+
+/// Shrinks, and saves results on the way, in case the watchdog ends this process.
+ShrinkResult shrink_and_save(const Subject& subject, const RunResult& original, ShrinkOptions how,
+                             const std::string& out) {
+    bool const is_stored = holds_partial_results(out);
     Clock::time_point next_write = Clock::now();
     how.progress = [&, tell = how.progress](const ShrinkResult& result) {
         tell(result);
@@ -184,6 +181,82 @@ tl::expected<RunResult, NotWritten> write_shrunk(const ShrinkResult& result, con
     return run;
 }
 
+ExitCode shrink_run(const Subject& subject, const ShrinkCommand& command, const std::string& out) {
+    RunOptions options;
+    options.plan = subject.recorded_plan();
+    std::int64_t const began_ns = cpu_ns();
+    RunResult const original = run_subject(subject, options);
+    // An attempt that begins within the budget has time for some runs like this one.
+    std::int64_t const grace_ns = 2 * second_ns + (cpu_ns() - began_ns) * 10;
+    if (original.verdict != RunVerdict::fail) {
+        say(fmt::format("brokersim: nothing to shrink: the verdict is {}\n",
+                        name_of(original.verdict)));
+        return ExitCode::inconclusive;
+    }
+    StopSignal const stop;
+    Progress progress{command.json};
+    ShrinkOptions how;
+    how.path = (files::path{subject.scenario.path}.parent_path() / "shrunk.json").string();
+    if (const Mechanisms& found = original.symptoms.front().mechanisms; !found.empty()) {
+        how.mechanism = found.first();
+    }
+    if (!original.violations.empty()) {
+        how.violated_at = original.violations.front().time;
+    }
+    how.sum = &sum_on_all_cores;
+    how.stop = [&] {
+        return stop.asked() || progress.seconds() > static_cast<double>(command.budget_seconds);
+    };
+    how.progress = [&](const ShrinkResult& result) { progress.tell(result); };
+    std::error_code error;
+    files::create_directories(files::absolute(out).parent_path(), error);
+    own_progress().timeout_from_ns = wall_clock_ns() + command.budget_seconds * second_ns;
+    own_progress().timeout_ns = grace_ns;
+    ShrinkResult const result = shrink_and_save(subject, original, how, out);
+    own_progress().timeout_ns = 0;
+    if (!result.started) {
+        say(
+            fmt::format("brokersim: with its faults as a script the run does not fail with {}; the "
+                        "bundle still replays\n",
+                        original.signature));
+        return ExitCode::inconclusive;
+    }
+    auto const written = write_shrunk(result, out, original.signature);
+    if (!written) {
+        say(fmt::format("brokersim: {}\n", written.error().why));
+        return written.error().code;
+    }
+    save_others(subject, result);
+    std::int64_t const ms = static_cast<std::int64_t>(progress.seconds() * 1000);
+    if (command.json) {
+        print_json_line(fmt::format(
+            "{{\"v\":1,\"type\":\"shrunk\",\"file\":{},\"signature\":{},\"seed\":\"{}\","
+            "\"events_before\":{},\"events\":{},\"faults_before\":{},\"faults\":{},\"brokers\":{},"
+            "\"messages\":{},\"virtual_ns\":{},\"tries\":{},\"wall_ms\":{},\"finished\":{}}}",
+            json_quoted(out), json_quoted(original.signature), seed_text(result.seed),
+            original.events, result.after.events, original.plan.size(), result.after.faults,
+            result.after.brokers, result.after.messages, result.after.virtual_ns, result.tries, ms,
+            result.finished));
+    }
+    say(faults_text(result));
+    if (!original.judgement.anomalies.empty() && written->judgement.anomalies.empty()) {
+        say("  it breaks the same rule, but only the original run shows the damage to clients\n");
+    }
+    if (result.scenario.run.settle != subject.scenario.run.settle) {
+        say("  it fails in this way only with a short run.settle: remove that once the bug is "
+            "fixed\n");
+    }
+    say(fmt::format("{}: {} tries in {}.{} s\n  from {}\n  to   {}\n{}",
+                    result.finished ? "shrunk" : "stopped early, the best result so far is kept",
+                    result.tries, ms / 1000, ms % 1000 / 100,
+                    fmt::format("{} faults, {} events", original.plan.size(), original.events),
+                    size_text(result.after), failure_text(*written)));
+    if (out != standard_output) {
+        say(fmt::format("to run it:\n    {} run {}\n", program_call(), shell_quoted(out)));
+    }
+    return stop.asked() ? stop.exit_code() : ExitCode::ok;
+}
+
 }  // namespace
 
 ExitCode shrink_command(const ShrinkCommand& command, const std::vector<std::string>& arguments) {
@@ -204,77 +277,14 @@ ExitCode shrink_command(const ShrinkCommand& command, const std::vector<std::str
                         out));
         return ExitCode::usage;
     }
-    RunOptions options;
-    options.plan = subject->recorded_plan();
-    std::int64_t const began_ns = cpu_ns();
-    RunResult const original = run_subject(*subject, options);
-    // An attempt that begins within the budget has time for some runs like this one.
-    std::int64_t const grace_ns = 5 * second_ns + (cpu_ns() - began_ns) * 10;
-    if (original.verdict != RunVerdict::fail) {
-        say(fmt::format("brokersim: nothing to shrink: the verdict is {}\n",
-                        name_of(original.verdict)));
+    auto const on_timeout = [&] {
+        say(fmt::format(
+            "brokersim: a run does not end within the budget, so shrinking stops{}\n",
+            holds_partial_results(out) ? "; if there is a result so far, it is in " + out : ""));
         return ExitCode::inconclusive;
-    }
-    StopSignal const stop;
-    Progress progress{command.json};
-    ShrinkOptions how;
-    how.path = (files::path{subject->scenario.path}.parent_path() / "shrunk.json").string();
-    if (const Mechanisms& found = original.symptoms.front().mechanisms; !found.empty()) {
-        how.mechanism = found.first();
-    }
-    if (!original.violations.empty()) {
-        how.violated_at = original.violations.front().time;
-    }
-    how.sum = &sum_on_all_cores;
-    how.stop = [&] {
-        return stop.asked() || progress.seconds() > static_cast<double>(command.budget_seconds);
     };
-    how.progress = [&](const ShrinkResult& result) { progress.tell(result); };
-    std::error_code error;
-    files::create_directories(files::absolute(out).parent_path(), error);
-    ShrinkResult const result = shrink_or_exit(*subject, original, how, out,
-                                               {command.budget_seconds * second_ns, grace_ns});
-    if (!result.started) {
-        say(
-            fmt::format("brokersim: with its faults as a script the run does not fail with {}; the "
-                        "bundle still replays\n",
-                        original.signature));
-        return ExitCode::inconclusive;
-    }
-    auto const written = write_shrunk(result, out, original.signature);
-    if (!written) {
-        say(fmt::format("brokersim: {}\n", written.error().why));
-        return written.error().code;
-    }
-    save_others(*subject, result);
-    std::int64_t const ms = static_cast<std::int64_t>(progress.seconds() * 1000);
-    if (command.json) {
-        print_json_line(fmt::format(
-            "{{\"v\":1,\"type\":\"shrunk\",\"file\":{},\"signature\":{},\"seed\":\"{}\","
-            "\"events_before\":{},\"events\":{},\"faults_before\":{},\"faults\":{},\"brokers\":{},"
-            "\"messages\":{},\"virtual_ns\":{},\"tries\":{},\"wall_ms\":{},\"finished\":{}}}",
-            json_quoted(out), json_quoted(original.signature), seed_text(result.seed),
-            original.events, result.after.events, original.plan.size(), result.after.faults,
-            result.after.brokers, result.after.messages, result.after.virtual_ns, result.tries, ms,
-            result.finished));
-    }
-    say(faults_text(result));
-    if (!original.judgement.anomalies.empty() && written->judgement.anomalies.empty()) {
-        say("  it breaks the same rule, but only the original run shows the damage to clients\n");
-    }
-    if (result.scenario.run.settle != subject->scenario.run.settle) {
-        say("  it fails in this way only with a short run.settle: remove that once the bug is "
-            "fixed\n");
-    }
-    say(fmt::format("{}: {} tries in {}.{} s\n  from {}\n  to   {}\n{}",
-                    result.finished ? "shrunk" : "stopped early, the best result so far is kept",
-                    result.tries, ms / 1000, ms % 1000 / 100,
-                    fmt::format("{} faults, {} events", original.plan.size(), original.events),
-                    size_text(result.after), failure_text(*written)));
-    if (out != standard_output) {
-        say(fmt::format("to run it:\n    {} run {}\n", program_call(), shell_quoted(out)));
-    }
-    return stop.asked() ? stop.exit_code() : ExitCode::ok;
+    return supervise([&] { return shrink_run(*subject, command, out); }, refuse_hung_run,
+                     on_timeout);
 }
 
 }  // namespace brokersim

@@ -15,7 +15,6 @@
 #include "sim/planted/mutant_build.h"
 #include "sim/process/own_executable.h"
 #include "sim/process/run_program.h"
-#include "sim/process/worker_process.h"
 
 #include <fmt/core.h>
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "reports/results/results.h"
-#include "sim/process/cpu_limit.h"
+#include "sim/process/watched_process.h"
 
 #include <tl/expected.hpp>
 
@@ -12,7 +12,7 @@
 namespace brokersim {
 
 /// The result of a run that hangs there.
-reports::SeedResult hung_seed(const RunPlace& place);
+reports::SeedResult hung_seed(const Hang& hang);
 
 /// Runs the bundle at `path` with `executable`, for at most `limit_ns`. If the process dies, the
 /// run failed with CRASH; if it exceeds the limit, the run failed with L5. Both have no trace hash.

@@ -144,10 +144,10 @@ RunResult run_named(const Scenario& scenario, std::uint64_t seed, const RunOptio
 RunResult run_timed(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
                     const RunLimit& limit) {
     std::int64_t const began = wall_clock_ns();
-    CpuLimit watch{std::min(scenario.run.wall_limit.nanoseconds(), limit.cpu_ns), limit.on_hang};
-    watch.stop_at(limit.stop);
+    RunTimer timer{seed, std::min(scenario.run.wall_limit.nanoseconds(), limit.cpu_ns),
+                   RunTimer::AtLimit::end_run, limit.stop};
     RunOptions watched = options;
-    watched.watch = &watch;
+    watched.watch = &timer;
     RunResult result = run_named(scenario, seed, watched);
     result.wall_ns = wall_clock_ns() - began;
     if (result.ended_by_watch && result.verdict == RunVerdict::fail) {
@@ -157,21 +157,21 @@ RunResult run_timed(const Scenario& scenario, std::uint64_t seed, const RunOptio
     return result;
 }
 
-RunResult hung_run(const Scenario& scenario, std::uint64_t seed, const RunPlace& place) {
+RunResult hung_run(const Scenario& scenario, const Hang& hang) {
     RunResult result;
     result.scenario = scenario.name;
-    result.seed = seed;
+    result.seed = hang.seed;
     result.verdict = RunVerdict::fail;
     result.ended_by_watch = true;
     result.violated.emplace_back("L5");
     result.signature = reports::unseen_signature(planted_mutant(), "L5", "hang.wall_limit");
-    result.events = place.event;
-    result.virtual_ns = place.time_ns;
+    result.events = hang.event;
+    result.virtual_ns = hang.time_ns;
     Violation violation;
     violation.id = "L5";
-    violation.event = place.event;
-    violation.time = Time{} + Duration{place.time_ns};
-    violation.text = place.hang_text();
+    violation.event = hang.event;
+    violation.time = Time{} + Duration{hang.time_ns};
+    violation.text = hang.text();
     result.violations.push_back(std::move(violation));
     return result;
 }

@@ -1,9 +1,9 @@
 // Runs a scenario over its seeds and compares the results with what the file expects.
 #pragma once
 
-#include "sim/process/cpu_limit.h"
 #include "sim/process/exit_code.h"
 #include "sim/process/stop_signal.h"
+#include "sim/process/watched_process.h"
 #include "sim/run/run.h"
 
 #include <cstdint>
@@ -58,7 +58,6 @@ std::vector<std::uint32_t> sometimes_reached(const Scenario& scenario, const Run
 /// Besides the scenario's own limit of time.
 struct RunLimit {
     std::int64_t cpu_ns = std::numeric_limits<std::int64_t>::max();
-    OnHang on_hang = nullptr;
     const StopSignal* stop = nullptr;  // ends the run before its next event, too
 };
 
@@ -66,7 +65,7 @@ struct RunLimit {
 RunResult run_timed(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
                     const RunLimit& limit = {});
 /// The result of a run that was stopped in an event that does not end.
-RunResult hung_run(const Scenario& scenario, std::uint64_t seed, const RunPlace& place);
+RunResult hung_run(const Scenario& scenario, const Hang& hang);
 
 /// Calls `run` with every seed, until it returns nothing. on_result: receives each result, in
 /// order; returns false to stop.

@@ -301,4 +301,22 @@ tl::expected<Subject, ExitCode> find_watched(const std::string& name,
     return subject;
 }
 
+ExitCode observe(const std::function<ExitCode()>& work) {
+    return supervise(work, refuse_hung_run);
+}
+
+ExitCode refuse_hung_run(const Hang& hang) {
+    say(fmt::format("brokersim: this run hangs, so it cannot be observed; use `replay`\n  {}\n",
+                    hang.text()));
+    return ExitCode::unsupported;
+}
+
+RunResult run_subject(const Subject& subject, const RunOptions& options) {
+    RunTimer timer{subject.seed, subject.scenario.run.wall_limit.nanoseconds(),
+                   RunTimer::AtLimit::keep_running};
+    RunOptions timed = options;
+    timed.watch = &timer;
+    return run_once(subject.scenario, subject.seed, timed);
+}
+
 }  // namespace brokersim

@@ -4,9 +4,12 @@
 #include "reports/results/bundle.h"
 #include "scenarios/src/format/scenario.h"
 #include "sim/process/exit_code.h"
+#include "sim/process/run_program.h"
+#include "sim/run/run.h"
 
 #include <tl/expected.hpp>
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -57,6 +60,15 @@ tl::expected<Subject, ExitCode> find_subject(const std::string& name,
 tl::expected<Subject, ExitCode> find_watched(const std::string& name,
                                              std::optional<std::uint64_t> seed, bool json,
                                              const std::vector<std::string>& arguments);
+
+/// Runs `work`, which repeats a subject with run_subject(), under a watchdog (supervise()). If the
+/// run hangs, says that it cannot be observed and returns unsupported.
+ExitCode observe(const std::function<ExitCode()>& work);
+/// The hang report of observe().
+ExitCode refuse_hung_run(const Hang& hang);
+
+/// Repeats the run. It is never cut off, but the watchdog sees an event that does not end.
+RunResult run_subject(const Subject& subject, const RunOptions& options);
 
 /// Whether `name` is a bundle: its folder, or its repro.json under any name.
 bool is_bundle(const std::string& name);

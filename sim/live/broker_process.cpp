@@ -4,7 +4,6 @@
 #include "sim/live/live_error.h"
 #include "sim/planted/mutant.h"
 #include "sim/process/own_executable.h"
-#include "sim/process/worker_process.h"
 
 #include <fmt/core.h>
 
@@ -15,8 +14,6 @@
 #include <cstring>
 #include <fcntl.h>
 #include <filesystem>
-#include <sys/prctl.h>
-#include <sys/wait.h>
 #include <unistd.h>
 #include <utility>
 
@@ -25,11 +22,6 @@ namespace brokersim {
 BrokerProcess::BrokerProcess(const std::vector<std::string>& command, const std::string& log,
                              std::string watch)
     : watch_path_{std::move(watch)} {
-    std::vector<char*> words;
-    for (const std::string& word : command) {
-        words.push_back(const_cast<char*>(word.c_str()));  // execv() does not change them
-    }
-    words.push_back(nullptr);
     constexpr mode_t readable_by_all = 0644;
     int const output =
         ::open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, readable_by_all);
@@ -37,62 +29,29 @@ BrokerProcess::BrokerProcess(const std::vector<std::string>& command, const std:
         throw LiveError{ExitCode::environment,
                         fmt::format("{} cannot be written: {}", log, std::strerror(errno))};
     }
-    pid_t const parent = ::getpid();
-    // The child inherits the mask, so a SIGTERM waits until brokerd reads it. Else this program's
-    // handler would swallow it, or it would kill the broker before its main().
-    sigset_t stop;
-    sigset_t before;
-    ::sigemptyset(&stop);
-    ::sigaddset(&stop, SIGTERM);
-    ::pthread_sigmask(SIG_BLOCK, &stop, &before);
-    pid_ = ::fork();
-    if (pid_ == 0) {
-        // Only calls that are safe after a fork of a program with threads.
-        ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-        ::setpgid(0, 0);  // Ctrl-C is for this program, which ends its brokers itself
-        if (::getppid() == parent) {
-            ::dup2(output, STDOUT_FILENO);
-            ::dup2(output, STDERR_FILENO);
-            ::execv(words[0], words.data());
-        }
-        constexpr int exit_not_started = 127;
-        ::_exit(exit_not_started);
-    }
-    int const why = errno;
-    ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
+    // Ctrl-C is for this program, which ends its brokers itself. A SIGTERM stays pending until
+    // brokerd reads it; otherwise it could kill the broker before its main().
+    process_.emplace(Program{std::filesystem::absolute(command.front()), command},
+                     SubprocessOptions{.output = SubprocessOptions::Output::file,
+                                       .file = output,
+                                       .errors = SubprocessOptions::Errors::with_output,
+                                       .group = SubprocessOptions::Group::own_group,
+                                       .blocked_signals = {SIGTERM}});
     ::close(output);
-    if (pid_ < 0) {
-        throw LiveError{ExitCode::environment,
-                        fmt::format("no process could be started: {}", std::strerror(why))};
-    }
-}
-
-BrokerProcess::~BrokerProcess() {
-    kill();
-}
-
-void BrokerProcess::signal(int number) const {
-    if (pid_ > 0) {
-        ::kill(pid_, number);
-    }
-}
-
-void BrokerProcess::kill() {
-    if (pid_ > 0) {
-        ::kill(pid_, SIGKILL);
-        while (::waitpid(pid_, &status_, 0) < 0 && errno == EINTR) {
-        }
-        pid_ = -1;
+    if (!process_->was_started()) {
+        throw LiveError{ExitCode::environment, fmt::format("no process could be started: {}",
+                                                           std::strerror(process_->wait().number))};
     }
 }
 
 std::optional<std::string> BrokerProcess::ended() {
-    if (pid_ > 0 && ::waitpid(pid_, &status_, WNOHANG) == 0) {
+    if (!process_->try_wait()) {
         return std::nullopt;
     }
-    pid_ = -1;
-    return WIFSIGNALED(status_) ? fmt::format("signal {}", WTERMSIG(status_))
-                                : fmt::format("exit code {}", WEXITSTATUS(status_));
+    status_ = process_->wait();
+    return fmt::format("{} {}",
+                       status_.kind == ExitStatus::Kind::signalled ? "signal" : "exit code",
+                       status_.number);
 }
 
 const broker::posix::Watched& BrokerProcess::look() {

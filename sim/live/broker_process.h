@@ -2,6 +2,7 @@
 #pragma once
 
 #include "broker_core/posix/watch_file.h"
+#include "sim/process/subprocess.h"
 
 #include <optional>
 #include <string>
@@ -14,24 +15,20 @@ public:
     /// log: receives what it prints. watch: the file in which it counts probes. Throws LiveError.
     BrokerProcess(const std::vector<std::string>& command, const std::string& log,
                   std::string watch);
-    BrokerProcess(const BrokerProcess&) = delete;
-    BrokerProcess& operator=(const BrokerProcess&) = delete;
-    /// Kills it if it still runs. It also dies with this program, whatever ends that.
-    ~BrokerProcess();
 
-    void signal(int number) const;
+    void signal(int number) const { process_->signal(number); }
     /// Kills it, and returns when it is gone.
-    void kill();
+    void kill() { process_->kill(); }
     /// How it ended, once it has: "exit code 70", "signal 9".
     std::optional<std::string> ended();
     /// Whether it ended with exit code 0.
-    [[nodiscard]] bool ended_well() const { return status_ == 0; }
+    [[nodiscard]] bool ended_well() const { return status_.exited_with(0); }
     /// What it showed last; all zero before it shows anything.
     const broker::posix::Watched& look();
 
 private:
-    int pid_ = -1;  // -1: it has ended
-    int status_ = 0;
+    std::optional<Subprocess> process_;  // dies with this object, and with this program
+    ExitStatus status_;                  // as ended() last saw it
     std::string watch_path_;
     std::optional<broker::posix::WatchFile> watch_;
     broker::posix::Watched seen_;

@@ -1,6 +1,8 @@
 // ShellCommand: a command of the user, which runs while this program goes on.
 #pragma once
 
+#include "sim/process/subprocess.h"
+
 #include <chrono>
 #include <cstdio>
 #include <map>
@@ -20,10 +22,6 @@ public:
     /// Starts `/bin/sh -c text` in a session of its own, without input: a Ctrl-C at the terminal
     /// must not end it, nor a broker that it leaves running. Throws LiveError.
     explicit ShellCommand(const ShellScript& script);
-    ShellCommand(const ShellCommand&) = delete;
-    ShellCommand& operator=(const ShellCommand&) = delete;
-    /// Kills a shell that still runs, and the processes that it has started.
-    ~ShellCommand();
 
     /// Of the shell, once it has ended; 128 and more for a signal. Processes that it started in the
     /// background may still run.
@@ -40,8 +38,8 @@ private:
 
     // Not a pipe: a broker that the command leaves running would block on it or die of SIGPIPE.
     std::unique_ptr<std::FILE, Close> output_;
-    int pid_ = -1;
-    std::optional<int> code_;
+    // Its destructor kills a shell that still runs, and the processes that the shell has started.
+    std::optional<Subprocess> shell_;
 };
 
 }  // namespace brokersim

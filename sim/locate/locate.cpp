@@ -4,7 +4,6 @@
 #include "reports/results/groups.h"
 #include "sim/locate/symbols.h"
 #include "sim/process/own_executable.h"
-#include "sim/process/worker_process.h"
 
 #include <utility>
 

@@ -3,13 +3,11 @@
 
 #include "broker_core/base/hash.h"
 #include "sim/harness/seed_plan.h"
-#include "sim/process/cpu_limit.h"
 #include "sim/process/wall_clock.h"
 
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <csignal>
 
 namespace brokersim {
 
@@ -48,19 +46,13 @@ void Measurer::ask(Slot& slot, bool clean) {
     const Measurement& measurement = all_[slot.measurement];
     const std::string& executable = clean ? options_.clean : measurement.executable;
     slot.asks_clean = clean;
-    WorkerProcess& worker = asked(slot);
-    bool const there = worker.running() && worker.executable() == executable;
-    if (!there &&
-        !worker.start(executable, options_.memory_mib, WorkerProcess::Environment::same)) {
+    std::string const request =
+        fmt::format("measure {} {} 1 {}", campaign_seed(options_.seed, slot.campaign),
+                    slot.outcome->seeds, measurement.scenario);
+    if (!asked(slot).ask(executable, {options_.memory_mib, options_.seed_timeout_ns}, request)) {
         slot.outcome->trouble = "cannot start another process";
         finish(slot);
-        return;
     }
-    slot.clock.start(worker);
-    // If the worker has exited, reading its output shows it.
-    worker.tell(limit_line(options_.seed_timeout_ns));
-    worker.tell(fmt::format("measure {} {} 1 {}", campaign_seed(options_.seed, slot.campaign),
-                            slot.outcome->seeds, measurement.scenario));
 }
 
 void Measurer::on_result(Slot& slot, reports::SeedResult result) {
@@ -118,28 +110,14 @@ reports::SeedResult Measurer::lost(const Slot& slot, const std::string& violated
     return result;
 }
 
-void Measurer::on_end(Slot& slot) {
-    WorkerEnd const ended = end_of(asked(slot).wait());
-    if (!slot.outcome) {
-        return;
-    }
-    if (!ended.trouble.empty()) {
+void Measurer::on_end(Slot& slot, const WorkerEnd& end) {
+    if (end.kind == WorkerEnd::Kind::trouble) {
         // The message names the seed: if the machine is not at fault, that seed needs too much
         // memory.
-        slot.outcome->trouble =
-            fmt::format("seed {:#x}: {}", lost(slot, "", "").seed, ended.trouble);
+        slot.outcome->trouble = fmt::format("seed {:#x}: {}", lost(slot, "", "").seed, end.text);
         finish(slot);
     } else {
-        on_result(slot, lost(slot, "CRASH", ended.text));
-    }
-}
-
-void Measurer::check_time(Slot& slot) {
-    if (slot.outcome && slot.clock.elapsed_ns() > options_.seed_timeout_ns) {
-        asked(slot).stop();
-        on_result(slot, lost(slot, "HANG",
-                             fmt::format("the seed took more than {} s and was stopped",
-                                         options_.seed_timeout_ns / second_ns)));
+        on_result(slot, lost(slot, end.kind == WorkerEnd::Kind::hang ? "HANG" : "CRASH", end.text));
     }
 }
 
@@ -152,7 +130,7 @@ void Measurer::finish(Slot& slot) {
 }
 
 void Measurer::poll_workers() {
-    std::vector<const WorkerProcess*> workers;
+    std::vector<WorkerProcess*> workers;
     std::vector<Slot*> whose;
     for (const std::unique_ptr<Slot>& slot : slots_) {
         if (slot->outcome) {
@@ -160,16 +138,11 @@ void Measurer::poll_workers() {
             whose.push_back(slot.get());
         }
     }
-    for (std::size_t const i : wait_for_output(workers)) {
+    std::vector<WorkerProcess::News> const news = WorkerProcess::poll(workers);
+    for (std::size_t i = 0; i < news.size(); ++i) {
         Slot& slot = *whose[i];
-        bool closed = false;
         std::optional<reports::SeedResult> result;
-        for (const std::string& line : asked(slot).lines(closed)) {
-            if (std::optional<RunPlace> const place = hang_in(line)) {
-                asked(slot).stop();
-                result = lost(slot, "HANG", place->hang_text());
-                break;
-            }
+        for (const std::string& line : news[i].lines) {
             reports::ResultLine const read = reports::parse_result_line(line);
             if (read.type == "seed" && read.seed.k == slot.outcome->seeds) {
                 result = read.seed;
@@ -178,15 +151,14 @@ void Measurer::poll_workers() {
         // The "done" after a result is read together with the lines of the next run.
         if (result) {
             on_result(slot, std::move(*result));
-        } else if (closed) {
-            on_end(slot);
+        } else if (news[i].end) {
+            on_end(slot, *news[i].end);
         }
     }
 }
 
 std::vector<std::vector<CampaignOutcome>> Measurer::run(
     const std::function<void(std::size_t measurement, const CampaignOutcome&)>& tell) {
-    std::signal(SIGPIPE, SIG_IGN);
     tell_ = tell;
     while (!options_.stop || !options_.stop()) {
         bool busy = false;
@@ -200,9 +172,6 @@ std::vector<std::vector<CampaignOutcome>> Measurer::run(
             break;
         }
         poll_workers();
-        for (const std::unique_ptr<Slot>& slot : slots_) {
-            check_time(*slot);
-        }
     }
     slots_.clear();
     return std::move(outcomes_);

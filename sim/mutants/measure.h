@@ -78,7 +78,6 @@ private:
         std::optional<CampaignOutcome> outcome;  // empty: idle
         bool asks_clean = false;
         std::int64_t began_ns = 0;  // start of the campaign
-        SeedClock clock;            // time of the current run
     };
     using Job = std::pair<std::size_t, std::uint64_t>;
 
@@ -89,8 +88,7 @@ private:
     void on_planted(Slot& slot, reports::SeedResult result);
     void on_clean(Slot& slot, const reports::SeedResult& result);
     void next_seed(Slot& slot);
-    void on_end(Slot& slot);
-    void check_time(Slot& slot);
+    void on_end(Slot& slot, const WorkerEnd& end);
     void finish(Slot& slot);
     void poll_workers();
     [[nodiscard]] reports::SeedResult lost(const Slot& slot, const std::string& violated,

@@ -1,6 +1,8 @@
 // Exit codes: what a command tells a shell, CI or git bisect.
 #pragma once
 
+#include <functional>
+
 namespace brokersim {
 
 enum class ExitCode : int {
@@ -23,5 +25,9 @@ enum class ExitCode : int {
 /// The more urgent of two exit codes: 130, 143, 70, 2, 3, 4, 1, 75, 7, 125, 77, 6, 5, 0. Any other
 /// code counts as 70; a child process may exit with one.
 ExitCode worse(ExitCode a, ExitCode b);
+
+/// Runs the last work of this process and returns the code to exit with. Reports an exception, and
+/// checks that all of standard output has arrived.
+ExitCode finish_process(const std::function<ExitCode()>& work);
 
 }  // namespace brokersim

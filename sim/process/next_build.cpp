@@ -2,7 +2,7 @@
 #include "sim/process/next_build.h"
 
 #include "sim/process/own_executable.h"
-#include "sim/process/worker_process.h"
+#include "sim/process/subprocess.h"
 
 #include <chrono>
 #include <system_error>
@@ -36,12 +36,7 @@ void NextBuild::become(const std::vector<std::string>& arguments) const {
     }
     std::vector<std::string> words{path_};
     words.insert(words.end(), arguments.begin(), arguments.end());
-    std::vector<char*> argv;
-    for (std::string& word : words) {
-        argv.push_back(word.data());
-    }
-    argv.push_back(nullptr);
-    execv(path_.c_str(), argv.data());
+    replace_process({path_, words});
 }
 
 }  // namespace brokersim

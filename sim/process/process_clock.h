@@ -1,18 +1,19 @@
 // ProcessClock: the time for which a process itself is to blame.
 //
-// A process that hangs either spins or is blocked, so the clock counts processor time and sleep. A
+// A process that hangs either spins or is blocked, so the clock counts CPU time and sleep. A
 // process that waits for a processor does neither: on a crowded or throttled machine it is slow,
 // and its clock stands still.
 #pragma once
 
 #include <cstdint>
+#include <optional>
 
 namespace brokersim {
 
-/// The state of a process, as the kernel's scheduler has it. runnable: it has a processor or waits
-/// for one. paging: in uninterruptible sleep, usually for a disk.
-enum class ProcessState : std::uint8_t { runnable, sleeping, paging, stopped, ended };
-ProcessState state_of_process(int pid);
+/// The CPU time that a process has used; 0 if it no longer exists.
+std::int64_t cpu_ns_of(int pid);
+/// The oldest child of a process that has not ended.
+std::optional<int> live_child_of(int pid);
 
 class ProcessClock {
 public:
@@ -21,8 +22,11 @@ public:
         std::int64_t blocked_ns = 0;
     };
 
-    /// Counts for this process, from zero.
-    void start(int pid);
+    ProcessClock() = default;
+    /// Counts from zero.
+    explicit ProcessClock(int pid);
+
+    [[nodiscard]] int pid() const { return pid_; }
     /// Call it several times a second, because it samples the state of the process. A long time
     /// between two calls counts as one second: the caller was suspended, and the process with it.
     [[nodiscard]] Reading read();

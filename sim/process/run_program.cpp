@@ -1,111 +1,167 @@
-// Starts programs with fork and exec.
+// Waits for a child, relays signals to it, and turns its end into an exit code.
 #include "sim/process/run_program.h"
 
 #include "files/installation.h"
-#include "sim/process/exit_code.h"
-#include "sim/process/signal_relay.h"
+#include "files/text_input.h"
+#include "sim/process/environment.h"
+#include "sim/process/print.h"
+#include "sim/process/wall_clock.h"
 
-#include <cerrno>
-#include <csignal>
-#include <fcntl.h>
-#include <poll.h>
-#include <sys/prctl.h>
-#include <sys/wait.h>
-#include <unistd.h>
+#include <cstdlib>
+#include <sys/resource.h>
 
 namespace brokersim {
 namespace {
 
-/// Replaces this process by a program, found by its path or in PATH. words: its arguments, after
-/// the name by which it is called. Returns if it cannot be started.
-void replace_process(const std::string& program, std::vector<std::string> words) {
-    std::vector<char*> argv;
-    for (std::string& word : words) {
-        argv.push_back(word.data());
+/// Holds back SIGINT and SIGTERM, so that a child can stop in good order before its parent does.
+/// Create it before the child, so that no signal is lost in between.
+class SignalRelay {
+public:
+    SignalRelay() {
+        sigemptyset(&held_);
+        for (int const number : {SIGINT, SIGTERM, SIGCHLD}) {
+            sigaddset(&held_, number);
+        }
+        sigprocmask(SIG_BLOCK, &held_, &former_);
     }
-    argv.push_back(nullptr);
-    execvp(program.c_str(), argv.data());
+    SignalRelay(const SignalRelay&) = delete;
+    SignalRelay& operator=(const SignalRelay&) = delete;
+    /// Delivers the last relayed signal to this process.
+    ~SignalRelay() {
+        if (relayed_ != 0) {
+            std::raise(relayed_);
+        }
+        sigprocmask(SIG_SETMASK, &former_, nullptr);
+    }
+
+    /// Waits up to 0.1 s for a signal or the end of the child.
+    void relay_to(const Subprocess& child) {
+        timespec const timeout{0, second_ns / 10};
+        siginfo_t info{};
+        if (int const number = sigtimedwait(&held_, &info, &timeout);
+            number > 0 && number != SIGCHLD) {
+            relayed_ = number;
+            if (info.si_code != SI_KERNEL) {  // the terminal signals the child itself
+                child.signal(number);
+            }
+        }
+    }
+    /// Drops the signals so far, because the child has acted on them.
+    void forget() {
+        timespec const at_once{};
+        while (sigtimedwait(&held_, nullptr, &at_once) > 0) {
+        }
+        relayed_ = 0;
+    }
+
+private:
+    sigset_t held_{};
+    sigset_t former_{};
+    int relayed_ = 0;
+};
+
+/// Whether a debugger or valgrind observes this process. Neither would look at a child.
+bool is_debugged() {
+    std::string const status = read_bytes("/proc/self/status").value_or("");
+    return (status.find("TracerPid:") != std::string::npos &&
+            status.find("TracerPid:\t0\n") == std::string::npos) ||
+           environment("LD_PRELOAD").find("vgpreload") != std::string::npos;
 }
 
-/// The command line of another build of this program, which prints commands that begin like those
-/// of this one.
-std::vector<std::string> called_as_this(const std::vector<std::string>& arguments) {
-    std::vector<std::string> words = {program_call()};
-    words.insert(words.end(), arguments.begin(), arguments.end());
-    return words;
+/// Ends this process as its child ended, but leaves the child's core file alone.
+[[noreturn]] void die_of(int number) {
+    rlimit const no_core{};
+    setrlimit(RLIMIT_CORE, &no_core);
+    std::signal(number, SIG_DFL);
+    sigset_t none;
+    sigemptyset(&none);
+    sigprocmask(SIG_SETMASK, &none, nullptr);
+    std::raise(number);
+    std::abort();
+}
+
+/// Another build is called by the name of this one, so that the commands it prints begin alike.
+Program other_build(const std::string& path, std::vector<std::string> arguments) {
+    arguments.insert(arguments.begin(), program_call());
+    return {path, std::move(arguments)};
+}
+
+/// None: no process could be started.
+std::optional<ExitCode> run_watched(const std::function<ExitCode()>& work, const OnHang& on_hang,
+                                    const OnTimeout& on_timeout) {
+    SignalRelay relay;
+    // exit(), so that sanitizers and profilers write their reports.
+    WatchedProcess child{[&]() -> int { std::exit(static_cast<int>(finish_process(work))); }, {}};
+    if (!child.process().was_started()) {
+        return std::nullopt;
+    }
+    std::optional<ProcessEnd> end;
+    while (!(end = child.check())) {
+        relay.relay_to(child.process());
+    }
+    const ExitStatus* const status = std::get_if<ExitStatus>(&*end);
+    if (status == nullptr) {
+        const Hang* const hang = std::get_if<Hang>(&*end);
+        return hang != nullptr ? on_hang(*hang) : on_timeout();
+    }
+    if (status->died_of(SIGKILL)) {
+        say("brokersim: the process of the run was killed from outside (out of memory?)\n");
+        return ExitCode::environment;
+    }
+    if (status->kind == ExitStatus::Kind::signalled) {
+        die_of(status->number);
+    }
+    auto const code = static_cast<ExitCode>(status->shell_code());
+    if (code == ExitCode::interrupted || code == ExitCode::terminated) {
+        relay.forget();
+    }
+    return code;
 }
 
 }  // namespace
 
-void become_executable(const std::string& path, const std::vector<std::string>& arguments) {
-    replace_process(path, called_as_this(arguments));
+ExitCode supervise(const std::function<ExitCode()>& work, const OnHang& on_hang,
+                   const OnTimeout& on_timeout) {
+    std::optional<ExitCode> const code =
+        is_debugged() ? std::nullopt : run_watched(work, on_hang, on_timeout);
+    return code ? *code : work();
 }
 
 int run_executable(const std::string& path, const std::vector<std::string>& arguments) {
     SignalRelay relay;
-    pid_t const child = fork();
-    if (child < 0) {
+    Subprocess child{other_build(path, arguments), {}};
+    while (!child.try_wait()) {
+        relay.relay_to(child);
+    }
+    ExitStatus const status = child.wait();
+    if (status.shell_code() == ExitStatus::cannot_execute || status.died_of(SIGKILL)) {
         return static_cast<int>(ExitCode::environment);
     }
-    if (child == 0) {
-        relay.enter_child();
-        replace_process(path, called_as_this(arguments));
-        _exit(static_cast<int>(ExitCode::environment));
-    }
-    int const status = relay.wait_for(child);
-    if (!WIFEXITED(status)) {
-        bool const is_killed = WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
-        return static_cast<int>(is_killed ? ExitCode::environment : ExitCode::internal);
-    }
-    return WEXITSTATUS(status);
+    return status.kind == ExitStatus::Kind::exited ? status.number
+                                                   : static_cast<int>(ExitCode::internal);
+}
+
+void become_executable(const std::string& path, const std::vector<std::string>& arguments) {
+    replace_process(other_build(path, arguments));
 }
 
 Captured run_captured(const std::vector<std::string>& command, Streams streams,
                       const StopSignal* stop) {
-    constexpr int not_started = 127;
-    constexpr int signalled = 128;
-    int pipe_ends[2];
-    if (pipe2(pipe_ends, O_CLOEXEC) != 0) {
-        return Captured{not_started, "cannot create a pipe"};
-    }
-    pid_t const child = fork();
-    if (child == 0) {
-        prctl(PR_SET_PDEATHSIG, SIGTERM);
-        dup2(pipe_ends[1], STDOUT_FILENO);
-        if (streams == Streams::both) {
-            dup2(pipe_ends[1], STDERR_FILENO);
-        }
-        replace_process(command.front(), command);
-        _exit(not_started);
-    }
-    close(pipe_ends[1]);
-    Captured captured{not_started, ""};
-    char buffer[4096];
-    while (child > 0) {
-        constexpr int look_every_ms = 100;
+    using Errors = SubprocessOptions::Errors;
+    Subprocess child{Program{command.front(), command},
+                     {.output = SubprocessOptions::Output::pipe,
+                      .errors = streams == Streams::both ? Errors::with_output : Errors::inherited,
+                      .parent_death_signal = SIGTERM}};
+    std::string output;
+    while (child.has_output()) {
         if (stop != nullptr && stop->asked()) {
-            kill(child, SIGTERM);
+            child.signal(SIGTERM);
             stop = nullptr;
         }
-        if (pollfd output{pipe_ends[0], POLLIN, 0};
-            stop != nullptr && poll(&output, 1, look_every_ms) <= 0) {
-            continue;
-        }
-        ssize_t const got = read(pipe_ends[0], buffer, sizeof buffer);
-        if (got > 0) {
-            captured.output.append(buffer, static_cast<std::size_t>(got));
-        } else if (got == 0 || errno != EINTR) {
-            break;
-        }
+        Subprocess::wait_for_output({&child});
+        child.read(output);
     }
-    close(pipe_ends[0]);
-    int status = 0;
-    while (child > 0 && waitpid(child, &status, 0) < 0 && errno == EINTR) {
-    }
-    if (child > 0) {
-        captured.code = WIFEXITED(status) ? WEXITSTATUS(status) : signalled + WTERMSIG(status);
-    }
-    return captured;
+    return {child.wait().shell_code(), std::move(output)};
 }
 
 }  // namespace brokersim

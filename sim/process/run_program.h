@@ -1,27 +1,44 @@
-// Runs another program and waits for it.
+// Lets a child process do the work of a command, or a part of it, and waits for the child.
 #pragma once
 
+#include "sim/process/exit_code.h"
 #include "sim/process/stop_signal.h"
+#include "sim/process/watched_process.h"
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
 namespace brokersim {
 
-/// Runs another executable with these arguments as a child process; returns its exit code, 75 if it
-/// was killed, or 70 if it crashed. SIGINT and SIGTERM reach the child first.
+/// Reports that the watchdog has killed the work, and returns the exit code of the command.
+using OnHang = std::function<ExitCode(const Hang& hang)>;
+using OnTimeout = std::function<ExitCode()>;
+
+/// Runs `work` in a watched child and returns its exit code, or that of a handler, or 75 if the
+/// child was killed from outside. SIGINT and SIGTERM go to the child. If the child dies of another
+/// signal than SIGKILL, so does this process.
+///
+/// Under a debugger or valgrind, and if no process can be started, `work` runs in this process and
+/// without a watchdog. Only work that sets a timeout in own_progress() needs `on_timeout`.
+ExitCode supervise(const std::function<ExitCode()>& work, const OnHang& on_hang,
+                   const OnTimeout& on_timeout = {});
+
+/// Runs another build of this program with these arguments; returns its exit code, 75 if it was
+/// killed or did not start, or 70 if it crashed. SIGINT and SIGTERM reach the child at once, and
+/// this process when the child has ended.
 int run_executable(const std::string& path, const std::vector<std::string>& arguments);
-/// Replaces this process by another executable, so that a debugger follows. Returns if it cannot.
+/// Replaces this process by another build of this program. Returns if that fails.
 void become_executable(const std::string& path, const std::vector<std::string>& arguments);
 
-/// Exit code of a command: 127 if it could not be started, 128 + N if signal N ended it.
 struct Captured {
-    int code = 0;
+    int code = 0;        // 127: the command did not start; 128 + N: signal N ended it
     std::string output;  // stdout and stderr, or stdout alone
 };
 enum class Streams : std::uint8_t { both, output_only };
-/// Runs a command found by its path or in PATH, and keeps what it prints. Passes `stop` on to it.
+/// Runs a command found by its path or in PATH, and keeps what it prints. Sends it SIGTERM when
+/// `stop` is asked.
 Captured run_captured(const std::vector<std::string>& command, Streams streams = Streams::both,
                       const StopSignal* stop = nullptr);
 

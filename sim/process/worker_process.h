@@ -1,79 +1,64 @@
-// The driver's side of a worker: a child process and the two pipes to it.
+// WorkerProcess: the parent's side of a `brokersim worker` (sim/campaign/worker.h).
 #pragma once
 
-#include "sim/process/process_clock.h"
+#include "sim/process/watched_process.h"
 
-#include <cstddef>
 #include <cstdint>
+#include <memory>
+#include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
 namespace brokersim {
 
+/// Why a worker ended in the middle of a request.
+struct WorkerEnd {
+    /// trouble: the machine is to blame, so the seed may run again. The others fail the seed.
+    enum class Kind : std::uint8_t { trouble, crash, hang };
+
+    Kind kind = Kind::trouble;
+    std::string text;
+    std::string cause;         // for the signature: "SIGSEGV", "exit.3", "hang.wall_limit"
+    std::optional<Hang> hang;  // the event, if the worker hung within one
+
+    /// The id of the rule that a crash or a hang violates.
+    [[nodiscard]] const char* rule() const { return kind == Kind::hang ? "L5" : "CRASH"; }
+};
+
+struct WorkerOptions {
+    /// perturbed: another locale, time zone and environment size, none of which may change a
+    /// result.
+    enum class Environment : std::uint8_t { same, perturbed };
+
+    std::uint64_t memory_mib = 0;  // limit of address space; 0: none
+    std::int64_t seed_timeout_ns = 0;
+    Environment environment = Environment::same;
+};
+
 class WorkerProcess {
 public:
-    WorkerProcess() = default;
-    WorkerProcess(const WorkerProcess&) = delete;
-    WorkerProcess& operator=(const WorkerProcess&) = delete;
-    ~WorkerProcess() { stop(); }
+    /// Sends one request line. Starts a worker first, unless one of this executable is running and
+    /// the environment is the same. Returns false if the machine cannot start another process.
+    bool ask(const std::string& executable, const WorkerOptions& options,
+             const std::string& request);
+    /// Kills the worker, if there is one.
+    void stop() { child_.reset(); }
 
-    /// other_world: with another locale, time zone and environment, none of which may change a
-    /// result.
-    enum class Environment : std::uint8_t { same, other_world };
-    /// Returns false if the machine cannot start another process.
-    bool start(const std::string& executable, std::uint64_t memory_mib, Environment environment);
-    [[nodiscard]] bool running() const { return pid_ > 0; }
-    [[nodiscard]] const std::string& executable() const { return executable_; }
-    [[nodiscard]] int output() const { return from_; }
-    [[nodiscard]] int pid() const { return pid_; }
-
-    bool tell(const std::string& line);
-    /// The complete lines that have arrived; call when output() is readable. closed: set at end of
-    /// file.
-    std::vector<std::string> lines(bool& closed);
-    /// Kills the worker if it still runs; returns its wait status.
-    int stop();
-    /// Waits for a worker that is about to exit; returns its wait status.
-    int wait();
+    struct News {
+        std::vector<std::string> lines;
+        std::optional<WorkerEnd> end;  // follows these lines; the worker is gone
+    };
+    /// Waits up to 0.1 s for output, then returns the news of each worker, in order. Each must have
+    /// an unfinished request. Every line restarts the timeout of its worker.
+    static std::vector<News> poll(const std::vector<WorkerProcess*>& workers);
 
 private:
-    void close_pipes();
-
+    std::unique_ptr<WatchedProcess> child_;
     std::string executable_;
-    int pid_ = -1;
-    int to_ = -1;
-    int from_ = -1;
-    std::string partial_;
+    std::int64_t timeout_ns_ = 0;
 };
 
-/// How long a worker has been running one seed; waiting for a processor does not count. Processor
-/// time counts, but not its first seconds, in which a worker that is over its limit ends the run
-/// itself, or tells in which event it hangs. The time in which the worker is blocked counts a
-/// fifth, since it may wait for a file.
-class SeedClock {
-public:
-    void start(const WorkerProcess& worker) { clock_.start(worker.pid()); }
-    /// Call it several times a second.
-    [[nodiscard]] std::int64_t elapsed_ns();
-
-private:
-    ProcessClock clock_;
-};
-
-/// Waits a moment for output of any of these workers; returns the indexes of those that have some.
-std::vector<std::size_t> wait_for_output(const std::vector<const WorkerProcess*>& workers);
-
-/// Why a worker exited that was not told to exit.
-struct WorkerEnd {
-    std::string trouble;  // a problem of the machine: the seed may run again; else empty
-    std::string cause;    // "SIGSEGV" or "exit.3": a failure of the seed
-    std::string text;     // the cause in words
-};
-/// status: as stop() and wait() return it.
-WorkerEnd end_of(int status);
-
-/// The source identity of that executable; empty if it exits or hangs without an answer.
+/// The source id of that executable; empty if it exits or hangs without an answer.
 std::string source_of(const std::string& executable);
 
 }  // namespace brokersim

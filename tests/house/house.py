@@ -59,6 +59,7 @@ def main():
             sources.check_determinism(path, text, report)
             sources.check_streams(path, text, report)
             sources.check_threads(path, text, report)
+            sources.check_processes(path, text, report)
     sources.check_probes(report)
     sources.check_places(sources.released_places(), report)
     check_includes(report)

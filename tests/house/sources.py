@@ -20,6 +20,9 @@ BANNED_HEADERS = {
     "chrono", "ctime", "time.h", "sys/time.h", "filesystem", "fstream", "unordered_map",
     "unordered_set", "locale", "regex"}
 NEW_THREAD = re.compile(r"std::(?:j?thread|async)\b|pthread_create")
+NEW_PROCESS = re.compile(
+    r"(?<![\w.>])(?:v?fork|clone3?|f?exec[lv]p?e?|execveat|posix_spawnp?|system|popen)\s*\(")
+SUBPROCESS = "sim/process/subprocess.cpp"
 BANNED_NAMES = (
     (re.compile(r"(?<![\w.>])(?:std::)?time\s*\((?:nullptr|NULL|0|&)"), "time()"),
     (re.compile(r"(?<![\w.>])(?:std::)?s?rand\s*\("), "rand()"),
@@ -139,6 +142,13 @@ def check_threads(path, text, report):
     if not path.startswith(("broker_core/posix/", "sim/live/", "tests/")):
         for number in lines_with(NEW_THREAD, without_comments(text)):
             report(f"{path}:{number}", "brokersim has one thread: see sim/command/allocation.cpp")
+
+
+def check_processes(path, text, report):
+    """One file of the simulator starts processes."""
+    if path.startswith("sim/") and path != SUBPROCESS:
+        for number in lines_with(NEW_PROCESS, without_comments(text)):
+            report(f"{path}:{number}", "start processes with sim/process/subprocess.h")
 
 
 def check_probes(report):

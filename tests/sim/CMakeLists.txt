@@ -10,8 +10,8 @@ brokersim_test(test_sim SIM_HEADERS
             engine/spilling_list_test.cpp engine/check_tripped_test.cpp
             engine/metrics_test.cpp engine/scheduler_test.cpp engine/strengths_test.cpp
             enumerate/crash_images_test.cpp enumerate/enumeration_test.cpp harness/bundle_test.cpp
-            harness/cpu_limit_test.cpp harness/scenario_runs_test.cpp locate/suspicion_test.cpp
-            harness/on_all_cores_test.cpp harness/temporary_file_test.cpp mutants/mutants_test.cpp
+            harness/scenario_runs_test.cpp locate/suspicion_test.cpp
+            process/temporary_file_test.cpp mutants/mutants_test.cpp
             oracle/applied_state_test.cpp
             oracle/beliefs_test.cpp oracle/disk_truth_recovery_test.cpp
             oracle/disk_truth_test.cpp oracle/leader_returns_test.cpp
@@ -37,8 +37,8 @@ target_compile_definitions(test_sim PRIVATE
 
 # What runs around the runs: worker processes, and the order of their work.
 brokersim_test(test_workers SIM_HEADERS
-    SOURCES harness/process_clock_test.cpp harness/worker_count_test.cpp
-            campaign/chunk_order_test.cpp
+    SOURCES process/pool_test.cpp process/process_clock_test.cpp process/subprocess_test.cpp
+            process/watchdog_test.cpp process/worker_count_test.cpp campaign/chunk_order_test.cpp
             ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp
     LINK brokersim::command)
 

@@ -1,0 +1,173 @@
+// Samples the shared progress and the clocks of a child twenty times a second.
+#include "sim/process/watched_process.h"
+
+#include "sim/engine/work_text.h"
+#include "sim/process/environment.h"
+#include "sim/process/wall_clock.h"
+
+#include <fmt/core.h>
+
+#include <new>
+#include <sys/mman.h>
+#include <unistd.h>
+#include <utility>
+
+namespace brokersim {
+namespace {
+
+constexpr const char* progress_variable = "BROKERSIM_PROGRESS_FD";
+
+/// descriptor: of a memory file; -1: anonymous memory.
+void* map_progress(int descriptor) {
+    void* const memory =
+        mmap(nullptr, sizeof(RunProgress), PROT_READ | PROT_WRITE,
+             descriptor < 0 ? MAP_SHARED | MAP_ANONYMOUS : MAP_SHARED, descriptor, 0);
+    if (memory == MAP_FAILED) {
+        throw std::bad_alloc{};
+    }
+    return memory;
+}
+
+Program with_progress(Program program, int descriptor) {
+    program.passed_descriptor = descriptor;
+    program.environment[progress_variable] = descriptor < 0 ? "" : std::to_string(descriptor);
+    return program;
+}
+
+}  // namespace
+
+std::string Hang::text() const {
+    return fmt::format("event {} does not end, at {}.{:03} s: {}", event, time_ns / second_ns,
+                       time_ns % second_ns / 1'000'000,
+                       work_text(static_cast<std::uint8_t>(kind), target));
+}
+
+WatchedProcess::Mapping::Mapping() : descriptor{memfd_create("progress", MFD_CLOEXEC)} {
+    if (descriptor >= 0 && ftruncate(descriptor, sizeof(RunProgress)) != 0) {  // ulimit -f 0
+        close_descriptor();
+    }
+    progress = new (map_progress(descriptor)) RunProgress;
+}
+
+WatchedProcess::Mapping::~Mapping() {
+    munmap(progress, sizeof(RunProgress));
+    close_descriptor();
+}
+
+void WatchedProcess::Mapping::close_descriptor() {
+    if (descriptor >= 0) {
+        close(std::exchange(descriptor, -1));
+    }
+}
+
+void attach_to_watchdog() {
+    if (std::string const descriptor = environment(progress_variable); !descriptor.empty()) {
+        share_progress(*static_cast<RunProgress*>(map_progress(std::stoi(descriptor))));
+    }
+}
+
+WatchedProcess::WatchedProcess(Program program, const SubprocessOptions& options)
+    : process_{with_progress(std::move(program), shared_.descriptor), options} {
+    shared_.close_descriptor();
+}
+
+WatchedProcess::WatchedProcess(const std::function<int()>& work, const SubprocessOptions& options)
+    : process_{[&] {
+                   share_progress(*shared_.progress);
+                   return work();
+               },
+               options} {
+    shared_.close_descriptor();
+}
+
+void WatchedProcess::set_timeout(std::int64_t timeout_ns) {
+    shared_.progress->timeout_from_ns = wall_clock_ns();
+    shared_.progress->timeout_ns = timeout_ns;
+}
+
+std::vector<WatchedProcess::News> WatchedProcess::poll(
+    const std::vector<WatchedProcess*>& children) {
+    std::vector<const Subprocess*> processes;
+    for (const WatchedProcess* const child : children) {
+        processes.push_back(&child->process_);
+    }
+    std::vector<News> news(children.size());
+    for (std::size_t const i : Subprocess::wait_for_output(processes)) {
+        news[i].lines = children[i]->read_lines();
+    }
+    for (std::size_t i = 0; i < children.size(); ++i) {
+        if (!children[i]->process_.has_output()) {
+            news[i].end = children[i]->process_.wait();
+        } else if (news[i].lines.empty()) {
+            news[i].end = children[i]->run_watchdog();
+        }
+    }
+    return news;
+}
+
+std::optional<ProcessEnd> WatchedProcess::check() {
+    std::optional<ExitStatus> const status = process_.try_wait();
+    return status ? *status : run_watchdog();
+}
+
+std::vector<std::string> WatchedProcess::read_lines() {
+    process_.read(partial_line_);
+    std::vector<std::string> lines;
+    std::size_t begin = 0;
+    for (std::size_t end = 0; (end = partial_line_.find('\n', begin)) != std::string::npos;
+         begin = end + 1) {
+        lines.push_back(partial_line_.substr(begin, end - begin));
+    }
+    partial_line_.erase(0, begin);
+    return lines;
+}
+
+std::optional<ProcessEnd> WatchedProcess::run_watchdog() {
+    std::int64_t const now_ns = wall_clock_ns();
+    if (now_ns < next_check_ns_) {
+        return std::nullopt;
+    }
+    next_check_ns_ = now_ns + second_ns / 20;
+    bool const hangs = is_stuck();
+    if (!hangs && !is_timed_out()) {
+        return std::nullopt;
+    }
+    process_.kill();
+    const RunProgress& at = *shared_.progress;
+    return hangs ? ProcessEnd{Hang{at.seed, at.event, at.time_ns, at.kind, at.target}} : TimedOut{};
+}
+
+bool WatchedProcess::is_stuck() {
+    // The clock is read before the progress here, and after it below: if this process is delayed
+    // in between, the event seems shorter than it is, never longer.
+    std::int64_t const used_ns = cpu_ns_of(process_.pid());
+    const RunProgress& progress = *shared_.progress;
+    std::uint64_t const steps = progress.steps;
+    if (std::exchange(steps_, steps) != steps || !progress.is_in_event ||
+        used_ns < progress.cpu_deadline_ns) {
+        stuck_since_ns_ = -1;
+    } else if (stuck_since_ns_ < 0) {
+        stuck_since_ns_ = cpu_ns_of(process_.pid());
+    }
+    return stuck_since_ns_ >= 0 && used_ns - stuck_since_ns_ >= second_ns;
+}
+
+bool WatchedProcess::is_timed_out() {
+    constexpr std::int64_t cpu_slack_ns = 3 * second_ns;
+    constexpr std::int64_t blocked_factor = 5;
+    std::int64_t const timeout_ns = shared_.progress->timeout_ns;
+    std::int64_t const from_ns = shared_.progress->timeout_from_ns;
+    if (timeout_ns == 0 || wall_clock_ns() < from_ns) {
+        return false;
+    }
+    // A child that waits for a pool of its own is not blocked; the process that it waits for
+    // counts.
+    int const pid = live_child_of(process_.pid()).value_or(process_.pid());
+    if (std::exchange(timeout_from_ns_, from_ns) != from_ns || pid != clock_.pid()) {
+        clock_ = ProcessClock{pid};
+    }
+    ProcessClock::Reading const used = clock_.read();
+    return used.cpu_ns - cpu_slack_ns > timeout_ns || used.blocked_ns / blocked_factor > timeout_ns;
+}
+
+}  // namespace brokersim
