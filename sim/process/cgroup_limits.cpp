@@ -30,8 +30,8 @@ std::vector<std::string> lines_of(const Path& file) {
     return split(read_bytes(file.string()).value_or(""), '\n');
 }
 
-/// The number that follows `prefix` in a line of the file, as word `place` from there on. Nothing
-/// for what means "unlimited": "max", -1, or in the memory controller of v1 nearly 2^63.
+/// Reads word number `place` after `prefix` in a line of the file, as a number. Returns nothing for
+/// the values that mean "unlimited": "max", -1, or nearly 2^63 (memory controller of v1).
 Limit number_in(const Path& file, std::size_t place = 0, std::string_view prefix = "") {
     constexpr std::uint64_t unlimited_from = std::uint64_t{1} << 62U;
     for (const std::string& line : lines_of(file)) {
@@ -57,7 +57,8 @@ void lower(Limit& limit, Limit other) {
     }
 }
 
-/// A group has only the files of its version and its controllers.
+/// Lowers `limits` to those of the cgroup in `folder`. It has only the files of its own cgroup
+/// version and controllers.
 void add_group(const Path& folder, CgroupLimits& limits) {
     lower(limits.processors,
           processors_of(number_in(folder / "cpu.max"), number_in(folder / "cpu.max", 1)));
@@ -66,11 +67,11 @@ void add_group(const Path& folder, CgroupLimits& limits) {
     for (const char* const file : {"memory.max", "memory.high", "memory.limit_in_bytes"}) {
         lower(limits.memory_bytes, number_in(folder / file));
     }
-    // v1 also tells the limit of the ancestors that a container cannot see.
+    // In cgroup v1, memory.stat also gives the limit of ancestors that a container cannot see.
     lower(limits.memory_bytes, number_in(folder / "memory.stat", 0, "hierarchical_memory_limit "));
 }
 
-/// The kernel writes a blank in a path of mountinfo as \040.
+/// Decodes a path of /proc/self/mountinfo, where the kernel writes a space as \040.
 std::string unescaped(std::string path) {
     constexpr int octal = 8;
     for (std::size_t at = path.find('\\'); at != std::string::npos && at + 4 <= path.size();
@@ -82,14 +83,15 @@ std::string unescaped(std::string path) {
     return path;
 }
 
-/// A mounted hierarchy of groups.
+/// A mounted cgroup hierarchy.
 struct Mount {
-    Path top;  // the group that it shows at its mount point
+    Path top;  // the cgroup that appears at the mount point
     Path point;
-    std::vector<std::string> controllers;  // among other options; v2 has one, with an empty name
+    std::vector<std::string> controllers;  // the mount options, which name them; v2: one empty name
 };
 
-/// A line is "ID PARENT DEVICE TOP POINT OPTIONS [TAG...] - TYPE SOURCE OPTIONS".
+/// Parses the cgroup mounts in /proc/self/mountinfo. A line is "ID PARENT DEVICE TOP POINT OPTIONS
+/// [TAG...] - TYPE SOURCE OPTIONS".
 std::vector<Mount> cgroup_mounts(const std::string& root) {
     constexpr std::ptrdiff_t fields_before_tags = 6;
     std::vector<Mount> mounts;
@@ -108,11 +110,11 @@ std::vector<Mount> cgroup_mounts(const std::string& root) {
     return mounts;
 }
 
-/// Adds `group` and those of its ancestors that the mount shows.
+/// Lowers `limits` to those of `group` and of its ancestors that are visible in the mount.
 void add_ancestry(const Mount& mount, const Path& group, CgroupLimits& limits) {
     Path const below = group.lexically_relative(mount.top);
     if (below.empty() || *below.begin() == "..") {
-        return;  // the mount shows other groups
+        return;  // the group is outside this mount
     }
     Path folder = mount.point;
     add_group(folder, limits);

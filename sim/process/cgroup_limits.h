@@ -7,14 +7,14 @@
 
 namespace brokersim {
 
-/// Nothing: there is no such limit.
+/// An empty field means that there is no such limit.
 struct CgroupLimits {
     std::optional<std::uint64_t> processors;  // the CPU quota, rounded up
     std::optional<std::uint64_t> memory_bytes;
 };
 
-/// The lowest limits of the process's groups and their ancestors, in cgroup v1 and v2. A file that
-/// cannot be read sets no limit. root: comes before each path, such as /proc/self/cgroup.
+/// The lowest limits of the process's cgroups and their ancestors, in cgroup v1 and v2. A file that
+/// cannot be read sets no limit. root: a prefix for every path that is read, for tests.
 CgroupLimits read_cgroup_limits(const std::string& root = "");
 
 }  // namespace brokersim

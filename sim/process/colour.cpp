@@ -1,4 +1,4 @@
-// The words that are coloured.
+// Finds verdicts and commands in a text, and wraps them in ANSI colour codes.
 #include "sim/process/colour.h"
 
 #include "files/installation.h"

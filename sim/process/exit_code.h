@@ -1,4 +1,4 @@
-// Exit codes: what a command tells a shell, CI or git bisect.
+// The exit codes of all commands, for shells, CI and git bisect.
 #pragma once
 
 #include <functional>

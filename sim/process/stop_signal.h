@@ -15,20 +15,20 @@ public:
     StopSignal& operator=(const StopSignal&) = delete;
     ~StopSignal();
 
-    /// From now on, SIGHUP and SIGPIPE act as a first SIGTERM, however often they come. Ignored
-    /// ones stay so, as under nohup.
+    /// From now on, SIGHUP and SIGPIPE request a stop as a first SIGTERM does, but never kill. A
+    /// signal that is ignored, as under nohup, stays ignored.
     void catch_lost_output();
-    /// The same for SIGHUP alone, which then ends the process when this object is destroyed.
+    /// Lets SIGHUP request a stop, and raises it again when this object is destroyed.
     void defer_hangup();
 
     [[nodiscard]] bool asked() const;
-    /// 130 or 143.
+    /// The exit code after a stop: 130 for SIGINT, else 143.
     [[nodiscard]] ExitCode exit_code() const;
 
 private:
     void catch_unless_ignored(int number, void (*handler)(int));
 
-    std::vector<int> further_;  // signals that it catches
+    std::vector<int> further_;  // the signals caught besides SIGINT and SIGTERM
 };
 
 }  // namespace brokersim

@@ -75,11 +75,12 @@ bool TemporaryFile::write(std::uint64_t offset, broker::ByteSpan bytes) {
 }
 
 void TemporaryFile::read(std::uint64_t offset, std::span<std::byte> into) const {
-    errno = EIO;  // stands for a file that ends early
+    errno = EIO;  // reported if the file ends early
     if (!transfer_all(::pread, descriptor_, into, offset)) {
         fmt::print(stderr, "brokersim: cannot read the temporary file in {}: {}\n",
                    folder_.string(), std::strerror(errno));
-        std::_Exit(static_cast<int>(ExitCode::environment));  // an abort would be a finding
+        // abort() would count as a broker crash.
+        std::_Exit(static_cast<int>(ExitCode::environment));
     }
 }
 

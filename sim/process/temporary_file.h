@@ -11,14 +11,14 @@ namespace brokersim {
 
 class TemporaryFile final : public SpillFile {
 public:
-    /// Of the disk, for results and bundles.
+    /// Disk space that spilling leaves free for results and bundles.
     static constexpr std::uint64_t free_bytes_min = std::uint64_t{1} << 30U;
 
     /// The first write creates the file. folder: empty for $TMPDIR, or else the system's folder
     /// for large temporary files, which is on a disk.
     explicit TemporaryFile(std::filesystem::path folder = {}) : folder_{std::move(folder)} {}
     ~TemporaryFile() override;
-    /// For spill_runs_with().
+    /// The factory to pass to spill_runs_with().
     static std::shared_ptr<SpillFile> make() { return std::make_shared<TemporaryFile>(); }
 
 private:
@@ -33,7 +33,7 @@ private:
 
     std::filesystem::path folder_;
     int descriptor_ = -1;
-    std::uint64_t checked_bytes_ = 0;  // has_room_for() has allowed this size
+    std::uint64_t checked_bytes_ = 0;  // the largest size that has_room_for() has allowed
     bool refuses_ = false;
 };
 

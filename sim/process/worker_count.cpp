@@ -34,7 +34,7 @@ WorkerCount count_workers(std::uint32_t in_affinity_mask, const CgroupLimits& li
 }
 
 WorkerCount count_workers(std::uint64_t mib_each) {
-    static CgroupLimits const limits = read_cgroup_limits();  // shrinking asks for each attempt
+    static CgroupLimits const limits = read_cgroup_limits();  // cached: shrinking calls this often
     return count_workers(processors_in_affinity_mask(), limits, mib_each);
 }
 

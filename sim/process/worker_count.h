@@ -1,4 +1,4 @@
-// How many processes a command runs at once if its user does not say.
+// The default number of worker processes, from the processors and memory that are available.
 #pragma once
 
 #include "sim/process/cgroup_limits.h"
@@ -20,7 +20,7 @@ struct WorkerCount {
 WorkerCount count_workers(std::uint32_t in_affinity_mask, const CgroupLimits& limits,
                           std::uint64_t mib_each);
 
-/// The same for this process.
+/// Counts the workers from the affinity mask and the cgroup limits of this process.
 WorkerCount count_workers(std::uint64_t mib_each = default_worker_mib);
 
 }  // namespace brokersim
