@@ -34,8 +34,8 @@ constexpr std::uint64_t events_after = 20;
 constexpr std::size_t bundle_bytes_max = std::size_t{8} << 20U;
 constexpr std::size_t named_messages_max = 10'000;
 
-/// Writes down the events around the failure, with the lines that the brokers trace in them. Ends
-/// the run when it has these and all events that trace.hash takes.
+/// Records the events around the failure, with the brokers' trace lines. Ends the run once it has
+/// these events and all that trace.hash stores.
 class EventsAround final : public TraceSink, public RunWatch {
 public:
     explicit EventsAround(std::uint64_t event)
@@ -69,8 +69,8 @@ private:
     std::string text_;
 };
 
-/// The run as typed on a command line: by its scenario and seed, which hold on every machine and in
-/// every folder. Only the bundle has a scenario that was made while shrinking.
+/// The command-line words that name the run: its scenario and seed, which work on every machine. A
+/// scenario made while shrinking has no file, so then the words name the bundle.
 std::string subject_of(const BundleOf& of, const files::path& root, const files::path& folder) {
     return of.path.empty()
                ? shell_quoted((root.filename() / folder.lexically_relative(root)).string())
@@ -80,7 +80,7 @@ std::string subject_of(const BundleOf& of, const files::path& root, const files:
 /// The scenario with its fault plan as a script, for a person to read, run and change.
 std::string scripted_scenario(const BundleOf& of, const RunResult& result) {
     Scenario scripted = with_script(of.scenario, result.plan, of.seed);
-    scripted.name = "scenario";  // as the file is named
+    scripted.name = "scenario";  // matches the file name scenario.json
     return write_scenario(scripted);
 }
 
@@ -161,8 +161,9 @@ std::optional<reports::Repro> repro_in(const files::path& folder) {
     return repro ? std::optional{std::move(*repro)} : std::nullopt;
 }
 
-/// Scenarios share their default seeds, and one bug fails many of them. So a bundle replaces only
-/// one of the same scenario, which may have been edited or moved.
+/// Chooses the bundle's folder. Scenarios share their default seeds, and one bug fails many of
+/// them, so a bundle replaces only a bundle of the same scenario (which may have been edited or
+/// moved).
 files::path folder_for(const files::path& root, const reports::Repro& repro) {
     files::path folder =
         root /
@@ -178,7 +179,7 @@ files::path folder_for(const files::path& root, const reports::Repro& repro) {
     return folder;
 }
 
-/// All files but repro.json. Repeats the run for its events.
+/// Builds all files of the bundle except repro.json. Repeats the run to record its events.
 BundleFiles files_of(const BundleOf& of, const RunResult& result, const reports::Timeline& timeline,
                      const std::string& history, const std::string& subject) {
     EventLog events;
@@ -235,7 +236,7 @@ tl::expected<std::string, std::string> write_bundle(const std::string& root, con
     }
     if (auto const earlier = repro_in(folder);
         earlier && earlier->scenario_hash != recorded.scenario_hash) {
-        files::remove(folder / "shrunk.json", error);  // of the scenario before it was edited
+        files::remove(folder / "shrunk.json", error);  // it was shrunk from an older scenario
     }
     BundleFiles const written =
         of.repro_only ? BundleFiles{}
@@ -244,7 +245,7 @@ tl::expected<std::string, std::string> write_bundle(const std::string& root, con
     std::size_t used = repro.size();
     for (const auto& [name, text] : written) {
         if (text.empty() || used + text.size() > bundle_bytes_max) {
-            files::remove(folder / name, error);  // that of an earlier run with this seed
+            files::remove(folder / name, error);  // an earlier run with this seed may have left it
             continue;
         }
         used += text.size();

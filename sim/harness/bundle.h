@@ -13,13 +13,13 @@
 
 namespace brokersim {
 
-/// The run to write down. write_bundle() repeats it with observers.
+/// The run that a bundle records. write_bundle() repeats it with observers.
 struct BundleOf {
     const Scenario& scenario;
-    std::string path;  // of the scenario, as typed on a command line
+    std::string path;  // the scenario's path, as typed on a command line
     std::uint64_t seed = 0;
-    const std::vector<Element>* plan = nullptr;  // the recorded plan; nullptr: drawn
-    bool repro_only = false;                     // the other files can be made from repro.json
+    const std::vector<Element>* plan = nullptr;  // the recorded fault plan; nullptr: draw it
+    bool repro_only = false;  // write only repro.json, from which the other files can be made
 };
 
 /// The scenario as a bundle stores it: resolved, and without its `regressions`.
@@ -29,7 +29,7 @@ std::string recorded_scenario(Scenario scenario);
 reports::Repro make_repro(const BundleOf& of, const RunResult& result,
                           const reports::Timeline& timeline);
 
-/// What a page shows if it was asked for.
+/// Optional sections of a run's HTML page.
 struct PageExtras {
     const reports::FutureCurve* futures = nullptr;
     std::string suspects;  // the text of `locate`
@@ -37,12 +37,12 @@ struct PageExtras {
 /// The HTML page of a run that was made with a timeline. subject: as typed on a command line.
 std::string page_of(const BundleOf& of, const RunResult& result, const reports::Timeline& timeline,
                     const std::string& subject, const PageExtras& extras = {});
-/// The file of a bundle in which `locate` leaves its text for `report`.
+/// The bundle file in which `locate` saves its ranking, which `report` then shows.
 inline constexpr const char* suspects_file = "functions.txt";
 
-/// Writes the files to `root`/SIGNATURE/SEED, at most 8 MiB, and returns that folder. It gets a
-/// suffix if another scenario has it. repro.json is written last, so a folder that has it is
-/// complete. Errors: why the folder cannot be written, such as a full disk.
+/// Writes the bundle to `root`/SIGNATURE/SEED, at most 8 MiB, and returns that folder. The folder
+/// name gets a suffix if another scenario's bundle is already there. repro.json is written last, so
+/// a folder that has it is complete. Errors: why the folder cannot be written, such as a full disk.
 tl::expected<std::string, std::string> write_bundle(const std::string& root, const BundleOf& of);
 
 /// If the bundle is larger than `room` bytes, removes all files but repro.json. Returns its size.

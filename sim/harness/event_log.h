@@ -30,15 +30,15 @@ public:
         print_to_ = to;
     }
 
-    /// Adds a line to an event, if that is printed.
+    /// Adds a line to the output of an event, if that event is printed.
     void remark(std::uint64_t event, std::string text) { remarks_.emplace(event, std::move(text)); }
-    /// Prints the remarks of the current event. The next event calls it; so must the end of the
-    /// run.
+    /// Prints the remarks of the current event. Each new event does so for the one before; the
+    /// caller must do it at the end of the run.
     void end_event();
 
-    /// Prints these events only; ascending.
+    /// Restricts printing to these events, which must be in ascending order.
     void print_only(std::vector<std::uint64_t> events) { only_ = std::move(events); }
-    /// Collects the events in which that broker does something.
+    /// Collects the numbers of the events in which broker `node` acts.
     void watch(std::uint32_t node) { watched_ = node; }
     [[nodiscard]] const std::vector<std::uint64_t>& watched() const { return seen_; }
 
@@ -47,7 +47,8 @@ public:
 
     /// How many states with_states() reads: one before the first event, and one for each mark.
     static constexpr std::size_t states_max = reports::event_marks_max + 1;
-    /// Kind, target and time by number - 1; states are added by with_states().
+    /// Returns one mark per recorded event (kind, target and time), with the state hash after that
+    /// event taken from `states`. Event N has index N - 1.
     [[nodiscard]] std::vector<reports::EventMark> with_states(
         const std::vector<std::uint64_t>& states) const;
 
@@ -70,7 +71,7 @@ private:
 /// Whether an event is in an ascending list; without a list every event is.
 bool is_listed(const std::optional<std::vector<std::uint64_t>>& events, std::uint64_t event);
 
-/// "  11207     6.004183 s  text".
+/// Formats one line of the event log: "  11207  6.004183 s  text".
 std::string event_line(std::uint64_t event, std::int64_t time_ns, std::string_view text);
 
 }  // namespace brokersim

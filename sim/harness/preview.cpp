@@ -180,7 +180,7 @@ Preview preview_scenario(const Scenario& scenario, const std::vector<std::uint64
     }
     std::set<std::uint64_t> hashes;
     std::set<FaultKind> effective;
-    std::map<std::string, std::uint64_t> unstarted;  // seeds, by step
+    std::map<std::string, std::uint64_t> unstarted;  // per step: seeds in which it never started
     std::string first_void;                          // the reason of the first unexpected void run
     for (std::uint64_t const seed : seeds) {
         RunResult const result = run_once(scenario, seed);

@@ -39,7 +39,7 @@ std::string with_regression(std::string text, const std::string& entry) {
     for (std::size_t at = bare.find(key); at != std::string::npos; at = bare.find(key, at + 1)) {
         std::size_t const colon = token_from(at + key.size());
         std::size_t const open = token_from(colon + 1);
-        if (bare[colon] == ':' && bare[open] == '[') {  // else it is a value, such as a tag
+        if (bare[colon] == ':' && bare[open] == '[') {  // else the word is a value, such as a tag
             std::size_t const next = text.find_first_not_of(blanks, open + 1);
             return text.replace(open + 1, next - open - 1,
                                 entry + (bare[token_from(open + 1)] == ']' ? "" : ", "));
@@ -61,7 +61,7 @@ std::string with_regression(std::string text, const std::string& entry) {
 void add_to_scenario(const reports::Repro& repro, const files::path& pinned) {
     std::string const path = split_child(repro.scenario_path).path;
     if (is_installed_file(path)) {
-        return;  // it serves other projects, too, which lack this pin
+        return;  // other projects share an installed file, and lack this pin
     }
     std::string const beside =
         files::absolute(pinned)
@@ -89,7 +89,8 @@ void add_to_scenario(const reports::Repro& repro, const files::path& pinned) {
     }
 }
 
-/// Different scenarios may share a name and a seed: every shrunk one is called "shrunk".
+/// Chooses the file for a new pin. Different scenarios may share a name and a seed: every shrunk
+/// one is called "shrunk".
 files::path pin_path(const files::path& folder, const Subject& subject) {
     const reports::Repro& repro = *subject.repro;
     files::path usual = folder / fmt::format("{:016x}.repro.json", repro.seed);
@@ -139,8 +140,8 @@ struct Outcome {
     const char* words = "";
 };
 
-/// Empty if the planted bug cannot be built from the present sources. An executable of earlier
-/// sources would show only that their checks found it.
+/// The executable that replays a pin with this planted bug; empty if it cannot be built from the
+/// current sources. An older executable would show only that the older checks found the bug.
 std::string executable_for(const std::string& mutant) {
     if (mutant.empty()) {
         return own_executable();
@@ -181,7 +182,7 @@ Outcome outcome_of(const Subject& subject, int code) {
     }
 }
 
-/// An unreadable file counts, so that its replay reports it.
+/// Whether the file may be a pin. An unreadable file counts as one, so that its replay reports it.
 bool may_be_bundle(const files::path& path) {
     return is_bundle(path.string()) || (path.extension() == ".json" && !read_bytes(path.string()));
 }
@@ -209,7 +210,7 @@ bool is_pin_readable(const std::string& path) {
 
 bool are_pins_readable(const std::string& folder) {
     std::vector<std::string> const pins = find_pins(folder);
-    // Each is read, so that all mistakes are named at once.
+    // Reads every pin, so that all mistakes are reported at once.
     return std::count_if(pins.begin(), pins.end(), is_pin_readable) ==
            static_cast<std::ptrdiff_t>(pins.size());
 }

@@ -20,9 +20,9 @@ struct RegressCommand {
 /// Throws std::system_error if a folder cannot be listed.
 std::vector<std::string> find_pins(const std::string& folder);
 
-/// Whether this build can replay the pin at `path`; else prints what is wrong with it.
+/// Whether this build can replay the pin at `path`. If not, prints the reason.
 bool is_pin_readable(const std::string& path);
-/// The same for every pin below the folder.
+/// Whether this build can replay every pin below the folder. Prints each problem.
 bool are_pins_readable(const std::string& folder);
 
 /// Replays these pinned failures in their order, and prints each outcome. A failure of the clean
@@ -30,7 +30,8 @@ bool are_pins_readable(const std::string& folder);
 /// fail in the same way. After `stop`, the remaining pins have no result.
 std::vector<reports::PinResult> replay_pins(const std::vector<std::string>& paths,
                                             const StopSignal* stop = nullptr);
-/// 0, 1 (a failure is back), 4, or 6 (a pin is stale).
+/// The exit code for these results: 0, 1 (a failure is back), 4 (not deterministic), or 6 (a pin is
+/// stale).
 ExitCode code_of(const std::vector<reports::PinResult>& pins);
 
 /// Exit codes: those of code_of(), and 5 if there is no pin.

@@ -11,7 +11,7 @@
 
 namespace brokersim {
 
-/// The result of a run that hangs there.
+/// The seed result (an L5 failure) of a run that hangs in this event.
 reports::SeedResult hung_seed(const Hang& hang);
 
 /// Runs the bundle at `path` with `executable`, for at most `limit_ns`. If the process dies, the

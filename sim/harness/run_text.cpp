@@ -306,8 +306,8 @@ std::string failure_sentence(const RunResult& result) {
 
 namespace {
 
-/// The probes that only the process reached in which the first rule was broken, with their counts:
-/// a bug often shows in code that no other broker ran.
+/// Lists, with counts, the probes that were reached only by the broker process that broke the first
+/// rule: a bug often shows in code that no other broker ran.
 std::string probes_alone(const RunResult& result) {
     if (result.violations.empty()) {
         return "";
@@ -342,7 +342,7 @@ std::string failure_story(const RunResult& result, const reports::Timeline& time
 
 namespace {
 
-/// The run as words of a command line. An empty path: only the bundle describes it.
+/// The command-line words that name the run: scenario and seed, or the bundle if `path` is empty.
 std::string run_or_bundle(const std::string& bundle, const std::string& path, std::uint64_t seed) {
     return path.empty() ? shell_quoted(bundle) : typed_run(path, seed);
 }
@@ -368,7 +368,7 @@ std::string command_block(const std::string& bundle, const std::string& path, st
     return text;
 }
 
-/// For a run that can only be observed up to the event in which it hangs.
+/// The commands to suggest for a hang; they replay the run only up to the event that hangs.
 std::string hang_commands(const std::string& bundle, const std::string& path,
                           const RunResult& result) {
     std::string const run = run_or_bundle(bundle, path, result.seed);
@@ -380,7 +380,7 @@ std::string hang_commands(const std::string& bundle, const std::string& path,
         program_call());
 }
 
-/// For a run without a failure that could be explained or shrunk.
+/// The commands to suggest for a run that has no failure to explain or shrink.
 std::string void_commands(const std::string& bundle, const std::string& path, std::uint64_t seed) {
     std::string const run = run_or_bundle(bundle, path, seed);
     return fmt::format(

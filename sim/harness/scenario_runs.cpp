@@ -17,7 +17,7 @@
 namespace brokersim {
 namespace {
 
-/// Fewer seeds may miss a probe, or the effect of a fault, by chance.
+/// With fewer seeds than this, a probe or the effect of a fault may be missed by chance.
 constexpr std::uint64_t seeds_to_judge_reach = 50;
 
 bool is_of_liveness(std::string_view rule) {
@@ -39,7 +39,7 @@ ExitCode code_of(const Scenario& scenario, const ScenarioOutcome& outcome) {
     if (outcome.runs == 0) {
         return ExitCode::nothing_ran;
     }
-    // A planted bug may keep the broker from the probes of the scenario that it extends.
+    // A planted bug may keep the broker from reaching probes that the base scenario expects.
     bool const has_missed = !outcome.missed.empty() && scenario.plant.empty();
     ExitCode const met = has_missed ? ExitCode::inconclusive : ExitCode::ok;
     switch (scenario.expect.kind) {
@@ -98,8 +98,8 @@ bool is_expected(const Scenario& scenario, const RunOptions& options, const RunR
         case ExpectSpec::Kind::holds:
             return result.verdict == RunVerdict::pass;
         case ExpectSpec::Kind::violates: {
-            // With one kind of check switched off, the other one reports the bug under another
-            // rule. A standstill shows no breach of safety, however.
+            // With one kind of check switched off, the other kind reports the bug under another
+            // rule. But a liveness failure never stands in for an expected safety violation.
             bool const half = !options.judge || !options.checks.invariants;
             const std::string& property = scenario.expect.violates;
             return result.verdict == RunVerdict::fail &&

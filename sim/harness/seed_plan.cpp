@@ -11,8 +11,8 @@ namespace brokersim {
 namespace {
 
 using reports::seeds_per_chunk;
-constexpr std::uint64_t twice_one_in = 20;    // 5 %
-constexpr std::uint64_t reserved_one_in = 3;  // the others are drawn
+constexpr std::uint64_t twice_one_in = 20;    // one chunk in 20 runs twice, to check determinism
+constexpr std::uint64_t reserved_one_in = 3;  // every third later chunk is a reserved one
 
 }  // namespace
 
@@ -118,7 +118,7 @@ std::uint64_t SeedPlan::first_share(std::size_t scenario) const {
     if (!manifest_.scenarios[scenario].mutant.empty() || !is_scarce) {
         return wanted;
     }
-    // The shares are differences of one rounded sum, so that together they are all the seeds.
+    // Each share is the difference of two rounded prefix sums, so the shares add up exactly.
     std::uint64_t before = 0;
     for (std::size_t i = 0; i < scenario; ++i) {
         const reports::CampaignScenario& one = manifest_.scenarios[i];

@@ -32,7 +32,8 @@ struct ChunkPlan {
     bool of_swarm = false;
 };
 
-/// The seeds that a scenario opens with if the campaign has enough, and the chunks that they fill.
+/// The number of seeds in a scenario's opening chunks, if the campaign has enough seeds; and the
+/// number of these chunks.
 std::uint64_t wanted_first(const reports::CampaignScenario& one);
 std::uint64_t opening_chunks(const reports::CampaignScenario& one);
 
@@ -44,31 +45,32 @@ public:
     [[nodiscard]] bool has_swarms() const;
     /// All chunks have a number below this; nothing if only time limits the campaign.
     [[nodiscard]] std::optional<std::uint64_t> end() const { return end_; }
-    /// Whether a chunk has this number.
+    /// Whether the plan has a chunk with this number.
     [[nodiscard]] bool has(std::uint64_t chunk) const;
     /// How many chunks shard i of n has; nothing if only time limits the campaign.
     [[nodiscard]] std::optional<std::uint64_t> chunks_of(std::uint32_t shard,
                                                          std::uint32_t shards) const;
     /// Requires has(chunk).
     [[nodiscard]] ChunkPlan at(std::uint64_t chunk) const;
-    /// Where the opening chunks of a scenario begin. Its listed seeds are numbered from there on.
+    /// The first opening chunk of a scenario. The seeds that its file lists are numbered from
+    /// there.
     [[nodiscard]] std::uint64_t first_chunk_of(std::size_t scenario) const {
         return first_chunks_[scenario];
     }
-    /// Seeds of the opening chunks of a scenario.
+    /// The number of seeds in the opening chunks of a scenario.
     [[nodiscard]] std::uint64_t opening_seeds(std::size_t scenario) const;
     [[nodiscard]] static std::uint64_t seed_of(std::uint64_t campaign_seed, std::uint64_t k);
-    /// Whether number k is a seed that the file of its scenario lists.
+    /// Whether seed number k comes from the seed list in its scenario's file.
     [[nodiscard]] bool is_listed(std::uint64_t k) const;
     /// The seed that this campaign plays as number k.
     [[nodiscard]] std::uint64_t seed_at(std::uint64_t k) const;
 
 private:
-    /// The scenario that opens with this chunk, if any.
+    /// The scenario that has this chunk among its opening chunks, if any.
     [[nodiscard]] std::optional<std::size_t> opened_by(std::uint64_t chunk) const;
     [[nodiscard]] std::optional<std::uint64_t> listed_seed(std::uint64_t k) const;
-    /// The share of a scenario in the first seeds; less than its file wants if the campaign has
-    /// few.
+    /// The scenario's share of the opening seeds; less than wanted_first() if the campaign has too
+    /// few seeds for all scenarios.
     [[nodiscard]] std::uint64_t first_share(std::size_t scenario) const;
     [[nodiscard]] std::optional<std::size_t> reserved_for(std::uint64_t chunk) const;
     [[nodiscard]] std::size_t drawn_by_weight(std::uint64_t drawn) const;
@@ -76,10 +78,10 @@ private:
     const reports::Manifest& manifest_;
     std::vector<bool> is_swarm_;               // by scenario
     std::vector<std::uint64_t> first_chunks_;  // by scenario
-    std::uint64_t opening_end_ = 0;            // the first chunk behind the opening ones
+    std::uint64_t opening_end_ = 0;            // the first chunk after the opening chunks
     std::vector<std::size_t> by_reservation_;  // scenarios, the smallest reservation first
-    std::uint64_t weights_ = 0;                // of the scenarios that are drawn
-    std::uint64_t first_seeds_ = 0;            // sum of the files' own seeds, without planted bugs
+    std::uint64_t weights_ = 0;                // total weight of the scenarios that are drawn
+    std::uint64_t first_seeds_ = 0;            // sum of wanted_first(), without planted bugs
     std::uint64_t first_product_chunk_ = 0;
     std::optional<std::uint64_t> end_;
     std::uint64_t last_chunk_seeds_ = 0;

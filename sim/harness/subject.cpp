@@ -34,8 +34,8 @@ bool is_repro(const files::path& path) {
     return begin && kind_of(begin->text) == FileKind::bundle;
 }
 
-/// The file that describes a bundle: `name` itself, or in the folder `name`; there it may have been
-/// renamed, as by a browser. Empty: this is no bundle.
+/// The path of a bundle's repro.json: `name` itself, or a file in the folder `name`, which a
+/// browser may have renamed. Empty if `name` is not a bundle.
 files::path repro_of(const std::string& name) {
     std::error_code error;
     if (!files::is_directory(name, error)) {
@@ -57,7 +57,7 @@ files::path repro_of(const std::string& name) {
     auto const named = std::find_if(found.begin(), found.end(), [](const files::path& path) {
         return path.filename().string().starts_with("repro");
     });
-    // Several under other names are a collection, such as that of the pins.
+    // Several renamed files are not one bundle but a collection, such as the folder of pins.
     return named != found.end() ? *named : found.size() == 1 ? found.front() : files::path{};
 }
 
@@ -71,7 +71,7 @@ std::optional<std::vector<Element>> read_plan(const Scenario& scenario,
     bare.regressions.clear();
     bare.plant.clear();
     bare.expect = ExpectSpec{};
-    bare.expect.holds = {"safety"};  // unlike a property, it suits every workload and plan
+    bare.expect.holds = {"safety"};  // suits every workload and fault plan
     std::string text = write_scenario(bare);
     std::string script;
     for (const reports::Repro::PlanElement& element : repro.plan) {
@@ -108,7 +108,8 @@ bool same_plan(const std::vector<Element>& drawn, const reports::Repro& repro) {
     return true;
 }
 
-/// Older bundles state `idempotent` also where it has no effect, which the parser refuses.
+/// Parses a bundle's scenario. Older bundles set `idempotent` even where it has no effect, which
+/// the parser now refuses.
 ParseOutcome parse_recorded(const std::string& path, const std::string& text) {
     ParseOutcome outcome = parse_scenario_text(path, text);
     if (std::ranges::none_of(outcome.diagnostics, [](const Diagnostic& found) {
@@ -175,7 +176,7 @@ std::vector<std::string> bundles_below(const std::string& folder) {
     return found;
 }
 
-/// Whether bundles stand below a folder that is none itself; prints them.
+/// Whether the folder, which is not a bundle, has bundles below it. Prints them.
 bool has_bundles_below(const std::string& folder) {
     std::vector<std::string> const below = bundles_below(folder);
     if (!below.empty()) {
@@ -185,8 +186,7 @@ bool has_bundles_below(const std::string& folder) {
     return !below.empty();
 }
 
-/// Why a name that is no bundle cannot be run without a seed. Prints the reason, and returns its
-/// exit code.
+/// Prints why `name`, which is not a bundle, cannot run without a seed, and returns the exit code.
 ExitCode refuse_without_seed(const std::string& name, const std::string& path, bool json) {
     if (has_bundles_below(name)) {
         return ExitCode::usage;
@@ -213,7 +213,7 @@ std::string Subject::as_typed() const {
 }
 
 std::string Subject::message_id(const std::string& recorded) const {
-    // The first release derived the id of a run from its scenario, too.
+    // In the first release, message ids began with a run id made of the scenario hash and the seed.
     std::string const run =
         fmt::format("{:016x}/", broker::mix64(broker::fold64(scenario.hash, seed)));
     return recorded.starts_with(run) ? recorded.substr(run.size()) : recorded;
@@ -239,7 +239,7 @@ tl::expected<Subject, ExitCode> find_subject(const std::string& name,
         if (recorded) {
             recorded->json = json;
         }
-        // A planted bug's executable gets the same command line.
+        // Only the clean executable warns: one with a planted bug gets the same command line again.
         if (recorded && seed && *seed != recorded->seed && planted_mutant().empty()) {
             say(fmt::format("brokersim: --seed is ignored: the bundle has the seed {}\n",
                             seed_text(recorded->seed)));

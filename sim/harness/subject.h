@@ -21,12 +21,12 @@ struct Subject {
     std::uint64_t seed = 0;
     /// The bundle or the scenario's path, as typed on a command line.
     std::string name;
-    std::optional<reports::Repro> repro;       // of a bundle
-    std::string folder;                        // of a bundle; empty: none
+    std::optional<reports::Repro> repro;       // the recorded run, if the subject is a bundle
+    std::string folder;                        // the bundle's folder; empty: no bundle
     std::optional<std::vector<Element>> plan;  // the recorded plan, if this build draws another one
     bool json = false;                         // the command prints JSON lines
-    /// The recorded run crashed its process or hung, so it can only be repeated in a process of its
-    /// own.
+    /// Whether the recorded run crashed its process or hung. Such a run has no trace hash, and can
+    /// only be repeated in a child process.
     [[nodiscard]] bool is_unseen() const {
         return repro && repro->trace_hash == 0 && repro->verdict == "fail";
     }
@@ -38,10 +38,10 @@ struct Subject {
     }
     /// The words that name this run on a command line.
     [[nodiscard]] std::string as_typed() const;
-    /// The scenario file that gives this run with its seed. Empty: only the bundle does, since the
-    /// file has changed or this build draws another plan.
+    /// The scenario file that reproduces this run with its seed. Empty if only the bundle does,
+    /// because the file has changed or this build draws another fault plan.
     [[nodiscard]] std::string reproducing_path() const;
-    /// The id under which this build knows a message that the bundle names.
+    /// Converts a message id that the bundle recorded to the form that this build uses.
     [[nodiscard]] std::string message_id(const std::string& recorded) const;
 };
 
@@ -54,9 +54,9 @@ bool warn_if_diverged(const Subject& subject, std::uint64_t trace_hash);
 tl::expected<Subject, ExitCode> find_subject(const std::string& name,
                                              std::optional<std::uint64_t> seed, bool json);
 
-/// The same for commands that observe the run in this process. If another executable has the
-/// planted bug, runs that one with the same arguments and returns its exit code as the error.
-/// Additional error: unsupported, if the run crashes its process.
+/// find_subject() for commands that observe the whole run. If another executable has the planted
+/// bug, runs that one with the same arguments and returns its exit code as the error. Additional
+/// error: unsupported, if the recorded run crashed or hung.
 tl::expected<Subject, ExitCode> find_watched(const std::string& name,
                                              std::optional<std::uint64_t> seed, bool json,
                                              const std::vector<std::string>& arguments);
@@ -64,7 +64,7 @@ tl::expected<Subject, ExitCode> find_watched(const std::string& name,
 /// Runs `work`, which repeats a subject with run_subject(), under a watchdog (supervise()). If the
 /// run hangs, says that it cannot be observed and returns unsupported.
 ExitCode observe(const std::function<ExitCode()>& work);
-/// The hang report of observe().
+/// Prints that a run which hangs cannot be observed, and returns unsupported.
 ExitCode refuse_hung_run(const Hang& hang);
 
 /// Repeats the run. It is never cut off, but the watchdog sees an event that does not end.
