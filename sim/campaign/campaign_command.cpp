@@ -74,7 +74,8 @@ std::string reason_of(DriverEnd end) {
     return "";
 }
 
-/// The workers that --jobs asks for, or as many as fit. Says so if that leaves processors idle.
+/// The number of workers: --jobs, or as many as the machine fits. Prints a note if the memory limit
+/// leaves processors idle.
 std::uint32_t choose_workers(const CampaignCommand& command, const reports::Manifest& manifest) {
     if (command.jobs > 0) {
         return command.jobs;
@@ -132,8 +133,8 @@ std::optional<std::string> begin_results(const PreparedCampaign& campaign, Resul
     return path;
 }
 
-/// Replays the pinned failures, and returns whether their results are written. A signal spoils the
-/// replays, so the next attempt repeats them.
+/// Replays the pinned failures, and returns whether their results were written. A signal
+/// invalidates the replays, so the next attempt repeats them.
 bool play_pins(const PreparedCampaign& campaign, ResultFile& results, const StopSignal& stop,
                DriverState& state) {
     std::vector<reports::PinResult> const pins =
@@ -144,7 +145,7 @@ bool play_pins(const PreparedCampaign& campaign, ResultFile& results, const Stop
            });
 }
 
-/// " part 3 of 16", if there are parts.
+/// Returns " part 3 of 16" for a sharded campaign, else "".
 std::string part_text(const reports::Manifest& manifest) {
     return manifest.shards == 1
                ? ""

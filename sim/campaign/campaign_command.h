@@ -16,19 +16,19 @@ struct CampaignCommand {
     std::vector<std::string> scenarios;  // empty: the library
     std::optional<std::int64_t> budget_ns;
     std::optional<std::uint64_t> seeds;
-    std::optional<std::uint64_t> seed;  // of the campaign
-    std::uint32_t jobs = 0;             // 0: as many as fit
-    std::string out;                    // empty: runs/UTC time-campaign seed
+    std::optional<std::uint64_t> seed;  // the campaign seed, from which all seeds derive
+    std::uint32_t jobs = 0;             // worker processes; 0: as many as the machine fits
+    std::string out;  // empty: a folder in runs/, named by UTC time and campaign seed
     bool resume = false;
     Shard shard;
-    std::uint64_t failures_max = 0;  // failing seeds that end it; 0: any number
+    std::uint64_t failures_max = 0;  // stop after this many failing seeds; 0: never
     std::optional<std::int64_t> timeout_ns;
     std::optional<std::uint64_t> memory_mib;
     bool canaries = true;
     bool all_canaries = false;  // builds all planted bugs that the scenarios ask for
     std::string known;
     std::string ci;
-    std::vector<std::string> tags;  // only scenarios that have all of them, and canaries
+    std::vector<std::string> tags;  // only scenarios with all these tags, plus canaries
     bool dry_run = false;           // only prints the plan
     ProgressStyle progress = ProgressStyle::lines;
 };

@@ -61,7 +61,7 @@ tl::expected<reports::Manifest, ExitCode> read_manifest(const std::string& folde
     }
     auto manifest = reports::parse_manifest(json->dump());
     if (!manifest) {
-        // The library puts the number of its exception in front.
+        // The JSON library's message begins with an exception id.
         const std::string& why = manifest.error();
         std::size_t const begin = why.starts_with('[') ? why.find("] ") + 2 : 0;
         say(fmt::format("brokersim: {}/manifest.json: {}\n", folder, why.substr(begin)));
@@ -78,7 +78,7 @@ tl::expected<bool, std::string> create_manifest(const std::string& folder,
     if (!written) {
         return tl::unexpected(written.error());
     }
-    // A link is complete from its first moment, and never replaces what is there.
+    // link() publishes the complete file atomically, and never replaces an existing one.
     bool const linked = ::link(beside.c_str(), path.c_str()) == 0;
     bool const is_there = !linked && errno == EEXIST;
     std::error_code error;

@@ -1,4 +1,4 @@
-// The folder of a campaign: its manifest, its result files, and what they lack.
+// The folder of a campaign: its manifest, its result files, and the chunks that are still missing.
 #pragma once
 
 #include "reports/results/merge.h"
@@ -15,7 +15,7 @@
 
 namespace brokersim {
 
-/// "shard-03-of-16": how the names of a part's result files begin.
+/// The prefix of a shard's result files, such as "shard-03-of-16".
 std::string shard_name(const reports::Manifest& manifest);
 
 /// Reads `folder`/manifest.json; prints what is wrong with it.
@@ -35,21 +35,21 @@ bool is_result_file(const std::string& name);
 /// Adds every result file of a folder. Returns false if one cannot be read.
 bool add_results(const std::string& folder, reports::Merge& merge);
 
-/// By shard: the chunks that need results, however little time it has. These are the chunks that
-/// its order puts before those that it began, and its first once any shard has a result.
+/// For each shard, the chunks that must have results even if its time ran out: those up to the last
+/// one that it began, and its first chunk once any shard has a result.
 std::vector<Reach> reach_of_shards(const reports::Merge& merge, const reports::Manifest& manifest);
 
 /// The chunks of the manifest's plan that the results lack.
 std::vector<reports::Hole> holes_of(const reports::Merge& merge, const reports::Manifest& manifest,
                                     bool whole);
 
-/// The file of the last attempt at each shard that did not come to its end; only of the manifest's
-/// shard, if `whole` is false.
+/// For each shard whose last attempt has no end record, that attempt's result file. If `whole` is
+/// false, only the manifest's own shard is examined.
 std::vector<std::string> unended_shards(const reports::Merge& merge,
                                         const reports::Manifest& manifest, bool whole);
 
-/// A sentence for each shard that ended before its budget did, in a campaign that only time limits.
-/// In other campaigns, such a shard lacks chunks.
+/// One sentence for each shard that stopped before its time budget was used up. Only for campaigns
+/// without a seed count; in the others, such a shard shows as missing chunks.
 std::vector<std::string> stopped_shards(const reports::Merge& merge,
                                         const reports::Manifest& manifest, bool whole);
 

@@ -18,7 +18,8 @@ bool was_replayed(const reports::Merge& results, const std::string& pin) {
     return found != results.pins().end() && found->second.was_replayed();
 }
 
-/// Those of the manifest, and those that are in its directory or in the current one by now.
+/// The pins that the manifest lists, and those that exist now in the campaign's original directory
+/// or in the current one.
 std::set<std::string> all_pins(const reports::Manifest& manifest) {
     std::string const folder = RegressCommand{}.folder;
     std::set<std::string> pins{manifest.pins.begin(), manifest.pins.end()};

@@ -1,6 +1,6 @@
 // The pinned failures of a campaign, which its first shard replays before the first seed.
 //
-// The manifest names those that were there when the campaign began, so a campaign without their
+// The manifest lists the pins that existed when the campaign began, so a campaign without their
 // results is incomplete, wherever it is resumed or merged.
 #pragma once
 
@@ -17,9 +17,9 @@ namespace brokersim {
 std::vector<std::string> unplayed_pins(const reports::Manifest& manifest,
                                        const reports::Merge& results);
 
-/// Replays every pin that `results` has no replay of, including unreadable ones and those added
-/// since the campaign began. A pin that the current directory lacks is read from the one where the
-/// campaign began. After `stop`, the remaining pins have no result.
+/// Replays every pin that has no result in `results`, including unreadable pins and those added
+/// since the campaign began. A pin that the current directory lacks is read from the directory
+/// where the campaign began. After `stop`, the remaining pins have no result.
 std::vector<reports::PinResult> replay_open_pins(const reports::Manifest& manifest,
                                                  const reports::Merge& results,
                                                  const StopSignal& stop);

@@ -24,7 +24,8 @@ namespace {
 
 namespace files = std::filesystem;
 
-// Most planted bugs are found sooner, and the first seed that shows one ends its chunk.
+// Seeds per planted bug. Most bugs are found sooner, and the first seed that shows one ends the
+// chunk.
 constexpr std::uint64_t canary_seeds_max = 50;
 // Probes under `sometimes` may need more seeds than the file itself runs.
 constexpr std::uint64_t sometimes_after_min = 200;
@@ -111,18 +112,19 @@ bool plants(const reports::CampaignScenario& one) {
     return !one.mutant.empty();
 }
 
-/// Names of the planted bugs that a campaign needs, of those that scenarios plant.
+/// The planted bugs to build for the campaign: all that its scenarios plant if `all` is set, else
+/// one, or none if one is built already.
 std::vector<std::string> wanted_mutants(const std::vector<reports::CampaignScenario>& scenarios,
                                         bool all, const Shard& shard) {
-    // All take minutes. One that is found shows that a pass proves something.
+    // Building all takes minutes, and one that is found shows that the checks work.
     constexpr std::size_t enough = 1;
     std::vector<std::string> names;
     bool has_current = false;
     for (const reports::CampaignScenario& one : scenarios) {
         if (plants(one)) {
             names.push_back(one.mutant);
-            // Other parts may have other bugs built, so the first part needs one that it runs
-            // itself.
+            // Other shards may have built other bugs, so the first shard needs a bug whose chunk it
+            // runs itself.
             bool const counts = shard.index > 0 || one.first_chunk % shard.count == 0;
             has_current = has_current || (counts && !current_mutant(one.mutant).empty());
         }
@@ -133,9 +135,9 @@ std::vector<std::string> wanted_mutants(const std::vector<reports::CampaignScena
     return names;
 }
 
-/// Builds planted bugs, and removes the scenarios whose bug is not built from these sources: they
-/// would have it in another broker. Returns how many. A dry run builds none, and keeps those that
-/// would be built.
+/// Builds planted bugs, removes the scenarios whose bug is not built from the current sources, and
+/// returns how many it removed. A dry run builds nothing, and keeps the scenarios whose bug would
+/// be built.
 std::uint64_t keep_built(std::vector<reports::CampaignScenario>& scenarios, bool all,
                          const CampaignCommand& command) {
     bool const dry_run = command.dry_run;
@@ -204,7 +206,8 @@ ExitCode make_manifest(const CampaignCommand& command, reports::Manifest& manife
         say("brokersim: no scenarios to run\n");
         return ExitCode::nothing_ran;
     }
-    // If no scenario draws faults, all that must hold share the remaining budget.
+    // If no scenario draws faults, the scenarios that expect no violation share the remaining
+    // budget.
     if (std::none_of(manifest.scenarios.begin(), manifest.scenarios.end(),
                      [](const auto& one) { return one.drawn; })) {
         bool const only_canaries =

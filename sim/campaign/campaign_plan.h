@@ -1,4 +1,4 @@
-// What a campaign runs: its scenarios, and the planted bugs that show that a pass proves something.
+// Selects a campaign's scenarios, and the planted bugs that show that its checks can fail.
 #pragma once
 
 #include "reports/results/results.h"

@@ -17,7 +17,7 @@ std::optional<ChunkPlan> ChunkOrder::next() {
         chosen = seek(Among::swarms).value_or(*chosen);
     }
     reach_.add(*chosen);
-    charge(*chosen, 1);  // so that workers that begin together take turns
+    charge(*chosen, 1);  // so that workers that start together alternate between the two kinds
     return chosen;
 }
 

@@ -1,4 +1,4 @@
-// ChunkOrder: which chunk of its plan a part runs next.
+// ChunkOrder: chooses the chunk that a shard runs next.
 //
 // Chunks run by their numbers. But whenever the swarms have had no more worker time than the other
 // scenarios, the next chunk of a swarm goes first, so a campaign searches for half of its time
@@ -15,8 +15,8 @@
 
 namespace brokersim {
 
-/// How far a part has come. It has begun each of its chunks that this covers, so their results
-/// must exist.
+/// A shard's progress through its plan. The shard has begun every chunk that covers() accepts, so
+/// their results must exist.
 class Reach {
 public:
     void add(const ChunkPlan& begun) {
@@ -26,7 +26,7 @@ public:
     [[nodiscard]] bool covers(const ChunkPlan& plan) const {
         return plan.chunk < (plan.of_swarm ? end() : all_end_);
     }
-    /// It covers no chunk from this number on.
+    /// An exclusive upper bound on the numbers of the covered chunks.
     [[nodiscard]] std::uint64_t end() const { return std::max(all_end_, swarms_end_); }
 
 private:
@@ -36,17 +36,19 @@ private:
 
 class ChunkOrder {
 public:
-    /// The chunks of part `shard` that `reach` does not cover. The plan must outlive the order.
+    /// Orders the chunks of `shard` that `reach` does not cover. The plan must outlive this object.
     ChunkOrder(const SeedPlan& plan, std::uint32_t shard, Reach reach = {});
 
-    /// Nothing once the plan is used up.
+    /// The next chunk to run; nothing once the plan is used up.
     [[nodiscard]] std::optional<ChunkPlan> next();
-    /// A worker has spent this time on the chunk.
+    /// Adds the time that a worker spent on this chunk to the total of the swarms or of the other
+    /// scenarios.
     void charge(const ChunkPlan& plan, std::int64_t spent_ns);
 
 private:
     enum class Among : std::uint8_t { all, swarms };
-    /// Moves the cursor to the first of these chunks that has not begun.
+    /// Advances the cursor of `among` to its first chunk that has not begun, and returns that
+    /// chunk.
     [[nodiscard]] std::optional<ChunkPlan> seek(Among among);
 
     const SeedPlan& plan_;

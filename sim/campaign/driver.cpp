@@ -18,7 +18,7 @@ namespace {
 constexpr std::int64_t grace_ns = second_ns / 2;  // for running chunks after a signal
 constexpr std::uint32_t troubles_max = 2;  // failed attempts at one chunk before it is skipped
 
-/// Whether the scenario plants a bug that shows in this rule.
+/// Whether the scenario expects a violation of this rule.
 bool expects(const reports::CampaignScenario& scenario, std::string_view rule) {
     constexpr std::string_view violates = "violates ";
     if (!scenario.expects.starts_with(violates)) {
@@ -161,7 +161,8 @@ void Driver::finish(Slot& slot) {
     Job const job = std::move(*slot.job);
     slot.job.reset();
     const reports::ChunkResult& chunk = slot.chunk;
-    // Runs near the limit of time, of which only one may meet it, do not compare.
+    // A run near the CPU limit may be cut off in only one of two tries, so such chunks are not
+    // compared.
     bool const compares = chunk.cut_off == 0;
     if (job.first && !compares) {
         slot.process.stop();
@@ -178,7 +179,7 @@ void Driver::finish(Slot& slot) {
             if (seed.trace_hash != 0) {
                 continue;
             }
-            // The first run ended, this one did not.
+            // This seed finished in the first process, but crashed or hung in the second.
             write(reports::to_json(seed));
             recheck.detail = fmt::format("seed {:#x} of {} ended, but in another process: {}",
                                          seed.seed, seed.scenario, seed.summary);
@@ -234,8 +235,8 @@ void Driver::on_worker_end(Slot& slot, const WorkerEnd& end) {
     seed.expected = expects(scenario, end.rule());
     slot.lost = true;
     take(slot, seed);
-    // For a second run, the lost seed is already the difference. One finding of a planted bug is
-    // enough.
+    // The rest of the chunk is skipped in a comparison run, where the lost seed is already a
+    // difference, and after the first finding of a planted bug.
     bool const more = !slot.job->first && !seed.expected &&
                       slot.next_k < slot.job->plan.first_k + slot.job->plan.seeds;
     if (more) {

@@ -27,7 +27,7 @@
 
 namespace brokersim {
 
-/// The state of this part of the campaign since its beginning, over all attempts.
+/// Counters of this shard of the campaign, over all attempts.
 struct DriverState {
     std::uint64_t seeds = 0;
     std::uint64_t chunks = 0;
@@ -37,14 +37,14 @@ struct DriverState {
     std::int64_t virtual_ns = 0;
     std::int64_t elapsed_ns = 0;
     std::int64_t last_new_ns = -1;  // when the last new signature was seen; -1: none
-    std::map<std::string, std::uint64_t> signatures;  // of the product
-    std::map<std::string, std::uint64_t> planted;     // of planted bugs
+    std::map<std::string, std::uint64_t> signatures;  // findings per signature, clean broker
+    std::map<std::string, std::uint64_t> planted;     // findings per signature, planted bugs
     std::map<std::string, reports::PinResult> pins;   // by path
     std::set<std::uint32_t> probes;
     std::uint64_t rechecked = 0;
     std::uint64_t differences = 0;
     std::uint64_t troubles = 0;
-    std::optional<std::uint64_t> chunks_in_all;  // of this shard
+    std::optional<std::uint64_t> chunks_in_all;  // planned for this shard; none: no seed count
 };
 
 struct DriverOptions {
@@ -52,13 +52,13 @@ struct DriverOptions {
     std::int64_t budget_ns = 0;  // for this attempt; 0: no time limit
     std::int64_t seed_timeout_ns = 60'000'000'000;
     std::uint64_t memory_mib = default_worker_mib;
-    std::uint64_t failures_max = 0;     // unexpected failures that end it; 0: any number
-    std::set<std::string> known;        // signatures that do not count for that
-    DriverState before;                 // what earlier attempts did
-    std::set<std::uint64_t> done;       // chunks that they finished
-    std::set<std::uint64_t> rechecked;  // chunks that they also ran twice
-    Reach reach;                        // theirs; chunks missing in it run even without time
-    std::function<bool()> stop;         // polled a few times a second
+    std::uint64_t failures_max = 0;     // stop after this many unexpected failures; 0: never
+    std::set<std::string> known;        // signatures that do not count towards failures_max
+    DriverState before;                 // the counters of earlier attempts
+    std::set<std::uint64_t> done;       // chunks that earlier attempts finished
+    std::set<std::uint64_t> rechecked;  // chunks that earlier attempts also ran twice
+    Reach reach;  // how far earlier attempts came; gaps in it run even after the time budget
+    std::function<bool()> stop;  // polled a few times a second
 };
 
 enum class DriverEnd : std::uint8_t { done, budget, stopped, disk_full, no_process, failures };
@@ -70,14 +70,15 @@ public:
     Driver& operator=(const Driver&) = delete;
     ~Driver();
 
-    /// tell: called about ten times a second.
+    /// Runs chunks until the plan, the budget or a stop ends it. tell: a progress callback, called
+    /// at least ten times a second.
     DriverEnd run(const std::function<void(const DriverState&)>& tell);
     [[nodiscard]] const DriverState& state() const { return state_; }
 
 private:
     struct Job {
         ChunkPlan plan;
-        std::optional<reports::ChunkResult> first;  // first result, if it runs again
+        std::optional<reports::ChunkResult> first;  // set if the chunk runs again for comparison
         std::uint32_t troubles = 0;
     };
     struct Slot {
@@ -86,7 +87,7 @@ private:
         std::uint64_t next_k = 0;  // the current or next seed
         reports::ChunkResult chunk;
         std::vector<reports::SeedResult> seeds;  // to be written to the result file
-        bool lost = false;                       // a seed has no hash, so nothing can be compared
+        bool lost = false;  // a seed crashed or hung, so the chunk's hash cannot be compared
     };
 
     std::optional<Job> next_job();
@@ -97,10 +98,11 @@ private:
     void finish(Slot& slot);
     void on_worker_end(Slot& slot, const WorkerEnd& end);
     void on_trouble(Slot& slot, const std::string& trouble);
-    /// Waits a moment, and charges that time to the chunks that ran in it.
+    /// Waits up to 0.1 s for the workers, handles their output, and charges the elapsed time to the
+    /// running chunks.
     void poll_workers();
     [[nodiscard]] bool counts_seeds(const Slot& slot) const;
-    /// An unfinished chunk is not recorded, so its seeds leave the counters.
+    /// Subtracts the seeds of an unfinished chunk from the counters, because it is not recorded.
     void discard_chunk(const Slot& slot);
     void kill_workers();
     [[nodiscard]] bool busy() const;
@@ -112,10 +114,10 @@ private:
     ResultFile& results_;
     DriverOptions options_;
     std::vector<std::unique_ptr<Slot>> slots_;
-    std::deque<Job> again_;  // these run before new chunks
+    std::deque<Job> again_;  // chunks to repeat; they run before new chunks
     ChunkOrder order_;
     DriverState state_;
-    std::uint64_t new_failures_ = 0;  // of this attempt, without known findings
+    std::uint64_t new_failures_ = 0;  // in this attempt; known findings do not count
     bool disk_full_ = false;
     bool no_process_ = false;
     std::int64_t began_ns_ = 0;

@@ -1,4 +1,4 @@
-// What earlier attempts at a part of a campaign did, so that the next one goes on behind them.
+// Restores the progress of earlier attempts at a shard, so that the next attempt continues there.
 #pragma once
 
 #include "reports/results/merge.h"
@@ -9,8 +9,8 @@
 
 namespace brokersim {
 
-/// Sets `before`, `done`, `rechecked` and `owed_below` from the results of this part. spent_ns: the
-/// time that the attempts took.
+/// Sets `before`, `done`, `rechecked` and `reach` in `options` from this shard's results. spent_ns:
+/// the time that the earlier attempts took.
 void continue_after(const reports::Merge& merge, const reports::Manifest& manifest,
                     std::int64_t spent_ns, DriverOptions& options);
 

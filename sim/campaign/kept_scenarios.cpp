@@ -1,4 +1,4 @@
-// Repeats the folders of the originals below the campaign's, so that relative paths still lead on.
+// Mirrors the originals' folder tree below the campaign's folder, so relative paths still resolve.
 #include "sim/campaign/kept_scenarios.h"
 
 #include "files/text_input.h"
@@ -49,7 +49,9 @@ tl::expected<void, std::string> keep_scenarios(const std::string& folder,
             return tl::unexpected(scenario.path + ": it can no longer be read");
         }
         for (const SourceFile& file : source.files) {
-            if (!contents.contains(file.path)) {  // a name would lead to the original of a base
+            // Bases are named by path in the copy, because a library name would resolve to the
+            // original.
+            if (!contents.contains(file.path)) {
                 contents.emplace(file.path, with_paths_of_bases(file));
             }
         }

@@ -1,5 +1,5 @@
-// The scenarios of a campaign as they were when it began: their authors go on editing them
-// meanwhile.
+// Copies of a campaign's scenarios as they were at its start, since the originals may be edited
+// while it runs.
 #pragma once
 
 #include "reports/results/results.h"

@@ -1,4 +1,4 @@
-// Reads the list with the place of each value, so that a mistake is named where it stands.
+// Reads the known findings with the position of each value, so that errors name their place.
 #include "sim/campaign/known_file.h"
 
 #include "files/file_kind.h"
@@ -59,7 +59,7 @@ std::string nearest_date(std::string_view text) {
         return "";
     }
     if (parts[1] > 12 && parts[2] <= 12) {
-        std::swap(parts[1], parts[2]);  // the month was written behind the day
+        std::swap(parts[1], parts[2]);  // the text has the day before the month
     }
     std::chrono::year const year{static_cast<int>(parts[0])};
     std::chrono::month const month{std::clamp(parts[1], 1U, 12U)};
@@ -71,7 +71,7 @@ class KnownReader {
 public:
     KnownReader(std::string path, std::string text) : source_{std::move(path), std::move(text)} {}
 
-    /// Nothing if there is a mistake, which is printed.
+    /// Returns the entries; prints the mistakes and returns nothing if there are any.
     std::optional<std::vector<reports::KnownFinding>> read() {
         JsonDocument const document = read_json(source_, 0, true);
         for (const JsonError& error : document.errors) {
@@ -183,7 +183,7 @@ private:
     }
 
     SourceFile source_;
-    std::size_t entry_ = 0;  // from 1; 0: none begun
+    std::size_t entry_ = 0;  // the entry being read, from 1; 0: none yet
     bool wrong_ = false;
 };
 

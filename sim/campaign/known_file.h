@@ -1,4 +1,4 @@
-// The file of known findings: what a campaign tolerates, until when.
+// The file of known findings: the signatures that a campaign tolerates, each until a date.
 #pragma once
 
 #include "reports/results/known.h"
@@ -12,12 +12,13 @@
 
 namespace brokersim {
 
-/// Reads a file of known findings; with an empty path, the project's, if it exists. Prints every
-/// mistake in it, also a signature that no finding can have, and a date that no calendar has.
+/// Reads a file of known findings; with an empty path, the project's file, if it exists. Prints
+/// every mistake in it, including impossible signatures and invalid dates.
 tl::expected<std::vector<reports::KnownFinding>, ExitCode> read_known(const std::string& path);
 
-/// The file that a campaign was given, if it is still there; else says so, and returns "". If it
-/// was given none and the working directory has none: that of the directory where it began.
+/// The path of the campaign's known findings. If the campaign named a file that is gone, prints
+/// that and returns "". If it named none and the working directory has none, returns the file in
+/// the directory where the campaign began.
 std::string known_path_of(const reports::Manifest& manifest);
 
 }  // namespace brokersim

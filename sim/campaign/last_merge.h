@@ -17,7 +17,8 @@ struct MergeInputs {
     std::string known;  // the file of known findings; empty: the campaign's
 };
 
-/// The content of the file in `folder`. Its folders are relative, so all can move together.
+/// The text of last-merge.json for `folder`. Its paths are relative, so that the folders can move
+/// together.
 std::string last_merge_json(const std::string& folder, const MergeInputs& inputs);
 
 bool was_merged(const std::string& folder);

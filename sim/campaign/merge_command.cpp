@@ -23,7 +23,7 @@ using reports::CampaignScenario;
 /// The scenarios of a manifest, by the number of their first chunk.
 using Numbered = std::map<std::uint64_t, CampaignScenario>;
 
-/// Also for older manifests, which state no numbers.
+/// Indexes the scenarios by first chunk; also for older manifests, which store no chunk numbers.
 Numbered numbered(const reports::Manifest& manifest) {
     SeedPlan const plan{manifest};
     Numbered scenarios;
@@ -35,7 +35,7 @@ Numbered numbered(const reports::Manifest& manifest) {
     return scenarios;
 }
 
-/// Each machine may have its scenario files at other paths.
+/// Compares two scenarios but not their paths, which differ between machines.
 bool is_same_scenario(CampaignScenario one, const CampaignScenario& other) {
     one.path = other.path;
     return one == other;
@@ -98,7 +98,8 @@ public:
     }
 
 private:
-    /// Whether a part that has one of its chunks knows the scenario, or is missing.
+    /// Whether the merged campaign must have results of this scenario: a shard that owns one of its
+    /// chunks lists it, or has not reported.
     [[nodiscard]] bool is_due(const CampaignScenario& one, std::uint32_t shards) const {
         for (std::uint64_t i = 0; i < opening_chunks(one); ++i) {
             auto const known = known_to_.find((one.first_chunk + i) % shards);
@@ -110,10 +111,11 @@ private:
     }
 
     Numbered all_;
-    std::map<std::uint64_t, std::set<std::uint64_t>> known_to_;  // first chunks, by shard
+    // Per shard: the first chunks of the scenarios that its manifest lists.
+    std::map<std::uint64_t, std::set<std::uint64_t>> known_to_;
 };
 
-/// Prints why the folder cannot be merged with those of `earlier`, if it cannot.
+/// Whether the folder can be merged with the campaigns in `earlier`. If not, prints the reason.
 bool fits(const std::string& folder, const reports::Manifest& manifest,
           const std::vector<reports::Manifest>& earlier) {
     for (const reports::Manifest& other : earlier) {
@@ -140,7 +142,7 @@ bool fits(const std::string& folder, const reports::Manifest& manifest,
 
 tl::expected<MergedParts, ExitCode> read_parts(const MergeInputs& inputs) {
     MergedParts parts;
-    std::vector<reports::Manifest> distinct;  // one for each choice of planted bugs
+    std::vector<reports::Manifest> distinct;  // one manifest per set of built planted bugs
     JointPlan joint;
     for (const std::string& folder : inputs.folders) {
         auto const read = read_manifest(folder);
@@ -156,7 +158,7 @@ tl::expected<MergedParts, ExitCode> read_parts(const MergeInputs& inputs) {
             distinct.push_back(*read);
         }
         if (read->shard == 0) {
-            distinct.front().pins = read->pins;  // another machine may have other ones
+            distinct.front().pins = read->pins;  // the pins may differ between machines
         }
         joint.add(folder, *read);
         if (!add_results(folder, parts.results)) {

@@ -47,7 +47,7 @@ ExitCode check_resumed(const std::string& folder, const reports::Manifest& manif
     return ExitCode::ok;
 }
 
-/// Options that are given replace those that the campaign began with.
+/// Overrides the manifest's options with those on the command line.
 void take_options(const CampaignCommand& command, reports::Manifest& manifest) {
     std::error_code error;
     if (!command.known.empty()) {
@@ -93,7 +93,7 @@ ExitCode choose_part(const CampaignCommand& command, PreparedCampaign& campaign)
 /// Starts from the results of earlier attempts. All attempts together get total_ns; 0: no limit.
 ExitCode add_before(PreparedCampaign& campaign, std::int64_t total_ns) {
     campaign.spent_ns = time_spent_ns(campaign.folder, campaign.manifest);
-    constexpr std::int64_t no_time = 1;  // for a new seed
+    constexpr std::int64_t no_time = 1;  // too short to begin a seed; 0 would mean no limit
     campaign.budget_ns = total_ns == 0 ? 0 : std::max(total_ns - campaign.spent_ns, no_time);
     campaign.is_used_up = campaign.budget_ns == no_time;
     campaign.is_begun = true;
@@ -149,7 +149,8 @@ ExitCode prepare_resumed(const CampaignCommand& command, PreparedCampaign& campa
     return ExitCode::ok;
 }
 
-/// What a part that joins others has in another way than they; empty: nothing.
+/// Names the first setting in which a joining shard differs from the existing campaign; empty if
+/// there is none.
 std::string difference(const reports::Manifest& own, const reports::Manifest& theirs) {
     auto const product = [](const reports::Manifest& manifest) {
         std::vector<std::string> hashes;
@@ -168,8 +169,8 @@ std::string difference(const reports::Manifest& own, const reports::Manifest& th
                                                        : "";
 }
 
-/// A part begins, or begins again, in a folder that others may use. The first one chose the planted
-/// bugs, which depend on what was built there.
+/// Starts or restarts a shard in a folder that already has a manifest. The shard adopts the planted
+/// bugs of that manifest, since they depend on what its writer had built.
 ExitCode join(const CampaignCommand& command, PreparedCampaign& campaign) {
     auto theirs = read_manifest(campaign.folder);
     if (!theirs) {
@@ -288,7 +289,7 @@ void keep_options(const CampaignCommand& command, const std::string& folder) {
     }
     if (auto manifest = read_manifest(folder)) {
         take_options(command, *manifest);
-        // A disk that is full ends the campaign at its first result.
+        // The error is ignored: a full disk ends the campaign at its first result anyway.
         (void)write_file(folder + "/manifest.json", reports::to_json(*manifest));
     }
 }

@@ -18,21 +18,21 @@ struct PreparedCampaign {
     reports::Manifest manifest;
     std::vector<reports::KnownFinding> known;
     reports::Merge before;       // results of earlier attempts
-    std::int64_t spent_ns = 0;   // the time they took
+    std::int64_t spent_ns = 0;   // the time that earlier attempts took
     std::int64_t budget_ns = 0;  // for this attempt; 0: no time limit
-    bool is_used_up = false;     // they took all the time: only reports are to be written
+    bool is_used_up = false;     // earlier attempts used the whole budget; only the reports remain
     bool is_begun = false;       // the folder has a manifest
 };
 
-/// Reads everything that the campaign will need, and writes nothing, so that a dry run ends as the
-/// campaign would begin. Prints the reason if the result is not ok.
+/// Reads and checks all inputs of the campaign, and writes nothing, so that a dry run fails exactly
+/// when the campaign would. Prints the reason if the result is not ok.
 ExitCode prepare_campaign(const CampaignCommand& command, PreparedCampaign& campaign);
 
-/// Writes the manifest of a new campaign, with its scenarios as they are now. If another part was
-/// faster, this one joins it. Prints the reason if the result is not ok.
+/// Writes the manifest of a new campaign, and copies its scenarios. If another shard has written
+/// the manifest first, this shard adopts it. Prints the reason if the result is not ok.
 ExitCode begin_folder(const CampaignCommand& command, PreparedCampaign& campaign);
 
-/// Lets later attempts at a resumed campaign repeat the options of this one.
+/// Saves this command's options in the manifest of a resumed campaign, for later attempts.
 void keep_options(const CampaignCommand& command, const std::string& folder);
 
 /// Prints what a campaign would run, a line per scenario.

@@ -75,7 +75,7 @@ std::string Progress::line(const DriverState& state) const {
 
 void Progress::tell(const DriverState& state, std::string_view phase) {
     bool const asked = take_progress_signal();
-    // A campaign that is killed must not leave a status that lacks a finding.
+    // A new finding is written at once, so that the status has it even if the campaign is killed.
     bool const has_news = state.last_new_ns > status_at_ns_;
     if (asked || has_news || state.elapsed_ns - status_at_ns_ >= 5 * second_ns ||
         status_at_ns_ == 0) {

@@ -16,8 +16,8 @@ enum class ProgressStyle : std::uint8_t { none, lines, bar };
 /// Parses "auto" (a bar on a terminal, else lines), "bar", "lines" or "none".
 ProgressStyle progress_style(std::string_view word);
 
-/// Blocks SIGUSR1 in this process and its later children, which it would kill. Progress::tell takes
-/// the pending signal, and then prints a line and writes status.json at once.
+/// Blocks SIGUSR1, which would kill them, in this process and its later children. Progress::tell
+/// consumes a pending SIGUSR1, and then prints a line and writes status.json at once.
 void hold_progress_signal();
 
 class Progress {
@@ -28,7 +28,7 @@ public:
 
     /// Writes status.json every five seconds, and a line as often as the style sets.
     void tell(const DriverState& state, std::string_view phase);
-    /// Writes both at once. end: why the campaign is over, if it is.
+    /// Writes status.json and a progress line now. end: why the campaign is over, if it is.
     void last(const DriverState& state, std::string_view phase, std::string_view end = "");
 
 private:

@@ -109,12 +109,14 @@ void name_kept_copies(const std::string& folder, reports::Summary& summary) {
     }
 }
 
-/// Whether this process sees to the bundle of a seed: the part that ran it does.
+/// Whether this process writes the seed's bundle. In a sharded campaign, the shard that ran the
+/// seed does.
 bool is_own(const reports::SeedResult& seed, const reports::Manifest& manifest, bool whole) {
     return whole || seed.k / reports::seeds_per_chunk % manifest.shards == manifest.shard;
 }
 
-/// Returns whether a part had the bundle. A replay would need the build that found it.
+/// Copies the seed's bundle from a shard's folder, and returns whether one had it. Writing it anew
+/// would need the build that found it.
 bool copy_bundle(const std::vector<std::string>& parts, const reports::SeedResult& seed,
                  const files::path& target) {
     for (const std::string& part : parts) {
@@ -130,8 +132,9 @@ bool copy_bundle(const std::vector<std::string>& parts, const reports::SeedResul
         if (!error) {
             return true;
         }
-        files::remove(target / "repro.json", error);   // it marks a complete bundle
-        files::remove(target / "shrunk.json", error);  // no replay would replace a partial copy
+        // Its presence would mark the bundle as complete.
+        files::remove(target / "repro.json", error);
+        files::remove(target / "shrunk.json", error);  // a partial copy would never be replaced
     }
     return false;
 }
@@ -160,15 +163,15 @@ void replay_into_bundle(const files::path& folder, const std::string& kept_in,
                                       "--seed", fmt::format("{:#x}", seed.seed),
                                       "--out",  (folder / reports::bundles_root(seed)).string()};
     if (!seed.mutant.empty()) {
-        words.emplace_back("--repro-only");  // which is enough to see it again
+        words.emplace_back("--repro-only");  // repro.json is enough to replay it
     }
     if (!executable.empty()) {
         run_executable(executable, words);
     }
 }
 
-/// Moves aside the bundle in the place of this seed if it is of a run that the campaign did not
-/// play, as after an earlier merge into the same folder.
+/// Renames the bundle at this seed's path if it records a run of another campaign, as after an
+/// earlier merge into the same folder.
 void set_foreign_aside(const files::path& bundle, const reports::Manifest& manifest,
                        const reports::SeedResult& seed) {
     auto const text = read_text((bundle / "repro.json").string());
@@ -176,7 +179,7 @@ void set_foreign_aside(const files::path& bundle, const reports::Manifest& manif
     if (!repro) {
         return;
     }
-    // A merge writes missing bundles with its own sources.
+    // A bundle may also come from this build, since a merge writes the missing ones.
     bool const has_own_run = repro->trace_hash == seed.trace_hash ||
                              repro->source == manifest.source ||
                              repro->source == source_id().source;
@@ -193,7 +196,7 @@ void set_foreign_aside(const files::path& bundle, const reports::Manifest& manif
                     error ? error.message() : "moved to " + aside));
 }
 
-/// Returns how many bundles are missing because the time was over.
+/// Writes the bundles of the findings. Returns how many are missing because the time ran out.
 std::size_t write_bundles(const std::string& folder, const PublishOptions& options,
                           const reports::Manifest& manifest,
                           const std::vector<const reports::SignatureRow*>& rows) {
@@ -243,7 +246,7 @@ void shrink_findings(const std::string& folder, reports::Summary& summary,
         for (const std::string& part : options.merged.folders) {
             auto const bytes = read_bytes((files::path{part} / bundle / "shrunk.json").string());
             if (bytes && !files::exists(shrunk)) {
-                (void)write_file(shrunk.string(), *bytes);  // whole, or not at all
+                (void)write_file(shrunk.string(), *bytes);  // atomic: the whole file or none
             }
         }
         bool const has_time = left_s > 0 && !options.is_stopped();
@@ -325,7 +328,7 @@ reports::Summary summary_of(const reports::Merge& merge, const reports::Manifest
         summary.nothing_ran =
             summary.chunks == 0 &&
             SeedPlan{manifest}.chunks_of(manifest.shard, manifest.shards) != std::uint64_t{0};
-        summary.never_searched = false;  // the merge tells
+        summary.never_searched = false;  // only the merge of all shards can tell
     }
     for (const reports::CampaignScenario& one : manifest.scenarios) {
         summary.scenario_files[one.hash] = split_child(one.path).path;
@@ -391,7 +394,8 @@ ExitCode publish(const std::string& folder, const reports::Merge& merge,
     if (is_merge) {
         pages.emplace_back(last_merge_file, last_merge_json(folder, options.merged));
     }
-    // Last: after a kill, `report` must not replace a merged page whose inputs it does not know.
+    // The page is written last: if this process is killed, `report` must not find a merged page
+    // without the record of its inputs.
     pages.emplace_back("report.html", reports::campaign_page(summary));
     std::string const wrong = write_reports(base, pages, merge);
     if (!is_merge && wrong.empty()) {

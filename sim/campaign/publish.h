@@ -18,18 +18,19 @@ namespace brokersim {
 
 struct PublishOptions {
     std::vector<reports::KnownFinding> known;
-    std::string known_path;  // as given; empty: the usual one
-    MergeInputs merged;      // of `merge`; its folders may have the bundles
+    std::string known_path;  // the file of known findings; empty: the default file
+    MergeInputs merged;      // the inputs of `merge`, whose folders may hold bundles
     std::string kept_in;     // the campaign's folder, which has the scenarios as they were played
     bool bundles = true;     // write the bundles of the shortest seeds
-    /// Time for them; without the rest, the closing text says how to get it.
+    /// Time limit for writing bundles. If some are left out, the closing text says how to get them.
     std::int64_t bundles_ns = std::numeric_limits<std::int64_t>::max();
-    bool whole = true;  // all shards are expected; else only the manifest's, and its own findings
-                        // get bundles
-    std::string ci;     // "github" prints annotations on stdout
+    /// Whether all shards are expected. If not, only the manifest's shard is, and only its own
+    /// findings get bundles.
+    bool whole = true;
+    std::string ci;  // "github" prints annotations on stdout
     /// Total time for shrinking new findings; 0: do not shrink.
     std::int64_t shrink_ns = 0;
-    const StopSignal* stop = nullptr;  // ends the time for bundles and for shrinking
+    const StopSignal* stop = nullptr;  // cuts short the writing of bundles and the shrinking
 
     [[nodiscard]] bool is_stopped() const { return stop != nullptr && stop->asked(); }
 };

@@ -15,16 +15,17 @@ constexpr const char* bazel_index = "TEST_SHARD_INDEX";
 
 using Read = std::function<std::string(const char*)>;
 
-/// Names of variables; nullptr: the scheduler sets none.
+/// The environment variables in which one job scheduler numbers its tasks; nullptr: it sets no such
+/// variable.
 struct Numbering {
     const char* index;
     std::uint32_t first;   // value of the first index, if `first_in` is unset
     const char* count;     // nullptr: it follows from `last`
-    const char* first_in;  // arrays that begin at any number
+    const char* first_in;  // holds the first index, if arrays can begin anywhere
     const char* last;
     const char* step;
-    /// Without --seed, which all parts must share, the campaign is not divided. Else that is a
-    /// mistake.
+    /// If set, a task without --seed runs the whole campaign. For other schedulers, a shard without
+    /// --seed is a usage error.
     bool only_with_seed;
 };
 
@@ -46,7 +47,7 @@ constexpr Numbering numberings[] = {
     {"SGE_TASK_ID", 1, nullptr, "SGE_TASK_FIRST", "SGE_TASK_LAST", "SGE_TASK_STEPSIZE", false},
     // PBS
     {"PBS_ARRAY_INDEX", 0, nullptr, nullptr, nullptr, nullptr, false},
-    // LSF, where 0 means that the job is no array
+    // LSF, where index 0 means that the job is not an array
     {"LSB_JOBINDEX", 1, nullptr, nullptr, "LSB_JOBINDEX_END", "LSB_JOBINDEX_STEP", true},
     // AWS Batch
     {"AWS_BATCH_JOB_ARRAY_INDEX", 0, "AWS_BATCH_JOB_ARRAY_SIZE", nullptr, nullptr, nullptr, true},
@@ -77,7 +78,7 @@ tl::expected<Shard, std::string> checked(const Shard& shard) {
     return shard;
 }
 
-/// The whole campaign, with what is missing for a part of it.
+/// An unsharded campaign, with a note that names the option that sharding would need.
 Shard whole(const Numbering& one, std::uint32_t index, std::string_view missing) {
     Shard shard;
     shard.note =
@@ -86,7 +87,7 @@ Shard whole(const Numbering& one, std::uint32_t index, std::string_view missing)
     return shard;
 }
 
-/// Nothing if this scheduler does not number the process.
+/// The shard that this scheduler's variables assign; nothing if they are not set.
 std::optional<tl::expected<Shard, std::string>> numbered_by(const Numbering& one,
                                                             const ShardWords& words,
                                                             const Read& read) {

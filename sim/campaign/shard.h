@@ -15,15 +15,15 @@ struct Shard {
     std::uint32_t index = 0;  // from 0
     std::uint32_t count = 1;
     std::string rule;  // the option or variable that set it; empty: none did
-    /// Why this process runs the whole campaign although a scheduler numbers it, and what is
-    /// missing for a part; empty: nothing is.
+    /// If a scheduler gave this process an index but it runs the whole campaign anyway: a note that
+    /// names the missing option. Otherwise empty.
     std::string note;
 
     /// Whether the user named the part, and not a scheduler.
     [[nodiscard]] bool is_named() const { return rule.starts_with("--shard"); }
 };
 
-/// The options on the command line.
+/// The sharding options as given on the command line.
 struct ShardWords {
     std::string shard;                   // "3/16", counted from 1; overrides everything else
     std::optional<std::uint32_t> index;  // from 0
@@ -31,7 +31,8 @@ struct ShardWords {
     bool has_seed = false;  // --seed, which all parts must share
 };
 
-/// read: returns the value of an environment variable, empty if it is unset. Errors: a sentence.
+/// Determines this process's shard. read: returns the value of an environment variable, empty if it
+/// is unset. Errors: a message for the user.
 tl::expected<Shard, std::string> find_shard(const ShardWords& words,
                                             const std::function<std::string(const char*)>& read);
 

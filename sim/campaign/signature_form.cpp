@@ -1,4 +1,4 @@
-// Removes what a copy may have added, then looks each part up.
+// Strips what copy and paste may have added to a signature, then looks up each of its parts.
 #include "sim/campaign/signature_form.h"
 
 #include "faults/fault.h"
@@ -42,8 +42,8 @@ std::vector<std::string> rules() {
     return all;
 }
 
-/// The long names of causes, and every place where a message can be stuck. Rules add short words of
-/// their own, which are not listed.
+/// The causes that a signature can name, including each step at which a message can be stuck. The
+/// short causes that single rules add are not listed.
 std::vector<std::string> causes() {
     std::vector<std::string> all = {
         "never_written", "acked_unsynced", "acked_uncommitted", "truncated_after_commit",
@@ -55,16 +55,17 @@ std::vector<std::string> causes() {
     return all;
 }
 
-/// Every word for the fault.
+/// The words that can stand in the FAULT part of a signature.
 std::vector<std::string> faults() {
     std::vector<std::string> all = {
         "none",        "crash.process", "crash.power", "crash.serve_then_power",
-        "crash.mixed", "power"};  // in lists that are older than "crash.power"
+        "crash.mixed", "power"};  // older files have "power" for "crash.power"
     all.insert(all.end(), fault_kind_names.begin(), fault_kind_names.end());
     return all;
 }
 
-/// The character that a signature has in this place; 0: none.
+/// Maps a code point to its character in a signature (Unicode spaces to ' '); 0 if it is not
+/// allowed.
 char in_signature(char32_t code) {
     bool const blank = code == '\t' || code == 0xa0 || (code >= 0x2000 && code <= 0x200a) ||
                        code == 0x202f || code == 0x3000;
@@ -77,7 +78,7 @@ char in_signature(char32_t code) {
     return word || digit || std::string_view{"_.-:/ "}.find(c) != std::string_view::npos ? c : '\0';
 }
 
-/// Removes blanks beside the signs that separate the parts.
+/// Removes spaces around the separators of a signature's parts.
 std::string without_blanks_at_signs(const std::string& text) {
     auto const is_sign = [&](std::size_t at) {
         return at < text.size() && (text[at] == '/' || text[at] == ':');
@@ -125,7 +126,7 @@ struct SignatureParts {
     }
 };
 
-/// Nothing if the text has not three parts.
+/// Splits a signature; returns nothing unless the text has three parts.
 std::optional<SignatureParts> parts_of(const std::string& text) {
     std::size_t const colon = text.find(':');
     std::size_t const begin = colon == std::string::npos ? 0 : colon + 1;
@@ -138,9 +139,10 @@ std::optional<SignatureParts> parts_of(const std::string& text) {
         return std::nullopt;
     }
     std::string const cause = text.substr(first + 1, last - first - 1);
-    bool const is_signal =  // as SIGSEGV; one without a name is signal.64
+    bool const is_signal =  // such as SIGSEGV, or signal.64 if it has no name
         upper_case(cause).starts_with("SIG") && cause.find('.') == std::string::npos;
-    bool const is_place = lower_case(cause).starts_with("check.");  // the name of a function
+    // A failed CHECK, named by its function.
+    bool const is_place = lower_case(cause).starts_with("check.");
     return SignatureParts{text.substr(0, begin), upper_case(text.substr(begin, first - begin)),
                           is_signal  ? upper_case(cause)
                           : is_place ? "check" + cause.substr(5)
@@ -148,7 +150,7 @@ std::optional<SignatureParts> parts_of(const std::string& text) {
                           lower_case(text.substr(last + 1))};
 }
 
-/// Looks one part up. Nothing: there is such a word.
+/// Looks up one part of a signature. Returns nothing if the word is known.
 std::optional<SignatureMistake> look_up(SignatureParts parts, std::string SignatureParts::* part,
                                         std::string_view what,
                                         const std::vector<std::string>& words) {

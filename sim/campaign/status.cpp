@@ -1,4 +1,4 @@
-// Sums up the parts, and tells a process that works from one that is gone.
+// Writes and sums up status files, and detects shards whose process has died.
 #include "sim/campaign/status.h"
 
 #include "broker_core/base/probes.h"
@@ -30,11 +30,12 @@ namespace {
 namespace fs = std::filesystem;
 using Json = nlohmann::ordered_json;
 
-/// A process that plays seeds writes every five seconds; one that publishes is silent for longer.
+/// A shard counts as lost after this long without a status update. It writes one every five seconds
+/// while it runs seeds, but not while it publishes.
 constexpr std::int64_t silence_max_s = 60;
 constexpr std::int64_t publishing_max_s = 3600;
 
-/// Only a whole file has all of these.
+/// The keys that a complete status file has.
 constexpr std::array<const char*, 15> status_keys = {
     "phase",         "shard",        "seeds",     "seeds_per_s", "chunks",
     "chunks_in_all", "elapsed_s",    "failed",    "void",        "inconclusive",
@@ -63,7 +64,8 @@ std::string part_path(const std::string& folder, const reports::Manifest& manife
                                               manifest.shard + 1, manifest.shards);
 }
 
-/// Why no more is to be expected of a part that is not over; empty: it runs.
+/// Why an unfinished shard counts as lost: its process is gone or silent. Empty if it still runs or
+/// is over.
 std::string loss_of(const Json& part) {
     if (part.at("phase") == "over" || !part.contains("written_at")) {
         return "";
@@ -107,7 +109,7 @@ void add_counts(Json& to, const Json& from, const char* name) {
     }
 }
 
-/// The fields of a single status file, over all parts.
+/// Sums the status files of all shards into one object with the same fields.
 Json sum_of(const std::vector<Json>& parts) {
     Json sum = parts.front();
     for (std::size_t i = 1; i < parts.size(); ++i) {
@@ -146,7 +148,7 @@ std::string line_of(const Json& status) {
         field("chunks_in_all") == "0" ? "?" : field("chunks_in_all"), field("elapsed_s"));
 }
 
-/// What to do about a part that does not run any more, although it is not done.
+/// Advice for a shard that has stopped before it was done.
 std::string advice_for(const std::string& folder, const Json& part) {
     std::string const lost = part.value("lost", "");
     std::string const end = part.value("end", "");
@@ -187,7 +189,7 @@ std::string text_of(const std::string& folder, const std::vector<Json>& parts, c
         sum.at("probes").dump(), sum.at("probes_known").dump(), sum.at("rechecked").dump(),
         sum.at("differences").dump(), sum.at("troubles").dump());
     Json const none = Json::object();
-    // Older campaigns do not tell them apart.
+    // Older status files have only "signatures", which includes those of planted bugs.
     Json const findings =
         sum.contains("findings") ? sum.at("findings") : sum.value("signatures", none);
     std::string const problems = sum.contains("problems") ? problems_text(sum) : bad_pins_text(sum);
@@ -248,7 +250,7 @@ void write_status(const std::string& folder, const reports::Manifest& manifest,
                          {"planted", state.planted},
                          {"bad_pins", bad_pins}};
     std::string const text = status.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
-    // A disk that is full now may have room again at the next one.
+    // The error is ignored: a full disk may have room again at the next update.
     (void)write_file(part_path(folder, manifest), text);
     if (manifest.shards > 1) {
         (void)write_file(folder + "/status.json", text);
@@ -269,7 +271,8 @@ std::string resume_command(const std::string& folder, std::uint32_t shard, std::
 
 namespace {
 
-/// The result in the reports of a folder, worded as that of a merge. Nothing: it has no reports.
+/// The campaign's result from the reports in the folder, in the words of `merge`; nothing if the
+/// folder has no reports.
 std::optional<StatusTexts> published_status(const std::string& folder) {
     auto const read = read_text(folder + "/summary.json");
     Json const all = read ? parse_json(read->text).value_or(nullptr) : Json{};

@@ -12,13 +12,13 @@
 
 namespace brokersim {
 
-/// Writes the state of this process. phase: "fuzz", "publish" or "over". end: why it is over.
-/// Parts of a campaign may share a folder, so each has its file; status.json is that of the last
-/// one which wrote.
+/// Writes the status file of this process. phase: "fuzz", "publish" or "over". end: why it is over.
+/// Shards may share a folder, so each has its own file; status.json is a copy of the one written
+/// last.
 void write_status(const std::string& folder, const reports::Manifest& manifest,
                   const DriverState& state, std::string_view phase, std::string_view end = "");
 
-/// How long the earlier attempts at this part took; 0 if nothing tells.
+/// The time that earlier attempts at this shard took; 0 if no status file records it.
 std::int64_t time_spent_ns(const std::string& folder, const reports::Manifest& manifest);
 
 /// The command that continues this part of the campaign.
@@ -28,8 +28,8 @@ struct StatusTexts {
     std::string text;  // for people
     std::string json;
 };
-/// What all parts say, and whether their processes still run. Errors: a sentence with the path.
-/// absent: set if there is no status file at all.
+/// Sums up the status files of all shards, and checks whether their processes still run. Errors: a
+/// message with the path. absent: set if there is no status file at all.
 tl::expected<StatusTexts, std::string> read_status(const std::string& folder, bool& absent);
 
 }  // namespace brokersim

@@ -60,7 +60,7 @@ reports::SeedResult result_of(const Scenario& scenario, std::uint64_t k, const R
     seed.events = run.events;
     seed.virtual_ns = run.virtual_ns;
     if (run.verdict == RunVerdict::fail) {
-        // Checks at the end of a run find their violation at that time.
+        // A violation that only the final checks found is dated at the end of the run.
         bool const at_once =
             !run.violations.empty() && run.violations.front().id == run.violated.front();
         seed.found_ns = at_once ? run.violations.front().time.nanoseconds() : run.virtual_ns;
