@@ -16,8 +16,8 @@
 namespace brokersim {
 namespace {
 
-/// The number of events of a run that ends with `event` or before. Plays no later event, where the
-/// run may hang.
+/// If the run ends at `event` or earlier, returns its number of events. Plays no later event,
+/// because the run may hang there.
 std::optional<std::uint64_t> earlier_end(const Subject& subject, std::uint64_t event) {
     EventLog events;
     events.until(event);
@@ -35,7 +35,7 @@ std::optional<std::uint64_t> earlier_end(const Subject& subject, std::uint64_t e
 struct BranchCounts {
     std::uint64_t runs = 0;
     std::uint64_t failed = 0;
-    std::map<std::string, std::uint64_t> first_broken;  // by rule
+    std::map<std::string, std::uint64_t> first_broken;  // failed branches per first violated rule
 };
 
 BranchCounts count_branches(const Subject& subject, std::uint64_t event, std::uint64_t branches,

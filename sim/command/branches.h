@@ -1,4 +1,4 @@
-// `replay --branch-at`: how often a run fails if chance decides otherwise after an event.
+// `replay --branch-at`: how often a run fails if the random choices after an event differ.
 #pragma once
 
 #include "sim/harness/subject.h"

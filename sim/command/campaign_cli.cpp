@@ -22,7 +22,7 @@ namespace {
 /// `bundle`, hidden: a child process of the campaign writes one bundle, without progress output.
 struct BundleCommand {
     std::string scenario;
-    std::string path;  // under which its author knows it
+    std::string path;  // the scenario's original path, for printed commands
     std::string seed;
     std::string out;
     bool repro_only = false;
@@ -199,7 +199,7 @@ ExitCode CampaignCli::run(const std::vector<std::string>& arguments) const {
     words.has_seed = campaign.seed.has_value();
     bool const named = is_given(arguments, "--shard-index") || is_given(arguments, "--shard-count");
     if (named && !is_given(arguments, "--shard")) {
-        words.shard.clear();  // set by BROKERSIM_SHARD
+        words.shard.clear();  // --shard came from BROKERSIM_SHARD; the command line wins
     }
     auto const shard = find_shard(words, environment);
     if (!shard) {

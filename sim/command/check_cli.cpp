@@ -15,7 +15,7 @@
 namespace brokersim {
 namespace {
 
-/// tests/command/recorded_test.py checks the example.
+/// The help text on the history format. tests/command/recorded_test.py checks its example.
 constexpr const char* format_help =
     R"(A history has a header, then one JSON object per line, in the order of events:
 
@@ -39,7 +39,7 @@ constexpr const char* exit_help =
     "Exit codes: 0 pass, 1 fail, 6 inconclusive, 75 out of memory, 77 transactions, 125 not "
     "readable.";
 
-/// The options about one of the two lists.
+/// The options that describe one input list: the sent or the received messages.
 struct ListWords {
     std::string option;  // "--sent" or "--received"
     std::string format = {};

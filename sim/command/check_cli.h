@@ -1,4 +1,4 @@
-// The command line of `check`: judges what people recorded, a history or two lists.
+// The command line of `check`, which judges a recorded history or two lists of messages.
 #pragma once
 
 #include <memory>

@@ -1,4 +1,4 @@
-// `brokersim enumerate --cluster`: what it prints and which exit code it is.
+// `brokersim enumerate --cluster`: plays the power losses of a cluster, and prints the findings.
 #pragma once
 
 #include "scenarios/src/format/scenario.h"
@@ -9,7 +9,7 @@
 
 namespace brokersim {
 
-/// path: of the scenario file, for the commands that are printed.
+/// Runs the enumeration and returns its exit code. path: the scenario file, for printed commands.
 ExitCode enumerate_cluster(const EnumerateCommand& command, const Scenario& scenario,
                            const std::string& path, RunWatch& watch);
 

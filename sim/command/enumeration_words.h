@@ -1,4 +1,4 @@
-// What both forms of `enumerate` print: findings, rates, and the replay of a single state.
+// Output that both forms of `enumerate` share: findings, rates, and the replay of a single state.
 #pragma once
 
 #include "scenarios/src/format/scenario.h"
@@ -15,17 +15,17 @@ namespace brokersim {
 /// A finding as printed: its text, its smallest state, and the command that plays that state.
 struct ToldFinding {
     std::string code;
-    std::uint64_t states = 0;  // that show the finding
+    std::uint64_t states = 0;  // the number of states that show the finding
     std::string state;         // the smallest state that shows it
     std::string text;
     std::string command;
 };
 
-/// Per second of processor time.
+/// Returns `count` per second, given the CPU time that it took.
 [[nodiscard]] std::uint64_t rate(std::uint64_t count, std::int64_t took_ns);
 
 [[nodiscard]] nlohmann::ordered_json findings_json(const std::vector<ToldFinding>& findings);
-/// states: the noun for what was counted, such as "states".
+/// Prints the findings. states: the noun for what was counted, such as "states".
 void say_findings(const std::vector<ToldFinding>& findings, std::string_view states);
 
 /// A state that was requested with --state. finding: empty if nothing is wrong with it.
@@ -34,7 +34,7 @@ struct PlayedState {
     std::string text;
     std::vector<std::string> story;
 };
-/// Prints it, in words or as a JSON line with this `type`.
+/// Prints the played state as text or as a JSON line with this `type`, and returns the exit code.
 ExitCode tell_state(const EnumerateCommand& command, std::string_view type,
                     const PlayedState& played);
 

@@ -85,7 +85,7 @@ bool is_history(const std::string& path) {
     return begin && kind_of(begin->text) == FileKind::history;
 }
 
-/// Exports what clients recorded, of which nothing can run again.
+/// Exports a recorded client history. It has no run to repeat, so only some formats are possible.
 ExitCode export_history(const std::string& path, const std::string& format) {
     if (format != "jepsen" && format != "history") {
         say(

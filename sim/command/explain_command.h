@@ -12,15 +12,16 @@ namespace brokersim {
 
 struct ExplainCommand {
     std::string subject;                // a bundle, or a scenario
-    std::optional<std::uint64_t> seed;  // of a scenario
-    std::string message;                // "PRODUCER/NUMBER"; empty: those of the failure
+    std::optional<std::uint64_t> seed;  // required if the subject is a scenario
+    std::string message;                // "PRODUCER/NUMBER"; empty: the messages of the failure
     bool verbose = false;
 };
 struct ExportCommand {
     std::string subject;
     std::optional<std::uint64_t> seed;
-    std::string format;   // history, jepsen, perfetto, shiviz
-    std::string message;  // shiviz: only this one; empty: those of the failure, else all
+    std::string format;  // history, jepsen, perfetto, shiviz
+    /// For shiviz; empty: the messages of the failure, or all if the run passes.
+    std::string message;
 };
 /// Prints the run to stdout in another format.
 ExitCode export_command(const ExportCommand& command, const std::vector<std::string>& arguments);

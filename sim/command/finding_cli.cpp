@@ -21,7 +21,7 @@ namespace {
 
 constexpr const char* subject_help = "a bundle (folder or repro.json), or a scenario with --seed";
 
-/// The word for an event, checked.
+/// Returns `text` if it is empty or names an event; otherwise throws CLI::ValidationError.
 std::string event_or_throw(const std::string& option, const std::string& text) {
     if (!text.empty() && !parse_event(text, 0)) {
         throw CLI::ValidationError(
@@ -148,7 +148,7 @@ struct FindingWords {
     std::string seed;
     std::string log = "none";
     std::string until;
-    bool watched = false;  // by the process that started this one
+    bool watched = false;  // the parent process runs `replay --watch`
     std::string break_at;
     std::string branch_at;
 };
@@ -199,14 +199,15 @@ ExitCode FindingCli::run(const std::vector<std::string>& arguments) const {
     }
     NextBuild const next;
     if (isatty(STDERR_FILENO) != 0) {
-        std::fputs("\x1b[H\x1b[2J", stderr);  // one screen for each build
+        std::fputs("\x1b[H\x1b[2J", stderr);  // clear the screen for each build
     }
-    // The executable of a planted bug replays once: this one waits, and has it built again.
+    // An executable with a planted bug gets --watched and replays once. This process does the
+    // waiting, and rebuilds that executable.
     std::vector<std::string> once = arguments;
     std::ranges::replace(once, std::string{"--watch"}, std::string{"--watched"});
     ExitCode const code = replay_command(replay, once);
     if (code == ExitCode::usage) {
-        return code;  // no build corrects the command line
+        return code;  // a new build cannot fix a wrong command line
     }
     std::fputs("\nwaiting for the next build; Ctrl-C stops\n", stderr);
     next.become(arguments);

@@ -1,4 +1,4 @@
-// Draws futures, and prints the curve with what happened at its step.
+// Reruns a failure with new random choices after chosen events, and prints the failure rates.
 #include "sim/command/inevitable.h"
 
 #include "files/installation.h"
@@ -17,7 +17,7 @@
 namespace brokersim {
 namespace {
 
-/// What happened in one event, as the full log says it.
+/// Collects the lines of the full log for one event.
 class OneEvent final : public TraceSink {
 public:
     explicit OneEvent(std::uint64_t event) : event_{event} {}
@@ -32,7 +32,7 @@ private:
     std::uint64_t event_;
 };
 
-/// The faults that began after one point of the curve, up to the other.
+/// Lists the faults that began between two points of the failure-rate curve.
 std::string faults_between(const Subject& subject, const reports::FuturesAfter& before,
                            const reports::FuturesAfter& after) {
     constexpr std::size_t lines_max = 8;
@@ -59,8 +59,8 @@ std::string faults_between(const Subject& subject, const reports::FuturesAfter& 
     return lines;
 }
 
-/// What the full log says about the event that decided it; if no single one did, the faults of the
-/// rise.
+/// The log lines of the event at which the failure rate jumps. If the rise spans several events,
+/// the faults that began during it.
 std::string deciding_lines(const Subject& subject, const reports::FutureCurve& curve) {
     if (curve.step == 0) {
         return "";
@@ -76,11 +76,12 @@ std::string deciding_lines(const Subject& subject, const reports::FutureCurve& c
     options.diagnose = false;
     options.sink = &sink;
     run_subject(subject, options);
-    // No broker logs the beginning of a fault of the network.
+    // The start of a network fault appears in no broker's log.
     return sink.lines.empty() ? faults_between(subject, before, after) : sink.lines;
 }
 
-/// A future that changes voters has no log ends in its history, not even those of its past.
+/// Whether this finding needs the brokers' log end offsets in the history. A future that changes
+/// the voters records none, not even for its past.
 bool needs_log_ends(reports::Code code) {
     return code == reports::Code::hw_ahead || code == reports::Code::ack_before_durable ||
            code == reports::Code::committed_truncated;
@@ -104,7 +105,8 @@ reports::FutureCurve find_decision(const Subject& subject, const RunResult& resu
     options.runs = runs;
     options.last = result.diagnosis.event > 0 ? result.diagnosis.event : result.events;
     options.plan = subject.recorded_plan();
-    // What clients lost counts, if they lost anything: a rule may be broken long before that.
+    // If clients suffered damage, a future fails when it shows that damage: an invariant may break
+    // long before.
     const std::vector<reports::Finding>& anomalies = result.judgement.anomalies;
     bool const counts_damage = !anomalies.empty() && !needs_log_ends(anomalies.front().code);
     options.fails = [&](const RunResult& future) {

@@ -11,10 +11,11 @@
 
 namespace brokersim {
 
-/// Futures for each event, unless the command line says how many.
+/// The default number of futures (reruns with new random choices) per examined event.
 inline constexpr std::uint64_t usual_futures = 40;
 
-/// Draws `runs` futures for each event that it looks at. result: the subject's run, which fails.
+/// Searches for the event that makes the failure inevitable, with `runs` futures per examined
+/// event. result: the subject's run, which fails.
 reports::FutureCurve find_decision(const Subject& subject, const RunResult& result,
                                    std::uint64_t runs, const StopSignal& stop);
 

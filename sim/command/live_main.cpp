@@ -8,7 +8,7 @@
 namespace {
 
 int run_live(int argc, char** argv) {
-    brokersim::name_program(argv[0]);  // that of `brokersim`, which starts this program
+    brokersim::name_program(argv[0]);  // argv[0] names `brokersim`, which starts this program
     CLI::App app{"brokersim: deterministic simulation of a replicated broker, with a verdict"};
     app.require_subcommand(1);
     brokersim::LiveCli const live{app};

@@ -53,7 +53,7 @@ std::string json_of(const Located& located, std::uint64_t shown) {
         json_quoted(located.group), located.seed, located.failures, located.runs, functions);
 }
 
-/// The run that the command names comes first, then others of its scenario.
+/// The seeds to run: the one that the command names, then more seeds of its scenario.
 std::vector<std::uint64_t> seeds_for(const Subject& subject, const LocateCommand& command) {
     std::vector<std::uint64_t> seeds;
     if (command.seed || !subject.folder.empty()) {
@@ -119,7 +119,7 @@ ExitCode locate_command(const LocateCommand& command, const std::vector<std::str
                         shell_quoted(command.subject)));
         return ExitCode::unsupported;
     }
-    // Of a scenario, any seed will do to find it.
+    // find_watched() needs a seed for a scenario, but any will do.
     bool const needs_seed = !is_bundle(command.subject);
     tl::expected<Subject, ExitCode> const subject =
         find_watched(command.subject, needs_seed ? command.seed.value_or(0) : command.seed,

@@ -12,8 +12,8 @@ namespace brokersim {
 
 struct LocateCommand {
     std::string subject;                // a bundle, or a scenario
-    std::optional<std::uint64_t> seed;  // of a scenario: the first one
-    std::uint64_t seeds = 300;          // to find failures in
+    std::optional<std::uint64_t> seed;  // for a scenario: the first seed to run
+    std::uint64_t seeds = 300;          // runs in which to look for more failures
     std::uint64_t shown = 10;
     bool json = false;
 };

@@ -42,7 +42,7 @@ void take_from_environment(CLI::App& app) {
     }
 }
 
-/// Child processes colour their text as this one does.
+/// Applies --color through the environment, so that child processes follow it.
 void choose_colour(const std::string& when) {
     if (when == "always") {
         unsetenv("NO_COLOR");
@@ -52,7 +52,7 @@ void choose_colour(const std::string& when) {
     }
 }
 
-/// `brokersim quick-swarm` lacks the word "run".
+/// Suggests `run` if the first argument names a scenario, as in `brokersim quick-swarm`.
 void tell_scenario(const CLI::App& app, const std::vector<std::string>& arguments) {
     bool const has_command = !app.get_subcommands().empty() || arguments.empty();
     if (!has_command && !find_scenario(arguments.front(), library_roots()).paths.empty()) {
@@ -61,7 +61,8 @@ void tell_scenario(const CLI::App& app, const std::vector<std::string>& argument
 }
 
 int run_main(int argc, char** argv) {
-    // An executable with a planted bug is started by the clean one, in the name of that.
+    // An executable with a planted bug gets the clean executable's name, already quoted, as
+    // argv[0].
     name_program(planted_mutant().empty() ? shell_quoted(argv[0]) : argv[0]);
     CLI::App app{"brokersim: deterministic simulation of a replicated broker, with a verdict"};
     app.require_subcommand(1);
@@ -146,7 +147,7 @@ int run_main(int argc, char** argv) {
             if (!run_seed.empty()) {
                 run.seed = seed_or_throw(run_seed);
             }
-            // --seed alone plays this one, whatever BROKERSIM_SEEDS asks for.
+            // --seed without --seeds runs only that seed, whatever BROKERSIM_SEEDS says.
             bool const only_one = is_given(arguments, "--seed") && !is_given(arguments, "--seeds");
             if (seeds_option->count() > 0 && !only_one) {
                 run.seeds = static_cast<std::uint64_t>(run_seeds);

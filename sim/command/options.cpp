@@ -1,4 +1,4 @@
-// Looks at the words of the command line, and at the types of the options.
+// Finds options on the command line, and makes numeric options decimal.
 #include "sim/command/options.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// What all options share: where their values come from, and how numbers are read.
+// Helpers for all options: where a value came from, and how numbers are parsed.
 #pragma once
 
 #include <CLI/CLI.hpp>

@@ -1,4 +1,4 @@
-// One check for all of them, before any work begins.
+// Validates the options that name an output folder, before any work begins.
 #include "sim/command/out_option.h"
 
 #include "files/write_file.h"

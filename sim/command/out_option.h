@@ -5,8 +5,8 @@
 
 namespace brokersim {
 
-/// Refuses "-", which stands for standard output wherever an option names a file, and the name of a
-/// file.
+/// A validator that refuses an existing file, and "-", which means standard output in options that
+/// name a file.
 const CLI::Validator& is_folder_name();
 
 }  // namespace brokersim

@@ -18,7 +18,7 @@
 namespace brokersim {
 
 int run_program(const std::function<int()>& work) {
-    std::signal(SIGCHLD, SIG_DFL);  // if the caller ignores it, children leave no exit code
+    std::signal(SIGCHLD, SIG_DFL);  // if the caller left it ignored, wait() would get no exit codes
     return static_cast<int>(finish_process([&] {
         begin_output();
         read_gzip();
@@ -47,7 +47,7 @@ std::optional<std::string> meant(const CLI::App& app, const std::string& word) {
     } else {
         for (const CLI::App* const one :
              command->get_subcommands([](const CLI::App*) { return true; })) {
-            if (!one->get_group().empty()) {  // else it is hidden
+            if (!one->get_group().empty()) {  // a command without a group is hidden
                 known.push_back(one->get_name());
             }
         }

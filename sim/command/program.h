@@ -1,4 +1,4 @@
-// What every executable of the product does around its work.
+// The frame of main() that brokersim and brokersim-live share.
 #pragma once
 
 #include <CLI/CLI.hpp>

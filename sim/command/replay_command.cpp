@@ -74,7 +74,7 @@ tl::expected<std::uint32_t, ExitCode> find_message(const reports::Timeline& time
     return *message;
 }
 
-/// The events that pass the filter, ascending; nothing: no filter, so all events.
+/// The numbers of the events that pass the filter, ascending; nothing if there is no filter.
 tl::expected<std::optional<std::vector<std::uint64_t>>, ExitCode> events_left(
     const Subject& subject, const Filter& filter) {
     std::optional<std::vector<std::uint64_t>> left;
@@ -109,7 +109,7 @@ tl::expected<std::optional<std::vector<std::uint64_t>>, ExitCode> events_left(
     return left;
 }
 
-/// Prints the lanes to stdout.
+/// Prints the short log to stdout: the state changes, in one lane per broker.
 ExitCode print_lanes(const Subject& subject, const EventWindow& window, const Filter& filter) {
     reports::Timeline timeline;
     RunOptions options;
@@ -151,7 +151,7 @@ private:
     const std::optional<std::vector<std::uint64_t>>& only_;
 };
 
-/// The command line for gdb, and one with which `back` replays the run to the event before.
+/// Returns two gdb command lines. The second defines `back`, which replays to the previous event.
 std::string debugger_text(const Subject& subject, std::uint64_t event) {
     std::string const replay = fmt::format("replay {} --seed {} --break-at ",
                                            shell_quoted(subject.name), seed_text(subject.seed));
@@ -169,7 +169,7 @@ std::string debugger_text(const Subject& subject, std::uint64_t event) {
 }
 
 /// Runs with --log full, --break-at or --until. Returns false if --until stopped the run early.
-/// violations: of an earlier pass, for the log.
+/// violations: found by an earlier pass; the log marks them.
 bool run_loudly(const Subject& subject, const ReplayCommand& command, const EventWindow& window,
                 const std::optional<std::vector<std::uint64_t>>& only,
                 std::span<const Violation> violations = {}) {
@@ -241,7 +241,7 @@ bool counts_from_failure(const ReplayCommand::EventWords& words) {
     return (words.until + words.break_at + words.branch_at).find("FAIL") != std::string::npos;
 }
 
-/// Sets the numbers of the events that the command names.
+/// Resolves --until, --break-at and --branch-at, which may be relative to FAIL, to event numbers.
 void number_events(const Subject& subject, ReplayCommand& command) {
     const ReplayCommand::EventWords& words = command.words;
     std::uint64_t const fail = counts_from_failure(words) ? failed_at(subject) : 0;
@@ -258,8 +258,8 @@ EventWindow events_up_to(std::uint64_t last) {
     return {last - std::min(last, usual), last};
 }
 
-/// The events to print, if the command asks only for a part of the run up to some event. The run
-/// is then not repeated as a whole, as it may hang behind that event.
+/// The events to print, if the command needs the run only up to some event. The rest is then not
+/// played, because the run may hang there.
 std::optional<EventWindow> part_asked(const ReplayCommand& command, const Filter& filter) {
     bool const needs_all = filter.node != 0 || !filter.message.empty() ||
                            command.log == LogKind::brief ||
@@ -274,7 +274,8 @@ std::optional<EventWindow> part_asked(const ReplayCommand& command, const Filter
     return window;
 }
 
-/// The events to print of a run that is known. None: FAIL has reversed the window.
+/// The events to print, given the run's result. Nothing if the window ends before it begins once
+/// FAIL is resolved.
 std::optional<EventWindow> window_asked(const ReplayCommand& command, const Filter& filter,
                                         const RunResult& result) {
     std::uint64_t const fail = failed_at(result);
@@ -313,7 +314,7 @@ void warn_of_ignored_options(const ReplayCommand& command) {
     warn_if(!logs && !command.filter.empty(), "--filter", "without --log");
 }
 
-/// Whether the text is a window for some event of the failure.
+/// Whether the text is a valid window for at least one value of FAIL.
 bool is_window(const std::string& text) {
     return parse_window(text, 0) || parse_window(text, UINT64_MAX / 2);
 }

@@ -43,11 +43,12 @@ std::vector<reports::EventMark> recorded_marks(const Subject& subject) {
 
 /// Where a run diverged from the recorded one.
 struct Divergence {
-    std::string place;  // "at event 7"
-    std::string sides;  // lines with that event in both runs
+    std::string place;  // such as "at event 7"
+    std::string sides;  // two lines: that event in each run
 };
 
-/// Without trace.hash, as in a pin, only the checkpoints of repro.json are known.
+/// Finds where the run diverged. Without trace.hash, as in a pin, the checkpoints of repro.json
+/// give only a range of events.
 Divergence divergence(const Subject& subject, const Marked& now) {
     std::vector<reports::EventMark> const recorded = recorded_marks(subject);
     if (std::uint64_t const event = recorded.empty() ? 0 : first_difference(recorded, now.marks)) {

@@ -1,4 +1,4 @@
-// Whether a run repeats itself, or what was recorded of it.
+// Compares a replay with its recorded run, or with a second replay.
 #pragma once
 
 #include "reports/results/bundle.h"
@@ -22,9 +22,9 @@ struct Comparison {
     ExitCode code = ExitCode::ok;
     std::string text;
 };
-/// With the recorded run of a bundle.
+/// Compares the replay with the run that the subject's bundle recorded.
 Comparison compare_with_record(const Subject& subject, const Marked& now);
-/// For a subject without a recorded run: runs it once more.
+/// Runs the subject once more and compares the two runs; for a subject that is not a bundle.
 Comparison compare_with_itself(const Subject& subject, const Marked& now);
 
 }  // namespace brokersim

@@ -1,4 +1,4 @@
-// Compares only signatures: such a run has no trace hash.
+// Compares only signatures, because a run that hangs or crashes has no trace hash.
 #include "sim/command/replay_unseen.h"
 
 #include "files/output.h"
@@ -44,7 +44,8 @@ ExitCode compare_ends(const Subject& subject, reports::SeedResult now,
         }
         return same || !command.bisect ? ExitCode::finding : ExitCode::cannot_judge;
     }
-    // The limit of CPU time depends on the machine, a crash does not.
+    // A crash must repeat with the same source; a hang need not, as CPU time depends on the
+    // machine.
     if (subject.has_crashed() && then.source == source_id().source) {
         say(
             fmt::format("not deterministic: same source, same seed, recorded: {}; now the run "

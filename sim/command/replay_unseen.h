@@ -1,4 +1,4 @@
-// Replays of runs that hang or crash their process, so that nothing can observe them to their end.
+// Replays runs that hang or crash their process, and so cannot be observed to their end.
 #pragma once
 
 #include "sim/command/replay_command.h"
@@ -9,7 +9,7 @@ namespace brokersim {
 /// Replays the bundle of such a run in a process of its own, and compares how it ends.
 ExitCode replay_unseen(const Subject& subject, const ReplayCommand& command);
 
-/// Reports that the run has hung in this process's child.
+/// Reports a replay that the watchdog has ended, and compares it with the bundle, if there is one.
 ExitCode replay_hung(const Subject& subject, const ReplayCommand& command, const Hang& hang);
 
 }  // namespace brokersim

@@ -60,7 +60,7 @@ ExitCode report_campaign(const ReportCommand& command) {
                  parts->results.refused().empty() ? ExitCode::ok : ExitCode::incomplete);
 }
 
-/// What `locate` found out about the bundle, if it was asked.
+/// The ranking that `locate` saved in the bundle; empty if there is none.
 std::string suspects_of(const Subject& subject) {
     constexpr std::size_t enough = 64 * 1024;
     files::path const path = files::path{subject.folder} / suspects_file;
@@ -72,7 +72,8 @@ std::string suspects_of(const Subject& subject) {
     return read ? read->text : "";
 }
 
-/// No later build can draw the recorded run again. Prints why its page cannot be kept.
+/// Keeps the page of the recorded run, which this build cannot draw again. Returns false and prints
+/// the reason if that fails.
 bool keep_recorded_page(const files::path& page) {
     files::path const kept = page.parent_path() / "report.recorded.html";
     std::error_code error;
@@ -98,7 +99,8 @@ ExitCode report_run(const Subject& subject, const ReportCommand& command) {
     std::string out = command.out;
     if (subject.folder.empty()) {
         std::string usual = fmt::format("{}-{:x}.html", subject.scenario.name, subject.seed);
-        std::ranges::replace(usual, '/', '-');  // of a matrix over rates
+        // The name of a matrix child may hold a rate, such as 100/s.
+        std::ranges::replace(usual, '/', '-');
         out = out.empty() ? usual : out;
     } else if (out.empty()) {
         out = (files::path{subject.folder} / "report.html").string();

@@ -14,10 +14,10 @@ namespace brokersim {
 
 struct ReportCommand {
     std::string subject;                   // a bundle, the folder of a campaign, or a scenario
-    std::optional<std::uint64_t> seed;     // of a scenario
-    bool inevitable = false;               // add the curve of futures
-    std::optional<std::uint64_t> futures;  // for each point of that curve
-    std::string out;                       // empty: report.html in the folder, or here
+    std::optional<std::uint64_t> seed;     // required if the subject is a scenario
+    bool inevitable = false;               // add the failure-rate curve of `replay --inevitable`
+    std::optional<std::uint64_t> futures;  // runs for each point of that curve
+    std::string out;  // empty: report.html in the folder, or a file in the current one
 };
 
 /// Writes the file and prints its path. Exit codes: ok, even if the page shows a failure; usage,

@@ -74,20 +74,21 @@ std::string summary_line(const Scenario& scenario, const ScenarioOutcome& outcom
     }
     std::int64_t const ms = outcome.wall_ns / 1'000'000;
     text +=
-        net == Net::invariants ? "" : fmt::format("  {} acked", outcome.acked);  // the judge counts
+        // Only the judge counts acks.
+        net == Net::invariants ? "" : fmt::format("  {} acked", outcome.acked);
     text += fmt::format("  {} ms", ms);
     return text + (outcome.code == ExitCode::ok ? "  ok\n" : "  NOT AS EXPECTED\n");
 }
 
-/// Fewer seeds do not tell which kinds of faults hardly ever take effect.
+/// With fewer seeds than this, the table of faults that rarely take effect would be noise.
 constexpr std::size_t seeds_for_table = 50;
 
-/// Whether this is the only scenario; then there is room for tables.
+/// Whether the command runs only this one scenario, which leaves room for tables.
 enum class Alone : std::uint8_t { no, yes };
 
-/// The seeds of one scenario. With --until-fail and no --seeds they are practically endless,
-/// unless the file expects a share of its seeds. A planted bug that few seeds show gets at
-/// least as many as its scenario file sets.
+/// The seeds to run for one scenario. With --until-fail and no --seeds they are practically
+/// endless, unless the file expects a violation in only a share of its seeds. A scenario that
+/// expects a violation gets at least as many seeds as its file sets.
 Seeds seeds_for(const RunCommand& command, const Scenario& scenario, Alone alone) {
     constexpr std::uint64_t long_enough = 1'000'000;
     bool const expects_share =
@@ -143,7 +144,7 @@ std::vector<std::string> arguments_for(const RunCommand& command, const std::str
     return own;
 }
 
-/// Says now and then how far a long command has come.
+/// Prints the progress of a long scenario every ten seconds.
 class Heartbeat {
 public:
     explicit Heartbeat(bool quiet) : quiet_{quiet} {}
@@ -281,7 +282,7 @@ ExitCode load_all(const RunCommand& command, std::vector<LoadedScenario>& scenar
     return code;
 }
 
-/// All at once, which is faster than each before its run.
+/// Builds the planted bugs of all scenarios in one call, which is faster than one by one.
 void build_planted(const std::vector<LoadedScenario>& scenarios) {
     std::vector<std::string> planted;
     for (const LoadedScenario& one : scenarios) {
@@ -302,7 +303,7 @@ bool can_write(const RunCommand& command) {
         }
         return usable.has_value();
     };
-    // The usual folder is needed only for a finding.
+    // The default folder is not checked, because only a finding needs it.
     return (command.history_path.empty() ||
             is_usable(command.history_path, check_writable(command.history_path))) &&
            (!command.names_folder() || is_usable(command.out, check_folder(command.out)));

@@ -39,14 +39,15 @@ struct RunCommand {
 };
 ExitCode run_command(const RunCommand& command, const std::vector<std::string>& arguments);
 
-/// Reports the seed that hung as `run` would, and writes its bundle. path: of the scenario.
+/// Reports the seed that hung as `run` reports any failure, and writes its bundle. path: the
+/// scenario's file.
 ExitCode report_hang(RunCommand command, const std::string& path, const Scenario& scenario,
                      const Hang& hang);
 
 /// Parses a seed: decimal, 0x hexadecimal, or a 40-digit git commit (its first 16 hex digits
 /// count). Nothing if `text` is none of these.
 std::optional<std::uint64_t> parse_seed(const std::string& text);
-/// The same for an option --seed; throws CLI::ValidationError.
+/// parse_seed() for the option --seed; throws CLI::ValidationError.
 std::uint64_t seed_or_throw(const std::string& text);
 
 }  // namespace brokersim

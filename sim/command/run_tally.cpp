@@ -1,4 +1,4 @@
-// Adds up runs, and prints what a reader wants to know of them.
+// Adds up the runs of a scenario, and prints their counters and findings.
 #include "sim/command/run_tally.h"
 
 #include "files/installation.h"
@@ -28,7 +28,8 @@ std::string bundle_of(const RunCommand& command, const Scenario& scenario, const
     return *folder;
 }
 
-/// Only `run` takes --net, without which the run may take another course.
+/// The text of a finding. With --net, the only command suggested is `run`: the others lack that
+/// option, and the run may differ without it.
 std::string finding_text(const RunCommand& command, const RunResult& result,
                          const std::string& path, const std::string& bundle) {
     if (command.net == Net::both) {
@@ -92,11 +93,11 @@ bool Tally::add(const RunResult& result) {
     if (command_.verbose) {
         say(report_text(result));
     } else if (is_single() && expected && !expects_violation() && shows_findings()) {
-        say(verdict_text(result));  // of other runs, print_findings() says it
+        say(verdict_text(result));  // print_findings() prints the other verdicts
     }
     if (!expected && !result.violated.empty()) {
         if (other_violations_.empty()) {
-            first_unexpected_.clear();  // a run without a violation explains less
+            first_unexpected_.clear();  // report this violation, not an earlier run without one
         }
         ++other_violations_[result.violated.front()];
     }

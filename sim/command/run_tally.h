@@ -1,4 +1,4 @@
-// The results of one scenario in `run`, as they are printed in the end.
+// Collects the results of one scenario in `run`, and prints them at its end.
 #pragma once
 
 #include "reports/judge/check_counts.h"
@@ -20,7 +20,8 @@ struct LoadedScenario {
 
 struct Seeds {
     std::vector<std::uint64_t> all;
-    std::size_t asked = 0;  // requested; after these, the first expected finding ends it
+    /// Seeds requested; further ones run only until the first expected finding.
+    std::size_t asked = 0;
     bool is_endless = false;
 };
 
@@ -28,7 +29,7 @@ struct Seeds {
 class Unexpected {
 public:
     void add(const RunResult& result);
-    /// Empty for a single seed: its own report is printed at the end.
+    /// The list of groups; empty for a single seed, whose own report is printed at the end.
     [[nodiscard]] std::string text() const;
     [[nodiscard]] std::uint64_t seeds() const { return seeds_; }
 
@@ -44,7 +45,7 @@ private:
 
 class Tally {
 public:
-    /// All of it must outlive the tally.
+    /// The arguments must outlive the tally.
     Tally(const RunCommand& command, const LoadedScenario& loaded, const RunOptions& options,
           const Seeds& seeds)
         : command_{command}, loaded_{loaded}, options_{options}, seeds_{seeds} {}
@@ -52,10 +53,10 @@ public:
     /// Prints the run, if the command asks for each. Returns whether the command needs another
     /// seed.
     bool add(const RunResult& result);
-    /// How often faults took effect, checks were made and probes were reached; for people who did
-    /// not ask for the tables, only the kinds of faults that hardly ever took effect.
+    /// Prints how often faults took effect, checks were made and probes were reached. Without
+    /// --counters, prints only the kinds of faults that hardly ever took effect.
     void print_counters(const ScenarioOutcome& outcome) const;
-    /// The first finding, or what was expected and not found.
+    /// Prints the first finding, or which expected finding did not occur.
     void print_findings(const ScenarioOutcome& outcome) const;
     /// Whether a bundle could not be written.
     [[nodiscard]] bool is_bundle_lost() const { return is_bundle_lost_; }

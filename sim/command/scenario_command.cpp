@@ -1,4 +1,4 @@
-// The subcommands of `scenario`: they print what scenarios/ knows, and write scenario files.
+// The subcommands of `scenario`, which inspect, check and write scenario files.
 #include "sim/command/scenario_command.h"
 
 #include "files/escape.h"
@@ -59,7 +59,7 @@ std::optional<std::string> find_one(const std::string& name) {
     return paths && paths->size() == 1 ? std::optional{paths->front()} : std::nullopt;
 }
 
-/// Prints why a file of the user's stays as it is.
+/// Prints why a scenario file could not be written.
 void say_unwritten(const std::string& path, const std::string& why) {
     say(fmt::format("brokersim: cannot write {}: {}; it was not changed\n", path, why));
 }
@@ -73,7 +73,8 @@ std::string github_line(const Diagnostic& d) {
         escape_annotation(d.message + (d.help.empty() ? "" : " (" + d.help + ")"), false));
 }
 
-/// All mistakes in these files. code: set to `scenario` if one of them cannot run.
+/// Parses the files and returns all their diagnostics. Sets `code` to ExitCode::scenario if a file
+/// cannot run.
 std::vector<Diagnostic> read_all(const std::vector<std::string>& paths, ExitCode& code) {
     std::vector<Diagnostic> all;
     code = ExitCode::ok;
@@ -85,8 +86,8 @@ std::vector<Diagnostic> read_all(const std::vector<std::string>& paths, ExitCode
     return all;
 }
 
-/// Writes an edited text in the form in which its file was saved. Returns false and says why if
-/// that fails.
+/// Writes an edited text back in the encoding that its file had. Returns false and prints the
+/// reason if that fails.
 bool write_back(const std::string& path, const Text& edited) {
     if (edited.form.compressed) {
         say_unwritten(path, "it is compressed");
@@ -99,7 +100,8 @@ bool write_back(const std::string& path, const Text& edited) {
     return written.has_value();
 }
 
-/// Two edits can reverse a word or drop its unit: "unpause", "min_events", "linger_ms".
+/// Whether a suggested spelling is too uncertain for --fix. Two edits can reverse a word's meaning
+/// or drop its unit: "unpause", "min_events", "linger_ms".
 bool is_guess(const Diagnostic& diagnostic, std::string_view token) {
     return diagnostic.help.starts_with("did you mean") && token.starts_with('"') &&
            edit_distance(token, diagnostic.replacement) > 1;
@@ -308,7 +310,7 @@ ExitCode show_scenario(const ShowScenario& command) {
 
 ExitCode new_scenario_command(const std::string& asked, const std::string& base,
                               const std::string& usual_folder) {
-    // People also type the path of the new file.
+    // The name may also be given as the path of the new file.
     fs::path const typed{asked};
     std::string const folder =
         typed.has_parent_path() ? typed.parent_path().string() : usual_folder;
@@ -337,7 +339,7 @@ ExitCode new_scenario_command(const std::string& asked, const std::string& base,
             .lexically_relative(fs::absolute(folder).lexically_normal())
             .generic_string();
     };
-    // Installed files may be elsewhere on the next machine, where a name still finds the base.
+    // An installed base is referred to by name, because its path may differ on another machine.
     std::string const source = split_child(*from).path;
     bool const by_name = fs::path{source}.is_absolute() && !fs::exists(base);
     std::string const schema = schema_path();

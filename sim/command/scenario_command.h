@@ -29,7 +29,7 @@ struct ShowScenario {
     bool resolved = false;              // with every default filled in; else as written
     bool origin = false;                // one line per value, with the file and line that set it
     std::string diff;                   // another scenario to compare with; empty: none
-    std::optional<std::uint64_t> seed;  // only the values that it draws
+    std::optional<std::uint64_t> seed;  // print only the values that this seed draws
     bool json = false;
 };
 ExitCode show_scenario(const ShowScenario& command);
@@ -48,8 +48,8 @@ struct DocCommand {
 };
 ExitCode doc_command(const DocCommand& command);
 
-/// Of a matrix, every child. Exits with 6 if it warns: a fault or probe that never happened tests
-/// nothing.
+/// Previews a scenario, or every child of a matrix. Exits with 6 if it warns: a fault or probe that
+/// never happened tests nothing.
 ExitCode preview_command(const std::string& name, std::uint64_t seeds, bool json,
                          const std::vector<std::string>& arguments);
 

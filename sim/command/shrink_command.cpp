@@ -37,7 +37,7 @@ std::string size_text(const ShrinkSize& size) {
                        size.messages, size.events);
 }
 
-/// A line for each fault that is kept, and one for the number of the others.
+/// One line for each fault that is kept, and one that counts the removed faults.
 std::string faults_text(const ShrinkResult& result) {
     std::string text;
     std::size_t removed = 0;
@@ -64,7 +64,7 @@ std::string name_for(const files::path& path) {
     return name;
 }
 
-/// The file after which the scenario is named; of standard output, the usual one.
+/// The file name from which the scenario gets its name: `out`, or shrunk.json for standard output.
 files::path file_for(const std::string& out) {
     return out == standard_output ? "shrunk.json" : out;
 }
@@ -94,7 +94,8 @@ private:
     int tells_ = 0;
 };
 
-/// The folder in which a run or a campaign has left the bundle; of a copy or a pin, that of `run`.
+/// The folder for further findings: the one that holds the subject's bundle, or the default folder
+/// of `run` if the bundle is a copy or a pin.
 std::string findings_folder(const Subject& subject) {
     std::error_code error;
     files::path const parent = files::canonical(subject.folder, error).parent_path();
@@ -103,7 +104,7 @@ std::string findings_folder(const Subject& subject) {
                : RunCommand{}.out;
 }
 
-/// Other failures that shrinking came across are findings of their own.
+/// Writes bundles for up to three other failures that shrinking came across.
 void save_others(const Subject& subject, const ShrinkResult& result) {
     constexpr std::size_t saved_max = 3;
     std::size_t saved = 0;
@@ -145,7 +146,7 @@ ShrinkResult shrink_and_save(const Subject& subject, const RunResult& original, 
         tell(result);
         // A write waits for the disk, which takes longer than most attempts.
         if (is_stored && Clock::now() >= next_write) {
-            ShrinkResult patient = result;  // attempts may have less time to settle
+            ShrinkResult patient = result;  // attempts may use a shorter run.settle
             patient.scenario.run.settle = subject.scenario.run.settle;
             (void)write_file(out, text_for(patient, out));  // the last write reports an error
             next_write = Clock::now() + std::chrono::milliseconds{250};
@@ -186,7 +187,7 @@ ExitCode shrink_run(const Subject& subject, const ShrinkCommand& command, const 
     options.plan = subject.recorded_plan();
     std::int64_t const began_ns = cpu_ns();
     RunResult const original = run_subject(subject, options);
-    // An attempt that begins within the budget has time for some runs like this one.
+    // An attempt that begins within the budget may take ten times as long as the original run.
     std::int64_t const grace_ns = 2 * second_ns + (cpu_ns() - began_ns) * 10;
     if (original.verdict != RunVerdict::fail) {
         say(fmt::format("brokersim: nothing to shrink: the verdict is {}\n",

@@ -28,7 +28,8 @@ public:
                               (with_room_[size_class] != nullptr || add_slab(size_class));
         return has_room ? allocate_in_used_slab(bytes) : nullptr;
     }
-    /// The same, but also nullptr if the block needs a new slab. Calls no other function.
+    /// Like allocate(), but also returns nullptr if the block needs a new slab. Calls no other
+    /// function.
     [[nodiscard]] void* allocate_in_used_slab(std::size_t bytes) {
         std::size_t const size_class = class_of(bytes);
         if (size_class >= size_classes || with_room_[size_class] == nullptr) [[unlikely]] {
@@ -37,7 +38,7 @@ public:
         Slab& slab = *with_room_[size_class];
         FreeBlock* const block = slab.free;
         slab.free = block->next;
-        __builtin_prefetch(slab.free);  // a crash frees blocks that left the cache long ago
+        __builtin_prefetch(slab.free);  // a simulated crash frees long-uncached blocks
         ++slab.used;
         if (slab.free == nullptr) [[unlikely]] {
             unlink(slab);
@@ -76,7 +77,7 @@ private:
         Slab* next;
     };
 
-    /// A size of 0 wraps around to no class.
+    /// The size class of a block. A size of 0 wraps around to an invalid class.
     static std::size_t class_of(std::size_t bytes) { return (bytes - 1) / alignment; }
     [[nodiscard]] std::size_t offset_of(const void* block) const {
         return reinterpret_cast<std::uintptr_t>(block) -
@@ -125,7 +126,8 @@ private:
     alignas(4096) std::array<std::byte, capacity_bytes> memory_;
     std::array<Slab, capacity_bytes / slab_bytes> slabs_;
     std::array<Slab*, size_classes> with_room_;  // lists of the slabs with a free block
-    /// The slab that was emptied last keeps its size, or each short-lived block could cost a slab.
+    /// Per size class, the slab that was emptied last. It keeps its block size; otherwise each
+    /// short-lived block could cost the setup of a slab.
     std::array<Slab*, size_classes> spare_;
     Slab* empty_;          // linked by `next` only
     std::size_t touched_;  // slabs that were ever used
