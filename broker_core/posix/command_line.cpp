@@ -23,6 +23,26 @@ constexpr std::uint64_t gib = 1ULL << 30U;
 constexpr std::uint64_t tib = 1ULL << 40U;
 constexpr Duration longest_retention = 3'153'600'000_s;  // 36,500 days
 
+/// The end of --help. packaging/help_text.py reads its headings and its layout.
+constexpr const char* help_footer = R"(Examples:
+  Form a cluster of one broker, with a topic of three partitions:
+    brokerd --broker 127.0.0.1:9092 --topic orders:3 --data data/1 --new-cluster
+  Start that broker again; only the first start gets --new-cluster:
+    brokerd --broker 127.0.0.1:9092 --topic orders:3 --data data/1
+  Form a cluster of three, with consumer groups; start --id 2 and --id 3 in the same way:
+    brokerd --id 1 --broker 127.0.0.1:9092 --broker 127.0.0.1:9093 --broker 127.0.0.1:9094 \
+        --topic orders:3 --topic __consumer_offsets --data three/1 --new-cluster
+
+Exit codes:
+  0    a clean stop after SIGTERM, SIGINT or SIGHUP
+  1    a failure, such as an I/O error or a damaged or incomplete log, or a stop that took too long
+  2    the command line is wrong
+  70   an internal error of brokerd
+  75   the broker cannot use its address or its data directory, such as one of another cluster
+  130  a second signal, SIGINT, ended the stop at once
+  143  a second signal, SIGTERM, ended the stop at once
+The last lines of the log, on standard error, give the reason.)";
+
 /// The flags as they were written; an empty text was not given.
 struct Words {
     std::vector<std::string> brokers;
@@ -347,6 +367,7 @@ std::optional<DaemonConfig> parse_command_line(int argc, char** argv, int& exit_
     add_data(app, words, config);
     add_limits(app, config);
     add_diagnosis(app, config);
+    app.footer(help_footer);
     try {
         app.parse(argc, argv);
         interpret(words, config);

@@ -8,8 +8,8 @@ brokersim_library(brokersim_commands brokersim::commands NOT_IN_RUNS SIM_HEADERS
 # The whole command except the name of the planted bug.
 add_library(brokersim_main OBJECT
             campaign_cli.cpp check_cli.cpp completion.cpp enumerate_cli.cpp finding_cli.cpp
-            live_cli.cpp main.cpp mutants_cli.cpp options.cpp out_option.cpp program.cpp
-            scenario_cli.cpp seed_option.cpp)
+            help_footers.cpp live_cli.cpp main.cpp mutants_cli.cpp options.cpp out_option.cpp
+            program.cpp scenario_cli.cpp seed_option.cpp)
 target_link_libraries(brokersim_main
     PUBLIC brokersim::commands brokersim::gzip brokersim::import CLI11::CLI11)
 brokersim_compile_fast(brokersim_main)

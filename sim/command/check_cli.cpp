@@ -111,7 +111,8 @@ struct CheckWords {
         check_app.add_option("--received-columns", received.columns, "its columns")->needs(csv);
         check_app.footer(
             format_help + reports::lists::formats_help() + "\n\n" + exit_help +
-            "\n\nEvery field of a history: " + shipped_path("reports/RECORDING.md") +
+            "\n\nEvery field of a history: " + shipped_path("docs/reference/history-format.md") +
+            "\nEvery format of a list: " + shipped_path("docs/reference/list-formats.md") +
             "\nA recorder for kafka-python: " + shipped_path("reports/import/recorder.py"));
     }
 

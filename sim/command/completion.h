@@ -1,16 +1,15 @@
 // Shell completion, made from the options that the command line parses.
 #pragma once
 
-#include <string>
-
 namespace CLI {
 class App;
 }
 
 namespace brokersim {
 
-/// A script for `shell` ("bash", "zsh" or "fish") that completes commands, options and option
-/// values, and file names where none of these apply.
-std::string completion_script(const CLI::App& app, const std::string& shell);
+/// Adds --completion, which prints a script for bash, zsh or fish and ends the parsing. The script
+/// completes commands, options, their values, scenario names and file names. It asks the program
+/// for the scenario names each time, with a hidden option, so it knows the user's scenarios too.
+void add_completion(CLI::App& app);
 
 }  // namespace brokersim

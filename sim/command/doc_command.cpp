@@ -80,8 +80,8 @@ std::string about_judge_code(std::string_view word) {
         reports::all_codes.end()) {
         return "";
     }
-    return fmt::format("{}: a code of the judge; see {}, \"Codes of the judge\"\n", name,
-                       shipped_path("reports/README.md"));
+    return fmt::format("{}: a code of the judge; see {}\n", name,
+                       shipped_path("docs/reference/rules.md"));
 }
 
 }  // namespace

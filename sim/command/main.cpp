@@ -8,6 +8,7 @@
 #include "sim/command/completion.h"
 #include "sim/command/enumerate_cli.h"
 #include "sim/command/finding_cli.h"
+#include "sim/command/help_footers.h"
 #include "sim/command/live_cli.h"
 #include "sim/command/mutants_cli.h"
 #include "sim/command/options.h"
@@ -72,15 +73,7 @@ int run_main(int argc, char** argv) {
     app.add_option("--color", colour, "auto, always or never")
         ->envname("BROKERSIM_COLOR")
         ->check(CLI::IsMember({"auto", "always", "never"}));
-    std::string completion;
-    app.add_option("--completion", completion,
-                   "print a script for your shell: source <(brokersim --completion bash)")
-        ->check(CLI::IsMember({"bash", "zsh", "fish"}))
-        ->trigger_on_parse()
-        ->each([&app](const std::string& shell) {
-            print_text(completion_script(app, shell));
-            throw CLI::Success{};
-        });
+    add_completion(app);
     std::vector<std::string> const arguments(argv + 1, argv + argc);
     ExitCode code = ExitCode::ok;
 
@@ -139,6 +132,7 @@ int run_main(int argc, char** argv) {
     take_from_environment(*run_app);
     take_from_environment(*app.get_subcommand("campaign"));
     read_decimals(app);
+    add_help_footers(app);
 
     try {
         app.parse(argc, argv);

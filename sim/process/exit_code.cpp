@@ -2,9 +2,9 @@
 #include "sim/process/exit_code.h"
 
 #include "files/output.h"
+#include "sim/process/exit_code_table.h"
 
 #include <algorithm>
-#include <array>
 #include <cstdio>
 #include <iostream>
 #include <new>
@@ -13,18 +13,14 @@
 namespace brokersim {
 
 ExitCode worse(ExitCode a, ExitCode b) {
-    constexpr std::array order = {
-        ExitCode::interrupted,  ExitCode::terminated,  ExitCode::internal,
-        ExitCode::usage,        ExitCode::scenario,    ExitCode::nondeterminism,
-        ExitCode::finding,      ExitCode::environment, ExitCode::incomplete,
-        ExitCode::cannot_judge, ExitCode::unsupported, ExitCode::inconclusive,
-        ExitCode::nothing_ran,  ExitCode::ok};
-    auto const urgency = [&](ExitCode code) {
-        auto const at = std::find(order.begin(), order.end(), code);
-        // A child process may exit with a code that no brokersim command uses.
-        return at == order.end() ? std::find(order.begin(), order.end(), ExitCode::internal) : at;
+    auto const row_of = [](ExitCode code) {
+        return std::ranges::find(exit_code_table, code, &ExitCodeRow::code);
     };
-    return *std::min(urgency(a), urgency(b));
+    auto const priority = [&](ExitCode code) {
+        // A child process may exit with a code that no brokersim command uses.
+        return row_of(code) == exit_code_table.end() ? row_of(ExitCode::internal) : row_of(code);
+    };
+    return std::min(priority(a), priority(b))->code;
 }
 
 ExitCode finish_process(const std::function<ExitCode()>& work) {
