@@ -17,7 +17,7 @@ from includes import check_includes  # noqa: E402
 from library import check_reasons  # noqa: E402
 from mutants import check_mutants  # noqa: E402
 import sources  # noqa: E402
-from words import check_links, check_words  # noqa: E402
+from words import check_pages, check_words  # noqa: E402
 
 
 def check_scenarios(brokersim, report):
@@ -67,7 +67,7 @@ def main():
     check_mutants(report)
     check_reasons(report)
     check_words(report)
-    check_links(report)
+    check_pages(report)
     check_scenarios(options.brokersim, report)
 
     if options.brokersim is None:

@@ -71,6 +71,10 @@ allow("scenarios/src/", SCENARIOS, {"faults", "files", "broker_core/base"})
 allow("sim/", ROOMS, set(ALLOWED) - {"broker_core/posix"})
 ALLOWED["sim/live"].add("broker_core/posix")  # it starts and watches real processes
 
+# The generator of the reference prints the tables of the scenario format and brokerd's settings.
+ALLOWED["docs"] = {"faults", "scenarios/src/syntax", "scenarios/src/format", "scenarios/src/draw",
+                   "broker_core/posix"}
+
 # Headers that programs outside include by these names. They forward to where the code is now, and
 # nothing in the project but the test of them uses them.
 FORWARDING = {

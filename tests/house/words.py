@@ -1,4 +1,4 @@
-"""Words that name no actor, or replace a term of the field, and links that lead nowhere."""
+"""Rules for prose: banned phrases, links that lead nowhere, and table rows that are too long."""
 
 import io
 import json
@@ -22,6 +22,8 @@ PHRASES = tuple((re.compile(rf"(?<![\w./@-])(?:{pattern})(?![\w(-])", re.IGNOREC
     (r"(?:keeps?|loses?|lost|leaves?|left)\s+(?:its|their|the)\s+office", "leadership"),
     (r"(?:stands?|stood|standing)\s+for\s+election", "start an election, campaign"),
 ))
+TABLE_ROW_CHARACTERS_MAX = 300
+CODE_BLOCK = r"^ *```.*?^ *```"
 LINK = re.compile(r"\]\(([^)\s]+)\)")
 EXTERNAL = re.compile(r"[a-z][a-z0-9+.-]*:", re.IGNORECASE)
 CPP_PROSE = re.compile(
@@ -62,10 +64,15 @@ def prose_of_scenario(text):
         yield max(text.find(json.dumps(value, ensure_ascii=False)), 0), value
 
 
+def blanked(pattern, text):
+    """The text with blanks in place of the matches, so that lines and columns stay."""
+    return re.sub(pattern, lambda found: re.sub(r"[^\n]", " ", found.group(0)), text,
+                  flags=re.DOTALL | re.MULTILINE)
+
+
 def prose_of_markdown(text):
     """All of it but code."""
-    yield 0, re.sub(r"^```.*?^```|`[^`\n]+`", lambda code: re.sub(r"[^\n]", " ", code.group(0)),
-                    text, flags=re.DOTALL | re.MULTILINE)
+    yield 0, blanked(rf"{CODE_BLOCK}|`[^`\n]+`", text)
 
 
 PROSE = {".h": prose_of_cpp, ".cpp": prose_of_cpp, ".py": prose_of_python,
@@ -104,9 +111,7 @@ def check_words(report):
 def anchors(text):
     """The anchors that GitHub gives to the headings of a page."""
     found = set()
-    for heading in re.findall(r"^#{1,6} +(.+?) *#*$",
-                              re.sub(r"^```.*?^```", "", text, flags=re.DOTALL | re.MULTILINE),
-                              flags=re.MULTILINE):
+    for heading in re.findall(r"^#{1,6} +(.+?) *#*$", blanked(CODE_BLOCK, text), re.MULTILINE):
         plain = re.sub(r"\[([^\]]*)\]\([^)]*\)", r"\1", heading).lower()
         name = re.sub(r"[^\w\- ]", "", plain).replace(" ", "-")
         number = 0
@@ -116,7 +121,7 @@ def anchors(text):
     return found
 
 
-def check_page(path, text, report):
+def check_page(path, text, report, root=ROOT):
     """Every relative link of a page leads to a file, and its anchor to a heading there."""
     (_, prose), = prose_of_markdown(text)
     for found in LINK.finditer(prose):
@@ -124,8 +129,10 @@ def check_page(path, text, report):
         if EXTERNAL.match(link):
             continue
         name, _, anchor = urllib.parse.unquote(link).partition("#")
-        target = (ROOT / path).parent / name if name else ROOT / path
+        target = (root / path).parent / name if name else root / path
         where = f"{path}:{prose.count(chr(10), 0, found.start()) + 1}"
+        if anchor and target.is_dir():
+            target /= "README.md"  # GitHub shows it below the files of the folder
         if not target.exists():
             report(where, f"{link} leads to no file")
         elif anchor and target.suffix == ".md" and anchor not in anchors(
@@ -133,6 +140,17 @@ def check_page(path, text, report):
             report(where, f"{link} leads to no heading")
 
 
-def check_links(report):
+def check_table_rows(path, text, report):
+    """A table is for looking things up; a longer row belongs in a paragraph or a list."""
+    for number, line in enumerate(blanked(CODE_BLOCK, text).split("\n"), 1):
+        row = line.strip()
+        if row.startswith("|") and len(row) > TABLE_ROW_CHARACTERS_MAX:
+            report(f"{path}:{number}",
+                   f"a table row of {len(row)} characters, at most {TABLE_ROW_CHARACTERS_MAX}")
+
+
+def check_pages(report):
     for path in pages():
-        check_page(path, (ROOT / path).read_text(), report)
+        text = (ROOT / path).read_text()
+        check_page(path, text, report)
+        check_table_rows(path, text, report)
