@@ -1,46 +1,54 @@
 # What `cmake --install` and `cpack` put below the prefix. brokersim finds its scenarios in
 # ../share/brokersim, brokerd beside itself.
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
 set(installed brokersim brokerd)
 if(TARGET brokersim-live)
     list(APPEND installed brokersim-live)
 endif()
+list(TRANSFORM installed REPLACE "(.+)" "$<TARGET_FILE:\\1>" OUTPUT_VARIABLE programs)
+
+# The programs themselves describe their options.
+set(described "")
+function(describe program form file)
+    set(script ${CMAKE_CURRENT_SOURCE_DIR}/describe.py)
+    add_custom_command(OUTPUT ${file}
+        COMMAND Python3::Interpreter -B ${script} ${form} $<TARGET_FILE:${program}> ${file}
+        DEPENDS ${program} ${script} help_text.py
+        COMMENT "Describing ${program}: ${file}"
+        VERBATIM)
+    set(described ${described} ${CMAKE_CURRENT_BINARY_DIR}/${file} PARENT_SCOPE)
+endfunction()
+describe(brokersim man brokersim.1)
+describe(brokerd man brokerd.1)
+describe(brokersim bash brokersim)
+describe(brokersim zsh _brokersim)
+describe(brokersim fish brokersim.fish)
+add_custom_target(brokersim_described ALL DEPENDS ${described})
+add_custom_target(installable)
+add_dependencies(installable ${installed} brokersim_described)
+
+configure_file(install_steps.cmake.in install_steps.cmake @ONLY)
+set(steps ${CMAKE_CURRENT_BINARY_DIR}/install_steps.cmake)
+install(SCRIPT ${steps} ALL_COMPONENTS)
+set(build_installable "brokersim_build_first(installable \"${programs};${described}\")")
+install(CODE "${build_installable}")
+
 install(TARGETS ${installed} DESTINATION bin)
-install(DIRECTORY ${PROJECT_SOURCE_DIR}/scenarios/library ${PROJECT_SOURCE_DIR}/scenarios/regressions
+set(here ${CMAKE_CURRENT_BINARY_DIR})
+install(FILES ${here}/brokersim.1 ${here}/brokerd.1 DESTINATION share/man/man1)
+install(FILES ${here}/brokersim DESTINATION share/bash-completion/completions)
+install(FILES ${here}/_brokersim DESTINATION share/zsh/vendor-completions)
+install(FILES ${here}/brokersim.fish DESTINATION share/fish/vendor_completions.d)
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/scenarios/library
+    ${PROJECT_SOURCE_DIR}/scenarios/regressions
     DESTINATION share/brokersim/scenarios FILES_MATCHING PATTERN "*.json" PATTERN "*.jsonc"
     PATTERN "*.jsonl" PATTERN own EXCLUDE)
 install(FILES ${PROJECT_SOURCE_DIR}/scenarios/scenario.v1.schema.json
     DESTINATION share/brokersim/scenarios)
-
-# The manual keeps its folders, so that the links between its pages work.
-foreach(folder . broker_core faults packaging reports scenarios sim sim/campaign sim/command
-        sim/live tests)
-    file(GLOB pages ${PROJECT_SOURCE_DIR}/${folder}/*.md)
-    install(FILES ${pages} DESTINATION share/brokersim/${folder})
-endforeach()
 install(FILES ${PROJECT_SOURCE_DIR}/reports/import/recorder.py
     DESTINATION share/brokersim/reports/import)
 install(FILES ${PROJECT_SOURCE_DIR}/reports/recorder.py DESTINATION share/brokersim/reports)
-
-# The programs themselves describe their options.
-set(script ${CMAKE_CURRENT_SOURCE_DIR}/describe.sh)
-set(described "")
-function(describe program form path)
-    get_filename_component(file ${path} NAME)
-    get_filename_component(folder ${path} DIRECTORY)
-    add_custom_command(OUTPUT ${file}
-        COMMAND sh ${script} ${form} $<TARGET_FILE:${program}> > ${file}
-        DEPENDS ${program} ${script}
-        COMMENT "Describing ${program}: ${file}"
-        VERBATIM)
-    install(FILES ${CMAKE_CURRENT_BINARY_DIR}/${file} DESTINATION ${folder})
-    set(described ${described} ${CMAKE_CURRENT_BINARY_DIR}/${file} PARENT_SCOPE)
-endfunction()
-describe(brokersim man share/man/man1/brokersim.1)
-describe(brokerd man share/man/man1/brokerd.1)
-describe(brokersim bash share/bash-completion/completions/brokersim)
-describe(brokersim zsh share/zsh/vendor-completions/_brokersim)
-describe(brokersim fish share/fish/vendor_completions.d/brokersim.fish)
-add_custom_target(brokersim_described ALL DEPENDS ${described})
+install(CODE [[brokersim_install_manual("${CMAKE_INSTALL_PREFIX}/share/brokersim")]])
 
 # Planted bugs, on request: cmake --install FOLDER --component planted. They are not part of `all`.
 if(BROKERSIM_PLANTS)
@@ -66,6 +74,10 @@ set_target_properties(brokersim_sim PROPERTIES EXPORT_NAME brokersim::sim)
 set_target_properties(brokersim_command PROPERTIES EXPORT_NAME brokersim::command)
 set_target_properties(brokersim_reports PROPERTIES EXPORT_NAME brokersim::reports)
 set_target_properties(broker_env PROPERTIES EXPORT_NAME broker::env)
+add_custom_target(installable_libraries)
+add_dependencies(installable_libraries ${libraries})
+list(TRANSFORM libraries REPLACE "(.+)" "$<TARGET_FILE:\\1>" OUTPUT_VARIABLE archives)
+install(CODE "brokersim_build_first(installable_libraries \"${archives}\")" ${development})
 install(TARGETS ${libraries} broker_env brokersim_flags brokersim_reports brokersim_sim
     brokersim_command
     EXPORT brokersim DESTINATION lib ${development})
@@ -88,8 +100,6 @@ that world, and names every acknowledged message that was lost or duplicated.")
 set(CPACK_STRIP_FILES ON)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION devel)
-list(TRANSFORM installed REPLACE "(.+)" "$<TARGET_FILE:\\1>" OUTPUT_VARIABLE programs)
-list(JOIN programs " " programs)
 configure_file(dependencies.cmake.in dependencies.cmake.in @ONLY)
 file(GENERATE OUTPUT dependencies.cmake INPUT ${CMAKE_CURRENT_BINARY_DIR}/dependencies.cmake.in)
 set(CPACK_PROJECT_CONFIG_FILE ${CMAKE_CURRENT_BINARY_DIR}/dependencies.cmake)
