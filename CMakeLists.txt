@@ -235,6 +235,7 @@ add_subdirectory(scenarios/src)
 add_subdirectory(sim)
 if(PROJECT_IS_TOP_LEVEL)
     add_subdirectory(packaging)
+    add_subdirectory(docs/generator)
 endif()
 
 if(BROKERSIM_FUZZ AND NOT BROKERSIM_TESTS)
