@@ -55,7 +55,8 @@ if(BROKERSIM_PLANTS)
     install(CODE "
         file(GLOB built ${PROJECT_BINARY_DIR}/sim/mutants/brokersim-*)
         if(NOT built)
-            message(FATAL_ERROR \"build them first: cmake --build --preset release --target mutants\")
+            message(FATAL_ERROR
+                \"build them first: cmake --build --preset release --target mutants\")
         endif()"
         COMPONENT planted EXCLUDE_FROM_ALL)
     install(DIRECTORY ${PROJECT_BINARY_DIR}/sim/mutants/ DESTINATION lib/brokersim
@@ -95,8 +96,8 @@ set(CPACK_GENERATOR DEB TGZ)
 set(CPACK_PACKAGE_CONTACT "The maintainers of brokersim")
 set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "deterministic simulation of a replicated broker")
 set(CPACK_PACKAGE_DESCRIPTION
-    "Runs a Kafka-like replicated broker in one process, on a virtual clock, disk and network, breaks
-that world, and names every acknowledged message that was lost or duplicated.")
+    "Runs a Kafka-like replicated broker in one process, on a virtual clock, disk and network,
+breaks that world, and names every acknowledged message that was lost or duplicated.")
 set(CPACK_STRIP_FILES ON)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION devel)

@@ -8,16 +8,16 @@ import pytest
 
 from installing import install, must
 
-# What a shell offers for the last word of a line; the file chaos-3-notes.json is in the folder.
+# What a shell offers for the last word of a line; the file base-three-notes.json is in the folder.
 CASES = {
     "scenario pre": {"preview"},
     "wor": set(),  # a hidden command
     "run --net h": {"history"},
-    "run chaos-3-": {"chaos-3-leader-kill", "chaos-3-notes.json"},
+    "run base-three-": {"base-three-brokers", "base-three-notes.json"},
     "run --seeds 5 quick-sw": {"quick-swarm"},
     "replay my-f": {"my-first"},
     "scenario show quick-sw": {"quick-swarm"},
-    "scenario new other --from base-thr": {"base-three-brokers"},
+    "scenario new other --from base-three-b": {"base-three-brokers"},
     "run --seeds quick-sw": set(),
     "check quick-sw": set()}
 
@@ -25,9 +25,9 @@ CASES = {
 ZSH = r"""
 zmodload zsh/zpty
 zpty shell zsh -f
-zpty -w shell "fpath=(${(q)1} \$fpath); autoload -U compinit; compinit -u -D"
+zpty -w shell "fpath=(${(q)1} \$fpath); autoload -U compinit; compinit -u -D; bindkey -e"
 zpty -w shell 'compadd() { local -a all; builtin compadd -O all "$@"; print -l $all >> offers }'
-zpty -w shell "$2"$'\t\x15exit'
+zpty -w shell "$2"$'\t\x01exit; '
 while zpty -r shell; do :; done >/dev/null
 cat offers 2>/dev/null
 rm -f offers
@@ -53,7 +53,7 @@ def test_completion(tmp_path, shell):
     there = tmp_path / "there"
     there.mkdir()
     must(prefix / "bin/brokersim", "scenario", "new", "my-first", cwd=there)
-    (there / "chaos-3-notes.json").touch()
+    (there / "base-three-notes.json").touch()
     offered = {}
     for line in CASES:
         done = must(*command_for(shell, prefix / "share", f"brokersim {line}"), cwd=there,

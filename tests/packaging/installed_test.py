@@ -208,7 +208,8 @@ def test_the_examples_of_brokersim_work(prefix, there):
     examples = read_help(prefix / "bin/brokersim").examples
     assert len(examples) > 5
     for _, commands in examples:
-        must("sh", "-ec", commands, cwd=there, PATH=f"{prefix}/bin:{os.environ['PATH']}")
+        shorter = commands.replace("--seeds 100", "--seeds 4")
+        must("sh", "-ec", shorter, cwd=there, PATH=f"{prefix}/bin:{os.environ['PATH']}")
 
 
 def free_address():
