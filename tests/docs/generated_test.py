@@ -1,16 +1,14 @@
 """The generated pages and the picture are what the code generates today."""
 
 import difflib
-import os
-import pathlib
 import re
 import subprocess
 import sys
 
 import pytest
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-BUILD = pathlib.Path(os.environ.get("BROKERSIM_BUILD", ROOT / "build/release")).resolve()
+from environment import BUILD, ROOT, missing
+
 sys.path.append(str(ROOT / "docs/generator"))
 
 import generate  # noqa: E402
@@ -32,9 +30,12 @@ def test_the_reference_is_current():
     assert_current(generate.reference_pages(BUILD))
 
 
+@pytest.mark.second_tier
+@pytest.mark.targets("mutants")
+@pytest.mark.packages("chromium-headless-shell")
 def test_the_picture_is_current():
-    if chromium() is None and not os.environ.get("CI"):
-        pytest.skip("chromium is not installed")
+    if chromium() is None:
+        missing("chromium")
     assert_current(generate.picture(BUILD))
 
 
@@ -51,6 +52,7 @@ def test_the_reference_has_every_option_that_completion_knows():
         assert re.search(rf"^- `(-\w, )?--{option}[ `]", sections[command], re.MULTILINE), option
 
 
+@pytest.mark.one_process
 @pytest.mark.parametrize("signature, name, notes", [
     ("--json", "--json", []),
     ("-j,--jobs UINT:INT in [1 - 1024] (Env:JOBS)", "-j, --jobs N",

@@ -15,8 +15,7 @@ import sys
 
 import pytest
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-BUILD = pathlib.Path(os.environ.get("BROKERSIM_BUILD", ROOT / "build/release")).resolve()
+from environment import BUILD, ROOT
 
 
 def steps(page):

@@ -69,9 +69,9 @@ class TestDeterminismRules:
     def test_one_file_starts_processes(self):
         for line in ("fork();", "::execv(a, b);", "posix_spawn(&a);", "std::system(a);",
                      "popen(a, b);"):
-            self.assertTrue(breaches(sources.check_processes, "sim/live/a.cpp", line), line)
-            self.assertFalse(breaches(sources.check_processes, sources.SUBPROCESS, line), line)
-        self.assertFalse(breaches(sources.check_processes, "sim/a.cpp", "random.fork(1);"))
+            assert breaches(sources.check_processes, "sim/live/a.cpp", line), line
+            assert not breaches(sources.check_processes, sources.SUBPROCESS, line), line
+        assert not breaches(sources.check_processes, "sim/a.cpp", "random.fork(1);")
 
     def test_comments_reports_and_the_command_are_free(self):
         for path, line in (("sim/a.cpp", "int a = 0;  // not a double"),

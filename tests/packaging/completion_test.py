@@ -6,6 +6,7 @@ import shutil
 
 import pytest
 
+from environment import missing
 from installing import install, must
 
 # What a shell offers for the last word of a line; the file base-three-notes.json is in the folder.
@@ -48,7 +49,7 @@ def command_for(shell, share, line):
 @pytest.mark.parametrize("shell", ["bash", "zsh", "fish"])
 def test_completion(tmp_path, shell):
     if shutil.which(shell) is None:
-        pytest.skip(f"{shell} is not installed")
+        missing(shell)
     prefix = install(tmp_path / "prefix")
     there = tmp_path / "there"
     there.mkdir()

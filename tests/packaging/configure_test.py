@@ -4,7 +4,8 @@ import json
 import pathlib
 import shlex
 
-from installing import BUILD, ROOT, cached, cmake
+from environment import BUILD, ROOT
+from installing import cached, cmake
 
 
 def configure(sources, folder, *variables):

@@ -12,7 +12,8 @@ import time
 
 import pytest
 
-from installing import (BUG, BUILD, INCIDENT, ROOT, build_folder_lock, call, cmake, install, must,
+from environment import BUILD, ROOT
+from installing import (BUG, INCIDENT, build_folder_lock, call, cmake, install, must,
                         pack)
 
 sys.path += [str(ROOT / "packaging"), str(ROOT / "tests/house")]

@@ -3,12 +3,11 @@
 import contextlib
 import fcntl
 import os
-import pathlib
 import re
 import subprocess
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-BUILD = pathlib.Path(os.environ.get("BROKERSIM_BUILD", ROOT / "build/release")).resolve()
+from environment import BUILD
+
 INCIDENT, BUG = "incident-a-inline-wal-skipped", "write-skipped-promise-kept"
 
 

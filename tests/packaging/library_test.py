@@ -2,7 +2,8 @@
 
 import pytest
 
-from installing import ROOT, cmake, install, must
+from environment import ROOT
+from installing import cmake, install, must
 
 FETCHING = """cmake_minimum_required(VERSION 3.25)
 project(fetching LANGUAGES CXX)
