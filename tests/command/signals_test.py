@@ -23,10 +23,12 @@ def start_campaign(out):
     return start("campaign", SMALL, "--no-canaries", "-q", "-j1", "--budget", "60s", "--out", out)
 
 
-def child_of(process, command):
-    """Returns as soon as the child exists, so it has hardly begun."""
+def child_of(process, command, parent=None):
+    """Returns as soon as the child exists, so it has hardly begun. parent: the id of a descendant
+    of the process, whose child is wanted instead."""
+    parent = parent or process.pid
     while process.poll() is None:
-        for child in Path(f"/proc/{process.pid}/task/{process.pid}/children").read_text().split():
+        for child in Path(f"/proc/{parent}/task/{parent}/children").read_text().split():
             try:
                 if f"\0{command}\0" in Path(f"/proc/{child}/cmdline").read_text():
                     return int(child)
@@ -67,9 +69,12 @@ def test_terminal_closes(tmp_path):
     assert "CRASH" not in told, f"no worker counts as crashed: {told}"
 
 
-def test_killed_variation():
+@pytest.mark.parametrize("victim", ["watched child", "variation"])
+def test_killed_replay(victim):
     with start("replay", "standard", "--seed", 1, "--branch-at", 10, "--seeds", 1000) as process:
-        os.kill(child_of(process, "replay"), signal.SIGKILL)
+        child = child_of(process, "replay")
+        os.kill(child_of(process, "replay", child) if victim == "variation" else child,
+                signal.SIGKILL)
         told = process.stderr.read()
     assert process.returncode == 75 and "killed" in told, f"the machine is to blame: {told}"
 
