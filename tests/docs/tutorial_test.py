@@ -17,6 +17,8 @@ import pytest
 
 from environment import BUILD, ROOT
 
+pytestmark = pytest.mark.second_tier  # it compiles the planted change
+
 
 def steps(page):
     """Pairs of commands and the output that the page shows for them, or None."""
