@@ -2,7 +2,6 @@
 #include "reports/judge/judge.h"
 
 #include "reports/judge/final_reads.h"
-#include "reports/judge/judge_clean.h"
 #include "reports/judge/judge_rules.h"
 
 #include <algorithm>
@@ -21,6 +20,26 @@ static_assert(rules.size() == anomaly_count - 5);  // 12 and 13 share a function
 
 constexpr std::array notes{duplicate_allowed, recovered,      lost_excused, unseen,
                            removed,           rewind_allowed, gap_allowed};
+
+/// Sorts the findings and sets the verdict. The judgement is packed.
+Judgement conclude(Findings findings, const Sums& sums) {
+    PackedFindings& found = findings.found;
+    bool const conclusive = found.count(Code::unseen) + found.count(Code::vacuous) == 0;
+    Judgement judgement;
+    judgement.sums = sums;
+    judgement.verdict = findings.has_anomaly() ? Verdict::fail
+                        : conclusive           ? Verdict::pass
+                                               : Verdict::inconclusive;
+    std::copy_n(findings.looked_at.begin(), anomaly_count, judgement.looked_at.begin());
+    found.sort();
+    for (Code const code : all_codes) {
+        if (found.count(code) > 0) {
+            (is_anomaly(code) ? judgement.anomalies : judgement.notes).push_back(found.at(code, 0));
+        }
+    }
+    judgement.packed = std::make_shared<const PackedFindings>(std::move(found));
+    return judgement;
+}
 
 }  // namespace
 
@@ -76,26 +95,7 @@ bool Findings::has_anomaly() const {
     return std::ranges::any_of(anomaly_codes, [&](Code code) { return found.count(code) > 0; });
 }
 
-Judgement conclude(Findings findings, const Sums& sums) {
-    PackedFindings& found = findings.found;
-    bool const conclusive = found.count(Code::unseen) + found.count(Code::vacuous) == 0;
-    Judgement judgement;
-    judgement.sums = sums;
-    judgement.verdict = findings.has_anomaly() ? Verdict::fail
-                        : conclusive           ? Verdict::pass
-                                               : Verdict::inconclusive;
-    std::copy_n(findings.looked_at.begin(), anomaly_count, judgement.looked_at.begin());
-    found.sort();
-    for (Code const code : all_codes) {
-        if (found.count(code) > 0) {
-            (is_anomaly(code) ? judgement.anomalies : judgement.notes).push_back(found.at(code, 0));
-        }
-    }
-    judgement.packed = std::make_shared<const PackedFindings>(std::move(found));
-    return judgement;
-}
-
-tl::expected<Judgement, JudgeError> judge_by_rules(const History& history) {
+tl::expected<Judgement, JudgeError> judge_packed(const History& history) {
     Tables tables{history};
     if (auto flaw = tables.build()) {
         return tl::unexpected{
@@ -116,18 +116,9 @@ tl::expected<Judgement, JudgeError> judge_by_rules(const History& history) {
         return tl::unexpected{
             JudgeError{JudgeError::Kind::broken_accounting, none, std::move(*imbalance)}};
     }
-    return conclude(std::move(findings), sums);
-}
-
-tl::expected<Judgement, JudgeError> judge_packed(const History& history) {
-    std::optional<Judgement> clean = judge_clean(history);
-    if (clean && clean->sums.drained == clean->sums.keys) {
-        return std::move(*clean);
-    }
-    tl::expected<Judgement, JudgeError> judgement =
-        clean ? tl::expected<Judgement, JudgeError>{std::move(*clean)} : judge_by_rules(history);
-    if (judgement && judgement->verdict == Verdict::pass && final_read_gap(history).has_failed) {
-        judgement->verdict = Verdict::inconclusive;
+    Judgement judgement = conclude(std::move(findings), sums);
+    if (judgement.verdict == Verdict::pass && final_read_gap(history).has_failed) {
+        judgement.verdict = Verdict::inconclusive;
     }
     return judgement;
 }

@@ -93,8 +93,7 @@
 // A history without anomalies is also INCONCLUSIVE if a final read failed (final_reads.h).
 //
 // The exact condition of each anomaly is at its function. The judge is linear in ops and records.
-// It first tries to prove the history clean (judge_clean.h); else it builds Tables, then applies
-// every rule to them.
+// It builds Tables (judge_tables.h), then applies every rule to them.
 #pragma once
 
 #include "reports/history/history.h"

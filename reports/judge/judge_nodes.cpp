@@ -30,22 +30,22 @@ struct BrokersOfKey {
 
 class BrokerWalk {
 public:
-    BrokerWalk(const History& history, Findings& findings)
-        : history_{history},
+    BrokerWalk(const Tables& tables, Findings& findings)
+        : tables_{tables},
+          history_{tables.history},
           findings_{findings},
-          keys_(history.names.key_count()),
-          open_polls_(history.names.process_count(), none) {}
+          keys_(history_.names.key_count()),
+          open_polls_(history_.names.process_count(), none) {}
 
-    [[gnu::flatten]] void run(std::span<const QuorumAck> acks) {
+    [[gnu::flatten]] void run() {
         std::span const ops{history_.ops()};
         bool const realtime = history_.config.realtime;
-        auto ack = acks.begin();
         std::vector<std::uint32_t> dumps;
         for (std::uint32_t position = 0; position < ops.size(); ++position) {
             const History::Op& op = ops[position];
             if (op.kind == OpKind::send) {
-                if (realtime && ack != acks.end() && ack->completed == position) {
-                    ack_before_durable(op, (ack++)->invoked);
+                if (realtime && op.type == OpType::ok) {
+                    ack_before_durable(op);
                 }
             } else if (op.kind == OpKind::replica) {
                 dumps.push_back(position);
@@ -166,14 +166,19 @@ private:
 
     /// Rule 19: ACKED with acks "all" and a known offset a, although from inv to the completion
     /// fewer than required_acks brokers ever had a log end above a.
-    void ack_before_durable(const History::Op& op, std::uint32_t invoked) {
+    void ack_before_durable(const History::Op& op) {
         for (const SendMop& mop : history_.sends(op)) {
             const BrokersOfKey& key = keys_[mop.key];
             if (mop.offset == absent || !key.ends.any() || key.over_budget) {
                 continue;
             }
+            const Pairing& pairing = tables_.pairing;
+            const Send& send = *tables_.send_of(pairing.messages[pairing.find(mop.key, mop.value)]);
+            if (send.status != Status::acked || send.acks != Acks::all) {
+                return;
+            }
             findings_.look(Code::ack_before_durable);
-            std::int64_t const have = key.ends.count_having_held(mop.offset, invoked);
+            std::int64_t const have = key.ends.count_having_held(mop.offset, send.invoked);
             if (have < history_.config.required_acks) {
                 findings_.add(
                     Code::ack_before_durable,
@@ -200,6 +205,7 @@ private:
         }
     }
 
+    const Tables& tables_;
     const History& history_;
     Findings& findings_;
     std::vector<BrokersOfKey> keys_;
@@ -209,32 +215,8 @@ private:
 
 }  // namespace
 
-void judge_brokers(const History& history, const BrokerEvidence& evidence,
-                   std::span<const QuorumAck> acks, Findings& findings) {
-    if (evidence.needs_walk()) {
-        BrokerWalk{history, findings}.run(acks);
-    } else if (history.config.realtime) {
-        findings.look(Code::hw_regression, evidence.watermarks());
-    }
-}
-
 void broker_rules(const Tables& tables, Findings& findings) {
-    const History& history = tables.history;
-    std::vector<QuorumAck> acks;
-    for (std::uint32_t position = 0;
-         tables.brokers.has_log_ends() && position < history.ops().size(); ++position) {
-        const History::Op& op = history.ops()[position];
-        if (op.kind != OpKind::send || op.type != OpType::ok || op.count == 0) {
-            continue;
-        }
-        const SendMop& mop = history.sends(op).front();
-        const Send& send =
-            *tables.send_of(tables.pairing.messages[tables.pairing.find(mop.key, mop.value)]);
-        if (send.status == Status::acked && send.acks == Acks::all) {
-            push_large(acks, {send.invoked, position});
-        }
-    }
-    judge_brokers(history, tables.brokers, acks, findings);
+    BrokerWalk{tables, findings}.run();
 }
 
 }  // namespace brokersim::reports

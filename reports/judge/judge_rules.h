@@ -53,9 +53,6 @@ private:
     const Names& names_;
 };
 
-/// Sorts the findings and sets the verdict. The judgement is packed.
-[[nodiscard]] Judgement conclude(Findings findings, const Sums& sums);
-
 // judge_messages.cpp: what happened to each message.
 void lost_acked(const Tables& tables, Findings& findings);
 void duplicate(const Tables& tables, Findings& findings);
@@ -80,16 +77,8 @@ void producer_reorder(const Tables& tables, Findings& findings);
 /// Rules 12 and 13 share one walk over the positions of consumers.
 void poll_nonmonotonic_and_skip(const Tables& tables, Findings& findings);
 
-// judge_nodes.cpp, judge_replicas.cpp: what brokers showed and stored. These rules need no tables.
-/// The ops of an ACKED send with acks "all".
-struct QuorumAck {
-    std::uint32_t invoked;  // or none
-    std::uint32_t completed;
-};
-/// Rules 17 to 21. acks: in the order of `completed`; those before the first leo op may be missing.
-void judge_brokers(const History& history, const BrokerEvidence& evidence,
-                   std::span<const QuorumAck> acks, Findings& findings);
-/// The same, with the acks of the tables.
+// judge_nodes.cpp, judge_replicas.cpp: what brokers showed and stored.
+/// Rules 17 to 21 share one walk over the ops.
 void broker_rules(const Tables& tables, Findings& findings);
 /// positions: of the replica ops of keys without a budget_exceeded.
 void replica_divergence(const History& history, std::span<const std::uint32_t> positions,

@@ -79,7 +79,6 @@ void Tables::scan_poll(const History::Op& op) {
         extend_all(part.key, history.offsets(part.corrupt));
         if (part.hw != absent) {
             records_with_hw += part.records.count;
-            brokers.on_watermark(part.key, part.hw);
         }
     }
 }
@@ -121,9 +120,6 @@ void Tables::scan_poll(const History::Op& op) {
                 key.drain_op = position;
                 key.start = drain.start;
                 key.hw = drain.hw;
-                if (drain.source != DrainSource::oracle) {
-                    brokers.on_watermark(op.key, drain.hw);
-                }
                 for (const Record& record : history.records(drain.records)) {
                     extend(op.key, record.offset);
                 }
@@ -161,8 +157,8 @@ void Tables::scan_poll(const History::Op& op) {
             case OpKind::hw:
             case OpKind::leo:
             case OpKind::replica:
+            case OpKind::failed_drain:
                 keys[op.key].named = true;
-                brokers.on_broker_op(op.kind);
                 break;
             case OpKind::deleted:
                 keys[op.key].named = true;
@@ -171,9 +167,6 @@ void Tables::scan_poll(const History::Op& op) {
             case OpKind::end:
                 keys[op.key].named = true;
                 ++ignored;
-                break;
-            case OpKind::failed_drain:
-                keys[op.key].named = true;
                 break;
             case OpKind::ignored:
                 ++ignored;

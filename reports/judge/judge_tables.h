@@ -7,7 +7,6 @@
 #pragma once
 
 #include "reports/history/pairing.h"
-#include "reports/judge/broker_evidence.h"
 
 #include <algorithm>
 #include <functional>
@@ -97,7 +96,7 @@ struct CompletedPoll {
 
 class Tables {
 public:
-    explicit Tables(const History& judged) : history{judged}, brokers{judged.names.key_count()} {}
+    explicit Tables(const History& judged) : history{judged} {}
 
     /// Pass 1. Returns an error if the history is malformed; the tables are then unusable.
     [[nodiscard]] std::optional<Malformed> build();
@@ -110,7 +109,6 @@ public:
     std::vector<std::uint32_t> assigns;  // positions of assign and subscribe ops
     std::vector<std::uint32_t> corrupt;  // slots listed as corrupt, each once
     std::int64_t ignored = 0;            // ops that no rule uses
-    BrokerEvidence brokers;
     std::uint64_t records_with_hw = 0;  // polled in a response that names its high watermark
     bool is_polled_above_hw = false;
 

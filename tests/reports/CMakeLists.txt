@@ -10,7 +10,7 @@ target_compile_options(reference_judge PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-may
 brokersim_test(test_reports
     SOURCES history_generator.cpp legal_history.cpp
             judge_datadriven_test.cpp judge_property_test.cpp judge_mistakes_test.cpp
-            judge_clean_test.cpp matching_test.cpp ordinary_messages_test.cpp
+            matching_test.cpp ordinary_messages_test.cpp
             packed_findings_test.cpp bugs_test.cpp final_reads_test.cpp
             lists_test.cpp lists_property_test.cpp
             check_test.cpp campaign_results_test.cpp jepsen_test.cpp ladder_test.cpp page_test.cpp

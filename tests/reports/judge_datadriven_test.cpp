@@ -6,7 +6,7 @@
 // With REWRITE=1 in the environment the expected parts are written anew (sums are kept as asked).
 #include "reference_judge.h"
 #include "reports/history/history_json.h"
-#include "tests/reports/both_ways.h"
+#include "reports/judge/judge.h"
 
 #include <catch2/catch.hpp>
 
@@ -95,7 +95,7 @@ TEST_CASE("judge: every example gets its expected verdict", "[judge]") {
             auto const history = reports::read_history(in, path.filename().string());
             INFO(path.filename().string() << " " << example.title);
             REQUIRE((history ? "" : history.error().text) == "");
-            auto const judgement = tests::judge_both_ways(*history);
+            auto const judgement = reports::judge(*history);
             REQUIRE(judgement.has_value());
             std::string const found = found_text(*judgement, example.expected);
             if (rewrite) {

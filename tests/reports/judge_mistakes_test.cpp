@@ -1,6 +1,6 @@
 // The mistakes Y1 to Y12 that a judge can make; each test turns red if ours makes it.
 #include "reports/history/history_json.h"
-#include "tests/reports/both_ways.h"
+#include "reports/judge/judge.h"
 
 #include <catch2/catch.hpp>
 
@@ -34,7 +34,7 @@ Judgement judged(const std::string& ops,
     std::istringstream in{R"({"format":"brokersim-history/1","config":{)" + config + "}}\n" + ops};
     auto const history = read_history(in, "test");
     REQUIRE(history.has_value());
-    auto judgement = tests::judge_both_ways(*history);
+    auto judgement = reports::judge(*history);
     REQUIRE(judgement.has_value());
     return *judgement;
 }

@@ -5,7 +5,6 @@
 #include "reports/history/history_json.h"
 #include "reports/judge/check.h"
 #include "reports/judge/judge.h"
-#include "tests/reports/both_ways.h"
 
 #include <catch2/catch.hpp>
 #include <rapidcheck.h>
@@ -25,7 +24,7 @@ std::string judge_text(const std::string& text) {
         return history.error().text.find("sent twice") != std::string::npos ? "malformed"
                                                                             : history.error().text;
     }
-    auto const judgement = judge_both_ways(*history);
+    auto const judgement = reports::judge(*history);
     return judgement ? reports::to_json(*judgement) : judgement.error().text;
 }
 
