@@ -235,6 +235,9 @@ void judge_batch(const Tables& tables, const Send& send, Findings& findings) {
         return;
     }
     findings.look(Code::torn_batch);
+    if (members.size() == 1) {
+        return;  // a single record cannot be torn
+    }
     // Without a drain the log start is unknown, and a reader may have read the end of one copy and
     // then the start of another one.
     auto const seen_at = [&](const Message& member, std::int64_t offset) {
