@@ -1,8 +1,6 @@
 // Appends ops to the flat arrays of a history.
 #include "reports/history/history.h"
 
-#include "reports/history/large_arrays.h"
-
 #include <algorithm>
 #include <optional>
 
@@ -16,9 +14,8 @@ History::Range append_range(std::vector<T>& pool, std::span<const T> from) {
     History::Range const range{static_cast<std::uint32_t>(pool.size()),
                                static_cast<std::uint32_t>(from.size())};
     if (from.size() == 1) {  // the usual case, for which insert() is slower
-        push_large(pool, from.front());
+        pool.push_back(from.front());
     } else if (!from.empty()) {
-        make_room(pool, from.size());
         pool.insert(pool.end(), from.begin(), from.end());
     }
     return range;
@@ -35,7 +32,7 @@ std::optional<std::int32_t> sequence_ahead(SendFields base, const SendFields& fi
 }  // namespace
 
 History::Op& History::append(OpKind kind, OpType type, std::int64_t time, ProcessId process) {
-    return push_large(ops_, {.time = time, .process = process, .kind = kind, .type = type});
+    return ops_.emplace_back(Op{.time = time, .process = process, .kind = kind, .type = type});
 }
 
 History::Range History::store(std::span<const Record> records) {
@@ -73,14 +70,14 @@ std::uint32_t History::store(const Op& send, const SendFields& fields) {
         latest == none ? std::nullopt
                        : sequence_ahead(fields_[stored_fields_[latest].base], fields);
     if (!ahead) {
-        push_large(fields_, fields);
+        fields_.push_back(fields);
     } else if (*ahead == stored_fields_[latest].sequence_ahead) {
         return latest;  // most completions say the same: one attempt
     } else {
         stored = {stored_fields_[latest].base, *ahead};
     }
     latest = static_cast<std::uint32_t>(stored_fields_.size());
-    push_large(stored_fields_, stored);
+    stored_fields_.push_back(stored);
     return latest;
 }
 
@@ -99,14 +96,14 @@ void History::begin_poll(std::int64_t time, ProcessId process, OpType type) {
 }
 
 [[gnu::flatten]] void History::add_part(const PollPart& part, bool has_records) {
-    push_large(parts_, {.hw = part.hw,
-                        .from = part.from,
-                        .epoch = part.epoch,
-                        .key = part.key,
-                        .mop = part.mop,
-                        .records = store(part.records),
-                        .corrupt = store(part.corrupt),
-                        .has_records = has_records});
+    parts_.push_back({.hw = part.hw,
+                      .from = part.from,
+                      .epoch = part.epoch,
+                      .key = part.key,
+                      .mop = part.mop,
+                      .records = store(part.records),
+                      .corrupt = store(part.corrupt),
+                      .has_records = has_records});
     ++ops_.back().count;
 }
 
@@ -155,7 +152,7 @@ void History::drain(std::int64_t time, const Drain& drain) {
 History::Op& History::append_fact(OpKind kind, std::int64_t time, const Fact& fact) {
     Op& op = append(kind, OpType::info, time, Names::sim);
     op.details = static_cast<std::uint32_t>(facts_.size());
-    push_large(facts_, fact);
+    facts_.push_back(fact);
     return op;
 }
 
@@ -209,7 +206,7 @@ void History::append_to(Series& series, OpKind kind, std::int64_t time, KeyId ke
         __builtin_sub_overflow(fact.first, facts_[series.fact].first, &distance) ||
         distance > distance_max || ahead_of(facts_[series.fact], distance) != fact) {
         series.fact = static_cast<std::uint32_t>(facts_.size());
-        push_large(facts_, fact);
+        facts_.push_back(fact);
         distance = 0;
     }
     Op& op = append(kind, OpType::info, time, Names::sim);
@@ -275,11 +272,11 @@ void History::set_payload(ValueId name, ValueId payload) {
 }
 
 void History::reserve(std::size_t sends, std::size_t records) {
-    reserve_large(ops_, 2 * sends + records / 8);
-    reserve_large(sends_, 2 * sends);
-    reserve_large(stored_fields_, sends);
-    reserve_large(parts_, records / 2);
-    reserve_large(records_, records);
+    ops_.reserve(2 * sends + records / 8);
+    sends_.reserve(2 * sends);
+    stored_fields_.reserve(sends);
+    parts_.reserve(records / 2);
+    records_.reserve(records);
 }
 
 void History::clear_ops() {

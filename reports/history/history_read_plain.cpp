@@ -4,7 +4,6 @@
 // same line, which ends the reading.
 #include "reports/history/decimal.h"
 #include "reports/history/history_reader.h"
-#include "reports/history/large_arrays.h"
 #include "reports/history/short_text.h"
 
 namespace brokersim::reports {
@@ -17,7 +16,7 @@ namespace brokersim::reports {
             if (!read_plain_op(op)) {
                 return;
             }
-            push_large(lines_of_ops_, ++line_);
+            lines_of_ops_.push_back(++line_);
             lines.skip_through(op.line_feed);
         }
         if (declined) {
@@ -111,14 +110,13 @@ ValueId HistoryReader::value(PlainOp::Name name) {
 
 std::span<const Record> HistoryReader::records(const PlainOp& op, History::Range range) {
     records_.clear();
-    make_room(records_, range.count);
     constexpr std::size_t ahead = 16;
     auto const reads = std::span{op.reads}.subspan(range.first, range.count);
     for (std::size_t i = 0; i < reads.size(); ++i) {
         if (i + ahead < reads.size()) {
             prefetch(reads[i + ahead].value);
         }
-        push_large(records_, {reads[i].offset, value(reads[i].value)});
+        records_.push_back({reads[i].offset, value(reads[i].value)});
     }
     return records_;
 }
@@ -146,7 +144,7 @@ bool HistoryReader::add_plain_send(const PlainOp& op) {
     }
     mops_.clear();
     for (const PlainOp::Sent& sent : op.sends) {
-        push_large(mops_, mop_of(sent));
+        mops_.push_back(mop_of(sent));
         if (mops_.back().key != mops_.front().key && op.fields.batch == Choice::yes) {
             return false;
         }

@@ -2,11 +2,11 @@
 #include "reports/history/names.h"
 
 #include "reports/history/decimal.h"
-#include "reports/history/large_arrays.h"
 #include "reports/history/short_text.h"
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <bit>
 
@@ -98,21 +98,14 @@ TextId Texts::intern(std::string_view text) {
     std::uint32_t const hash = hash_of(text);
     std::size_t const place = place_of(text, hash);
     TextId const id = table_[place].id;
-    if (id == missing) {
-        return add(text, hash, place);
-    }
-    // Consumers and drains read values in about the order in which they were sent.
-    prefetch_behind(&begins_[id]);
-    prefetch_behind(arena_.data() + begins_[id]);
-    return id;
+    return id == missing ? add(text, hash, place) : id;
 }
 
 [[gnu::noinline]] TextId Texts::add(std::string_view text, std::uint32_t hash, std::size_t place) {
     TextId const id = size();
     table_[place] = {id, hash};
-    make_room(arena_, text.size());
     arena_.insert(arena_.end(), text.begin(), text.end());
-    push_large(begins_, arena_.size());
+    begins_.push_back(arena_.size());
     if (2 * begins_.size() > table_.size()) {
         grow();
     }
@@ -120,8 +113,7 @@ TextId Texts::intern(std::string_view text) {
 }
 
 [[gnu::noinline]] void Texts::grow() {
-    std::vector<Slot> larger;
-    assign_large(larger, table_.empty() ? 16 : 2 * table_.size(), Slot{});
+    std::vector<Slot> larger(table_.empty() ? 16 : 2 * table_.size());
     std::size_t const mask = larger.size() - 1;
     for (Slot const slot : table_) {
         if (slot.id == missing) {
@@ -159,8 +151,8 @@ Names::Names() {
     }
     TextId const id = value_texts_.intern(text);
     if (id == value_of_text_.size()) {
-        push_large(value_of_text_, value_count());
-        push_large(values_, {.number = id, .lane = 0, .kind = Kind::text});
+        value_of_text_.push_back(value_count());
+        values_.push_back({.number = id, .lane = 0, .kind = Kind::text});
     }
     return value_of_text_[id];
 }
@@ -213,8 +205,8 @@ ValueId Names::in_lane(std::uint32_t lane, std::int64_t number, Kind kind) {
     std::vector<ValueId>& ids = lanes_[lane].ids;
     auto const index = static_cast<std::uint64_t>(number);
     if (index == ids.size() && value_of_far_.empty()) {  // the next number, as clients count
-        push_large(ids, value_count());
-        push_large(values_, {.number = number, .lane = lane, .kind = kind});
+        ids.push_back(value_count());
+        values_.push_back({.number = number, .lane = lane, .kind = kind});
         return ids.back();
     }
     std::array<std::int64_t, 2> const name{lane, number};
@@ -226,12 +218,10 @@ ValueId Names::in_lane(std::uint32_t lane, std::int64_t number, Kind kind) {
     bool const is_new = far >= value_of_far_.size();
     ValueId const id = is_new ? value_count() : value_of_far_[far];
     if (is_new) {
-        push_large(values_, {.number = number, .lane = lane, .kind = kind});
+        values_.push_back({.number = number, .lane = lane, .kind = kind});
     }
     if (near) {
-        while (ids.size() <= index) {
-            push_large(ids, no_value);
-        }
+        ids.resize(std::max(ids.size(), index + 1), no_value);
         ids[index] = id;
     } else if (is_new) {
         value_of_far_.push_back(id);

@@ -1,7 +1,6 @@
 // Pairs sends in one pass over the ops; a stack per process finds its latest open send.
 #include "reports/history/pairing.h"
 
-#include "reports/history/large_arrays.h"
 #include "reports/history/send_fields.h"
 
 #include <fmt/format.h>
@@ -18,9 +17,9 @@ class Pairer {
 public:
     Pairer(const History& history, Pairing& pairing) : history_{history}, pairing_{pairing} {
         const auto& ops = history.ops();
-        assign_large(pairing.message_of_value, history.names.value_count(), none);
-        reserve_large(pairing.sends, ops.size() / 2);
-        reserve_large(pairing.messages, ops.size() / 2);
+        pairing.message_of_value.assign(history.names.value_count(), none);
+        pairing.sends.reserve(ops.size() / 2);
+        pairing.messages.reserve(ops.size() / 2);
         open_.resize(history.names.process_count());
         drained_.assign(history.names.key_count(), none);
     }
@@ -87,8 +86,8 @@ private:
             if (head != none) {
                 shared_values_.push_back(index);
             }
-            push_large(pairing_.messages,
-                       {.key = mop.key, .value = mop.value, .send = send, .next = head});
+            pairing_.messages.push_back(
+                {.key = mop.key, .value = mop.value, .send = send, .next = head});
             head = index;
         }
     }

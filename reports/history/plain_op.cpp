@@ -4,7 +4,6 @@
 
 #include "files/text_lines.h"
 #include "reports/history/json_cursor.h"
-#include "reports/history/large_arrays.h"
 #include "reports/history/short_text.h"
 
 namespace brokersim::reports {
@@ -144,7 +143,7 @@ private:
             std::int64_t const acked =
                 in_.take_phrase(R"(,"offset":)") ? acknowledged_offset() : absent;
             if (in_.take('}')) {
-                push_large(op_.sends, {key, value, acked});
+                op_.sends.push_back({key, value, acked});
                 return true;
             }
         }
@@ -172,7 +171,7 @@ private:
         std::int64_t const epoch =
             in_.take_phrase(R"(,"epoch":{)") ? number_of(quoted, number_max) : absent;
         if (in_.take('}')) {
-            push_large(op_.parts, {key, hw, from, epoch, read, number, true});
+            op_.parts.push_back({key, hw, from, epoch, read, number, true});
             return true;
         }
         op_.reads.resize(read.first);
@@ -323,13 +322,13 @@ private:
         }
         if (f == OpKind::send) {
             in_.require(members.has("key") && members.has("value"));
-            push_large(op_.sends, sent);
+            op_.sends.push_back(sent);
             return;
         }
         in_.require(f == OpKind::poll &&
                     mop.first_part + mop.parts_with_records == op_.parts.size());
         if (mop.parts_with_records == 0) {
-            push_large(op_.parts, {.mop = number, .has_records = mop.has_result});
+            op_.parts.push_back({.mop = number, .has_records = mop.has_result});
         }
     }
 
@@ -362,7 +361,7 @@ private:
                 return index;
             }
         }
-        push_large(op_.parts, {.key = key, .mop = mop.number, .has_records = true});
+        op_.parts.push_back({.key = key, .mop = mop.number, .has_records = true});
         return index;
     }
 
@@ -372,7 +371,7 @@ private:
             in_.require(in_.take('['));
             std::int64_t const at = offset();
             in_.require(in_.take_separator(','));
-            push_large(op_.reads, {at, name()});
+            op_.reads.push_back({at, name()});
             in_.require(in_.take(']'));
             ++range.count;
         }

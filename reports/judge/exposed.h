@@ -3,7 +3,6 @@
 #pragma once
 
 #include "reports/history/history.h"
-#include "reports/history/large_arrays.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -42,7 +41,7 @@ public:
                                  [&](const Lane& other) { return other.epoch == epoch; });
         Lane& chosen = lane == lanes_.rend() ? lanes_.emplace_back(Lane{epoch, {}}) : *lane;
         if (chosen.rises.empty() || chosen.rises.back().hw < hw) {
-            push_large(chosen.rises, {position, hw});
+            chosen.rises.push_back({position, hw});
         }
     }
 

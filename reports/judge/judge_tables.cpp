@@ -2,8 +2,6 @@
 // the drain may make a poll observation void, and both may make an ack void.
 #include "reports/judge/judge_tables.h"
 
-#include "reports/history/large_arrays.h"
-
 #include <algorithm>
 
 namespace brokersim::reports {
@@ -103,7 +101,7 @@ void Tables::scan_poll(const History::Op& op) {
                     open_polls[op.process] = position;
                 } else {
                     std::uint32_t& open = open_polls[op.process];
-                    push_large(polls, {position, open == none ? position : open});
+                    polls.push_back({position, open == none ? position : open});
                     open = none;
                 }
                 break;
@@ -207,7 +205,7 @@ void Tables::lay_out_slots() {
         key.first_slot = slot_total_;
         slot_total_ += key.slot_count;
     }
-    assign_large(sightings, slot_total_, Sighting{});
+    sightings.assign(slot_total_, Sighting{});
     extents_ = {};
 }
 

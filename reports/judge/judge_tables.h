@@ -109,7 +109,7 @@ public:
     std::vector<std::uint32_t> assigns;  // positions of assign and subscribe ops
     std::vector<std::uint32_t> corrupt;  // slots listed as corrupt, each once
     std::int64_t ignored = 0;            // ops that no rule uses
-    std::uint64_t records_with_hw = 0;  // polled in a response that names its high watermark
+    std::uint64_t records_with_hw = 0;   // polled in a response that names its high watermark
     bool is_polled_above_hw = false;
 
     /// Nearly every message is ordinary: ACKED with an offset, read there and nowhere else, in the

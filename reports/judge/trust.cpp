@@ -1,7 +1,6 @@
 // Counts records by run, compares them with the sampled ends, and repeats the naive comparison.
 #include "reports/judge/trust.h"
 
-#include "reports/history/large_arrays.h"
 #include "reports/judge/final_reads.h"
 
 #include <fmt/format.h>
@@ -113,7 +112,7 @@ private:
 
     void collect_records(KeyId key, History::Range range) {
         for (const Record& record : history_.records(range)) {
-            push_large(reads_, {key, record.offset, record.value});
+            reads_.push_back({key, record.offset, record.value});
             used_keys_[key] = true;
         }
     }

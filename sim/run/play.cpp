@@ -2,8 +2,8 @@
 #include "sim/run/play.h"
 
 #include "reports/history/history_json.h"
-#include "reports/history/large_arrays.h"
 #include "sim/run/verdict.h"
+#include "sim/world/free_heap.h"
 #include "sim/world/world.h"
 
 #include <fmt/core.h>
@@ -110,7 +110,7 @@ RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& o
     reports::History& history = world.recorder().history();
     complete_header(scenario, seed, config, history);
     if (history.ops().size() >= long_history_ops) {
-        reports::release_free_heap();
+        release_free_heap();
     }
     bool const balanced = judge_history(history, options, result);
     if (!spilling.file) {

@@ -1,7 +1,7 @@
 // Spills at intervals of bytes written to the disks or read back, since memory grows with both.
 #include "sim/world/spiller.h"
 
-#include "reports/history/large_arrays.h"
+#include "sim/world/free_heap.h"
 
 #include <algorithm>
 
@@ -29,7 +29,7 @@ void Spiller::spill_if_due() {
     checks_.truth().spill(file);
     checks_.logs().spill(file);
     checks_.raft().spill(file);
-    reports::release_free_heap();
+    release_free_heap();
 }
 
 }  // namespace brokersim

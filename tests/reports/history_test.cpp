@@ -1,14 +1,10 @@
-// A history returns what was recorded, although it stores fields once for many sends and moves its
-// arrays piece by piece.
+// A history returns what was recorded, although it stores fields once for many sends.
 #include "reports/history/history.h"
 
 #include "broker_core/base/random.h"
 #include "reports/history/history_json.h"
-#include "reports/history/large_arrays.h"
 
 #include <catch2/catch.hpp>
-
-#include <numeric>
 
 namespace brokersim::reports {
 
@@ -67,14 +63,6 @@ TEST_CASE("history: ops in a series are written as those with facts of their own
     }
     CHECK((history_text(shared) == history_text(plain)));
     CHECK(sharing > 1000);
-}
-
-TEST_CASE("large arrays: growth keeps every element", "[reports]") {
-    std::vector<std::uint32_t> numbers(2'500'001);
-    std::iota(numbers.begin(), numbers.end(), 1U);
-    std::vector<std::uint32_t> const before = numbers;
-    reserve_large(numbers, 2 * numbers.size());
-    CHECK((numbers == before));
 }
 
 }  // namespace brokersim::reports
