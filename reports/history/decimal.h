@@ -1,4 +1,4 @@
-// Integers in the one spelling that programs print, so that text -> number -> text is exact.
+// Parses integers in canonical decimal form only, so that printing the number gives the same text.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +11,7 @@ constexpr bool is_digit(char c) {
     return c >= '0' && c <= '9';
 }
 
-/// So many digits fit into 64 bits without a sign.
+/// Every number with at most this many digits fits into a uint64.
 inline constexpr int digits_max = 19;
 
 /// A number from 0 to `most`, without a sign and without leading zeros; else nullopt.

@@ -1,4 +1,4 @@
-// Finds the sends of each payload, shares out its records among them, and renames both.
+// Finds the sends of each repeated payload, assigns its records to them, and renames both.
 #include "reports/history/equal_payloads.h"
 
 #include "files/alike.h"
@@ -20,7 +20,7 @@ namespace brokersim::reports {
 
 namespace {
 
-/// One message: where it stands in the ops, and what is known of its place in the log.
+/// One message of a repeated payload: the positions of its ops, and its acknowledged offset if any.
 struct Sent {
     std::uint32_t invoked = none;  // position of the op
     std::uint32_t completed = none;
@@ -31,13 +31,13 @@ struct Sent {
     bool has_siblings = false;  // its send has several messages
     bool is_in_batch = false;
     ValueId name = no_value;
-    std::uint32_t spare = 0;  // further copies that its attempts explain
+    std::uint32_t spare = 0;  // extra copies that its retries can explain
 };
 
 /// All messages with one payload in one partition, and the records that have it.
 struct Group {
     std::vector<Sent> sent;
-    std::map<std::int64_t, std::size_t> reader_of;  // by offset: the message, index in `sent`
+    std::map<std::int64_t, std::size_t> message_at;  // for each offset read: an index into `sent`
 };
 
 /// The messages of a group by acknowledged offset.
@@ -60,7 +60,7 @@ public:
         each_record([&](KeyId key, Record& record) {
             auto const group = groups_.find({key, record.value});
             if (group != groups_.end()) {
-                group->second.reader_of.emplace(record.offset, unshared);
+                group->second.message_at.emplace(record.offset, unassigned);
             }
         });
         for (auto& [payload, group] : groups_) {
@@ -69,16 +69,16 @@ public:
             name_messages(payload.second, group);
         }
         rename_sends();
-        count_spare_copies();
+        find_spare_copies();
         for (auto& [payload, group] : groups_) {
-            result.counted += share_out(group);
+            result.counted += assign_records(group);
         }
         rename_records();
         return result;
     }
 
 private:
-    static constexpr std::size_t unshared = static_cast<std::size_t>(-1);
+    static constexpr std::size_t unassigned = static_cast<std::size_t>(-1);
 
     template <class Visit>
     void each_record(Visit visit) {
@@ -97,7 +97,7 @@ private:
         }
     }
 
-    /// Leaves out the payloads that were sent only once, which most are.
+    /// Groups the sent messages by partition and payload. Skips payloads that were sent only once.
     void collect_sends() {
         std::vector<SendOps> const sends = pair_equal_sends(history_);
         auto const last_op = [this](const SendOps& send) -> const History::Op& {
@@ -139,7 +139,7 @@ private:
         }
     }
 
-    void count_spare_copies() {
+    void find_spare_copies() {
         Pairing pairing;
         if (groups_.empty() || pair_sends(history_, pairing)) {
             return;  // the judge reports a malformed history
@@ -157,8 +157,9 @@ private:
         }
     }
 
-    /// Gives every record of the payload to a message. Returns how many messages have no offset.
-    std::size_t share_out(Group& group) {
+    /// Assigns every record of the payload to a message. Returns the number of messages without an
+    /// acknowledged offset.
+    std::size_t assign_records(Group& group) {
         std::vector<std::size_t> unplaced;
         Placed placed;
         for (std::size_t i = 0; i < group.sent.size(); ++i) {
@@ -169,13 +170,14 @@ private:
                 continue;
             }
             placed.emplace(sent.offset, i);
-            auto const record = group.reader_of.find(sent.offset);
-            if (record != group.reader_of.end()) {
+            auto const record = group.message_at.find(sent.offset);
+            if (record != group.message_at.end()) {
                 record->second = i;  // a later message overwrites an earlier one at its offset
             }
         }
-        // An acknowledged message must be there, one of unknown outcome may be, a failed one not.
-        // Later ones come first, since a legal loss takes only messages that were sent before it.
+        // Messages without an offset take the remaining records: acknowledged ones first, then
+        // those with an unknown outcome, never failed ones. Later messages come first, since a
+        // legal loss affects only messages that were sent before it.
         std::vector<std::size_t> takers;
         for (bool const acked : {true, false}) {
             std::copy_if(unplaced.rbegin(), unplaced.rend(), std::back_inserter(takers),
@@ -183,10 +185,10 @@ private:
                              return !group.sent[i].failed && is_acked(group.sent[i]) == acked;
                          });
         }
-        // They take the last records, since retention and compaction remove the first ones.
+        // These messages take the last records, since retention and compaction remove the first.
         std::vector<std::int64_t> left;
-        for (const auto& [offset, reader] : group.reader_of) {
-            if (reader == unshared) {
+        for (const auto& [offset, owner] : group.message_at) {
+            if (owner == unassigned) {
                 left.push_back(offset);
             }
         }
@@ -197,27 +199,28 @@ private:
             count_possible_retries(group);
         }
         for (auto taker = takers.begin(); taker != takers.end() && !left.empty(); ++taker) {
-            group.reader_of[left.back()] = *taker;
+            group.message_at[left.back()] = *taker;
             left.pop_back();
         }
         if (!left.empty()) {
-            count_batches_behind(group, placed, left.front());
-            auto const unexplained = share_among_retries(group, left, placed, takers);
-            share_among_neighbours(group, unexplained, std::move(placed),
-                                   takers.empty() ? group.sent.size() - 1 : takers.back());
+            count_batches_above(group, placed, left.front());
+            auto const unexplained = assign_to_retries(group, left, placed, takers);
+            assign_to_neighbours(group, unexplained, std::move(placed),
+                                 takers.empty() ? group.sent.size() - 1 : takers.back());
         }
         return unplaced.size();
     }
 
-    /// A spare record may be the first attempt of any message that was in flight then, so the order
-    /// of these messages is unknown.
+    /// An unassigned record may be the first attempt of any message that was in flight when it was
+    /// appended. Marks those messages as counted, since their order is unknown.
     void count_possible_retries(const Group& group) {
-        std::uint32_t appended_before = 0;  // a position; none: the next acknowledgement tells
-        for (const auto& [offset, reader] : group.reader_of) {
-            if (reader == unshared) {
+        // the unassigned record was appended before this op; none: take the next ack's position
+        std::uint32_t appended_before = 0;
+        for (const auto& [offset, owner] : group.message_at) {
+            if (owner == unassigned) {
                 appended_before = none;
             } else if (appended_before > 0) {
-                const Sent& sent = group.sent[reader];
+                const Sent& sent = group.sent[owner];
                 appended_before = std::min(appended_before, sent.completed);
                 if (sent.spare > 0 && (sent.invoked == none || sent.invoked < appended_before ||
                                        !history_.config.realtime)) {
@@ -227,8 +230,9 @@ private:
         }
     }
 
-    /// A wrong guess about the copy at `offset` could tear a batch that is acknowledged behind it.
-    void count_batches_behind(const Group& group, const Placed& placed, std::int64_t offset) {
+    /// Marks as counted the batch members that were acknowledged above `offset`: a wrong guess
+    /// about the copy at `offset` would cause a false TORN_BATCH.
+    void count_batches_above(const Group& group, const Placed& placed, std::int64_t offset) {
         for (auto at = placed.upper_bound(offset); at != placed.end(); ++at) {
             if (group.sent[at->second].is_in_batch) {
                 history_.count_only(group.sent[at->second].name);
@@ -236,11 +240,11 @@ private:
         }
     }
 
-    /// Gives further copies to the messages whose attempts explain them. Returns the other copies.
-    std::span<const std::int64_t> share_among_retries(Group& group,
-                                                      std::span<const std::int64_t> copies,
-                                                      const Placed& placed,
-                                                      const std::vector<std::size_t>& takers) {
+    /// Assigns extra copies to messages whose retries explain them. Returns the remaining copies.
+    std::span<const std::int64_t> assign_to_retries(Group& group,
+                                                    std::span<const std::int64_t> copies,
+                                                    const Placed& placed,
+                                                    const std::vector<std::size_t>& takers) {
         std::vector<std::size_t> candidates(takers.rbegin(), takers.rend());
         for (const auto& [offset, index] : placed) {
             if (group.sent[index].spare != unlimited) {
@@ -250,19 +254,19 @@ private:
         for (std::size_t const index : candidates) {
             for (Sent& sent = group.sent[index]; sent.spare > 0 && !copies.empty(); --sent.spare) {
                 history_.count_only(sent.name);
-                group.reader_of[copies.front()] = index;
+                group.message_at[copies.front()] = index;
                 copies = copies.subspan(1);
             }
         }
         return copies;
     }
 
-    /// Gives each copy to a message that is acknowledged behind it, since a broker appends a retry
-    /// after the first attempt. Among messages with unknown attempts, the one that was sent first
-    /// fits there if any does. fallback: the message for all copies if none has an offset.
-    static void share_among_neighbours(Group& group, std::span<const std::int64_t> copies,
-                                       Placed placed, std::size_t fallback) {
-        std::size_t first_sent = unshared;
+    /// Assigns each copy to a message that was acknowledged at a higher offset, since a broker
+    /// appends a retry after the first attempt. Among messages with an unknown number of attempts,
+    /// picks the one that was sent first. fallback: takes all copies if no message has an offset.
+    static void assign_to_neighbours(Group& group, std::span<const std::int64_t> copies,
+                                     Placed placed, std::size_t fallback) {
+        std::size_t first_sent = unassigned;
         for (auto at = placed.rbegin(); at != placed.rend(); ++at) {
             if (group.sent[at->second].spare == unlimited) {
                 first_sent = std::min(first_sent, at->second);
@@ -272,7 +276,7 @@ private:
         std::size_t const last = placed.empty() ? fallback : placed.rbegin()->second;
         for (std::int64_t const offset : copies) {
             auto const next = placed.lower_bound(offset);
-            group.reader_of[offset] = next == placed.end() ? last : next->second;
+            group.message_at[offset] = next == placed.end() ? last : next->second;
         }
     }
 
@@ -289,7 +293,7 @@ private:
             auto const group = groups_.find({key, record.value});
             auto const elsewhere = sent_elsewhere.find(record.value);
             if (group != groups_.end()) {
-                record.value = group->second.sent[group->second.reader_of.at(record.offset)].name;
+                record.value = group->second.sent[group->second.message_at.at(record.offset)].name;
             } else if (elsewhere != sent_elsewhere.end() && !unchanged_.contains(record.value)) {
                 record.value = elsewhere->second;
             }
@@ -310,7 +314,7 @@ private:
 
     History& history_;
     std::map<Payload, Group> groups_;
-    std::set<ValueId> unchanged_;  // sent only once to some partition
+    std::set<ValueId> unchanged_;  // payloads that some partition received only once
 };
 
 /// Which payloads were sent and read, by value.

@@ -1,4 +1,4 @@
-// Collects equal sends that overlap in time, and hands out their answers by offset.
+// Groups equal sends that overlap in time, and assigns their completions by offset.
 #include "reports/history/equal_sends.h"
 
 #include <algorithm>
@@ -16,24 +16,26 @@ struct SendAnswer {
 
     std::uint32_t position = History::none;
     std::int64_t offset = unknown;         // of the first message
-    std::uint32_t sent_before = position;  // the first op that shows this offset or a higher one
+    std::uint32_t sent_before = position;  // the first op that reports this offset or a higher one
 };
 
-/// Equal sends of one process, each invoked while another was open.
+/// Sends of one process with equal messages that overlap in time.
 struct EqualSends {
     std::vector<std::uint32_t> invocations;
     std::vector<SendAnswer> answers;
-    bool is_interleaved = false;  // with other sends of the process to their partitions
+    bool is_interleaved = false;  // the process made other sends to the same partitions in between
 
-    /// By answer, the position of its invocation. From the last one back, each invocation takes the
-    /// highest offset that was answered after it; if it can, one that no client saw before it.
+    /// Returns the position of the invocation for each answer. From the last invocation backwards,
+    /// each takes the highest offset that was answered after it, and prefers offsets that no client
+    /// had seen before the invocation.
     [[nodiscard]] std::vector<std::uint32_t> pair_by_offset() const {
         std::multimap<std::uint32_t, std::size_t> deadlines;
         for (std::size_t i = 0; i < answers.size(); ++i) {
             deadlines.emplace(answers[i].sent_before, i);
         }
         std::vector<std::uint32_t> invoked(answers.size());
-        std::set<std::tuple<bool, std::int64_t, std::size_t>> later;  // in time, offset, answer
+        // (not seen earlier, offset, answer)
+        std::set<std::tuple<bool, std::int64_t, std::size_t>> later;
         std::size_t next = answers.size();
         auto deadline = deadlines.rbegin();
         for (auto at = invocations.rbegin(); at != invocations.rend(); ++at) {
@@ -77,7 +79,7 @@ public:
 
 private:
     using Name = std::pair<ProcessId, std::vector<Payload>>;
-    /// An op that shows a higher offset than all before it.
+    /// An op that reports a higher offset of a key than all earlier ops.
     struct LogEnd {
         std::int64_t offset;
         std::uint32_t position;
@@ -157,12 +159,12 @@ private:
 
     void close(const Name& name, EqualSends& equal) {
         equal.answers.resize(equal.invocations.size());
-        // The order of a producer depends on which of its sends lack an offset.
+        // If other sends came in between and an answer lacks its offset, the order is a guess.
         bool const has_order =
             !equal.is_interleaved || std::ranges::all_of(equal.answers, [](const SendAnswer& each) {
                 return each.offset < SendAnswer::unknown;
             });
-        // A send of unknown fate may have stored a record that a consumer read early.
+        // A send with an unknown outcome may have stored a record that a consumer has polled.
         const std::set<std::int64_t>& records = unacked_[name.second.front()];
         const std::vector<LogEnd>& ends = ends_[name.second.front().first];
         auto const since =
@@ -181,7 +183,7 @@ private:
     }
 
     const History& history_;
-    std::map<Payload, std::set<std::int64_t>> unacked_;  // offsets that only polls name
+    std::map<Payload, std::set<std::int64_t>> unacked_;  // polled offsets that no ack names
     std::map<Name, EqualSends> open_;
     std::map<std::pair<ProcessId, KeyId>, std::uint32_t> last_invoked_;
     std::map<KeyId, std::vector<LogEnd>> ends_;

@@ -17,12 +17,13 @@ namespace brokersim::reports {
 struct SendOps {
     std::uint32_t invoked = History::none;
     std::uint32_t completed = History::none;
-    bool has_order = true;  // false: another pairing could explain its place in the log better
+    /// false: the pairing is a guess, so the judge must not check this send's order
+    bool has_order = true;
 };
 
 using Payload = std::pair<KeyId, ValueId>;
 
-/// All sends, in the order of their first op.
+/// Returns the invocation and completion of every send, ordered by the send's first op.
 [[nodiscard]] std::vector<SendOps> pair_equal_sends(const History& history);
 
 }  // namespace brokersim::reports

@@ -11,7 +11,7 @@
 namespace brokersim::reports {
 namespace {
 
-/// Stops at a comment that does not end, which no caller accepts.
+/// Stops at an unterminated comment, which the caller then reports as a syntax error.
 const char* skip_blanks_and_comments(const char* at) {
     for (;;) {
         at += std::strspn(at, " \t\r\n");
@@ -102,7 +102,7 @@ const char* FlatJson::parse_other_scalar(const char* at, JsonValue& value) {
     }
     const char* const end = at + std::strspn(at, "+-.0123456789eE");
     JsonScalar const parsed = parse_json_scalar({at, end});
-    constexpr double exact = 0x1p53;  // up to here, each integer has its own double
+    constexpr double exact = 0x1p53;  // a double holds every integer up to 2^53
     value.type_ = Type::integer;
     if (const auto* const natural = std::get_if<std::uint64_t>(&parsed)) {
         value.bits_ = std::min<std::uint64_t>(*natural, INT64_MAX);

@@ -21,7 +21,8 @@ History::Range append_range(std::vector<T>& pool, std::span<const T> from) {
     return range;
 }
 
-/// By how much the sequence of `fields` exceeds that of `base`; nullopt if they differ in more.
+/// The sequence of `fields` minus that of `base`; nullopt if another field differs or the
+/// difference exceeds 32 bits.
 std::optional<std::int32_t> sequence_ahead(SendFields base, const SendFields& fields) {
     std::int32_t ahead = 0;
     bool const is_far = __builtin_sub_overflow(fields.sequence, base.sequence, &ahead);
@@ -72,7 +73,7 @@ std::uint32_t History::store(const Op& send, const SendFields& fields) {
     if (!ahead) {
         fields_.push_back(fields);
     } else if (*ahead == stored_fields_[latest].sequence_ahead) {
-        return latest;  // most completions say the same: one attempt
+        return latest;  // most completions have equal fields: one attempt
     } else {
         stored = {stored_fields_[latest].base, *ahead};
     }

@@ -79,7 +79,7 @@ tl::expected<History, ReadError> HistoryReader::read(TextInput& in, FastPath fas
     if (auto const loose = sends_ == Sends::tied ? tie_loose_sends(history_) : std::nullopt) {
         return malformed(lines_of_ops_[loose->op], loose->text);
     }
-    // What the simulator writes, no program has changed.
+    // The simulator writes payloads exactly, so only other recorders can have changed one.
     bool const may_be_changed = equal_payloads_ != nullptr && !equal_payloads_->as_written &&
                                 history_.header.recorder != "brokersim";
     if (std::string const changed = may_be_changed ? changed_payload(history_) : "";
@@ -381,7 +381,7 @@ void HistoryReader::read_assign(const Json& json, OpKind kind) {
     for (const Json& name : list(required(json, "keys"), "keys")) {
         keys.push_back(key(name));
     }
-    const Json* const seek = given(json, "seek");  // true, or its target
+    const Json* const seek = given(json, "seek");  // a boolean, or the target of the seek
     bool const seeks = seek != nullptr && (!seek->is_boolean() || seek->boolean());
     history_.assign(time_, process_, type_, keys, seeks ? Choice::yes : Choice::no, kind);
 }

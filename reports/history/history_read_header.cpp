@@ -26,8 +26,8 @@ constexpr std::array<std::string_view, 16> config_keys{"acks",
                                                        "as_written",
                                                        "leaders_recorded"};
 
-/// The letters of a key, without letter case and marks between its words.
-std::string letters_of(std::string_view key) {
+/// The key in lower case, without word separators (`_`, `-`, space and `.`).
+std::string normalized_key(std::string_view key) {
     std::string letters;
     for (char const c : key) {
         bool const is_mark = c == '_' || c == '-' || c == ' ' || c == '.';
@@ -36,8 +36,8 @@ std::string letters_of(std::string_view key) {
     return letters;
 }
 
-/// How many letters of a key are missing, added, wrong, or in the place of the next one.
-std::size_t wrong_letters(std::string_view key, std::string_view known) {
+/// The edit distance of two keys: insertions, deletions, substitutions and transpositions.
+std::size_t edit_distance(std::string_view key, std::string_view known) {
     std::vector<std::vector<std::size_t>> table(key.size() + 1,
                                                 std::vector<std::size_t>(known.size() + 1));
     for (std::size_t i = 0; i <= key.size(); ++i) {
@@ -57,15 +57,15 @@ std::size_t wrong_letters(std::string_view key, std::string_view known) {
     return table[key.size()][known.size()];
 }
 
-/// The key that this one most likely should be; empty if it is no misspelled one.
-std::string_view meant_key(std::string_view key) {
+/// The config key of which `key` is probably a misspelling; empty if there is none.
+std::string_view nearest_config_key(std::string_view key) {
     constexpr std::size_t long_key = 8;
     constexpr std::size_t longest = 40;
-    std::string const letters = letters_of(key.substr(0, longest));
+    std::string const letters = normalized_key(key.substr(0, longest));
     for (std::string_view const known : config_keys) {
-        std::string const right = letters_of(known);
+        std::string const right = normalized_key(known);
         std::size_t const allowed = right.size() < long_key ? 1 : 2;
-        if (wrong_letters(letters, right) <= allowed) {
+        if (edit_distance(letters, right) <= allowed) {
             return known;
         }
     }
@@ -76,23 +76,24 @@ bool is_config_key(std::string_view key) {
     return std::find(config_keys.begin(), config_keys.end(), key) != config_keys.end();
 }
 
-/// Refuses settings beside `config`, where they would have no effect.
+/// Refuses config keys at the top level of the header, where they would have no effect.
 void refuse_misplaced(const Json& header, const Json& config) {
     for (const Json& member : header) {
         std::string_view const key = member.key();
         for (std::string_view const known : config_keys) {
-            if (letters_of(key) == letters_of(known) && config.find(JsonKey{known}) == nullptr) {
+            if (normalized_key(key) == normalized_key(known) &&
+                config.find(JsonKey{known}) == nullptr) {
                 refuse("'{}' stands beside 'config': write '{}' into 'config'", key, known);
             }
         }
     }
 }
 
-/// Refuses keys that are most likely misspelled. Other unknown keys may be of other programs.
+/// Refuses probable misspellings. Other unknown keys are ignored, since other tools may add them.
 void refuse_misspelled(const Json& json) {
     for (const Json& member : json) {
         std::string_view const key = member.key();
-        std::string_view const meant = is_config_key(key) ? "" : meant_key(key);
+        std::string_view const meant = is_config_key(key) ? "" : nearest_config_key(key);
         if (!meant.empty()) {
             refuse("unknown key '{}' in 'config': write '{}', or remove it", key, meant);
         }

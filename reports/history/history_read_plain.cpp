@@ -43,8 +43,8 @@ HistoryReader::Scanned HistoryReader::scan(std::string_view lines) {
     return {count, false};
 }
 
-/// Arrays that double copy all ops once more, to pages that the kernel must clear first. The
-/// header's number of ops is believed once the file has shown a part of them.
+/// Reserves memory for the number of ops that the header declares, which avoids repeated
+/// reallocation. Trusts that number only once 1/64 of the ops have been read.
 void HistoryReader::reserve_ahead() {
     constexpr std::size_t believed_times = 64;
     std::size_t const ops = history_.ops().size();
@@ -70,7 +70,7 @@ bool HistoryReader::read_plain_op(const PlainOp& op) {
     }
     process_ = op.process.is_text() ? history_.names.process(op.process.text())
                                     : history_.names.process(op.process.number());
-    // If the process does not fit the op, the general reader interns the same one first.
+    // If the op is then declined, the general reader interns this process first, so ids agree.
     bool const is_client = process_ != Names::sim && process_ != Names::drain;
     if (op.kind == OpKind::send) {
         return is_client && add_plain_send(op);

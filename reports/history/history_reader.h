@@ -36,15 +36,15 @@ class HistoryReader {
 public:
     enum class Sends : std::uint8_t { as_written, tied };  // loose_sends.h
 
-    /// equal: receives how many payloads were told apart; nullptr: they are refused.
+    /// equal: receives the counts of repeated payloads; nullptr: a repeated payload is an error.
     explicit HistoryReader(std::string_view file, Sends sends = Sends::as_written,
                            EqualPayloads* equal = nullptr)
         : file_{file}, sends_{sends}, equal_payloads_{equal} {}
 
-    /// Both give the same result; the test of the fast path compares them.
+    /// `off` parses every line with the general reader. Tests check that the results are equal.
     enum class FastPath : std::uint8_t { on, off };
     tl::expected<History, ReadError> read(TextInput& in, FastPath fast_path = FastPath::on);
-    /// Why the end is missing; empty: it is there.
+    /// A message about the missing end of the file; empty if the file is complete.
     [[nodiscard]] const std::string& cut() const { return cut_; }
 
 private:
@@ -66,16 +66,16 @@ private:
         return history_.names.key(json_fields::text(json, "key"));
     }
 
-    /// Reads lines up to the end of the text, or up to the first one that is for read_line().
+    /// Reads plain ops (plain_op.h) until the text ends or a line needs the general reader.
     void read_plain_lines(TextLines& lines);
     struct Scanned {
-        std::size_t count;  // of the ops in `scanned_`
-        bool declined;      // the line behind them
+        std::size_t count;  // number of ops in `scanned_`
+        bool declined;      // the next line needs the general reader
     };
     Scanned scan(std::string_view lines);
     void reserve_ahead();
     void prefetch(PlainOp::Name value) const;
-    /// Returns false if the line is for read_line().
+    /// Appends the op to the history. Returns false if its line needs the general reader.
     bool read_plain_op(const PlainOp& op);
     bool add_plain_send(const PlainOp& op);
     bool add_plain_poll(const PlainOp& op);
@@ -83,7 +83,7 @@ private:
     void add_plain_broker_op(const PlainOp& op);
     KeyId key(std::string_view text);
     ValueId value(PlainOp::Name name);
-    /// Valid until the next call.
+    /// Interns the values of the records in `range`. The result is valid until the next call.
     std::span<const Record> records(const PlainOp& op, History::Range range);
 
     [[nodiscard]] bool is_drained(KeyId key) const {
@@ -96,7 +96,8 @@ private:
     std::vector<Record> records(const json_fields::Json& json);
     static std::vector<std::int64_t> offsets(const json_fields::Json& parent, const JsonKey& name);
 
-    /// What one mop contains about one key, until all its objects have been read.
+    /// The fields of a poll response for one key, collected from `records`, `hw`, `from`, `epoch`
+    /// and `corrupt`.
     struct Part {
         std::int64_t hw = absent;
         std::int64_t from = absent;
@@ -114,7 +115,8 @@ private:
     KeyId optional_key(const json_fields::Json& json);
     void read_sim_op(const json_fields::Json& json, std::string_view f);
 
-    /// An `end` op of another form is some other observation, not a mistake.
+    /// An `end` op without a string `key` and an integer `end` is stored as an ignored op, not
+    /// refused.
     void read_end(const json_fields::Json& json);
     static std::vector<std::uint32_t> nodes(const json_fields::Json& json);
     void read_replica(const json_fields::Json& json);

@@ -165,7 +165,8 @@ private:
         }
     }
 
-    /// The list is written if the header had it. `contiguous` alone also says that holes are known.
+    /// Writes the `unknown` list if the source header had one. Without the list, `contiguous`
+    /// implies that control entries are known.
     void unknown(const Unknown& unknown) {
         if (unknown.retries == Choice::unset && unknown.control != Choice::yes) {
             return;

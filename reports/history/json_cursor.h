@@ -1,8 +1,8 @@
 // Reads plain JSON token by token, without a tree: ASCII strings without escapes, integers, and at
 // most one space behind a comma or a colon. That is how programs print it.
 //
-// At anything else the cursor gives up: from then on it matches nothing and returns empty values,
-// so that callers need to ask only once, at the end.
+// At any other input the cursor gives up: from then on it matches nothing and returns empty values,
+// so a caller checks for failure only once, at the end.
 #pragma once
 
 #include "reports/history/decimal.h"
@@ -21,7 +21,7 @@
 
 namespace brokersim::reports {
 
-/// skip_plain_characters() may load so many bytes from its result on.
+/// skip_plain_characters() may read up to this many bytes, counted from the position it returns.
 inline constexpr std::size_t vector_bytes = 2 * word_bytes;
 
 using ByteVector [[gnu::vector_size(vector_bytes)]] = signed char;
@@ -104,7 +104,8 @@ public:
     [[nodiscard]] const char* place() const { return at_; }
     [[nodiscard]] bool is_at_string() const { return *at_ == '"'; }
 
-    // Each of these moves behind its text if that comes next, and returns whether it did.
+    // Each take function consumes its argument if the input continues with it, and returns whether
+    // it did.
     bool take(char mark) {
         if (*at_ != mark) {
             return false;
@@ -122,7 +123,7 @@ public:
         at_ += token.size;
         return true;
     }
-    /// A phrase must differ from its spaced form before its end.
+    /// Accepts the compact or the spaced form. The compact form must not be a prefix of the other.
     bool take_phrase(const JsonPhrase& phrase) {
         return take(phrase.compact) || take(phrase.spaced);
     }
@@ -134,7 +135,7 @@ public:
         at_ += text.size();
         return true;
     }
-    /// Also takes a space behind the mark.
+    /// Consumes the mark and one optional space.
     bool take_separator(char mark) {
         if (!take(mark)) {
             return false;
@@ -148,7 +149,7 @@ public:
         require(take(opening));
         return !take(closing);
     }
-    /// Behind a child: returns whether another one follows, else leaves the array or object.
+    /// Call after a child. Returns true if another child follows, else consumes `closing`.
     bool next(char closing) {
         if (take_separator(',')) {
             return true;
@@ -169,9 +170,10 @@ public:
         return {};
     }
 
-    /// From -number_max to `most`. A fraction or an exponent stays unread, so no separator follows.
+    /// Parses an integer from -number_max to `most`. Leaves a fraction or exponent unread, so that
+    /// the caller finds no separator and gives up.
     std::int64_t integer(std::int64_t most) {
-        // Without a loop, whose end the processor would often guess wrong: up to seven digits.
+        // Parses up to seven digits without a loop, which avoids branch mispredictions.
         std::uint64_t const word = word_at(at_);
         if (std::uint64_t const ends = non_digits(word); ends != 0 && is_digit(*at_)) [[likely]] {
             unsigned const count = static_cast<unsigned>(std::countr_zero(ends)) / 8;

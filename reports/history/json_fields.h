@@ -15,7 +15,7 @@ namespace brokersim::reports::json_fields {
 
 using Json = JsonValue;
 
-/// What is wrong with a line; thrown and caught while a history is read.
+/// The error message for an invalid line; thrown and caught inside the history reader.
 struct LineError {
     std::string text;
 };
@@ -30,7 +30,7 @@ template <class... Args>
     refuse("'{}' {}", name, problem);
 }
 
-// Look-ups are inlined, so that the compiler hashes their keys.
+// Look-ups are inlined, so that their keys are hashed at compile time.
 
 /// The member of that name; nullptr if it is missing or null.
 [[nodiscard, gnu::always_inline]] inline const Json* given(const Json& object,
@@ -48,7 +48,8 @@ template <class... Args>
     return *found;
 }
 
-// The functions below refuse a value of another type. name: for the error.
+// The functions below throw LineError for a value of another type. name: the member's name in that
+// error.
 
 [[nodiscard]] inline std::int64_t integer(const Json& json, const JsonKey& name,
                                           std::int64_t most = number_max) {

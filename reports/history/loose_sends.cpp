@@ -1,4 +1,4 @@
-// Matches the two lines of each send by its messages, oldest first, then fills in partitions.
+// Matches invocations with completions by their messages, oldest first, then fills in partitions.
 #include "reports/history/loose_sends.h"
 
 #include <algorithm>
@@ -58,7 +58,7 @@ public:
         return find_stray_callback();
     }
 
-    /// By position: the other line of the send, or none.
+    /// For each op position: the matching invocation or completion, or none.
     [[nodiscard]] std::span<const std::uint32_t> partners() const { return partners_; }
 
 private:
@@ -71,7 +71,8 @@ private:
         return history_.ops()[position].kind == OpKind::send && partners_[position] == none;
     }
 
-    /// The oldest with the same keys, else the oldest of some keys that fit.
+    /// Returns the oldest open invocation with the same keys, else one whose keys differ only where
+    /// one side lacks the partition.
     [[nodiscard]] Open::const_iterator invocation_of(const Keys& keys, const Open& open) const {
         auto invoked = open.lower_bound(keys);
         if (invoked != open.end() && invoked->first == keys) {
@@ -93,7 +94,8 @@ private:
                                    [&](KeyId key) { return lacks_partition(history_.names, key); });
     }
 
-    /// Answers come in order only for one producer and partition. Another match is a guess.
+    /// Marks the op's messages as counted. Completions arrive in order only per producer and
+    /// partition, so any other match is a guess.
     void forget_order(const History::Op& op) {
         for (const SendMop& mop : history_.sends(op)) {
             history_.count_only(mop.value);
@@ -130,7 +132,8 @@ private:
         }
     }
 
-    /// Such a line would count as a second send of its message, and so excuse a duplicate.
+    /// Reports a completion from a callback thread that matches no invocation. It would count as a
+    /// second send of its message, and so excuse a duplicate.
     [[nodiscard]] std::optional<Malformed> find_stray_callback() const {
         std::set<TopicValue> open;
         for (std::uint32_t position = 0; position < partners_.size(); ++position) {
@@ -156,7 +159,7 @@ private:
     History& history_;
     std::vector<Role> roles_;
     std::vector<std::uint32_t> partners_;
-    std::set<ProcessId> completers_;  // of matched sends
+    std::set<ProcessId> completers_;  // processes that completed a matched send
 };
 
 class PartitionFinder {
@@ -211,10 +214,10 @@ private:
     struct Lines {
         std::span<SendMop> first;
         std::span<SendMop> last;
-        std::uint32_t position;  // of the last
+        std::uint32_t position;  // of the op that holds `last`
         OpType outcome;
     };
-    /// Of one value in one partition.
+    /// How often one value was read from, and sent to, one partition.
     struct Counts {
         std::size_t records = 0;
         std::size_t messages = 0;
@@ -246,8 +249,9 @@ private:
         }
     }
 
-    /// An unread message joins the others of its send, which may be a torn batch. Without them, it
-    /// is judged alike in every partition.
+    /// Chooses a partition for each message that lacks one. A message that was never read takes the
+    /// partition of the other messages of its send, which may be a torn batch. If there are none,
+    /// any partition gives the same verdict.
     void place(std::span<SendMop> messages) {
         std::map<std::string_view, KeyId> others;
         for (SendMop& mop : messages) {
@@ -263,7 +267,9 @@ private:
         }
     }
 
-    /// Prefers the partition with the fewest messages, since retries may explain other records.
+    /// Moves the message to a partition that has an unexplained record of its value; returns false
+    /// if there is none. Prefers the partition with the fewest such messages, since retries may
+    /// explain the other records.
     bool claim_record(SendMop& mop) {
         Counts* best = nullptr;
         for (auto& [key, counts] : places_[topic_and_value(names_, mop)]) {

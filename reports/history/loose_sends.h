@@ -1,4 +1,5 @@
-// Fills in what asynchronous producers cannot record of a send, so that its two lines pair (J2).
+// Fills in the process or partition that an asynchronous producer could not record for a send, so
+// that its invocation and completion pair up (J2).
 #pragma once
 
 #include "reports/history/history.h"

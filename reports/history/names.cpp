@@ -16,13 +16,14 @@ namespace {
 
 constexpr ProcessId no_process = std::numeric_limits<ProcessId>::max();
 
-/// Both halves of a product with a constant, so that each bit of the word changes the low bits too.
+/// Multiplies by a constant and XORs both halves, so that every input bit affects the low bits.
 std::uint64_t scramble(std::uint64_t word) {
     __uint128_t const product = __uint128_t{word} * 0x9e3779b97f4a7c15ULL;
     return static_cast<std::uint64_t>(product) ^ static_cast<std::uint64_t>(product >> 64U);
 }
 
-/// Takes a word at a time; the last one overlaps the one before it. No id depends on the result.
+/// Hashes eight bytes at a time; the last word may overlap the one before. Ids do not depend on the
+/// hash.
 [[gnu::always_inline]] inline std::uint32_t hash_of(std::string_view text) {
     std::uint64_t state = text.size();
     if (text.size() < word_bytes) {
@@ -49,7 +50,7 @@ std::uint64_t scramble(std::uint64_t word) {
     return count;
 }
 
-/// As parse_decimal(), of so many digits at the end of a text.
+/// Like parse_decimal(), for the last `digits` characters of the text.
 [[gnu::always_inline]] inline std::optional<std::int64_t> trailing_number(std::string_view text,
                                                                           std::size_t digits) {
     if (digits == 0 || digits > word_bytes || text.size() < word_bytes ||
@@ -204,15 +205,15 @@ ValueId Names::in_lane(std::uint32_t lane, std::int64_t number, Kind kind) {
                                                            Kind kind) {
     std::vector<ValueId>& ids = lanes_[lane].ids;
     auto const index = static_cast<std::uint64_t>(number);
-    if (index == ids.size() && value_of_far_.empty()) {  // the next number, as clients count
+    if (index == ids.size() && value_of_far_.empty()) {  // the usual case: the next sequence number
         ids.push_back(value_count());
         values_.push_back({.number = number, .lane = lane, .kind = kind});
         return ids.back();
     }
     std::array<std::int64_t, 2> const name{lane, number};
     std::string_view const bytes{reinterpret_cast<const char*>(name.data()), sizeof name};
-    // One new number may at most double the array (or add a first page); numbers further out, or
-    // below zero, go to the hash table. The array may reach them later.
+    // A new number may at most double the array, plus 256 entries. Larger and negative numbers go
+    // to the hash table, and enter the array when it has grown to reach them.
     bool const near = index < 2 * ids.size() + 256;
     TextId const far = near ? far_.find(bytes) : far_.intern(bytes);
     bool const is_new = far >= value_of_far_.size();

@@ -92,7 +92,7 @@ private:
         }
     }
 
-    /// The completion replaced the invocation's list, so those messages were never sent.
+    /// Unlinks the messages of an invocation whose completion lists others: they were never sent.
     void forget_messages(const Send& send) {
         for (std::uint32_t i = 0; i < send.message_count; ++i) {
             std::uint32_t const index = send.first_message + i;
@@ -146,7 +146,7 @@ private:
         return stack.empty() ? none : stack.back();
     }
 
-    /// J3 and J4.
+    /// Sets the send's fields, its status (J3) and the number of copies that it can explain (J4).
     void settle(Send& send) {
         const History::Op& last = history_.ops()[send.last_op()];
         SendFields const fields = fields_of_send(history_, send.invoked, send.completed);
@@ -242,12 +242,11 @@ private:
     std::vector<std::vector<std::uint32_t>> open_;  // by process: invoked sends, latest last
     std::vector<std::uint32_t> drained_;            // by key: the position of its drain, or none
     std::uint32_t first_drain_ = none;
-    std::vector<std::uint32_t> shared_values_;  // messages added to a chain that had one
+    std::vector<std::uint32_t> shared_values_;  // messages whose value was already in use
 };
 
-/// Whether each value is in one op, or in an invocation and a later completion of its process with
-/// an equal list. That completion closes the invocation, unless another one has replaced its
-/// messages: either way one message has the value.
+/// Whether each value occurs in only one op, or in one invocation and one later completion of the
+/// same process with an equal message list. If so, no message was sent twice.
 bool each_value_is_sent_once(const History& history) {
     constexpr std::uint32_t completed = none - 1;
     // By value: none, then the position of its invocation, then `completed`.

@@ -34,7 +34,7 @@ struct MemberName {
 /// The members of one object that the scanner has read.
 class Members {
 public:
-    /// Moves to the value if the next member has this name. Gives up if it came before.
+    /// Moves to the value if the next member has this name. Gives up at a duplicate member.
     bool take(JsonCursor& in, const MemberName& name) {
         if (!in.take(name.token)) {
             return false;
@@ -67,8 +67,8 @@ public:
     }
 
 private:
-    /// Takes members while they come in the order of the documentation, which needs no search for
-    /// their names. Returns whether the object ended there; else another member comes next.
+    /// Scans members as long as they come in the documented order, which needs no search for their
+    /// names. Returns true if the object has ended, false if another member follows.
     bool scan_usual_start(Members& members) {
         if (!members.take(in_, "process")) {
             return false;
@@ -103,7 +103,8 @@ private:
         return !in_.next('}');
     }
 
-    /// The members of `leo` or `hw` from `f` on, as far as they come in the usual order.
+    /// Scans the members of a `leo` or `hw` op, from `f` on, while they come in the documented
+    /// order.
     void scan_usual_broker_op(Members& members) {
         if (in_.take_phrase(R"(,"f":"leo","key":)")) {
             op_.kind = OpKind::leo;
@@ -133,7 +134,8 @@ private:
         }
     }
 
-    /// A whole mop in the usual order. Else returns false, with the cursor before the mop.
+    /// Scans a send mop whose members come in the documented order. Otherwise returns false and
+    /// leaves the cursor before the mop.
     bool scan_usual_send() {
         JsonCursor const before = in_;
         if (in_.take_phrase(R"({"f":"send","key":)")) {
@@ -151,7 +153,7 @@ private:
         return false;
     }
 
-    /// The same for a mop of a poll about one key.
+    /// Like scan_usual_send(), for a poll mop with a single key.
     bool scan_usual_poll(std::uint32_t number) {
         JsonCursor const before = in_;
         if (!in_.take_phrase(R"({"f":"poll","records":)") || !in_.take('{')) {
@@ -179,7 +181,7 @@ private:
         return false;
     }
 
-    /// The rest of an object that has this key only.
+    /// Scans `"KEY":NUMBER}`, where KEY must equal `quoted_key`, and returns the number.
     std::int64_t number_of(std::string_view quoted_key, std::int64_t most) {
         in_.require(in_.take_text(quoted_key) && in_.take_separator(':'));
         std::int64_t const number = in_.integer(most);
@@ -284,7 +286,7 @@ private:
         return true;
     }
 
-    /// What the scanner has found in a mop so far. Its `f` may come last.
+    /// The state of the mop being scanned. Its kind is not known yet, since `f` may come last.
     struct Mop {
         std::uint32_t number;
         std::size_t first_part;
@@ -332,8 +334,8 @@ private:
         }
     }
 
-    /// Parts must be in the order of `records`, which is the one that the general reader gives
-    /// them.
+    /// Scans `records` of a poll. Gives up if an earlier member listed the keys in another order,
+    /// since the general reader orders the parts by `records`.
     void scan_records_by_key(Mop& mop) {
         mop.has_result = !in_.take("null");
         for (bool more = mop.has_result && in_.enter('{', '}'); more; more = in_.next('}')) {

@@ -2,8 +2,9 @@
 // pass, without a tree.
 //
 // Nearly all lines of a long history are such ops in plain JSON (json_cursor.h). The scanner takes
-// their members in any order. It declines every line with another spelling, an unknown member or a
-// mistake, and so never words an error: the general reader defines the format and gets those lines.
+// their members in any order. It declines a line with any other spelling, an unknown member or a
+// mistake. The general reader then parses that line; it alone defines the format and the error
+// messages.
 #pragma once
 
 #include "reports/history/history.h"
@@ -14,9 +15,9 @@
 
 namespace brokersim::reports {
 
-/// The most `attempts` and `max_copies` of a send.
+/// The upper limit of `attempts` and `max_copies` of a send.
 inline constexpr std::int64_t count_max = 1'000'000'000;
-/// The largest number of a broker.
+/// The largest broker id.
 inline constexpr std::int64_t node_max = 1'000'000'000;
 
 /// An op whose names have no ids yet, so that a declined line leaves no trace in the history. Texts
@@ -50,7 +51,8 @@ struct PlainOp {
         std::int64_t offset;
         Name value;
     };
-    /// What one mop of a poll has about one key. A mop without keys has one part without a key.
+    /// The data of one poll response for one key. A response without keys has one part without a
+    /// key.
     struct Part {
         std::string_view key;  // see is_given()
         std::int64_t hw = absent;
@@ -61,12 +63,12 @@ struct PlainOp {
         bool has_records = false;
     };
 
-    /// Whether the line has this text, even an empty one. The compiler would copy a std::optional
-    /// through the stack, which stalls the processor.
+    /// Whether the line had this member, even with an empty string. Used in place of std::optional,
+    /// whose copies through the stack are slow.
     static bool is_given(std::string_view text) { return text.data() != nullptr; }
 
-    /// Scans a line of TextLines up to its line feed. Returns false if it declines; the members
-    /// then mean nothing.
+    /// Scans a line of TextLines up to its line feed. Returns false if it declines the line; the
+    /// fields are then undefined.
     [[nodiscard]] bool scan(const char* line);
 
     const char* line_feed = nullptr;
@@ -75,18 +77,18 @@ struct PlainOp {
     Name process;
     std::int64_t time = absent;
     std::int64_t pos = absent;
-    // Of a send:
+    // Fields of a send:
     std::vector<Sent> sends;
-    SendFields fields;  // `epoch` is also that of a drain and of `hw`
-    // Of a poll:
+    SendFields fields;  // drains and `hw` ops use its `epoch` too
+    // Fields of a poll:
     std::vector<Part> parts;
-    // Of a drain:
+    // Fields of a drain:
     std::string_view key;
     std::int64_t start = 0;
     std::int64_t hw = 0;
     History::Range records;  // of `reads`
     std::vector<std::int64_t> control;
-    // Of `hw` and `leo`, besides `key` and `hw`:
+    // Fields of `hw` and `leo` ops, which also use `key` and `hw`:
     std::uint32_t node = 0;
     std::int64_t leo = 0;
     std::int64_t flushed = 0;

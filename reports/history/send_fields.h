@@ -5,8 +5,8 @@
 
 namespace brokersim::reports {
 
-/// Each field of the completion overrides that of the invocation, and both override the config.
-/// `acks`, `idempotent` and `batch` are never left open. One position may be History::none.
+/// Merges the fields of a send: the completion overrides the invocation, and both override the
+/// config. `acks`, `idempotent` and `batch` are always set. One position may be History::none.
 [[gnu::always_inline]] inline SendFields fields_of_send(const History& history,
                                                         std::uint32_t invoked,
                                                         std::uint32_t completed) {

@@ -19,7 +19,8 @@ inline std::uint64_t word_at(const char* at) {
     return word;
 }
 
-/// A word that differs for any two texts of one size, up to that of a word.
+/// Packs a text of up to eight bytes into a word. Different texts of equal size give different
+/// words.
 inline std::uint64_t word_of(std::string_view text) {
     auto const ends = [text]<class Part>(Part first) {
         Part last = 0;
@@ -33,7 +34,7 @@ inline std::uint64_t word_of(std::string_view text) {
                               : 0;
 }
 
-/// As `==`. Reads from the front, and stops at the first word that differs.
+/// Like `==`, but compares a word at a time and stops at the first difference.
 [[gnu::always_inline]] inline bool is_same_text(std::string_view one, std::string_view other) {
     if (one.size() != other.size()) {
         return false;
@@ -56,8 +57,8 @@ constexpr std::uint64_t non_digits(std::uint64_t word) {
     return (((values & each_byte * 0x7fU) + each_byte * (0x80U - 10)) | values) & each_byte * 0x80U;
 }
 
-/// The number that the first `count` bytes of the word spell: one to eight digits. Each step joins
-/// neighbours: digits to pairs, those to fours, and those to the whole.
+/// The decimal number in the first `count` bytes of the word (1 to 8 digits). Each step merges
+/// neighbours: digits into pairs, pairs into fours, fours into the result.
 constexpr std::uint64_t value_of_digits(std::uint64_t word, unsigned count) {
     word = (word << (64 - 8 * count)) & each_byte * 0x0fU;
     word = ((word * (1 + (10U << 8U))) >> 8U) & 0x00ff00ff00ff00ffULL;

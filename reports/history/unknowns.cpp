@@ -1,4 +1,4 @@
-// Looks through the ops for fields that only a recorder with full knowledge writes.
+// Scans the ops for the fields that show what the recorder could observe.
 #include "reports/history/unknowns.h"
 
 namespace brokersim::reports {

@@ -1,19 +1,19 @@
 // Infers what the recorder of a history did not know, if its header does not say.
 //
-// Recorders of ordinary clients see no retries, no rebalances and no control entries. Without the
-// word `unknown` in their header, sound logs would be called doubled or torn.
+// Ordinary clients see no retries, no rebalances and no control entries. Unless the judge knows
+// that, it reports duplicates and gaps in a correct log.
 #pragma once
 
 #include "reports/history/history.h"
 
 namespace brokersim::reports {
 
-/// The knowledge of a recorder, as far as its ops prove it.
+/// The kinds of information that the ops of a history contain.
 struct Evidence {
     bool attempts = false;
-    bool positions = false;    // where consumers fetched
+    bool positions = false;    // a poll has its fetch offset (`from`)
     bool subscribes = false;   // a consumer is member of a group
-    bool log_content = false;  // what stands at offsets without record
+    bool log_content = false;  // the history lists control entries or observes brokers
 };
 
 [[nodiscard]] Evidence evidence_of(const History& history);

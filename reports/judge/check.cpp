@@ -31,7 +31,7 @@ std::string equal_text(const EqualPayloads& equal) {
                      equal.payloads, equal.messages, equal.counted);
 }
 
-/// What the end of a recording lacks.
+/// How much is missing at the end of a truncated recording.
 enum class Missing : std::uint8_t { nothing, last_line, any_lines };
 
 /// Why the recording does not support the verdict; empty if it does.

@@ -86,7 +86,7 @@ std::string field_text(const Field& field) {
 
 constexpr std::size_t examples_max = 10;
 
-/// Whether the block about other runs already counts this PHANTOM.
+/// Whether this PHANTOM is a record of another run, which the report lists separately.
 bool of_other_run(const Finding& phantom, const Trust& trust) {
     const std::string& value = phantom.field("value")->values.front().text;
     return std::any_of(trust.foreign_runs.begin(), trust.foreign_runs.end(),
@@ -125,7 +125,7 @@ std::string joined(const std::vector<std::string>& texts, std::string_view betwe
     return fmt::format("{}", fmt::join(texts, between));
 }
 
-/// The end of a headline.
+/// The remark in parentheses after the verdict; empty if `text` is empty.
 std::string remark(std::string_view text) {
     return text.empty() ? "" : fmt::format("   ({})", text);
 }

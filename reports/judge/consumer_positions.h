@@ -19,7 +19,8 @@ public:
 
     explicit ConsumerPositions(std::size_t processes) : of_process_(processes) {}
 
-    /// Valid until the next call.
+    /// Finds or adds the position of a consumer in a key. The reference is valid until the next
+    /// call.
     Position& of(ProcessId process, KeyId key) {
         std::vector<Position>& list = of_process_[process];
         // Keys have dense ids, so a consumer of all of them has each at the index of its id.

@@ -1,4 +1,4 @@
-// Looks for the fields that only a recorder has who knows, and words the way out where it matters.
+// Chooses advice by the findings of a judgement and by the fields that the recorder wrote.
 #include "reports/judge/doubt.h"
 
 #include "files/alike.h"
@@ -21,7 +21,7 @@ struct Advice {
     std::string_view text;
 };
 
-/// What an unknown thing explained.
+/// Advice for notes that appear because the recorder lacked some information.
 constexpr std::array explained{
     Advice{
         Code::duplicate_allowed,
@@ -35,8 +35,8 @@ constexpr std::array explained{
            "control     not recorded: offsets without record may hold control entries (of "
            "transactions, of new leaders); \"control\" of a drain would list them"}};
 
-/// What a word in the header, or a usual mistake of recorders, would explain.
-constexpr std::array missing_words{
+/// Advice for anomalies that a missing header setting or a common recorder mistake would explain.
+constexpr std::array anomaly_advice{
     Advice{Code::lost_acked,
            "if the topic is compacted, say \"compacted\":true in \"config\" of the header; if old "
            "records were deleted by age or size, \"retention\":true"},
@@ -60,8 +60,8 @@ constexpr std::array missing_words{
     Advice{Code::hw_regression,
            "if the client prefetches records or caches watermarks, leave \"hw\" out of its polls"}};
 
-/// Whether the header already has the word, or something else in the history answers the question.
-bool is_settled(const History& history, Code code) {
+/// Whether the header or the ops already rule out the cause that the advice for `code` suggests.
+bool is_ruled_out(const History& history, Code code) {
     const Config& config = history.config;
     Evidence const seen = evidence_of(history);
     if (code == Code::lost_acked) {
@@ -100,10 +100,10 @@ std::string caveats(const History& history, const Judgement& judgement) {
     return text;
 }
 
-/// The first two of these names that are alike.
+/// A warning about the first two names that are equal after folded(); empty if there are none.
 std::string similar(std::string_view what, std::uint32_t count,
                     const std::function<std::string(std::uint32_t)>& name) {
-    constexpr std::uint32_t most = 10'000;  // so many names are made by a program
+    constexpr std::uint32_t most = 10'000;  // more names than this are generated, not typed
     std::map<std::string, std::string> spellings;
     for (std::uint32_t id = 0; id < std::min(count, most); ++id) {
         auto const [known, is_new] = spellings.emplace(folded(name(id)), name(id));
@@ -115,8 +115,8 @@ std::string similar(std::string_view what, std::uint32_t count,
     return "";
 }
 
-/// A key whose acknowledgements count as unknown because they follow its drain: all of them, or any
-/// if the order of lines is not that of time. no_key: there is none.
+/// A key whose acks count as unknown because they follow its drain: all of its acks or, without
+/// real-time order, any of them. no_key if there is no such key.
 KeyId key_drained_early(const History& history) {
     struct Seen {
         bool drain = false;
@@ -192,8 +192,8 @@ std::string doubt_text(const History& history, const Judgement& judgement) {
             text += std::string{advice.text} + "\n";
         }
     }
-    for (const Advice& advice : missing_words) {
-        if (judgement.count(advice.code) > 0 && !is_settled(history, advice.code)) {
+    for (const Advice& advice : anomaly_advice) {
+        if (judgement.count(advice.code) > 0 && !is_ruled_out(history, advice.code)) {
             text += std::string{code_name(advice.code)} + ": " + std::string{advice.text} + "\n";
         }
     }

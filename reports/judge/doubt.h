@@ -8,18 +8,18 @@
 
 namespace brokersim::reports {
 
-/// One line per unknown thing that explained something in this judgement, with the way to record
-/// it; and one per anomaly that a missing word in the header would explain.
+/// Advice on recording: one line for each kind of note that missing information caused, and one for
+/// each kind of anomaly that a setting in the header might explain.
 [[nodiscard]] std::string doubt_text(const History& history, const Judgement& judgement);
 
 /// Why a history without anomalies proves nothing about its acknowledgements; empty if it does.
 [[nodiscard]] std::string why_unproven(const History& history, const Judgement& judgement);
 
-/// Names a drain whose recorder did not know its range, so that its anomalies mean nothing; empty
-/// if there is none.
+/// A message about a drain with a negative `start` or `hw`, which makes its anomalies meaningless;
+/// empty if there is no such drain.
 [[nodiscard]] std::string unbounded_drain(const History& history);
 
-/// Two names of clients or keys that a person would take for one, with what they are here; empty if
+/// A warning about two process names or two keys that look like spellings of one name; empty if
 /// there are none.
 [[nodiscard]] std::string similar_names(const Names& names);
 

@@ -10,9 +10,8 @@
 
 namespace brokersim::reports {
 
-/// The watermarks that were shown for one key since the last budget_exceeded: per epoch the
-/// positions at which its maximum rose, so that "the largest one before a position" is a binary
-/// search.
+/// The high watermarks that clients saw for one key since the last budget_exceeded. Stores, per
+/// epoch, the op positions at which the maximum rose, so that largest() is a binary search.
 class Exposed {
 public:
     /// The largest watermark shown before `position` in `epoch` or an earlier one. A watermark

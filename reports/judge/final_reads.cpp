@@ -23,7 +23,7 @@ struct Key {
     std::string_view error;
 };
 
-/// Those that were not deleted, by name.
+/// The state of every key that was not deleted, sorted by name.
 std::vector<Key> keys_of(const History& history) {
     std::vector<Key> keys(history.names.key_count());
     for (KeyId key = 0; key < keys.size(); ++key) {
@@ -56,12 +56,12 @@ std::vector<Key> keys_of(const History& history) {
 }
 
 template <class Predicate>
-std::vector<Key> those(std::vector<Key> keys, Predicate holds) {
+std::vector<Key> keys_where(std::vector<Key> keys, Predicate holds) {
     std::erase_if(keys, [&](const Key& key) { return !holds(key); });
     return keys;
 }
 
-/// Requires: there is at least one.
+/// "KEY" or "KEY and N more". Requires at least one key.
 std::string names_of(const std::vector<Key>& keys) {
     std::string const first = visible(keys.front().name);
     return keys.size() == 1 ? first : fmt::format("{} and {} more", first, keys.size() - 1);
@@ -71,13 +71,13 @@ std::string names_of(const std::vector<Key>& keys) {
 
 FinalReadGap final_read_gap(const History& history) {
     std::vector<Key> const keys = keys_of(history);
-    if (auto const vanished = those(keys, [](const Key& key) { return key.has_vanished; });
+    if (auto const vanished = keys_where(keys, [](const Key& key) { return key.has_vanished; });
         !vanished.empty()) {
         return {true, fmt::format("{} vanished before the final read", names_of(vanished))};
     }
     // `live` tries to read every key, and its earlier releases wrote no op for a failure.
     bool const tries_all = history.header.recorder == "brokersim live";
-    auto const failed = those(keys, [&](const Key& key) {
+    auto const failed = keys_where(keys, [&](const Key& key) {
         return !key.is_drained && (key.has_failed || (tries_all && key.has_messages));
     });
     if (!failed.empty()) {
@@ -86,7 +86,7 @@ FinalReadGap final_read_gap(const History& history) {
                                   error.empty() ? "" : ": ", visible(error))};
     }
     auto const unread =
-        those(keys, [](const Key& key) { return key.has_messages && !key.is_drained; });
+        keys_where(keys, [](const Key& key) { return key.has_messages && !key.is_drained; });
     if (unread.empty()) {
         return {};
     }

@@ -11,7 +11,8 @@ namespace brokersim::reports {
 struct FinalReadGap {
     /// The recorder tried to read a key and could not, so the history cannot pass.
     bool has_failed = false;
-    /// Such as "no final read". Empty: every key with acknowledged or polled messages was read.
+    /// A remark for the headline, such as "no final read". Empty if every key with acknowledged or
+    /// polled messages was drained.
     std::string text;
 };
 

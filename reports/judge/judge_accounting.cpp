@@ -48,7 +48,7 @@ public:
     }
 
 private:
-    /// R(k): the records of the drain if k is drained, else those that polls saw.
+    /// The sighting flag that counts as "read" for a key: drained if it has a drain, else polled.
     [[nodiscard]] std::uint8_t read_flag(KeyId key) const {
         return tables_.keys[key].drained() ? sighting::drained : sighting::polled;
     }
@@ -102,7 +102,8 @@ private:
         }
     }
 
-    /// From sightings: every pair once; the first of a message is unique, the rest are extra.
+    /// Counts each distinct (offset, value) that was read; further offsets of a message are extra
+    /// copies.
     void count_records() {
         std::vector<std::uint8_t> met(tables_.pairing.messages.size());
         for (const Sighting& sighting : tables_.sightings) {
@@ -129,7 +130,7 @@ private:
         return count;
     }
 
-    /// A value that was read is a message of this history, or a phantom.
+    /// Counts a value that was read, by the status of its send, or as misplaced or phantom.
     void count_value(const Message& message) {
         ++sums_.unique;
         const Send* send = tables_.send_of(message);
@@ -166,7 +167,7 @@ private:
         sums_.extra_illegal += count - 1 - legal;
     }
 
-    /// The outcome of an acked message, from the flags that the rules use.
+    /// Counts an acked message as found, lost, excused, below the log start or unseen.
     void count_acked(const Message& message) {
         std::uint8_t const there =
             tables_.key_of(message).drained() ? message_flag::in_drain : message_flag::visible;

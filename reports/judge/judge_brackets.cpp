@@ -21,22 +21,22 @@ struct Numbered {
     std::uint32_t message;
 
     friend auto operator<=>(const Numbered&, const Numbered&) = default;
-    [[nodiscard]] bool is_named_like(const Numbered& other) const {
+    [[nodiscard]] bool has_same_sequence(const Numbered& other) const {
         return std::tie(epoch, sequence, place) ==
                std::tie(other.epoch, other.sequence, other.place);
     }
 };
 
-/// The messages with one sequence number. There should be only one; the order of several is
-/// unknown.
-struct Namesakes {
+/// The messages of one producer that have the same epoch, sequence number and index in their op.
+/// Usually there is one; the order of several is unknown.
+struct SameSequence {
     std::span<const Numbered> messages;
     std::int64_t lowest = absent;  // lowest known offset of any of them
     std::int64_t highest = absent;
 };
 
 /// A key and a producer: its pid, else its process.
-using LineName = std::tuple<KeyId, bool, std::int64_t>;
+using ProducerKey = std::tuple<KeyId, bool, std::int64_t>;
 
 }  // namespace
 
@@ -58,7 +58,7 @@ void Tables::place_unseen() {
     if (!any) {
         return;
     }
-    std::map<LineName, std::vector<Numbered>> lines;
+    std::map<ProducerKey, std::vector<Numbered>> by_producer;
     for (const Send& send : pairing.sends) {
         if (!send.idempotent || send.status == Status::failed || send.copies_max != 1) {
             continue;
@@ -71,26 +71,27 @@ void Tables::place_unseen() {
             std::uint32_t const message = send.first_message + i;
             KeyId const key = pairing.messages[message].key;
             if (wanted[key]) {
-                lines[{key, has_pid, producer}].push_back({epoch, fields.sequence, i, message});
+                by_producer[{key, has_pid, producer}].push_back(
+                    {epoch, fields.sequence, i, message});
             }
         }
     }
-    for (auto& [name, line] : lines) {
-        std::sort(line.begin(), line.end());
-        std::vector<Namesakes> numbers;
-        for (std::size_t i = 0; i < line.size(); ++i) {
-            if (i == 0 || !line[i].is_named_like(line[i - 1])) {
-                numbers.push_back(Namesakes{std::span{line}.subspan(i, 0)});
+    for (auto& [name, numbered] : by_producer) {
+        std::sort(numbered.begin(), numbered.end());
+        std::vector<SameSequence> numbers;
+        for (std::size_t i = 0; i < numbered.size(); ++i) {
+            if (i == 0 || !numbered[i].has_same_sequence(numbered[i - 1])) {
+                numbers.push_back(SameSequence{std::span{numbered}.subspan(i, 0)});
             }
-            Namesakes& last = numbers.back();
+            SameSequence& last = numbers.back();
             last.messages = {last.messages.data(), last.messages.size() + 1};
-            std::int64_t const place = low(pairing.messages[line[i].message]);
+            std::int64_t const place = low(pairing.messages[numbered[i].message]);
             if (place != absent) {
                 last.lowest = last.lowest == absent ? place : std::min(last.lowest, place);
                 last.highest = std::max(last.highest, place);
             }
         }
-        auto const mark_unplaced = [this](const Namesakes& of, std::uint8_t flag) {
+        auto const mark_unplaced = [this](const SameSequence& of, std::uint8_t flag) {
             for (const Numbered& one : of.messages) {
                 Message& message = pairing.messages[one.message];
                 if (is_unplaced(message) && (message.flags & message_flag::below_start) == 0) {
@@ -99,15 +100,15 @@ void Tables::place_unseen() {
             }
         };
         std::int64_t const start = keys[std::get<KeyId>(name)].start;
-        bool is_below = false;  // the next known one is at or below the start
+        bool is_below = false;  // the next known offset is at or below the log start
         for (auto at = numbers.rbegin(); at != numbers.rend(); ++at) {
             if (is_below) {
                 mark_unplaced(*at, message_flag::below_start);
             }
             is_below = at->highest == absent ? is_below : at->highest <= start;
         }
-        bool is_behind = false;  // the previous known one is directly below the start, or above
-        for (const Namesakes& at : numbers) {
+        bool is_behind = false;  // the previous known offset is at least log start - 1
+        for (const SameSequence& at : numbers) {
             if (is_behind) {
                 mark_unplaced(at, message_flag::missing);
             }

@@ -1,4 +1,4 @@
-// J14: which of the messages that the drain lacks compaction may have removed.
+// Decides which messages are absent from the drain because compaction may have removed them (J14).
 #include "reports/judge/judge_tables.h"
 #include "reports/judge/matching.h"
 
@@ -10,7 +10,7 @@ namespace brokersim::reports {
 
 namespace {
 
-/// How late some records may be: in the log, and in the history.
+/// The highest offset and the latest op position that a set of records may have.
 struct Reach {
     std::int64_t offset = absent;  // absent: there are no such records
     std::uint32_t position = 0;
@@ -25,8 +25,8 @@ struct Reach {
 /// in turn replaced by one of these.
 struct Replacements {
     Reach drained;
-    Reach open;       // they were answered after the drain, so they may lie behind its end
-    Reach deletions;  // compaction removes them, too
+    Reach open;       // acked after the drain, so they may lie beyond its end
+    Reach deletions;  // tombstones, which compaction also removes
 
     void widen(const Replacements& other) {
         drained.widen(other.drained);
@@ -35,7 +35,8 @@ struct Replacements {
     }
 };
 
-/// The drained records of one payload whose messages are a guess (J15), and so their record keys.
+/// The drained records of one repeated payload. Their messages, and so their record keys, are a
+/// guess (J15).
 struct GuessedRecords {
     std::uint64_t count = 0;
     std::int64_t last = absent;
@@ -130,7 +131,7 @@ private:
         RecordKey key = record_key_of(message);
         std::int64_t place = place_of(message);
         std::uint32_t invoked = tables_.send_of(message)->invoked;
-        if (is_guess(message)) {  // either the send or the record counts, since they may not match
+        if (is_guess(message)) {  // trust the send or the record, not both
             if (tables_.is_acked(message) && tables_.key_of(message).start == 0) {
                 place = absent;
             } else {
@@ -167,7 +168,8 @@ private:
         }
     }
 
-    /// earliest: the offset and the invocation of the message, as far as they are known.
+    /// Whether a later record with the same record key may have replaced the message. earliest: the
+    /// message's offset and invocation, as far as they are known.
     [[nodiscard]] bool may_be_replaced(const Message& message, RecordKey key, Reach earliest) {
         if (earliest.offset >= tables_.key_of(message).hw) {
             return false;  // compaction never moves the end of the log
@@ -190,20 +192,22 @@ private:
                (!deletes && is_later(others.deletions));
     }
 
-    /// The key must have a guessed record behind this offset and invocation.
+    /// Notes that one of the guessed records must have this record key and be later than
+    /// `earliest`.
     void require_record(RecordKey key, Reach earliest) {
         bool const has_order = earliest.position != none && tables_.history.config.realtime;
         required_[key].widen({earliest.offset, has_order ? earliest.position : 0});
     }
 
-    /// Each guessed record may be the last one of one record key that was sent with its payload.
+    /// Matches guessed records to the record keys that need one. A guessed record can be the last
+    /// record of any one record key that was sent with its payload.
     void share_guessed_records() {
         Matching matching;
         for (auto& [payload, records] : guessed_) {
             records.supply = matching.add_supply(records.count);
         }
         for (const auto& [key, earliest] : required_) {
-            if (!lost_.contains(key)) {  // the guess has given it a record, so this succeeds
+            if (!lost_.contains(key)) {  // the guess already gave this key a record
                 matching.add_demand(supplies_for(key, earliest));
             }
         }
@@ -245,12 +249,12 @@ private:
         return tables_.history.is_counted(message.value);
     }
 
-    /// Whether all its records are a guess.
+    /// Whether every record of the message is a guess: it is counted and has no acked offset.
     [[nodiscard]] bool is_guess(const Message& message) const {
         return is_counted(message) && message.acked == absent;
     }
 
-    /// Whether retention explains the absence of all its copies.
+    /// Whether retention explains that the drain has no copy of the message.
     [[nodiscard]] bool has_expired(const Message& message) const {
         return has(message, message_flag::below_start) &&
                last_read(message) < tables_.key_of(message).start;
@@ -265,7 +269,8 @@ private:
     }
 
     [[nodiscard]] std::int64_t place_of(const Message& message) const {
-        // The acknowledged copy may be lost legally, behind one that was read.
+        // If the acked copy was legally lost but another copy was read, use the offset that was
+        // read.
         bool const is_doubtful =
             has(message, message_flag::void_ack) && has(message, message_flag::visible);
         return message.acked == absent || is_doubtful ? last_read(message) : message.acked;
@@ -305,9 +310,10 @@ private:
     std::vector<Replacements> of_partition_;
     std::vector<std::int64_t> last_gap_;  // by partition
     std::map<RecordKey, Replacements> of_key_;
-    std::map<RecordKey, Message*> lost_;  // unless a guessed record has replaced it
+    std::map<RecordKey, Message*> lost_;  // the last missing message of each record key
     std::map<std::pair<KeyId, ValueId>, GuessedRecords> guessed_;  // by partition and payload
-    /// The payloads that a guessed record of the key may have, and how late in the history.
+    /// By record key: the payloads that its guessed records may have, each with the latest op
+    /// position at which it may have been appended.
     std::map<RecordKey, std::map<ValueId, std::uint32_t>> payloads_of_;
     std::map<RecordKey, Reach> required_;
 };

@@ -1,5 +1,5 @@
-// J15 for READ_BEFORE_SEND. The records of a counted message are a guess, so a read is early only
-// if consumers have read more copies of the payload than the sends until then explain.
+// READ_BEFORE_SEND for counted messages (J15). Their records are a guess, so a read is early only
+// if consumers have read more copies of the payload than the sends up to then explain.
 #include "reports/judge/judge_tables.h"
 
 #include <algorithm>
@@ -33,10 +33,10 @@ public:
 private:
     /// The copies of one payload in one partition, without those at acknowledged offsets.
     struct Copies {
-        std::map<std::uint32_t, std::uint64_t> later_sends;  // copies by invocation
+        std::map<std::uint32_t, std::uint64_t> later_sends;  // allowed copies, by invocation
         std::uint64_t explained = 0;
         std::set<std::int64_t> read;
-        Message* last_sent = nullptr;  // of the messages guessed for them
+        Message* last_sent = nullptr;  // the latest message assigned to these copies
     };
 
     [[nodiscard]] Copies* copies_of(KeyId key, ValueId value) {
@@ -49,7 +49,7 @@ private:
         return send == nullptr || send->invoked == none ? 0 : send->invoked;
     }
 
-    /// Whether one of its copies must be at the acknowledged offset.
+    /// Whether one copy of the message must be at its acknowledged offset.
     [[nodiscard]] static bool is_placed(const Message& message) {
         return message.acked != absent && (message.flags & message_flag::void_ack) == 0;
     }

@@ -36,7 +36,8 @@ KeyId smallest_sent_key(const Tables& tables, const Message& message) {
     return smallest;
 }
 
-/// Whether ops name just one record at this offset. Rules 7 and 8 report all other offsets.
+/// Whether exactly one value, and no control entry or corruption, was reported at this offset.
+/// Rules 7 and 8 report all other offsets.
 bool is_undisputed(const Tables& tables, const KeyTable& key, std::int64_t offset) {
     std::uint32_t const slot = tables.lower_slot(key, offset);
     const Sighting& only = tables.sightings[slot];
@@ -45,7 +46,7 @@ bool is_undisputed(const Tables& tables, const KeyTable& key, std::int64_t offse
 
 }  // namespace
 
-/// Rule 1: ACKED, missing (J12), and visible or not excused (J6).
+/// Rule 1: an ACKED message is missing (J12), and either was read before or has no excuse (J6).
 void lost_acked(const Tables& tables, Findings& findings) {
     findings.look(Code::lost_acked, tables.ordinary);
     for (const Message& message : tables.unusual) {
@@ -61,7 +62,7 @@ void lost_acked(const Tables& tables, Findings& findings) {
     }
 }
 
-/// Rule 2: not foreign and |V| > max (J4).
+/// Rule 2: a message that is not foreign was read at more offsets than its attempts explain (J4).
 void duplicate(const Tables& tables, Findings& findings) {
     findings.look(Code::duplicate, tables.ordinary);
     for (const Message& message : tables.unusual) {
@@ -81,7 +82,7 @@ void duplicate(const Tables& tables, Findings& findings) {
     }
 }
 
-/// Rule 3: FAILED and visible.
+/// Rule 3: a FAILED message was read.
 void aborted_read(const Tables& tables, Findings& findings) {
     for (const Message& message : tables.unusual) {
         if (!tables.is_failed(message)) {
@@ -94,7 +95,7 @@ void aborted_read(const Tables& tables, Findings& findings) {
     }
 }
 
-/// Rule 4: visible, sent to no key.
+/// Rule 4: a value was read that was not sent to any key.
 void phantom(const Tables& tables, Findings& findings) {
     findings.look(Code::phantom, tables.ordinary);
     for (const Message& message : tables.unusual) {
@@ -108,7 +109,7 @@ void phantom(const Tables& tables, Findings& findings) {
     }
 }
 
-/// Rule 5: visible here, sent only to other keys.
+/// Rule 5: a value was read from one key, but sent only to other keys.
 void wrong_partition(const Tables& tables, Findings& findings) {
     findings.look(Code::wrong_partition, tables.ordinary);
     for (const Message& message : tables.unusual) {
@@ -128,7 +129,7 @@ void wrong_partition(const Tables& tables, Findings& findings) {
     }
 }
 
-/// Rule 6: visible, not foreign, and a completed poll returned it before inv.
+/// Rule 6: a poll returned a message, which is not foreign, before its send was invoked.
 void read_before_send(const Tables& tables, Findings& findings) {
     if (!tables.history.config.realtime) {
         return;
@@ -145,8 +146,9 @@ void read_before_send(const Tables& tables, Findings& findings) {
     }
 }
 
-/// Rule 9: (a, v) in A, V not empty, a not in V; and a copy at a would have been read: max = 1, or
-/// the drain covers a, or readers have overtaken it.
+/// Rule 9: a message was read, but not at the offset that its ack names, and the ack is not void
+/// (J9). Applies only if a copy at that offset would have been seen: the message can have only one
+/// copy, or the drain covers the offset, or readers have overtaken it (J11).
 void ack_offset_mismatch(const Tables& tables, Findings& findings) {
     findings.look(Code::ack_offset_mismatch, tables.ordinary);
     for (const Message& message : tables.unusual) {
@@ -176,8 +178,9 @@ void ack_offset_mismatch(const Tables& tables, Findings& findings) {
     }
 }
 
-/// Rule 15: drained; a non-void poll observation (o, v), not foreign, o >= S, v not in the drain.
-/// Another copy of v makes up for it only if the log is compacted, or if another rule reports it.
+/// Rule 15: the drain lacks a record that a poll returned at or above the log start, unless the
+/// record is void (J7) or foreign (J8). Another copy of the value in the drain makes up for it only
+/// if the log is compacted, or if another rule reports the case.
 void read_then_lost(const Tables& tables, Findings& findings) {
     findings.look(Code::read_then_lost, tables.ordinary_drained);
     for (const Message& message : tables.unusual) {
@@ -213,7 +216,7 @@ void read_then_lost(const Tables& tables, Findings& findings) {
 
 namespace {
 
-/// Rule 22 for one batch: e(i) = b + i - i0 is the offset of member i if the batch is contiguous.
+/// Rule 22 for one batch. The first member that was read fixes the expected offsets of all others.
 void judge_batch(const Tables& tables, const Send& send, Findings& findings) {
     std::span const members{&tables.pairing.messages[send.first_message], send.message_count};
     auto const elsewhere = [&](const Message& member) { return member.key != members[0].key; };
@@ -279,8 +282,9 @@ bool sent_after_deletion(const Tables& tables, const Send& send, const KeyTable&
 
 }  // namespace
 
-/// Rule 23: ACKED with acks=all, and inv exists and is after a `deleted` of the key. Off for keys
-/// with a budget_exceeded, because a quorum that lost data may restore a topic.
+/// Rule 23: a message was ACKED with acks=all although its send was invoked after the key was
+/// deleted. Off for keys with a budget_exceeded, because a quorum that lost data may restore a
+/// topic.
 void acked_after_deletion(const Tables& tables, Findings& findings) {
     for (const Message& message : tables.unusual) {
         const KeyTable& key = tables.key_of(message);

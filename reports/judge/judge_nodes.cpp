@@ -12,11 +12,11 @@ namespace brokersim::reports {
 
 namespace {
 
-/// What one broker showed and stored of one key.
+/// The high watermark that one broker showed for one key, and its flushed log end.
 struct Held {
     std::uint32_t node;
-    const std::uint32_t* disk_losses;  // of the broker, so far
-    std::uint32_t shown_in_life = 0;   // number of disk losses before `shown`
+    const std::uint32_t* disk_losses;  // the broker's count of wiped or damaged disks
+    std::uint32_t shown_in_life = 0;   // value of *disk_losses when `shown` was set
     std::int64_t shown = absent;       // largest HW since the disk was last lost
     std::int64_t flushed = absent;
 };
@@ -76,7 +76,7 @@ private:
             held.shown = std::max(held.shown, fact.first);
         } else if (op.kind == OpKind::drain) {
             const History::StoredDrain& drain = history_.drain_of(op);
-            if (drain.source != DrainSource::oracle) {  // else no broker showed it
+            if (drain.source != DrainSource::oracle) {  // the oracle's watermark is no broker's
                 hw_regression(op.key, {position, position, drain.epoch, drain.hw});
             }
         } else if (op.kind == OpKind::crash &&
@@ -132,9 +132,8 @@ private:
         std::int64_t hw;
     };
 
-    /// Rule 17: a shown high watermark below the largest one that was shown before it (for a poll:
-    /// before its inv) in the same or an earlier epoch. Starts again after a budget_exceeded on the
-    /// key.
+    /// Rule 17: a high watermark is lower than one that was shown earlier (for a poll: before its
+    /// invocation) in the same or an earlier epoch. A budget_exceeded on the key resets the rule.
     void hw_regression(KeyId key, Shown shown) {
         Exposed& exposed = keys_[key].exposed;
         findings_.look(Code::hw_regression);
@@ -164,8 +163,8 @@ private:
         }
     }
 
-    /// Rule 19: ACKED with acks "all" and a known offset a, although from inv to the completion
-    /// fewer than required_acks brokers ever had a log end above a.
+    /// Rule 19: a message was ACKED with acks=all, although fewer than required_acks brokers had a
+    /// log end above its offset at any time between the invocation and the completion.
     void ack_before_durable(const History::Op& op) {
         for (const SendMop& mop : history_.sends(op)) {
             const BrokersOfKey& key = keys_[mop.key];

@@ -15,7 +15,8 @@ std::vector<Field> named(const Findings& findings, const Message& message) {
 
 }  // namespace
 
-/// Not foreign, 1 < |V| <= max.
+/// DUPLICATE_ALLOWED: a message that is not foreign has several copies, and its attempts explain
+/// them all.
 void duplicate_allowed(const Tables& tables, Findings& findings) {
     for (const Message& message : tables.unusual) {
         if (!marked(message, message_flag::visible) || marked(message, message_flag::foreign) ||
@@ -31,7 +32,7 @@ void duplicate_allowed(const Tables& tables, Findings& findings) {
     }
 }
 
-/// INDETERMINATE (also handed), and in the drain if the key is drained, else visible.
+/// RECOVERED: an INDETERMINATE message is in the drain or, if its key has no drain, was polled.
 void recovered(const Tables& tables, Findings& findings) {
     for (const Message& message : tables.unusual) {
         const Send* send = tables.send_of(message);
@@ -43,7 +44,8 @@ void recovered(const Tables& tables, Findings& findings) {
     }
 }
 
-/// Never read, and: ACKED, missing and excused; or handed to a drained key, and not removed.
+/// LOST_EXCUSED: a message was never read, and its loss is legal. Either it is ACKED, missing and
+/// excused; or it was sent with acks=0 to a drained key, and compaction did not remove it.
 void lost_excused(const Tables& tables, Findings& findings) {
     for (const Message& message : tables.unusual) {
         const Send* send = tables.send_of(message);
@@ -58,7 +60,7 @@ void lost_excused(const Tables& tables, Findings& findings) {
     }
 }
 
-/// ACKED, not missing, V empty, and no reader covered the place where it could be.
+/// UNSEEN: an ACKED message was never read, but no reader covered the offsets where it could be.
 void unseen(const Tables& tables, Findings& findings) {
     for (const Message& message : tables.unusual) {
         if (!tables.is_acked(message) ||
@@ -78,7 +80,7 @@ void unseen(const Tables& tables, Findings& findings) {
     }
 }
 
-/// ACKED, and compaction explains that the drain lacks it (J14).
+/// REMOVED: compaction explains that the drain lacks an ACKED message (J14).
 void removed(const Tables& tables, Findings& findings) {
     for (const Message& message : tables.unusual) {
         if (tables.is_acked(message) && marked(message, message_flag::removed)) {
@@ -87,7 +89,7 @@ void removed(const Tables& tables, Findings& findings) {
     }
 }
 
-/// No message was ACKED, and no poll or drain returned a record.
+/// VACUOUS: no message was ACKED, and no poll or drain returned a record.
 void vacuous(const Tables& tables, Findings& findings) {
     for (const Send& send : tables.pairing.sends) {
         if (send.status == Status::acked && send.message_count != 0) {

@@ -85,8 +85,8 @@ bool in_drain(const Tables& tables, std::uint32_t slot) {
 
 namespace {
 
-/// Reports the gaps of all drained keys with this code. A log that was put together from the disks
-/// lacks the entries of which no disk has an intact copy: what they held is judged as lost.
+/// Reports the gaps of all drained keys under `code`. Skips drains that the oracle assembled from
+/// the disks: they lack entries without an intact copy, and other rules report those as lost.
 void find_gaps(const Tables& tables, Findings& findings, Code code) {
     for (KeyId id = 0; id < tables.keys.size(); ++id) {
         const KeyTable& key = tables.keys[id];
@@ -116,8 +116,9 @@ void find_gaps(const Tables& tables, Findings& findings, Code code) {
 
 }  // namespace
 
-/// Rule 14: `contiguous`, not compacted, and drained: a maximal range in [S, H) for which the drain
-/// has nothing. GAP_ALLOWED if the recorder did not know the control entries.
+/// Rule 14: the drain has nothing for a range of offsets between its log start and high watermark,
+/// in a log that is `contiguous` and not compacted. gap_allowed() reports the range instead if the
+/// recorder did not know the control entries.
 void offset_gap(const Tables& tables, Findings& findings) {
     const Config& config = tables.history.config;
     if (config.contiguous && !config.compacted && config.unknown.control != Choice::yes) {
@@ -132,7 +133,7 @@ void gap_allowed(const Tables& tables, Findings& findings) {
     }
 }
 
-/// Rule 16: a polled record at or above the hw of its response, a drained one at or above H.
+/// Rule 16: a polled or drained record is at or above the high watermark of its response or drain.
 void read_above_hw(const Tables& tables, Findings& findings) {
     const History& history = tables.history;
     auto const check = [&](KeyId id, History::Range records, std::int64_t hw) {

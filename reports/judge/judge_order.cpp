@@ -46,9 +46,10 @@ void raise_by_poll(const Tables& tables, const CompletedPoll& poll, Floors& floo
 
 }  // namespace
 
-/// Rule 10: not FAILED, inv exists, low <= floor. floor: the largest offset of the key that was
-/// known before inv, from acks in A of messages that are not excused, or from polls. An excused
-/// record may have been lost, and a delayed attempt may have stored it at the same offset again.
+/// Rule 10: the lowest offset of a message that is not FAILED is at or below the floor of its key
+/// at the invocation. The floor is the largest offset known from polls and from acks of messages
+/// that are not excused. An excused record may have been lost, and a delayed attempt may have
+/// stored it at the same offset again.
 [[gnu::flatten]] void realtime_reorder(const Tables& tables, Findings& findings) {
     if (!tables.history.config.realtime) {
         return;
@@ -109,8 +110,9 @@ void raise_by_poll(const Tables& tables, const CompletedPoll& poll, Floors& floo
 
 namespace {
 
-/// Whether a consumer may move without a seek, in a history whose rebalances are unknown: not if
-/// it chooses its partitions itself; and if it records what a rebalance assigns, only after that.
+/// Tells whether a rebalance may have moved a consumer, in a history whose rebalances are unknown.
+/// A consumer that assigns its own partitions never moves. One that subscribes and records its
+/// assignments moves only after an assign or subscribe op.
 class Memberships {
 public:
     explicit Memberships(const Tables& tables) {
@@ -131,7 +133,7 @@ public:
             of_process_[process].assigned = position;
         }
     }
-    /// since: the op that set the consumer's position.
+    /// Whether a rebalance may have moved the consumer after `since`, the op that set its position.
     [[nodiscard]] bool may_move(ProcessId process, std::uint32_t since) const {
         if (of_process_.empty()) {
             return false;
@@ -174,7 +176,7 @@ public:
         }
     }
 
-    /// The fields of REWIND_ALLOWED, one each time.
+    /// The fields of each REWIND_ALLOWED note.
     std::vector<std::vector<Field>> rewinds;
     void on_membership(const History::Op& op, std::uint32_t position) {
         memberships_.on_assign(op.process, position);
@@ -185,7 +187,7 @@ public:
     }
 
 private:
-    /// Whether one may lie between two records that a consumer was given.
+    /// Whether a rebalance may have happened between two records that a consumer received.
     enum class Rebalance : std::uint8_t { impossible, possible };
     struct Moved {
         KeyId key;
@@ -223,8 +225,8 @@ private:
         moved.offset = previous;
     }
 
-    /// The position before the first record: if a rebalance may have sent the consumer back, the
-    /// one to which it did.
+    /// Returns the position to compare the part's first record with. If a rebalance may have
+    /// rewound the consumer, notes the rewind and returns the offset before that record.
     std::int64_t after_rewind(const History::Op& op, const History::StoredPart& part,
                               std::int64_t position, std::uint32_t since) {
         std::int64_t const first = tables_.history.records(part.records).front().offset;
@@ -236,7 +238,7 @@ private:
         return first - 1;
     }
 
-    /// Whether a consumer had to be given the record at a known offset.
+    /// Whether the slot holds a record that the consumer must not skip.
     [[nodiscard]] bool is_due(std::uint32_t slot, Rebalance rebalance) const {
         const Config& config = tables_.history.config;
         std::uint8_t flags = 0;
@@ -244,8 +246,8 @@ private:
              index = tables_.sightings[index].next_in_slot) {
             flags |= tables_.sightings[index].flags;
         }
-        // Compaction removes a record for one reader and not for an earlier one. In a rebalance,
-        // another consumer of the group may have read on.
+        // Compaction may remove a record between two reads. After a rebalance, another consumer of
+        // the group may have read the record.
         bool const stayed = !config.compacted || (flags & sighting::drained) != 0;
         bool const moved = rebalance == Rebalance::possible && (flags & sighting::polled) != 0;
         return tables_.known(slot) && stayed && !moved;
@@ -289,7 +291,8 @@ private:
              Findings::number("to", record.offset), Findings::numbers("skipped", skipped)});
     }
 
-    /// Long ranges use prefix sums, so that many readers that skip one large gap take linear time.
+    /// Whether a slot in [first, last) holds a known record. Long ranges use prefix sums, so that
+    /// many readers that skip one large gap take linear time.
     bool any_known(KeyId id, std::uint32_t first, std::uint32_t last) {
         constexpr std::uint32_t short_stretch = 32;
         if (last - first <= short_stretch) {
@@ -311,8 +314,8 @@ private:
         return before[last - key.first_slot] != before[first - key.first_slot];
     }
 
-    /// The position in that key within the current op; its offset is absent before the first
-    /// record.
+    /// The consumer's position in the key within the current op; its offset is absent before the
+    /// first record.
     Moved& moved_in_op(KeyId key) {
         auto const found = std::find_if(moved_.begin(), moved_.end(),
                                         [&](const Moved& moved) { return moved.key == key; });
@@ -341,16 +344,16 @@ private:
 
 }  // namespace
 
-/// Rule 12: o <= prev. prev: the previous record of the key in this op, else the position of the
-/// process, else `from` - 1. Rule 13: o > prev, there are known offsets between them, and no
-/// budget_exceeded on the key since the process took that position. Polls of type fail and info are
-/// checked but do not change the position.
+/// Rule 12: a polled offset is at or below the previous one. That is the previous record of the key
+/// in this op, else the consumer's position, else `from` - 1. Rule 13: known records lie between
+/// the two offsets, and the key had no budget_exceeded since the consumer took that position. Polls
+/// of type fail and info are checked but do not change the position.
 void poll_nonmonotonic_and_skip(const Tables& tables, Findings& findings) {
     PollWalk walk{tables, findings};
     walk_polls(tables, walk);
 }
 
-/// As rule 12, where an unknown rebalance may have sent the consumer back.
+/// REWIND_ALLOWED: a consumer went back as in rule 12, but an unrecorded rebalance may explain it.
 void rewind_allowed(const Tables& tables, Findings& findings) {
     if (tables.history.config.unknown.rebalances != Choice::yes) {
         return;

@@ -27,14 +27,15 @@ struct Entry {
     friend auto operator<=>(const Entry&, const Entry&) = default;
 };
 
-/// Collects neighbours that are in the wrong order, each pair once.
+/// Finds consecutive messages of a producer that the log has in the wrong order. Reports each pair
+/// once.
 class ProducerOrder {
 public:
     ProducerOrder(const Tables& tables, Findings& findings)
         : tables_{tables}, findings_{findings} {}
 
-    /// (a) idempotent sends with a sequence, per (key, pid or else process), by (epoch, sequence,
-    /// index in op).
+    /// Compares the messages of idempotent sends per key and producer (its pid, else its process),
+    /// in the order of epoch, sequence and index in the op.
     void by_sequence() {
         for (const Send& send : tables_.pairing.sends) {
             if (!send.idempotent || !send.has_sequence || send.status == Status::failed) {
@@ -63,7 +64,8 @@ public:
         }
     }
 
-    /// (b) one op and key, in order: idempotent, or one request in flight and ACKED.
+    /// Compares the messages of one send to one key. Their order is guaranteed if the producer is
+    /// idempotent, or if the send was ACKED with one request in flight.
     void within_ops() {
         bool const one_in_flight = tables_.history.config.max_in_flight == 1;
         for (const Send& send : tables_.pairing.sends) {
@@ -149,9 +151,9 @@ private:
 
 }  // namespace
 
-/// Rule 11: low(second) <= low(first) for neighbours among messages that are not FAILED and have a
-/// low. Except if attempts of the first explain another copy, which may have been before all
-/// records that were read and was removed with the records below the log start.
+/// Rule 11: of two consecutive messages of a producer, the later one has the lower or the same
+/// lowest offset (J10). Skips FAILED messages and those without a known offset. Also skips a pair
+/// if retries may have stored an earlier copy of the first message, which retention then removed.
 void producer_reorder(const Tables& tables, Findings& findings) {
     ProducerOrder order{tables, findings};
     order.by_sequence();

@@ -15,7 +15,8 @@ struct Dump {
     std::vector<ReplicaEntry> entries;  // ascending
 };
 
-/// Offsets of [from, to) at which the two dumps have different entries, or only one has an entry.
+/// The offsets, in the committed range of both dumps, at which their entries differ or one has
+/// none.
 std::vector<std::int64_t> differences(const Dump& left, const Dump& right) {
     std::int64_t const from = std::max(left.start, right.start);
     std::int64_t const to = std::min(left.hw, right.hw);

@@ -35,13 +35,13 @@ public:
     [[nodiscard]] Field value(std::string_view name, ValueId value) const {
         return {name, false, {datum(value)}};
     }
-    /// Keeps the given order.
+    /// A list field with the values in the given order.
     [[nodiscard]] Field values(std::string_view name, const std::vector<ValueId>& values) const;
-    /// Sorts ascending, null first.
+    /// A list field with the values in ascending order, null first.
     [[nodiscard]] Field sorted_values(std::string_view name,
                                       const std::vector<ValueId>& values) const;
     [[nodiscard]] Field process(ProcessId process) const;
-    /// null if absent.
+    /// A number field, which is null if the number is `absent`.
     [[nodiscard]] static Field number(std::string_view name, std::int64_t number);
     [[nodiscard]] static Field numbers(std::string_view name,
                                        const std::vector<std::int64_t>& numbers);
@@ -80,7 +80,7 @@ void poll_nonmonotonic_and_skip(const Tables& tables, Findings& findings);
 // judge_nodes.cpp, judge_replicas.cpp: what brokers showed and stored.
 /// Rules 17 to 21 share one walk over the ops.
 void broker_rules(const Tables& tables, Findings& findings);
-/// positions: of the replica ops of keys without a budget_exceeded.
+/// Rule 20. positions: the replica ops of the keys without a budget_exceeded.
 void replica_divergence(const History& history, std::span<const std::uint32_t> positions,
                         Findings& findings);
 

@@ -1,5 +1,5 @@
-// Pass 1 of the judge: pairs, extents and slots; then drains, polls and acks in this order, because
-// the drain may make a poll observation void, and both may make an ack void.
+// Builds the judge's tables: pairs sends, lays out the slots, then enters drains, polls and acks in
+// this order, because the drain may make a poll observation void, and both may make an ack void.
 #include "reports/judge/judge_tables.h"
 
 #include <algorithm>
@@ -385,7 +385,8 @@ bool Tables::is_void_after_budget(const KeyTable& key, const Message& message,
     }
 }
 
-/// One pass suffices: no step looks at what the steps did with other messages.
+/// Enters the acks and classifies all messages. One pass suffices, since no message's result
+/// depends on another's.
 [[gnu::flatten]] void Tables::see_messages() {
     std::uint32_t index = 0;
     for (Message& message : pairing.messages) {

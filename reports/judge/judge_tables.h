@@ -28,23 +28,25 @@ struct Sighting {
 namespace sighting {
 inline constexpr std::uint8_t polled = 1;  // by a non-void poll observation
 inline constexpr std::uint8_t drained = 2;
-inline constexpr std::uint8_t acked = 4;  // in A: the ack names the offset and is not void
-inline constexpr std::uint8_t observed = polled | drained;  // then it is in O and V
+inline constexpr std::uint8_t acked = 4;  // an ack that is not void names the offset (J9)
+inline constexpr std::uint8_t observed = polled | drained;  // read by a client (J8)
 inline constexpr std::uint8_t slot_control = 1;
 inline constexpr std::uint8_t slot_corrupt = 2;        // some reader listed it as corrupt
 inline constexpr std::uint8_t slot_drain_corrupt = 4;  // the drain listed it as corrupt
 }  // namespace sighting
 
 namespace message_flag {
-inline constexpr std::uint8_t excused = 1;       // J6
-inline constexpr std::uint8_t void_ack = 2;      // J9
+inline constexpr std::uint8_t excused = 1;  // its loss would be legal (J6)
+/// the ack is void: no read confirms an excused message (J9)
+inline constexpr std::uint8_t void_ack = 2;
 inline constexpr std::uint8_t visible = 4;       // J8
 inline constexpr std::uint8_t in_drain = 8;      // the drain has the value
-inline constexpr std::uint8_t below_start = 16;  // a < S, or an offset of V < S
-inline constexpr std::uint8_t missing = 32;      // J12; only for ACKED messages
-inline constexpr std::uint8_t read_early = 64;   // a completed poll returned it before inv
+inline constexpr std::uint8_t below_start = 16;  // acked or read below the drain's log start
+inline constexpr std::uint8_t missing = 32;      // ACKED, and readers should have seen it (J12)
+inline constexpr std::uint8_t read_early = 64;   // a poll returned it before its invocation
 inline constexpr std::uint8_t foreign = 128;     // J8
-inline constexpr std::uint16_t removed = 256;    // J14; only for messages that the drain lacks
+/// compaction may have removed it from the drain (J14)
+inline constexpr std::uint16_t removed = 256;
 }  // namespace message_flag
 
 /// The offsets that ops name in one key.
@@ -66,20 +68,20 @@ struct Extent {
     [[nodiscard]] bool is_dense() const { return width() <= 4 * count + 64; }
 };
 
-/// What is known about one key.
+/// The slots of one key, its drain, and the ops that may excuse its losses.
 struct KeyTable {
     std::int64_t base = 0;  // offset of the first slot, if dense
     std::uint32_t first_slot = 0;
     std::uint32_t slot_count = 0;
-    std::uint32_t sparse_first = none;  // index of its offsets if they are too sparse for an array
+    std::uint32_t sparse_first = none;  // start in Tables::sparse_; none if the key is dense
     std::uint32_t drain_op = none;
-    std::int64_t start = 0;             // S
-    std::int64_t hw = 0;                // H
+    std::int64_t start = 0;             // log start of the drain
+    std::int64_t hw = 0;                // high watermark of the drain
     std::uint32_t first_budget = none;  // positions of budget_exceeded covering this key
     std::uint32_t last_budget = none;
     std::uint32_t last_leader = none;
     std::uint32_t deleted = none;         // position of the first `deleted` op
-    std::int64_t ok_polled_max = absent;  // for J11: in non-void observations of ok polls
+    std::int64_t ok_polled_max = absent;  // highest non-void offset of ok polls (J11)
     bool named = false;                   // at least one op names this key
 
     [[nodiscard]] bool drained() const { return drain_op != none; }
@@ -98,7 +100,8 @@ class Tables {
 public:
     explicit Tables(const History& judged) : history{judged} {}
 
-    /// Pass 1. Returns an error if the history is malformed; the tables are then unusable.
+    /// Fills the tables. Returns an error if the history is malformed; the tables are then
+    /// unusable.
     [[nodiscard]] std::optional<Malformed> build();
 
     const History& history;
@@ -109,16 +112,17 @@ public:
     std::vector<std::uint32_t> assigns;  // positions of assign and subscribe ops
     std::vector<std::uint32_t> corrupt;  // slots listed as corrupt, each once
     std::int64_t ignored = 0;            // ops that no rule uses
-    std::uint64_t records_with_hw = 0;   // polled in a response that names its high watermark
+    std::uint64_t records_with_hw = 0;   // polled records whose response has a high watermark
     bool is_polled_above_hw = false;
 
-    /// Nearly every message is ordinary: ACKED with an offset, read there and nowhere else, in the
-    /// drain if its key has one, with no other flag but `excused`, not counted (J15), and of a key
-    /// that was not deleted. No rule about single messages can report it, so these rules count the
-    /// ordinary messages and visit only the others.
+    /// The messages that are not ordinary. An ordinary message is ACKED with an offset, was read
+    /// there and nowhere else, is in the drain if its key has one, has no other flag but `excused`,
+    /// is not counted (J15), and its key was not deleted. Nearly all are, and no rule about single
+    /// messages can report one, so these rules only count them. A rule that can report an ordinary
+    /// message must visit `pairing.messages`.
     std::vector<std::reference_wrapper<Message>> unusual;
     std::uint64_t ordinary = 0;
-    std::uint64_t ordinary_drained = 0;  // those of drained keys
+    std::uint64_t ordinary_drained = 0;  // ordinary messages of drained keys
 
     [[nodiscard]] const KeyTable& key_of(const Message& message) const { return keys[message.key]; }
     [[nodiscard]] const Send* send_of(const Message& message) const {
@@ -182,7 +186,7 @@ public:
             }
         }
     }
-    /// V of the message, ascending.
+    /// The offsets at which the message was read, ascending.
     [[nodiscard]] std::vector<std::int64_t> visible_offsets(const Message& message) const;
     /// The lowest offset among sightings with one of `flags`; absent if there is none.
     [[nodiscard]] std::int64_t min_offset(const Message& message, std::uint8_t flags) const {
@@ -192,7 +196,7 @@ public:
         });
         return least;
     }
-    /// J10: absent if the message was not read and no ack names an offset.
+    /// The lowest offset at which the message was read or acked (J10); absent if there is none.
     [[nodiscard]] std::int64_t low(const Message& message) const {
         return min_offset(message, sighting::observed | sighting::acked);
     }
@@ -208,11 +212,12 @@ public:
         return !history.config.retention && !history.config.compacted && key.first_budget == none &&
                key.ok_polled_max > offset && was_passed(key, offset);
     }
-    /// J4 for a message that was read: the copies that its attempts can explain.
+    /// The number of copies that the attempts of a message can explain (J4). Requires that it was
+    /// read.
     [[nodiscard]] std::uint32_t copies_allowed(const Message& message) const;
-    /// J7, for an observation of `message` at `offset`. A response may predate a budget_exceeded
-    /// that came while it was in flight, so what counts is the moment when both the poll and the
-    /// message had been sent.
+    /// Whether a poll's observation of `message` at `offset` is void (J7). A response may predate a
+    /// budget_exceeded that came while it was in flight, so what counts is the moment when both the
+    /// poll and the message had been sent.
     [[nodiscard]] bool is_void(const KeyTable& key, const CompletedPoll& poll,
                                const Message& message, std::int64_t offset) const {
         const Send* const send = send_of(message);
@@ -240,8 +245,8 @@ private:
     /// Whether the message was acked without an offset and never read, in a log whose start has
     /// moved.
     [[nodiscard]] bool is_unplaced(const Message& message) const;
-    /// J12 for these messages, as far as the records with neighbouring sequence numbers decide it
-    /// (judge_brackets.cpp).
+    /// Marks unplaced messages as missing (J12) or below the log start, where the offsets of
+    /// neighbouring sequence numbers decide it (judge_brackets.cpp).
     void place_unseen();
     // judge_unknown.cpp
     void find_last_sent();
@@ -270,8 +275,9 @@ private:
     std::vector<std::uint32_t> further_slots_;  // slot of sightings beyond the first ones
     std::uint32_t slot_total_ = 0;
     // Only for histories in which something is unknown (judge_unknown.cpp):
-    std::vector<std::uint32_t> last_sent_;  // by slot: the last invocation of any record below it
-    std::vector<std::vector<std::pair<std::int64_t, std::int64_t>>> passed_;  // by key, exclusive
+    std::vector<std::uint32_t> last_sent_;  // by slot: latest invocation among the records below it
+    /// by key: open ranges of offsets that consumers read past
+    std::vector<std::vector<std::pair<std::int64_t, std::int64_t>>> passed_;
     std::uint32_t last_crash_ = none;
     std::uint32_t last_leader_all_ = none;
     std::uint32_t first_budget_all_ = none;

@@ -1,5 +1,5 @@
-// What a history with missing knowledge changes: copies by uncounted retries, and consumers that a
-// rebalance or a seek moved.
+// Tables for histories with missing information: copies from unrecorded retries, and consumers that
+// a rebalance or a seek moved.
 #include "reports/judge/judge_tables.h"
 
 #include <algorithm>
@@ -95,7 +95,7 @@ void Tables::find_passed() {
 }
 
 bool Tables::was_passed(const KeyTable& key, std::int64_t offset) const {
-    // Of the ranges that begin before the offset, the last one has the farthest end of all of them.
+    // The ends are running maxima, so only the last range that begins before the offset matters.
     const auto& ranges = passed_[static_cast<std::size_t>(&key - keys.data())];
     auto const behind = std::lower_bound(ranges.begin(), ranges.end(), offset,
                                          [](const std::pair<std::int64_t, std::int64_t>& range,

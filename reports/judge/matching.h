@@ -13,9 +13,8 @@ public:
 
     SupplyId add_supply(std::uint64_t capacity);
 
-    /// Meets a further demand from one of these supplies, and moves earlier demands to others of
-    /// theirs if that makes room. Returns false if no matching meets it along with the earlier
-    /// ones.
+    /// Adds a demand that any of `choices` can meet, and reassigns earlier demands if that makes
+    /// room. Returns false if no matching meets it along with the earlier demands.
     bool add_demand(std::vector<SupplyId> choices);
 
 private:
@@ -24,7 +23,7 @@ private:
     struct Supply {
         std::uint64_t free = 0;
         std::set<DemandId> movable;  // the demands that it meets and that have another choice
-        bool is_visited = false;     // stays set after a failed search, since no later one can pass
+        bool is_visited = false;     // stays set after a failed search: the supply is a dead end
     };
 
     /// An edge of the search for an augmenting path: the demand would move to the supply.

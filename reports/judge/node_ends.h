@@ -1,6 +1,5 @@
-// NodeEnds: the log ends of the brokers of one key during a walk over the history, both the current
-// ones and those before they fell (rules 18 and 19). An end stays valid across crashes until a leo
-// op changes it.
+// NodeEnds: each broker's log end for one key during a walk over the history, and its ends before
+// truncations (rules 18 and 19). An end stays valid across crashes until a leo op changes it.
 #pragma once
 
 #include "reports/history/pairing.h"
@@ -16,7 +15,7 @@ public:
     void on_leo(std::uint32_t broker, std::int64_t end, std::uint32_t position) {
         Node& node = node_of(broker);
         if (node.end != absent && end < node.end) {
-            // An earlier fall from the same or a lower end can never matter again.
+            // An earlier truncation from the same or a lower end can never matter again.
             while (!node.falls.empty() && node.falls.back().from <= node.end) {
                 node.falls.pop_back();
             }

@@ -39,7 +39,7 @@ private:
     }
 
     std::array<Table, code_count> tables_;
-    std::unique_ptr<std::pmr::monotonic_buffer_resource> arena_;  // of the rows; made for the first
+    std::unique_ptr<std::pmr::monotonic_buffer_resource> arena_;  // holds the rows; made on demand
     std::string scratch_;
 };
 

@@ -119,7 +119,7 @@ private:
 
     void count_reads() {
         std::map<RunId, std::int64_t> runs;
-        // By value. The reads are sorted by key.
+        // For each value, the last key from which it was read. The reads are sorted by key.
         std::vector<KeyId> last_read_in(sent_.size(), no_key);
         for (const Read& read : reads_) {
             ++trust_.read;
@@ -166,7 +166,8 @@ private:
         }
     }
 
-    /// Not if all messages are of one run, and their ids tell their clients apart.
+    /// Whether two messages can have the same bare id. They cannot if all belong to one run and the
+    /// bare ids distinguish their clients.
     [[nodiscard]] bool may_share_bare_ids() const {
         std::optional<MessageName> first;
         for (ValueId value = 0; value < history_.names.value_count(); ++value) {
