@@ -1,14 +1,14 @@
-// Which payloads are one message: finds those that a program changed, and tells equal ones apart by
-// their offsets, or counts them.
+// Maps payloads to messages: detects payloads that the recorder altered, and distinguishes messages
+// with equal payloads by offset or, failing that, by count.
 //
-// The judge identifies a message by its value. Where a program sends "ping" fifty times, this file
-// gives the messages names of their own, "ping [3 of 50]", before they are judged:
-//   - A message whose acknowledged offset has that payload is that record.
-//   - Of the others, only their number is known. Each gets one of the remaining records, in order,
-//     and is marked as counted (History::count_only), so that no rule relies on which one.
-//   - What remains then are more records than messages: copies of those whose attempts explain
-//     them, or else of the next one in the log.
-// So n messages of which k are found are n - k losses, whichever they are.
+// The judge identifies a message by its value. If a producer sends "ping" fifty times, tell_apart()
+// gives each message a unique name, such as "ping [3 of 50]", before the judge runs:
+//   - A message gets the record at its acknowledged offset, if that record has its payload.
+//   - Messages without an acknowledged offset each get one of the remaining records, in order. They
+//     are marked as counted (History::count_only), so that no rule relies on this guess.
+//   - Surplus records count as duplicates of the messages whose retries explain them, or else of
+//     the next message in the log.
+// So if the log has only k records for n equal acknowledged messages, n - k of them count as lost.
 #pragma once
 
 #include "reports/history/history.h"
@@ -19,18 +19,18 @@
 namespace brokersim::reports {
 
 struct EqualPayloads {
-    std::size_t payloads = 0;  // that were sent more than once to one partition
-    std::size_t messages = 0;  // that have one of them
-    std::size_t counted = 0;   // of these: not told apart by an offset
-    bool as_written = false;   // no program changed them: alike ones are different messages
+    std::size_t payloads = 0;  // payloads sent more than once to one partition
+    std::size_t messages = 0;  // messages with such a payload
+    std::size_t counted = 0;   // those messages that no offset identifies
+    bool as_written = false;   // config `as_written`: skip the changed_payload() check
 };
 
-/// Finds a payload that was sent, but not read, and one that was read, but not sent, if a program
-/// has probably made one of the other: "007" and 7. A cluster does not do that. Returns both in
-/// words; empty: there are none.
+/// Detects a payload that the recorder probably altered, which a cluster does not do: "007" was
+/// sent but never read, and 7 was read but never sent. Returns a sentence that names both, or an
+/// empty string if there is no such pair.
 [[nodiscard]] std::string changed_payload(const History& history);
 
-/// Renames the messages with equal payloads. Takes time in proportion to the history.
+/// Gives unique names to messages with equal payloads. Linear in the size of the history.
 EqualPayloads tell_apart(History& history);
 
 }  // namespace brokersim::reports

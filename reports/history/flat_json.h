@@ -1,8 +1,8 @@
 // A JSON document as one flat array of values, for files with millions of short lines.
 //
 // The parser reuses its memory from line to line, and strings are views into the line. It accepts
-// the same texts as parse_json(), and leaves to it escapes, fractions and
-// error messages.
+// the same texts as parse_json(), and relies on that parser for escapes, fractions and error
+// messages.
 #pragma once
 
 #include <algorithm>
@@ -68,9 +68,9 @@ public:
 
     [[nodiscard]] bool is_null() const { return type_ == Type::null; }
     [[nodiscard]] bool is_boolean() const { return type_ == Type::boolean; }
-    /// Also true of 12.0, as languages without an integer type print it.
+    /// Also true for 12.0, which is how languages without an integer type print 12.
     [[nodiscard]] bool is_integer() const { return type_ == Type::integer; }
-    /// A number from 2^63 on that is_integer() does not cover, such as 1e19.
+    /// A number of at least 2^63 that is_integer() does not cover, such as 1e19.
     [[nodiscard]] bool is_huge() const { return type_ == Type::huge; }
     [[nodiscard]] bool is_string() const { return type_ == Type::string; }
     [[nodiscard]] bool is_array() const { return type_ == Type::array; }
@@ -139,7 +139,7 @@ public:
     [[nodiscard]] std::optional<std::string_view> duplicate_key() const { return duplicate_key_; }
 
 private:
-    // Each returns the position behind the text that it consumed; nullptr: a syntax error.
+    // Each returns the position after the text that it consumed, or nullptr on a syntax error.
     const char* parse_value(const char* at, JsonValue& value, unsigned depth);
     const char* parse_array(const char* at, unsigned depth);
     const char* parse_object(const char* at, unsigned depth);
@@ -154,7 +154,7 @@ private:
     std::vector<char> text_;
     std::deque<std::string> unescaped_;
     std::vector<JsonValue> values_;
-    std::size_t used_ = 0;  // of values_
+    std::size_t used_ = 0;  // number of elements of values_ in use
     std::optional<std::string_view> duplicate_key_;
 };
 

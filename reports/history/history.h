@@ -4,6 +4,10 @@
 // the order in which they happened. The judge reads nothing else. Keys, values and processes are
 // interned to dense 32-bit ids, so recording an op copies a few words and no strings. The file
 // format is brokersim-history/1, see history_json.h.
+//
+// As in Jepsen's Kafka test, an op is one event, a mop (micro-operation) is one message of a send
+// or one response of a poll, and a key is a partition. A drain is the final read of a key. J1 to
+// J15 are defined in reports/judge/judge.h.
 #pragma once
 
 #include "reports/history/names.h"
@@ -45,10 +49,10 @@ enum class OpKind : std::uint8_t {
     leo,
     replica,
     budget_exceeded,
-    deleted,       // of a key: its topic was deleted permanently
-    end,           // sampled end of a key: what a reader could have read; no rule uses it
+    deleted,       // the key's topic was deleted permanently
+    end,           // sampled end offset up to which a reader could read; no rule uses it
     ignored,       // any other observation of the simulator: counted only
-    failed_drain,  // of a key: the final read did not reach the end of the log
+    failed_drain,  // the final read of a key did not reach the end of the log
 };
 enum class Acks : std::uint8_t { zero, one, all, unset };
 enum class Choice : std::uint8_t { no, yes, unset };
@@ -56,18 +60,18 @@ enum class DurableEnd : std::uint8_t { flushed, leo };
 /// When the brokers count a record as stored: after a sync, or after the write.
 enum class DurabilityMode : std::uint8_t { fsync, write_cache, none };
 constexpr std::array<std::string_view, 3> durability_words = {"fsync", "write_cache", "none"};
-/// The reason of a budget_exceeded that is a power loss. It excuses losses only if records count as
-/// stored before they are synced, so never under `fsync`.
+/// The `reason` of a budget_exceeded op for a power loss. A power loss excuses lost records only if
+/// brokers count records as stored before syncing them, so never under `fsync`.
 constexpr std::string_view power_loss_reason = "power_loss";
 enum class Disk : std::uint8_t { kept, lost, wiped, damaged };
 /// vanished: the brokers say that the partition no longer exists, so the drain is empty.
 enum class DrainSource : std::uint8_t { client, oracle, vanished };
 
-/// What the recorder could not know (yes: unknown; unset counts as known). The judge accepts what
-/// it may explain, names it in a note, and reports what it cannot explain.
+/// Facts that the recorder could not observe (yes: unknown; unset counts as known). The judge
+/// reports a note instead of an anomaly if an unknown fact could explain the finding.
 struct Unknown {
-    Choice retries = Choice::unset;     // how often a client sent a message without `attempts`
-    Choice rebalances = Choice::unset;  // when a consumer was sent back to its committed offset
+    Choice retries = Choice::unset;     // the number of attempts of a send that lacks `attempts`
+    Choice rebalances = Choice::unset;  // when a consumer was rewound to its committed offset
     Choice control = Choice::unset;     // which offsets hold nothing that a client can read
 
     friend bool operator==(const Unknown&, const Unknown&) = default;
@@ -86,17 +90,17 @@ struct Config {
     DurabilityMode durability = DurabilityMode::fsync;
     std::int64_t network_dup = 0;
     bool retention = false;
-    std::int64_t reader_stops_at = 0;  // the reader had to stop after so many records; 0: never
-    bool compacted = false;            // of records with one key, the log keeps only the last
+    std::int64_t reader_stops_at = 0;  // the reader's record limit; 0: no limit
+    bool compacted = false;            // the log keeps only the last record per record key
     Unknown unknown;
-    /// Each leadership that may have passed to another broker ends with a leader op, so a crash
-    /// that keeps its disk excuses nothing by itself (J6).
+    /// The recorder writes a leader op whenever leadership may have moved to another broker, so a
+    /// crash that leaves the disk intact excuses no loss by itself (J6).
     bool leaders_recorded = false;
 
     friend bool operator==(const Config&, const Config&) = default;
 };
 
-/// Names for people; empty ones are not written.
+/// Descriptive labels of the run. The writer omits empty ones.
 struct Header {
     std::string name;
     std::string seed;
@@ -106,7 +110,7 @@ struct Header {
     friend bool operator==(const Header&, const Header&) = default;
 };
 
-/// One message of a send. offset: the acknowledged one, on `ok` only.
+/// One message of a send. `offset` is the acknowledged offset, set only in an `ok` op.
 struct SendMop {
     KeyId key;
     ValueId value;
@@ -120,7 +124,7 @@ struct SendMop {
 struct SendFields {
     std::int64_t pid = absent;
     std::int64_t epoch = absent;
-    std::int64_t sequence = absent;  // of the first record, not wrapped
+    std::int64_t sequence = absent;  // sequence of the first record, without wraparound
     std::uint32_t attempts = 0;      // produce requests made; 0: not given (counts as 1)
     std::uint32_t max_copies = 0;    // copies the fault model allows; 0: not given
     Acks acks = Acks::unset;
@@ -130,7 +134,7 @@ struct SendFields {
     friend bool operator==(const SendFields&, const SendFields&) = default;
 };
 
-/// The value of a record without payload, which deletes its key from a compacted topic.
+/// The value of a tombstone, which deletes its record key from a compacted topic.
 inline constexpr std::string_view deletion_value = "(deletion)";
 
 /// One record as a client or a drain read it.
@@ -149,7 +153,7 @@ struct PollPart {
     std::int64_t epoch = absent;  // leader epoch of the response
     std::span<const Record> records;
     std::span<const std::int64_t> corrupt;  // offsets whose checksum failed
-    std::uint32_t mop = 0;                  // number of the response within the op, ascending
+    std::uint32_t mop = 0;                  // index of the response within the op, ascending
 };
 
 /// An authoritative read of all of [start, hw) of one key, after clients and brokers are quiet.
@@ -193,7 +197,7 @@ public:
     struct Op {
         std::int64_t time;  // virtual ns, or absent
         ProcessId process;
-        KeyId key = no_key;       // of ops about one key
+        KeyId key = no_key;       // set if the op concerns a single key
         std::uint32_t first = 0;  // range of sends / poll parts / keys / nodes / replica entries
         std::uint32_t count = 0;
         std::uint32_t details = none;  // index of send fields, drain or fact
@@ -221,9 +225,9 @@ public:
         Range corrupt;
         DrainSource source;
     };
-    /// The numbers of an op of the simulator. leader: epoch. hw: first = hw, epoch. leo: first =
-    /// log end, second = durable end. replica: first = start, second = hw. end: first = start,
-    /// second = end, epoch = control entries between them. ignored, budget_exceeded,
+    /// The arguments of a simulator op, by op kind. leader: epoch. hw: first = hw, epoch. leo:
+    /// first = log end, second = durable end. replica: first = start, second = hw. end: first =
+    /// start, second = end, epoch = control entries between them. ignored, budget_exceeded,
     /// failed_drain: text = name, reason, error.
     struct Fact {
         std::int64_t first = absent;
@@ -237,7 +241,7 @@ public:
 
     static constexpr std::uint32_t none = std::numeric_limits<std::uint32_t>::max();
 
-    /// The `hw` or `leo` ops of one source in one history, for append_to().
+    /// Handle for append_to(): the `hw` or `leo` ops that one source records in one history.
     struct Series {
         std::uint32_t fact = none;
     };
@@ -253,13 +257,14 @@ public:
     void send_done(std::int64_t time, ProcessId process, OpType type, std::span<const SendMop> mops,
                    const SendFields& fields = {});
     void poll_invoke(std::int64_t time, ProcessId process);
-    /// No parts: a response without a result.
+    /// Empty `parts` records a response without a result.
     void poll_done(std::int64_t time, ProcessId process, OpType type,
                    std::span<const PollPart> parts);
     void assign(std::int64_t time, ProcessId process, OpType type, std::span<const KeyId> keys,
                 Choice seek = Choice::no, OpKind kind = OpKind::assign);
     void drain(std::int64_t time, const Drain& drain);
-    /// The history cannot pass, unless another attempt drains the key. error: may be empty.
+    /// Records a failed final read. The history cannot pass unless another attempt drains the key.
+    /// `error` may be empty.
     void failed_drain(std::int64_t time, KeyId key, std::string_view error);
 
     void crash(std::int64_t time, std::uint32_t node, Disk disk);
@@ -268,15 +273,16 @@ public:
     void leader(std::int64_t time, KeyId key, std::uint32_t node, std::int64_t epoch);
     void partition(std::int64_t time, std::span<const std::uint32_t> nodes);
     void heal(std::int64_t time, std::span<const std::uint32_t> nodes);
-    /// The broker showed this watermark (exclusive) to clients.
+    /// The broker exposed this high watermark (exclusive) to clients.
     void hw(std::int64_t time, KeyId key, std::uint32_t node, std::int64_t hw,
             std::int64_t epoch = absent);
     /// Log end and durable end (both exclusive) of a broker; one op per change, including
     /// decreases.
     void leo(std::int64_t time, KeyId key, std::uint32_t node, std::int64_t leo,
              std::int64_t flushed);
-    /// As hw() or leo(), in half the memory: while only their offsets grow, the ops of a series
-    /// share one fact and keep their distance from it in Op::first. Read them with offsets_of().
+    /// Like hw() or leo(), but delta-encoded in half the memory: while only their offsets grow, the
+    /// ops of a series share one Fact and store their delta from it in Op::first. Read them with
+    /// offsets_of().
     void append_to(Series& series, OpKind kind, std::int64_t time, KeyId key, const Fact& fact);
     void replica(std::int64_t time, const Replica& replica);
     /// From here on, acknowledged data may legally be lost. key: no_key means every key.
@@ -290,8 +296,8 @@ public:
     /// The topic of this key was deleted, and the client that requested it received success. A
     /// topic that is created later under the same name is another key.
     void deleted(std::int64_t time, KeyId key);
-    /// The end of a key, sampled when all was quiet: [start, end) has `control` control entries,
-    /// and the rest are records.
+    /// The end offset of a key, sampled while clients and brokers were idle: [start, end) has
+    /// `control` control entries, and the rest are records.
     void end(std::int64_t time, KeyId key, std::int64_t start, std::int64_t end,
              std::int64_t control = 0);
     /// Any other observation: stored and counted, but not judged.
@@ -322,7 +328,7 @@ public:
     [[nodiscard]] std::span<const std::uint32_t> listed(const Op& op) const;  // keys or nodes
     [[nodiscard]] const StoredDrain& drain_of(const Op& op) const { return drains_[op.details]; }
     [[nodiscard]] const Fact& fact_of(const Op& op) const { return facts_[op.details]; }
-    /// The fact of a `hw` or `leo` op, also of one in a series.
+    /// The Fact of a `hw` or `leo` op, with its delta applied if the op belongs to a series.
     [[nodiscard]] Fact offsets_of(const Op& op) const { return ahead_of(fact_of(op), op.first); }
     [[nodiscard]] std::span<const ReplicaEntry> entries(const Op& op) const;
     [[nodiscard]] std::span<const Record> records(Range range) const {
@@ -332,19 +338,19 @@ public:
         return std::span{offsets_}.subspan(range.first, range.count);
     }
 
-    /// The key of the record itself, which decides what compaction removes. For the latest send op;
-    /// mop: its number there.
+    /// Sets the Kafka record key, which compaction uses, for message number `mop` of the latest op,
+    /// which must be a send.
     void name_record_key(std::uint32_t mop, std::string_view record_key);
-    /// no_record_key if the op does not name it.
+    /// Returns no_record_key if the op has no record key for that message.
     [[nodiscard]] TextId record_key(const Op& op, std::uint32_t mop) const {
         std::size_t const place = std::size_t{op.first} + mop;
         return place < record_keys_.size() ? record_keys_[place] : no_record_key;
     }
     static constexpr TextId no_record_key = none;
 
-    /// For payloads that were sent more than once (equal_payloads.h): other names for the messages
-    /// of an op and for records. A value is counted if its place in the log is not known: then only
-    /// the number of copies is judged, not their order.
+    /// Mutators for renaming messages and records whose payload was sent more than once
+    /// (equal_payloads.h). A value is "counted" if its offset is unknown: the judge then checks
+    /// only the number of its copies, not their order.
     [[nodiscard]] std::span<SendMop> rename_sends(const Op& op);
     [[nodiscard]] std::span<Record> rename_records(Range range) {
         return std::span{records_}.subspan(range.first, range.count);
@@ -369,9 +375,9 @@ public:
     void clear_ops();
 
 private:
-    /// The sends of a producer mostly differ in their sequence only.
+    /// Delta-encoded SendFields: the sends of a producer mostly differ only in their sequence.
     struct StoredFields {
-        std::uint32_t base;  // in fields_
+        std::uint32_t base;  // index into fields_
         std::int32_t sequence_ahead;
     };
 
@@ -402,12 +408,12 @@ private:
     std::vector<StoredDrain> drains_;
     std::vector<Fact> facts_;
     std::vector<ReplicaEntry> entries_;
-    std::vector<TextId> record_keys_;  // by place in sends_; as long as the last one needs
+    std::vector<TextId> record_keys_;  // parallel to sends_; ends at the last record key
     std::vector<bool> counted_;        // by value
     std::vector<ValueId> payloads_;    // by value
-    // Ops share these instead of repeating them.
-    std::vector<std::uint32_t> latest_fields_;  // by process: of an invocation, of a completion
-    std::uint32_t empty_part_ = none;           // of polls without a result
+    // Indices of stored entries that later ops reuse.
+    std::vector<std::uint32_t> latest_fields_;  // two per process: last invocation, last completion
+    std::uint32_t empty_part_ = none;           // shared by all polls without a result
 };
 
 }  // namespace brokersim::reports

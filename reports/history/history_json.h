@@ -37,17 +37,18 @@ struct ReadError {
     friend bool operator==(const ReadError&, const ReadError&) = default;
 };
 
-/// Reads a whole history. file: its name in error texts. Unknown keys are ignored. All rules of the
-/// format are checked, so judge() does not call the result malformed. Never throws because of the
-/// content; any bytes give a history or an error.
+/// Reads a whole history. file: its name in error texts. Unknown keys are ignored. Validates every
+/// rule of the format, so judge() never rejects the result as malformed. Never throws because of
+/// the content; any bytes give a history or an error.
 [[nodiscard]] tl::expected<History, ReadError> read_history(std::istream& in,
                                                             std::string_view file);
-/// The same for a file whose end may be missing, as after a recorder was killed: what is there can
-/// be judged. cut: receives what is missing; empty: nothing. Also applies tie_loose_sends().
+/// Like the above, but accepts a truncated file, such as a killed recorder leaves, and returns the
+/// ops that it has. `cut` receives a description of the truncation, or is empty if there is none.
+/// Also applies tie_loose_sends().
 [[nodiscard]] tl::expected<History, ReadError> read_history(TextInput& in, std::string_view file,
                                                             std::string& cut);
 
-/// The same for a history whose payloads need not differ: equal ones are told apart or counted.
+/// Like the above, but also accepts repeated payloads, and renames them with tell_apart().
 [[nodiscard]] tl::expected<History, ReadError> read_any_history(TextInput& in,
                                                                 std::string_view file,
                                                                 EqualPayloads& equal,
@@ -57,7 +58,7 @@ struct ReadError {
 /// equal bytes, whatever ids their names have.
 void write_history(const History& history, std::ostream& out);
 [[nodiscard]] std::string history_text(const History& history);
-/// The same, but empty if it takes more than so many bytes.
+/// Like history_text(), but returns an empty string if the text exceeds `bytes_max`.
 [[nodiscard]] std::string history_text_within(const History& history, std::size_t bytes_max);
 
 }  // namespace brokersim::reports

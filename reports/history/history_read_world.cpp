@@ -1,4 +1,4 @@
-// Reads the ops about the cluster: crashes, leaders, watermarks, logs of replicas.
+// Parses the ops that describe the cluster: crashes, leader changes, watermarks and replica logs.
 #include "reports/history/history_reader.h"
 
 namespace brokersim::reports {

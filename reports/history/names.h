@@ -33,7 +33,7 @@ public:
     TextId intern(std::string_view text);
     /// `missing` if the text was never interned.
     [[nodiscard]] TextId find(std::string_view text) const;
-    /// Begins to load the slot of a text that will soon be interned.
+    /// Prefetches the hash slot of a text that will soon be interned.
     void prefetch(std::string_view text) const;
     /// The view stays valid until the next intern().
     [[nodiscard]] std::string_view text(TextId id) const {
@@ -44,13 +44,13 @@ public:
     }
 
 private:
-    /// With the hash, neither a collision nor growth touches the texts.
+    /// Caches the hash, so that probing past a collision and rehashing need not read the texts.
     struct Slot {
         TextId id = missing;
         std::uint32_t hash = 0;
     };
 
-    /// The slot that has the text, else the empty one where it belongs.
+    /// The index of the slot that holds the text, or of the empty slot where it would be inserted.
     [[nodiscard]] std::size_t place_of(std::string_view text, std::uint32_t hash) const;
     TextId add(std::string_view text, std::uint32_t hash, std::size_t place);
     void grow();
@@ -80,7 +80,7 @@ public:
     ProcessId process(std::int64_t number);
     ProcessId process(std::string_view text);
     TextId text(std::string_view text) { return texts_.intern(text); }
-    /// Lets the cache misses of several look-ups overlap: call it some values ahead.
+    /// Call this a few values before value(), so that the cache misses of the look-ups overlap.
     void prefetch_value(std::string_view text) const { value_texts_.prefetch(text); }
 
     /// The processes that are not clients.
@@ -153,7 +153,7 @@ private:
     Texts prefixes_;  // RUN/CLIENT/
     TextId last_prefix_ = Texts::missing;
     std::vector<std::uint32_t> lane_of_prefix_;
-    Texts far_;  // the bytes of lane and number, for numbers too sparse for `ids`
+    Texts far_;  // interns (lane, number) as bytes, for numbers too sparse for Lane::ids
     std::vector<ValueId> value_of_far_;
     std::vector<Process> processes_;
     std::vector<ProcessId> process_of_text_;          // by TextId

@@ -21,17 +21,17 @@ inline constexpr std::uint32_t none = History::none;
 /// copies_max of a send whose number of attempts is unknown.
 inline constexpr std::uint32_t unlimited = std::numeric_limits<std::uint32_t>::max();
 
-/// J3. With acks "0" an `ok` is INDETERMINATE (and handed).
+/// The outcome of a send (J3). With acks=0, an `ok` is INDETERMINATE and sets Send::handed.
 enum class Status : std::uint8_t { acked, failed, indeterminate };
 
-/// One send: its ops, and the fields from both.
+/// One send: its invocation and completion, and their merged fields.
 struct Send {
     std::uint32_t invoked = none;    // position of the invocation; none counts as before all ops
     std::uint32_t completed = none;  // position of the completion; none while open
     std::uint32_t first_message = 0;
     std::uint32_t message_count = 0;
     std::uint32_t attempts = 1;
-    std::uint32_t copies_max = 1;  // J4
+    std::uint32_t copies_max = 1;  // copies that the attempts can explain (J4)
     ProcessId process = 0;
     Status status = Status::indeterminate;
     Acks acks = Acks::all;
@@ -40,27 +40,27 @@ struct Send {
     bool batch : 1 = false;
     bool has_sequence : 1 = false;
 
-    /// The op whose mops and fields count: the completion, else the invocation.
+    /// The op whose mops and fields take precedence: the completion if any, else the invocation.
     [[nodiscard]] std::uint32_t last_op() const { return completed != none ? completed : invoked; }
 };
 
 /// A (key, value) that was sent by `send`, or only read (send is none). Messages of one send are
 /// adjacent.
 struct Message {
-    std::int64_t acked = absent;  // a (J3)
+    std::int64_t acked = absent;  // the acknowledged offset, if known (J3)
     KeyId key;
     ValueId value;
     std::uint32_t send = none;
     std::uint32_t next = none;       // next message with the same value
-    std::uint32_t sightings = none;  // first of the chain in Tables
-    std::uint16_t flags = 0;         // message_flag of Tables
+    std::uint32_t sightings = none;  // head of its linked list in Tables::sightings
+    std::uint16_t flags = 0;         // message_flag bits (judge_tables.h)
 };
 
 /// Sends and messages in the order of their first op.
 struct Pairing {
     std::vector<Send> sends;
     std::vector<Message> messages;
-    std::vector<std::uint32_t> message_of_value;  // head of the chain by value, or none
+    std::vector<std::uint32_t> message_of_value;  // by value: head of the `next` list, or none
 
     /// The index of the message with that key and value, or none.
     [[nodiscard]] std::uint32_t find(KeyId key, ValueId value) const {
@@ -74,7 +74,7 @@ struct Pairing {
     std::uint32_t add_unsent(KeyId key, ValueId value);
 };
 
-/// Why a history cannot be judged: two ops send one message. op: the later one.
+/// Why a history cannot be judged: two ops send one message. `op` is the later one.
 struct Malformed {
     std::uint32_t op;  // position
     std::string text;
@@ -83,8 +83,8 @@ struct Malformed {
 /// Fills `pairing`; returns an error if the history is malformed.
 [[nodiscard]] std::optional<Malformed> pair_sends(const History& history, Pairing& pairing);
 
-/// The error of pair_sends(), for a caller that needs no pairs. Much faster if each value is in one
-/// send only.
+/// Returns the error that pair_sends() would, without returning the pairs. Much faster if each
+/// value occurs in only one send.
 [[nodiscard]] std::optional<Malformed> find_double_send(const History& history);
 
 }  // namespace brokersim::reports

@@ -14,16 +14,16 @@ namespace brokersim::reports {
 /// One finding as a sentence that names the message, offset or broker.
 [[nodiscard]] std::string in_words(const Finding& finding);
 
-/// The report for people: the number of findings per code with the first ten as sentences, records
-/// of other runs grouped by run, what was read, whether the loss figure can be trusted, and the
-/// sums.
+/// The human-readable report: the number of findings per code with the first ten as sentences,
+/// records of other runs grouped by run, what was read, whether the loss figure can be trusted, and
+/// the sums.
 [[nodiscard]] std::string report_text(const Judgement& judgement, const Trust& trust);
 
 /// The part of the report about records read and lost.
 [[nodiscard]] std::string trust_text(const Judgement& judgement, const Trust& trust);
 
 /// The last lines on stderr: verdict, first finding, and the command that repeats the check.
-/// final_read: what it lacks (final_reads.h).
+/// `final_read` describes any gap in the final read (final_reads.h).
 [[nodiscard]] std::string closing_block(const Judgement& judgement, std::string_view path,
                                         std::size_t ops, std::string_view final_read = {});
 

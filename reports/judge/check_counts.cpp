@@ -9,7 +9,7 @@ namespace brokersim::reports {
 
 void add_checks(CheckCounts& sums, const CheckCounts& more) {
     for (std::size_t i = 0; i < more.size(); ++i) {
-        // The lists of one build have the same ids in the same order.
+        // Fast path: lists from the same build have the same ids in the same order.
         auto at = sums.begin() + static_cast<std::ptrdiff_t>(std::min(i, sums.size()));
         if (at == sums.end() || at->id != more[i].id) {
             at = std::find_if(sums.begin(), sums.end(),

@@ -1,4 +1,4 @@
-// How often each check was made, over one run or many. A check that was never made proves nothing.
+// Counts how often each check ran, over one run or many. A check that never ran proves nothing.
 #pragma once
 
 #include <cstdint>
@@ -16,11 +16,11 @@ struct CheckCount {
     friend bool operator==(const CheckCount&, const CheckCount&) = default;
 };
 
-/// In the order of the reports, including checks that were never made.
+/// Lists the checks in report order, including those that never ran.
 using CheckCounts = std::vector<CheckCount>;
 
 void add_checks(CheckCounts& sums, const CheckCounts& more);
-/// Ids of the checks that were never made.
+/// Ids of the checks that never ran.
 std::vector<std::string> never_made(const CheckCounts& counts);
 /// A title followed by words, wrapped over as many lines as needed.
 std::string word_list(const std::string& title, const std::vector<std::string>& words);

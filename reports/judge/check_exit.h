@@ -1,4 +1,4 @@
-// The exit codes of `brokersim check`, for histories and for lists.
+// The exit codes of `brokersim check`, for histories and for lists of sent and received messages.
 #pragma once
 
 #include "reports/judge/finding.h"
@@ -13,8 +13,8 @@ inline constexpr int exit_cannot_judge = 125;
 
 [[nodiscard]] int exit_code(Verdict verdict);
 
-/// The result of `check`; if it throws, 75 for a lack of memory and 70 for a bug, with a message
-/// about the file at `path` on standard error.
+/// Calls `check` and returns its exit code. If it throws, prints an error that names `path` to
+/// standard error and returns 75 (out of memory) or 70 (a bug).
 [[nodiscard]] int exit_code_of(const std::string& path, const std::function<int()>& check) noexcept;
 
 }  // namespace brokersim::reports

@@ -78,7 +78,7 @@ void append_finding(std::string& out, const Finding& finding) {
 }
 
 void write_list(std::ostream& out, const Judgement& judgement, std::span<const Code> codes) {
-    constexpr std::size_t flush_every = 4096;  // a stream may keep everything until its flush
+    constexpr std::size_t flush_every = 4096;  // a stream may buffer all output until flushed
     out << '[';
     std::string piece;
     std::size_t written = 0;

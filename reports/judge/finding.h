@@ -1,4 +1,4 @@
-// The result of the judge: findings with named fields, sums and a verdict. Needs no history.
+// The judge's result: findings with named fields, sums and a verdict. Does not depend on History.
 #pragma once
 
 #include "files/escape.h"
@@ -16,7 +16,7 @@
 
 namespace brokersim::reports {
 
-/// Anomalies in the order of their rules (1 to 23), then notes in the order of their table.
+/// Anomalies in the order of their rules (1 to 23), then notes; judge.h defines both.
 enum class Code : std::uint8_t {
     lost_acked,
     duplicate,
@@ -71,8 +71,8 @@ inline constexpr std::span<const Code> note_codes = std::span{all_codes}.subspan
 /// The name that reports and JSON use, such as LOST_ACKED.
 std::string_view code_name(Code code);
 
-/// A field's value: null, a number or a text. Order: null, numbers by size, texts by code point
-/// (which for UTF-8 is the order of bytes).
+/// A field's value: null, a number or a text. Sort order: null, numbers by value, texts by code
+/// point (which for UTF-8 is the order of bytes).
 struct Datum {
     enum class Kind : std::uint8_t { null, number, text };
     Kind kind = Kind::null;
@@ -148,8 +148,8 @@ extern const std::array<NamedSum, 25> sum_names;
 
 enum class Verdict : std::uint8_t { pass, fail, inconclusive };
 std::string_view verdict_name(Verdict verdict);
-/// Random draws may leave a run with nothing to prove. If that happens in more than one run in a
-/// hundred (with few runs, in any), the scenario or the harness is at fault.
+/// Whether more than 1% of the runs proved nothing (with fewer than 100 runs: any run). Random
+/// draws cause a few such runs; more than that indicates a flaw in the scenario or the harness.
 constexpr bool prove_too_little(std::uint64_t proved_nothing, std::uint64_t runs) {
     return proved_nothing * 100 > runs;
 }
@@ -165,8 +165,8 @@ struct Judgement {
     /// By anomaly code: how many messages, records, offsets, watermarks or dumps its rule checked.
     /// 0 means that the history had nothing to check, which proves nothing.
     std::array<std::uint64_t, anomaly_count> looked_at{};
-    /// Of judge_packed(): all findings, while `anomalies` and `notes` list only the first of each
-    /// code. nullptr: the lists are complete.
+    /// Set by judge_packed(): holds all findings, while `anomalies` and `notes` list only the first
+    /// of each code. If it is nullptr, those lists are complete.
     std::shared_ptr<const PackedFindings> packed{};
 
     /// The number of findings with that code; probes such as `judge.lost_excused` use it.
@@ -174,13 +174,14 @@ struct Judgement {
     /// Visits the first `most` findings with that code in order, packed or not.
     void for_each(Code code, const std::function<void(const Finding&)>& visit,
                   std::size_t most = SIZE_MAX) const;
-    /// Completes the lists, which takes about 500 bytes for each finding.
+    /// Expands `packed` into `anomalies` and `notes`, at about 500 bytes per finding.
     void unpack();
 };
 
-/// The object of `check --json`, on one line without a line end. Equal histories give equal bytes.
+/// The JSON object that `check --json` prints, on one line without a newline. Equal histories give
+/// equal bytes.
 std::string to_json(const Judgement& judgement);
-/// The same, written piece by piece.
+/// Like to_json(), but streams the text to `out`.
 void write_json(std::ostream& out, const Judgement& judgement);
 /// One finding as a JSON object.
 std::string to_json(const Finding& finding);

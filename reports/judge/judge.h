@@ -15,16 +15,16 @@
 //   J4  max = the number of copies that the attempts can explain: `max_copies` if given, else 1 for
 //       an idempotent send, else attempts x (1 + network_dup).
 //       If the attempts are unknown (`unknown` names retries), all copies are explained, except
-//       those of an ACKED message that stand behind a record that was sent after the ack.
+//       those of an ACKED message at a higher offset than a record that was sent after the ack.
 //   J5  A poll shows (offset, value) pairs. A drain is the authoritative read of a key, from its
 //       log start S to its high watermark H, after clients and brokers are quiet.
 //   J6  excused: an ACKED message whose loss is legal, because the fault budget of its key was
 //       exceeded after inv; or, with acks=1, because a broker crashed or the leader changed after
 //       inv. A power loss exceeds the budget only if the history declares a durability in which
-//       records count as stored before they are synced. With `leaders_recorded`, a crash that keeps
-//       its disk does not count. The loss of a visible message (J8) is never legal.
+//       records count as stored before they are synced. With `leaders_recorded`, a crash that
+//       leaves the disk intact does not count. The loss of a visible message (J8) is never legal.
 //   J7  void: a poll observation that may come from a log that was legally lost, because the budget
-//       was exceeded after the poll and the message were sent, and the drain does not confirm it.
+//       was exceeded after both the poll and the send began, and the drain does not confirm it.
 //       Void observations count only in rules 6, 12 and 16, and for the positions of rule 13.
 //   J8  V = the offsets at which a value was read; O = the values read at an offset. visible: V is
 //       not empty. foreign: a visible message to which rule 3, 4 or 5 applies.
@@ -33,22 +33,23 @@
 //   J10 An offset is known if O or A has a value for it, or if a reader reported it as corrupt.
 //       low: the lowest offset of a message in V or A.
 //   J11 overtaken: an offset that a reader has already read past, in a log that cannot have lost
-//       records legally (no retention, no compaction, no exceeded budget). A poll passes nothing
-//       below its `from`. If rebalances are unknown: one that a consumer was carried over, because
-//       it may have begun behind the others.
+//       records legally (no retention, no compaction, no exceeded budget). A poll overtakes no
+//       offset below its fetch offset `from`. If rebalances are unknown, a consumer may have
+//       started mid-log, so only an offset that it skipped between two records counts.
 //   J12 missing: an ACKED message that the drain lacks although it cannot be below the log start S;
 //       without a drain, one that was never read and whose offset was overtaken.
 //   J13 The position of a consumer in a key is the last offset that it received. An assign or
 //       subscribe without that key, or with a seek, clears it.
-//       If rebalances are unknown, one may have sent the consumer back before any poll; see
+//       If rebalances are unknown, a rebalance may have rewound the consumer before any poll; see
 //       Memberships in judge_order.cpp.
 //   J14 removed: a message of a compacted log that the drain lacks, below H, and that a later
-//       record may have replaced: one with the same `record_key`, or, where that is not recorded,
-//       any. That record must be in the drain, be a deletion, or have its answer after the
-//       drain. A deletion (a record without value) is also removed if the drain has no record of
-//       its key. Of several lost messages with one record key, all but the last count as removed.
-//   J15 counted: a message whose payload equals others, and whose records are a guess. Only the
-//       number of copies is judged: rules 6, 10, 11 and 22 leave it out.
+//       record may have replaced: one with the same `record_key`, or any record if record keys are
+//       not recorded. That record must be in the drain, be a deletion (a tombstone), or come from a
+//       send that completed after the drain. A deletion is also removed if the drain has no record
+//       with its record key. Of several lost messages with one record key, all but the last count
+//       as removed.
+//   J15 counted: a message that shares its payload with others, so that its records can only be
+//       guessed. The judge checks only the number of copies: rules 6, 10, 11 and 22 skip it.
 // Deleting a topic removes its records: they are not lost, and no client has to read them. A topic
 // that is created again is another key, where a record of the old topic is in the wrong partition.
 //
@@ -64,9 +65,9 @@
 //   7 CORRUPT_RECORD       a reader reported a wrong checksum at an offset.
 //   8 INCONSISTENT_OFFSET  reads and acks name two values, or a value and a control entry, for one
 //                          offset.
-//   9 ACK_OFFSET_MISMATCH  an ack names an offset at which the message is not.
+//   9 ACK_OFFSET_MISMATCH  an ack names an offset that does not hold the message.
 //  10 REALTIME_REORDER     a message is at or below an offset that was known before it was sent.
-//  11 PRODUCER_REORDER     messages of one producer are in another order than they were sent.
+//  11 PRODUCER_REORDER     the log holds messages of one producer out of send order.
 //  12 POLL_NONMONOTONIC    a consumer received an offset at or below its position.
 //  13 POLL_SKIP            a consumer skipped an offset that is known to hold a record.
 //  14 OFFSET_GAP           the log that a client drained has a gap.
@@ -88,11 +89,12 @@
 // Notes, which never fail a run: DUPLICATE_ALLOWED (extra copies that retries explain), RECOVERED
 // (an INDETERMINATE message was stored), LOST_EXCUSED (a legal loss), UNSEEN (acknowledged, but no
 // client read that far: INCONCLUSIVE), VACUOUS (nothing acknowledged, nothing read: INCONCLUSIVE).
-// Notes that name what unknown things explain: REMOVED (J14), REWIND_ALLOWED (J13), GAP_ALLOWED
-// (offsets that may hold control entries), RECEIVED_AGAIN (only of two lists: lists/verdict.h).
+// Notes for findings that unrecorded events may explain: REMOVED (J14), REWIND_ALLOWED (J13),
+// GAP_ALLOWED (offsets that may hold control entries), RECEIVED_AGAIN (only when comparing lists of
+// sent and received messages: reports/import/verdict.h).
 // A history without anomalies is also INCONCLUSIVE if a final read failed (final_reads.h).
 //
-// The exact condition of each anomaly is at its function. The judge is linear in ops and records.
+// The function of each rule documents its exact condition. The judge is linear in ops and records.
 // It builds Tables (judge_tables.h), then applies every rule to them.
 #pragma once
 
@@ -122,7 +124,7 @@ struct JudgeError {
 /// bytes, and the numbering of ids does not matter.
 [[nodiscard]] tl::expected<Judgement, JudgeError> judge(const History& history);
 
-/// The same with packed findings (Judgement::packed), for histories that may have millions.
+/// Like judge(), but packs the findings (Judgement::packed), for histories with millions of them.
 [[nodiscard]] tl::expected<Judgement, JudgeError> judge_packed(const History& history);
 
 }  // namespace brokersim::reports

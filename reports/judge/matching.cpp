@@ -1,4 +1,4 @@
-// Searches breadth first for an augmenting path from each new demand.
+// Bipartite matching: runs a breadth-first search for an augmenting path from each new demand.
 #include "reports/judge/matching.h"
 
 #include <algorithm>

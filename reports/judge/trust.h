@@ -1,8 +1,9 @@
-// Trust: whether a loss figure can be believed, and what a comparison of bare ids would report.
+// Assesses whether a count of lost messages is trustworthy, and computes what a naive comparison of
+// bare ids (ids without their run) would report.
 //
-// If a reader stops early, or a log has records of another run, "acked minus read" is a figure
-// about the reader, not about the broker. The incident behind this: 71 of 100 read, 62 missing,
-// which needs at least 33 ids that the run never sent.
+// If a reader stops early, or a log has records of another run, "acked minus read" measures the
+// reader, not the broker. In docs/design/incident.md, a test reported 71 of 100 messages read and
+// 62 missing, which is possible only if it read at least 33 ids that the run never sent.
 #pragma once
 
 #include "reports/history/history.h"
@@ -20,12 +21,12 @@ struct ForeignRun {
     std::int64_t records = 0;
 };
 
-/// What the incident's script would have printed; it compared bare ids as sets.
+/// The counts that the incident's test script would print; it compared bare ids as sets.
 struct BareIds {
-    std::int64_t sent = 0;        // distinct acked
-    std::int64_t received = 0;    // distinct read
+    std::int64_t sent = 0;        // distinct ids acknowledged
+    std::int64_t received = 0;    // distinct ids read
     std::int64_t missing = 0;     // sent minus received, as sets
-    std::int64_t duplicates = 0;  // records read minus distinct
+    std::int64_t duplicates = 0;  // records read minus distinct ids read
 };
 
 /// Counts of what was read, and the reasons not to believe a loss figure. There are no reasons if
@@ -33,15 +34,15 @@ struct BareIds {
 struct Trust {
     std::vector<std::string> reasons;      // in words, for "not trustworthy: ..."
     std::vector<ForeignRun> foreign_runs;  // most records first, then by name
-    std::int64_t read = 0;                 // distinct (offset, value) by polls or the drain
+    std::int64_t read = 0;                 // distinct (offset, value) pairs polled or drained
     std::int64_t sampled = absent;         // records up to the sampled ends; absent: not sampled
-    std::int64_t own = 0;                  // distinct messages of this history's sends
+    std::int64_t own = 0;                  // distinct messages read that this history sent
     std::int64_t extra_copies = 0;
     std::int64_t foreign = 0;  // records of other runs
     std::int64_t unknown = 0;  // other records that no client of this history sent
     std::int64_t corrupt = 0;
     BareIds bare;
-    std::string final_read;  // what it lacks, for the headline (final_reads.h); empty: nothing
+    std::string final_read;  // headline remark on a gap in the final read (final_reads.h), or empty
 
     [[nodiscard]] bool trustworthy() const { return reasons.empty(); }
 };
