@@ -45,7 +45,7 @@ std::string host_name() {
     return host;
 }
 
-/// The number of the next attempt: how many this folder has so far.
+/// The number of the shard's next attempt, which equals the count of its result files in `folder`.
 std::uint32_t next_attempt(const std::string& folder, const std::string& shard) {
     std::uint32_t attempts = 0;
     std::error_code error;
@@ -133,8 +133,8 @@ std::optional<std::string> begin_results(const PreparedCampaign& campaign, Resul
     return path;
 }
 
-/// Replays the pinned failures, and returns whether their results were written. A signal
-/// invalidates the replays, so the next attempt repeats them.
+/// Replays the pinned failures, and returns whether their results were written. Replays that a
+/// signal interrupts do not count, so the campaign repeats them when it is resumed.
 bool play_pins(const PreparedCampaign& campaign, ResultFile& results, const StopSignal& stop,
                DriverState& state) {
     std::vector<reports::PinResult> const pins =

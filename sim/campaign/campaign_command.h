@@ -13,7 +13,7 @@
 namespace brokersim {
 
 struct CampaignCommand {
-    std::vector<std::string> scenarios;  // empty: the library
+    std::vector<std::string> scenarios;  // empty: every scenario of the library
     std::optional<std::int64_t> budget_ns;
     std::optional<std::uint64_t> seeds;
     std::optional<std::uint64_t> seed;  // the campaign seed, from which all seeds derive

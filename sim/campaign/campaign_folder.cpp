@@ -25,7 +25,7 @@ namespace {
 
 namespace files = std::filesystem;
 
-/// The part and the attempt in the name of a result file: "shard-01-of-16", 2.
+/// The shard name and the attempt number in a result file's name, such as "shard-01-of-16" and 2.
 struct Attempt {
     std::string shard;
     std::uint32_t number = 0;
@@ -83,7 +83,7 @@ tl::expected<bool, std::string> create_manifest(const std::string& folder,
     bool const is_there = !linked && errno == EEXIST;
     std::error_code error;
     files::remove(beside, error);
-    if (!linked && !is_there) {  // a file system without links
+    if (!linked && !is_there) {  // the file system may lack hard links, so write directly
         written = write_file(path, reports::to_json(manifest));
     }
     return written ? tl::expected<bool, std::string>{!is_there} : tl::unexpected(written.error());

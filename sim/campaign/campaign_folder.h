@@ -26,7 +26,7 @@ tl::expected<reports::Manifest, ExitCode> read_manifest(const std::string& folde
 tl::expected<bool, std::string> create_manifest(const std::string& folder,
                                                 const reports::Manifest& manifest);
 
-/// The parts that have results in `folder`, counted from 0, ascending.
+/// The indexes (from 0, ascending) of the shards that have results in `folder`.
 std::vector<std::uint32_t> begun_shards(const std::string& folder);
 
 /// Whether a file of a campaign's folder holds the results of a shard; it may be compressed.
@@ -35,8 +35,9 @@ bool is_result_file(const std::string& name);
 /// Adds every result file of a folder. Returns false if one cannot be read.
 bool add_results(const std::string& folder, reports::Merge& merge);
 
-/// For each shard, the chunks that must have results even if its time ran out: those up to the last
-/// one that it began, and its first chunk once any shard has a result.
+/// For each shard, the chunks that must have results even if the shard ran out of time: all up to
+/// the last chunk that it began. Once any shard has a result, every shard's first chunk is
+/// required.
 std::vector<Reach> reach_of_shards(const reports::Merge& merge, const reports::Manifest& manifest);
 
 /// The chunks of the manifest's plan that the results lack.
@@ -48,8 +49,8 @@ std::vector<reports::Hole> holes_of(const reports::Merge& merge, const reports::
 std::vector<std::string> unended_shards(const reports::Merge& merge,
                                         const reports::Manifest& manifest, bool whole);
 
-/// One sentence for each shard that stopped before its time budget was used up. Only for campaigns
-/// without a seed count; in the others, such a shard shows as missing chunks.
+/// One message for each shard that stopped before its time budget was used up. Applies only to
+/// campaigns without a seed count; with a seed count, an early stop shows as missing chunks.
 std::vector<std::string> stopped_shards(const reports::Merge& merge,
                                         const reports::Manifest& manifest, bool whole);
 

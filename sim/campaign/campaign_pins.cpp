@@ -1,4 +1,4 @@
-// Finds the pins of a campaign from any directory.
+// Finds and replays a campaign's pinned failures, whatever the working directory is.
 #include "sim/campaign/campaign_pins.h"
 
 #include "sim/harness/regress.h"

@@ -13,7 +13,7 @@
 
 namespace brokersim {
 
-/// The pins of the manifest that have no result.
+/// The pinned failures that the manifest lists and that have no replay result yet.
 std::vector<std::string> unplayed_pins(const reports::Manifest& manifest,
                                        const reports::Merge& results);
 

@@ -27,7 +27,8 @@ namespace files = std::filesystem;
 // Seeds per planted bug. Most bugs are found sooner, and the first seed that shows one ends the
 // chunk.
 constexpr std::uint64_t canary_seeds_max = 50;
-// Probes under `sometimes` may need more seeds than the file itself runs.
+// The fewest seeds to run before a probe that a scenario lists under `sometimes` counts as never
+// reached. The scenario's own seed count may be too small for that verdict.
 constexpr std::uint64_t sometimes_after_min = 200;
 
 bool draws_anything(const Scenario& scenario) {
@@ -61,8 +62,8 @@ reports::CampaignScenario describe(const Scenario& scenario, const std::string& 
     return one;
 }
 
-/// The chunks that a scenario needs after its opening ones, for the seeds that its file asks for
-/// and for a verdict on `sometimes`.
+/// How many more chunks a scenario needs after its first ones, to reach the seed count of its file
+/// or to judge whether its `sometimes` probes are reached.
 std::uint64_t chunks_to_reserve(const reports::CampaignScenario& one) {
     if (one.drawn || one.is_canary()) {
         return 0;
@@ -116,15 +117,15 @@ bool plants(const reports::CampaignScenario& one) {
 /// one, or none if one is built already.
 std::vector<std::string> wanted_mutants(const std::vector<reports::CampaignScenario>& scenarios,
                                         bool all, const Shard& shard) {
-    // Building all takes minutes, and one that is found shows that the checks work.
+    // One planted bug, if found, shows that the checks work; building all takes minutes.
     constexpr std::size_t enough = 1;
     std::vector<std::string> names;
     bool has_current = false;
     for (const reports::CampaignScenario& one : scenarios) {
         if (plants(one)) {
             names.push_back(one.mutant);
-            // Other shards may have built other bugs, so the first shard needs a bug whose chunk it
-            // runs itself.
+            // Shard 0 counts a built bug only if it runs that bug's chunk itself, because the other
+            // shards may have built different bugs.
             bool const counts = shard.index > 0 || one.first_chunk % shard.count == 0;
             has_current = has_current || (counts && !current_mutant(one.mutant).empty());
         }

@@ -1,4 +1,4 @@
-// Two cursors over the chunks of a part: one for all, one that runs ahead for the swarms.
+// Walks a shard's chunks with two cursors: one visits all chunks, one only those of swarms.
 #include "sim/campaign/chunk_order.h"
 
 namespace brokersim {
@@ -17,7 +17,9 @@ std::optional<ChunkPlan> ChunkOrder::next() {
         chosen = seek(Among::swarms).value_or(*chosen);
     }
     reach_.add(*chosen);
-    charge(*chosen, 1);  // so that workers that start together alternate between the two kinds
+    // Charge 1 ns now, so that workers that start together alternate between swarms and other
+    // scenarios.
+    charge(*chosen, 1);
     return chosen;
 }
 

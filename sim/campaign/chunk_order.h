@@ -41,13 +41,12 @@ public:
 
     /// The next chunk to run; nothing once the plan is used up.
     [[nodiscard]] std::optional<ChunkPlan> next();
-    /// Adds the time that a worker spent on this chunk to the total of the swarms or of the other
-    /// scenarios.
+    /// Adds a worker's time on this chunk to one of two totals: swarm scenarios, or all others.
     void charge(const ChunkPlan& plan, std::int64_t spent_ns);
 
 private:
     enum class Among : std::uint8_t { all, swarms };
-    /// Advances the cursor of `among` to its first chunk that has not begun, and returns that
+    /// Moves the cursor that `among` selects to the next chunk that has not begun, and returns the
     /// chunk.
     [[nodiscard]] std::optional<ChunkPlan> seek(Among among);
 

@@ -15,7 +15,8 @@
 namespace brokersim {
 namespace {
 
-constexpr std::int64_t grace_ns = second_ns / 2;  // for running chunks after a signal
+/// How long running chunks may continue after a stop signal.
+constexpr std::int64_t grace_ns = second_ns / 2;
 constexpr std::uint32_t troubles_max = 2;  // failed attempts at one chunk before it is skipped
 
 /// Whether the scenario expects a violation of this rule.
@@ -161,8 +162,8 @@ void Driver::finish(Slot& slot) {
     Job const job = std::move(*slot.job);
     slot.job.reset();
     const reports::ChunkResult& chunk = slot.chunk;
-    // A run near the CPU limit may be cut off in only one of two tries, so such chunks are not
-    // compared.
+    // The determinism check skips a chunk in which the CPU limit cut off a run, because the same
+    // run may finish when it is repeated.
     bool const compares = chunk.cut_off == 0;
     if (job.first && !compares) {
         slot.process.stop();
@@ -186,7 +187,8 @@ void Driver::finish(Slot& slot) {
         }
         ++state_.rechecked;
         write(reports::to_json(recheck));
-        slot.process.stop();  // its environment differs, see WorkerOptions::Environment
+        // Do not reuse this worker: it was started with a perturbed environment for the comparison.
+        slot.process.stop();
         return;
     }
     bool const known = options_.done.contains(chunk.chunk);
@@ -194,7 +196,7 @@ void Driver::finish(Slot& slot) {
         again_.push_back(Job{job.plan, chunk, 0});
     }
     if (known) {
-        return;  // only the comparison was missing
+        return;  // an earlier attempt recorded this chunk; it ran again only to be compared
     }
     for (const reports::SeedResult& seed : slot.seeds) {
         write(reports::to_json(seed));
@@ -235,8 +237,8 @@ void Driver::on_worker_end(Slot& slot, const WorkerEnd& end) {
     seed.expected = expects(scenario, end.rule());
     slot.lost = true;
     take(slot, seed);
-    // The rest of the chunk is skipped in a comparison run, where the lost seed is already a
-    // difference, and after the first finding of a planted bug.
+    // Continue with the chunk's next seed, unless this is the determinism rerun (the crash or hang
+    // is already a difference) or the seed has just exposed the planted bug.
     bool const more = !slot.job->first && !seed.expected &&
                       slot.next_k < slot.job->plan.first_k + slot.job->plan.seeds;
     if (more) {

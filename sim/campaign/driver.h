@@ -37,14 +37,16 @@ struct DriverState {
     std::int64_t virtual_ns = 0;
     std::int64_t elapsed_ns = 0;
     std::int64_t last_new_ns = -1;  // when the last new signature was seen; -1: none
-    std::map<std::string, std::uint64_t> signatures;  // findings per signature, clean broker
-    std::map<std::string, std::uint64_t> planted;     // findings per signature, planted bugs
-    std::map<std::string, reports::PinResult> pins;   // by path
+    /// The number of findings per signature, in runs without a planted bug.
+    std::map<std::string, std::uint64_t> signatures;
+    std::map<std::string, std::uint64_t> planted;    // findings per signature, planted bugs
+    std::map<std::string, reports::PinResult> pins;  // by path
     std::set<std::uint32_t> probes;
     std::uint64_t rechecked = 0;
     std::uint64_t differences = 0;
     std::uint64_t troubles = 0;
-    std::optional<std::uint64_t> chunks_in_all;  // planned for this shard; none: no seed count
+    /// The number of chunks planned for this shard; none if the campaign has no seed count.
+    std::optional<std::uint64_t> chunks_in_all;
 };
 
 struct DriverOptions {
@@ -52,12 +54,15 @@ struct DriverOptions {
     std::int64_t budget_ns = 0;  // for this attempt; 0: no time limit
     std::int64_t seed_timeout_ns = 60'000'000'000;
     std::uint64_t memory_mib = default_worker_mib;
-    std::uint64_t failures_max = 0;     // stop after this many unexpected failures; 0: never
-    std::set<std::string> known;        // signatures that do not count towards failures_max
-    DriverState before;                 // the counters of earlier attempts
-    std::set<std::uint64_t> done;       // chunks that earlier attempts finished
-    std::set<std::uint64_t> rechecked;  // chunks that earlier attempts also ran twice
-    Reach reach;  // how far earlier attempts came; gaps in it run even after the time budget
+    std::uint64_t failures_max = 0;  // stop after this many unexpected failures; 0: never
+    std::set<std::string> known;     // signatures that do not count towards failures_max
+    DriverState before;              // the counters of earlier attempts
+    std::set<std::uint64_t> done;    // chunks that earlier attempts finished
+    /// The chunks whose determinism earlier attempts have checked by a second run.
+    std::set<std::uint64_t> rechecked;
+    /// The chunks that earlier attempts began. Unfinished ones run even if the time budget is used
+    /// up.
+    Reach reach;
     std::function<bool()> stop;  // polled a few times a second
 };
 
@@ -70,21 +75,23 @@ public:
     Driver& operator=(const Driver&) = delete;
     ~Driver();
 
-    /// Runs chunks until the plan, the budget or a stop ends it. tell: a progress callback, called
-    /// at least ten times a second.
+    /// Runs chunks until none is left, the time is up or a stop is requested. tell: a progress
+    /// callback, called at least ten times a second.
     DriverEnd run(const std::function<void(const DriverState&)>& tell);
     [[nodiscard]] const DriverState& state() const { return state_; }
 
 private:
     struct Job {
         ChunkPlan plan;
-        std::optional<reports::ChunkResult> first;  // set if the chunk runs again for comparison
+        /// The result of the chunk's first run; set only if this job reruns it to check
+        /// determinism.
+        std::optional<reports::ChunkResult> first;
         std::uint32_t troubles = 0;
     };
     struct Slot {
         WorkerProcess process;
         std::optional<Job> job;
-        std::uint64_t next_k = 0;  // the current or next seed
+        std::uint64_t next_k = 0;  // index of the current or next seed
         reports::ChunkResult chunk;
         std::vector<reports::SeedResult> seeds;  // to be written to the result file
         bool lost = false;  // a seed crashed or hung, so the chunk's hash cannot be compared
@@ -117,7 +124,7 @@ private:
     std::deque<Job> again_;  // chunks to repeat; they run before new chunks
     ChunkOrder order_;
     DriverState state_;
-    std::uint64_t new_failures_ = 0;  // in this attempt; known findings do not count
+    std::uint64_t new_failures_ = 0;  // failures in this attempt, without known findings
     bool disk_full_ = false;
     bool no_process_ = false;
     std::int64_t began_ns_ = 0;

@@ -9,8 +9,8 @@
 
 namespace brokersim {
 
-/// Sets `before`, `done`, `rechecked` and `reach` in `options` from this shard's results. spent_ns:
-/// the time that the earlier attempts took.
+/// Fills the fields of `options` that describe earlier attempts (`before`, `done`, `rechecked`,
+/// `reach`) from this shard's results. spent_ns: the time that those attempts took.
 void continue_after(const reports::Merge& merge, const reports::Manifest& manifest,
                     std::int64_t spent_ns, DriverOptions& options);
 

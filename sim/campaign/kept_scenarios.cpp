@@ -22,7 +22,7 @@ std::filesystem::path place_of(const std::string& folder, const std::filesystem:
     return std::filesystem::path{folder} / "scenarios" / whole.relative_path();
 }
 
-/// The files that the scenario at `path` names, other than its bases.
+/// The files that the scenario at `path` refers to, except the scenarios that it extends.
 std::vector<std::string> attachments_of(const std::string& path) {
     std::vector<std::string> paths;
     ParseOutcome const outcome = parse_scenario(path);
@@ -49,8 +49,8 @@ tl::expected<void, std::string> keep_scenarios(const std::string& folder,
             return tl::unexpected(scenario.path + ": it can no longer be read");
         }
         for (const SourceFile& file : source.files) {
-            // Bases are named by path in the copy, because a library name would resolve to the
-            // original.
+            // The copy refers to the scenarios that it extends by path, because a library name
+            // would resolve to the original file and not to its copy.
             if (!contents.contains(file.path)) {
                 contents.emplace(file.path, with_paths_of_bases(file));
             }

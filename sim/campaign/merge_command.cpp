@@ -41,8 +41,9 @@ bool is_same_scenario(CampaignScenario one, const CampaignScenario& other) {
     return one == other;
 }
 
-/// Whether `other` has each scenario of `one` at the same chunk, or leaves the chunk unused because
-/// the planted bug was not built.
+/// Whether every scenario of manifest `one` starts at the same chunk in manifest `other`. A
+/// scenario may be absent from `other` if its planted bug was not built there and its chunk is
+/// unused.
 bool has_place_for(const reports::Manifest& one, const reports::Manifest& other) {
     Numbered const theirs = numbered(other);
     SeedPlan const plan{other};
@@ -67,8 +68,8 @@ bool is_same_campaign(const reports::Manifest& one, const reports::Manifest& oth
            one.shards == other.shards && has_place_for(one, other) && has_place_for(other, one);
 }
 
-/// The scenarios of all parts. A planted bug counts as not built if the part that has its chunk
-/// lacks it, whatever other parts have built.
+/// The union of the scenarios of all shards. A planted bug counts as not built if the shard that
+/// must run its chunk has not built it, even if other shards have.
 class JointPlan {
 public:
     void add(const std::string& folder, const reports::Manifest& manifest) {
@@ -84,7 +85,8 @@ public:
         }
     }
 
-    /// Replaces the scenarios of one part's manifest.
+    /// Replaces the scenarios in `manifest` with those that the merged campaign must have results
+    /// for.
     void apply_to(reports::Manifest& manifest) const {
         std::uint64_t const selected = manifest.scenarios.size() + manifest.not_built;
         manifest.scenarios.clear();
@@ -98,8 +100,9 @@ public:
     }
 
 private:
-    /// Whether the merged campaign must have results of this scenario: a shard that owns one of its
-    /// chunks lists it, or has not reported.
+    /// Whether the merged campaign must have results of this scenario. It must if a shard that owns
+    /// one of the scenario's chunks lists the scenario in its manifest, or is absent from the
+    /// merge.
     [[nodiscard]] bool is_due(const CampaignScenario& one, std::uint32_t shards) const {
         for (std::uint64_t i = 0; i < opening_chunks(one); ++i) {
             auto const known = known_to_.find((one.first_chunk + i) % shards);

@@ -66,7 +66,7 @@ ExitCode take_known(const std::string& path, PreparedCampaign& campaign) {
     return ExitCode::ok;
 }
 
-/// Which part --resume continues: the one that is named, or the only one that has begun.
+/// Chooses the shard that --resume continues: the one the user named, or the only one that began.
 ExitCode choose_part(const CampaignCommand& command, PreparedCampaign& campaign) {
     reports::Manifest& manifest = campaign.manifest;
     const Shard& asked = command.shard;
@@ -93,7 +93,8 @@ ExitCode choose_part(const CampaignCommand& command, PreparedCampaign& campaign)
 /// Starts from the results of earlier attempts. All attempts together get total_ns; 0: no limit.
 ExitCode add_before(PreparedCampaign& campaign, std::int64_t total_ns) {
     campaign.spent_ns = time_spent_ns(campaign.folder, campaign.manifest);
-    constexpr std::int64_t no_time = 1;  // too short to begin a seed; 0 would mean no limit
+    // The smallest time budget: too short to begin a seed, but not 0, which means no limit.
+    constexpr std::int64_t no_time = 1;
     campaign.budget_ns = total_ns == 0 ? 0 : std::max(total_ns - campaign.spent_ns, no_time);
     campaign.is_used_up = campaign.budget_ns == no_time;
     campaign.is_begun = true;
@@ -169,8 +170,8 @@ std::string difference(const reports::Manifest& own, const reports::Manifest& th
                                                        : "";
 }
 
-/// Starts or restarts a shard in a folder that already has a manifest. The shard adopts the planted
-/// bugs of that manifest, since they depend on what its writer had built.
+/// Starts or restarts a shard in a folder that already has a manifest. The shard adopts that
+/// manifest's planted bugs, because the list depends on what the manifest's writer had built.
 ExitCode join(const CampaignCommand& command, PreparedCampaign& campaign) {
     auto theirs = read_manifest(campaign.folder);
     if (!theirs) {

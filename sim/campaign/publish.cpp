@@ -89,8 +89,8 @@ void write_bare_bundle(const std::string& folder, const reports::Manifest& manif
     }
 }
 
-/// Lets the commands that reproduce a finding name the campaign's copy of a scenario that has been
-/// edited or removed since, or whose path does not lead to it from this directory.
+/// Points the printed replay commands at the campaign's copy of a scenario if the original has been
+/// edited or removed, or cannot be found from the working directory.
 void name_kept_copies(const std::string& folder, reports::Summary& summary) {
     std::set<std::string> failed;
     for (const reports::SummaryFinding& finding : summary.findings) {
@@ -109,8 +109,8 @@ void name_kept_copies(const std::string& folder, reports::Summary& summary) {
     }
 }
 
-/// Whether this process writes the seed's bundle. In a sharded campaign, the shard that ran the
-/// seed does.
+/// Whether this process writes the seed's bundle. A shard writes bundles only for seeds that it
+/// ran.
 bool is_own(const reports::SeedResult& seed, const reports::Manifest& manifest, bool whole) {
     return whole || seed.k / reports::seeds_per_chunk % manifest.shards == manifest.shard;
 }
@@ -132,7 +132,7 @@ bool copy_bundle(const std::vector<std::string>& parts, const reports::SeedResul
         if (!error) {
             return true;
         }
-        // Its presence would mark the bundle as complete.
+        // The copy failed. Remove repro.json, which would mark the bundle as complete.
         files::remove(target / "repro.json", error);
         files::remove(target / "shrunk.json", error);  // a partial copy would never be replaced
     }
@@ -155,7 +155,7 @@ void replay_into_bundle(const files::path& folder, const std::string& kept_in,
                           path);
         return;
     }
-    // In another process, because the run may crash this one.
+    // Write the bundle in a child process, because the run may crash the process that plays it.
     std::string const executable =
         seed.mutant.empty() ? own_executable() : mutant_executable(seed.mutant);
     std::vector<std::string> words = {"bundle", kept,
@@ -163,7 +163,8 @@ void replay_into_bundle(const files::path& folder, const std::string& kept_in,
                                       "--seed", fmt::format("{:#x}", seed.seed),
                                       "--out",  (folder / reports::bundles_root(seed)).string()};
     if (!seed.mutant.empty()) {
-        words.emplace_back("--repro-only");  // repro.json is enough to replay it
+        // For a planted bug, write only repro.json, which is enough to replay the run.
+        words.emplace_back("--repro-only");
     }
     if (!executable.empty()) {
         run_executable(executable, words);
@@ -179,7 +180,7 @@ void set_foreign_aside(const files::path& bundle, const reports::Manifest& manif
     if (!repro) {
         return;
     }
-    // A bundle may also come from this build, since a merge writes the missing ones.
+    // Also accept a bundle from the running build, because a merge writes missing bundles itself.
     bool const has_own_run = repro->trace_hash == seed.trace_hash ||
                              repro->source == manifest.source ||
                              repro->source == source_id().source;
@@ -231,8 +232,8 @@ std::size_t write_bundles(const std::string& folder, const PublishOptions& optio
     return missing;
 }
 
-/// Shrinks the shortest seed of each new signature while there is time. Keeps results of earlier
-/// attempts.
+/// For each new signature, shrinks the shortest failing run while time remains. Keeps the shrunk
+/// scenarios of earlier attempts.
 void shrink_findings(const std::string& folder, reports::Summary& summary,
                      const PublishOptions& options) {
     std::int64_t const began = wall_clock_ns();
@@ -256,7 +257,8 @@ void shrink_findings(const std::string& folder, reports::Summary& summary,
                           "--json", "--budget", std::to_string(std::min(left_s, one_max_s))},
                          Streams::both, options.stop);
             if (options.is_stopped()) {
-                files::remove(shrunk);  // or the next attempt would take it for finished
+                // Shrinking was interrupted; a resumed campaign would take the file for finished.
+                files::remove(shrunk);
             }
         }
         finding.shrunk = files::exists(shrunk) ? bundle + "/shrunk.json" : "";
@@ -324,11 +326,13 @@ reports::Summary summary_of(const reports::Merge& merge, const reports::Manifest
             unplayed.size(), manifest.pins.size(), unplayed.front(),
             manifest.shards == 1 ? "" : " of part 1"));
     }
-    if (!options.whole) {  // the plan may give a part only canaries, or no chunk
+    // A single shard may rightly have no chunk, or only scenarios with planted bugs.
+    if (!options.whole) {
         summary.nothing_ran =
             summary.chunks == 0 &&
             SeedPlan{manifest}.chunks_of(manifest.shard, manifest.shards) != std::uint64_t{0};
-        summary.never_searched = false;  // only the merge of all shards can tell
+        // Only the merge of all shards can tell whether the campaign searched for new bugs.
+        summary.never_searched = false;
     }
     for (const reports::CampaignScenario& one : manifest.scenarios) {
         summary.scenario_files[one.hash] = split_child(one.path).path;
@@ -394,8 +398,8 @@ ExitCode publish(const std::string& folder, const reports::Merge& merge,
     if (is_merge) {
         pages.emplace_back(last_merge_file, last_merge_json(folder, options.merged));
     }
-    // The page is written last: if this process is killed, `report` must not find a merged page
-    // without the record of its inputs.
+    // report.html is written last, so that a kill cannot leave a merged report.html without
+    // last-merge.json, from which `report` learns the inputs.
     pages.emplace_back("report.html", reports::campaign_page(summary));
     std::string const wrong = write_reports(base, pages, merge);
     if (!is_merge && wrong.empty()) {

@@ -19,12 +19,13 @@ using Read = std::function<std::string(const char*)>;
 /// variable.
 struct Numbering {
     const char* index;
-    std::uint32_t first;   // value of the first index, if `first_in` is unset
-    const char* count;     // nullptr: it follows from `last`
-    const char* first_in;  // holds the first index, if arrays can begin anywhere
+    std::uint32_t first;  // value of the first index, if `first_in` is unset
+    const char* count;    // nullptr: it follows from `last`
+    /// The variable that holds the first index, if the scheduler lets job arrays begin anywhere.
+    const char* first_in;
     const char* last;
     const char* step;
-    /// If set, a task without --seed runs the whole campaign. For other schedulers, a shard without
+    /// If true, a task without --seed runs the whole campaign unsharded. If false, a task without
     /// --seed is a usage error.
     bool only_with_seed;
 };
@@ -119,7 +120,8 @@ std::optional<tl::expected<Shard, std::string>> numbered_by(const Numbering& one
     if (one.only_with_seed && !words.count && !words.has_seed && *count > 1) {
         return whole(one, *index, "--seed, the same for all parts,");
     }
-    if (*count == 1 && *index > 1) {  // a single task of a larger array, run again
+    // The scheduler reruns one task of a larger job array, whose size is therefore unknown.
+    if (*count == 1 && *index > 1) {
         return whole(one, *index, "--shard I/N");
     }
     return checked(Shard{(*index - first) / step, *count, one.index, ""});

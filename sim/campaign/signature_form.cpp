@@ -42,8 +42,8 @@ std::vector<std::string> rules() {
     return all;
 }
 
-/// The causes that a signature can name, including each step at which a message can be stuck. The
-/// short causes that single rules add are not listed.
+/// The words that can stand in the CAUSE part of a signature, including every `stuck.STEP`. Causes
+/// that belong to a single rule, such as `vote` in R9/vote, are not listed.
 std::vector<std::string> causes() {
     std::vector<std::string> all = {
         "never_written", "acked_unsynced", "acked_uncommitted", "truncated_after_commit",
@@ -92,8 +92,8 @@ std::string without_blanks_at_signs(const std::string& text) {
     return made;
 }
 
-/// The signature without what a copy may have added: quotes, invisible characters, the word in
-/// front of it and the remarks behind it. Only a single blank may be inside, as in "ack sent".
+/// The signature without what pasting may have added: quotes, invisible characters, a label before
+/// it and remarks after it. Only a single blank may be inside, as in "ack sent".
 std::string bare(std::string_view text) {
     std::string made;
     for (std::size_t at = 0; at < text.size();) {
@@ -116,7 +116,7 @@ std::string bare(std::string_view text) {
 
 /// The parts of NAME:RULE/CAUSE/FAULT in their usual letter case.
 struct SignatureParts {
-    std::string name;  // with its colon; empty: no planted bug
+    std::string name;  // the planted bug's name and a colon; empty: no planted bug
     std::string rule;
     std::string cause;
     std::string fault;

@@ -64,7 +64,9 @@ reports::SeedResult result_of(const Scenario& scenario, std::uint64_t k, const R
         bool const at_once =
             !run.violations.empty() && run.violations.front().id == run.violated.front();
         seed.found_ns = at_once ? run.violations.front().time.nanoseconds() : run.virtual_ns;
-        if (at_once && seed.signature.empty()) {  // a measured run gets no diagnosis
+        // Runs that measure a mutant skip the diagnosis, so build their signature from the
+        // violation.
+        if (at_once && seed.signature.empty()) {
             const Violation& first = run.violations.front();
             seed.signature = reports::unseen_signature(seed.mutant, first.id, first.detail);
         }

@@ -22,7 +22,7 @@
 namespace brokersim {
 
 struct WorkerCommand {
-    std::uint64_t memory_mib = default_worker_mib;  // of address space; 0: no limit
+    std::uint64_t memory_mib = default_worker_mib;  // address space limit; 0: none
 };
 /// Runs until its input ends. Exit code 75 if out of memory.
 ExitCode worker_command(const WorkerCommand& command);

@@ -21,8 +21,9 @@ brokersim::SlabArena<std::size_t{16} * mib> arena;
 static_assert(std::is_trivial_v<decltype(arena)>);
 
 #ifdef __GLIBC__
-/// By default glibc returns the heap of a small run to the kernel, and the next seed faults it in
-/// again. After a long run it also puts large arrays into the heap, where they leave holes.
+/// Tunes glibc's malloc for many runs in one process. By default it returns a small run's heap to
+/// the kernel, so the next seed page-faults it in again; and after a long run it serves large
+/// arrays from the heap, which fragments it.
 [[gnu::constructor]] void keep_heap_between_runs() {
     ::mallopt(M_TRIM_THRESHOLD, 32 * mib);
     ::mallopt(M_MMAP_THRESHOLD, 4 * mib);

@@ -1,4 +1,4 @@
-// Counts the branches by the rule that they break first.
+// Reruns a run with new random choices, and counts the reruns by the first rule that they break.
 #include "sim/command/branches.h"
 
 #include "files/escape.h"

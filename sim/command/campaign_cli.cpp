@@ -121,7 +121,8 @@ struct CampaignWords {
         regress_app.add_option("--pin", regress.pin, "add this bundle to the pinned failures");
         regress_app.add_option("--pins", regress.folder, "folder of the pinned failures")
             ->check(is_folder_name());
-        // Hidden: the campaign starts its child processes with these.
+        // Hide these subcommands from --help: only the campaign uses them, to start child
+        // processes.
         worker_app.group("");
         worker_app.add_option("--memory", worker.memory_mib);
         bundle_app.group("");

@@ -159,8 +159,8 @@ std::string fish_script(const std::vector<Command>& commands) {
 end
 )";
     for (const Command& command : commands) {
-        // A command of two words needs both on the line. One with subcommands offers them only
-        // until one of them is on the line.
+        // Build the fish condition for this command: all of its words must have been typed. Its
+        // subcommands are offered only until one of them has been typed.
         std::string seen = command.path.empty() ? "__fish_use_subcommand" : "";
         std::size_t at = 0;
         while (at < command.path.size()) {

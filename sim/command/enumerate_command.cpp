@@ -159,7 +159,8 @@ ExitCode enumerate_scenario(const EnumerateCommand& command, const Scenario& sce
         return enumerate_cluster(command, scenario, path, watch);
     }
     try {
-        watch.on_event(0, {}, {});  // the broker may hang without a crash, too
+        // Start the watchdog now: the broker may already hang while the crash-free run is recorded.
+        watch.on_event(0, {}, {});
         tl::expected<LogRecording, std::string> recording =
             enumeration::record_log(draw_run(scenario, command.seed));
         watch.on_end();

@@ -201,8 +201,8 @@ ExitCode FindingCli::run(const std::vector<std::string>& arguments) const {
     if (isatty(STDERR_FILENO) != 0) {
         std::fputs("\x1b[H\x1b[2J", stderr);  // clear the screen for each build
     }
-    // An executable with a planted bug gets --watched and replays once. This process does the
-    // waiting, and rebuilds that executable.
+    // If the replay is handed to an executable with a planted bug, --watched makes that executable
+    // replay only once. This process waits for the next build, and rebuilds it.
     std::vector<std::string> once = arguments;
     std::ranges::replace(once, std::string{"--watch"}, std::string{"--watched"});
     ExitCode const code = replay_command(replay, once);

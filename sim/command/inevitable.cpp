@@ -80,8 +80,8 @@ std::string deciding_lines(const Subject& subject, const reports::FutureCurve& c
     return sink.lines.empty() ? faults_between(subject, before, after) : sink.lines;
 }
 
-/// Whether this finding needs the brokers' log end offsets in the history. A future that changes
-/// the voters records none, not even for its past.
+/// Whether the judge needs the brokers' log end offsets to detect this anomaly. A rerun that
+/// changes the set of voters records no such offsets at all.
 bool needs_log_ends(reports::Code code) {
     return code == reports::Code::hw_ahead || code == reports::Code::ack_before_durable ||
            code == reports::Code::committed_truncated;
@@ -105,15 +105,16 @@ reports::FutureCurve find_decision(const Subject& subject, const RunResult& resu
     options.runs = runs;
     options.last = result.diagnosis.event > 0 ? result.diagnosis.event : result.events;
     options.plan = subject.recorded_plan();
-    // If clients suffered damage, a future fails when it shows that damage: an invariant may break
-    // long before.
+    // If the clients saw an anomaly, a rerun counts as failed only if it shows the same anomaly,
+    // because an invariant may break long before the damage is certain.
     const std::vector<reports::Finding>& anomalies = result.judgement.anomalies;
     bool const counts_damage = !anomalies.empty() && !needs_log_ends(anomalies.front().code);
     options.fails = [&](const RunResult& future) {
         return counts_damage ? future.judgement.count(anomalies.front().code) > 0
                              : future.violates(result.violated.front());
     };
-    // A future that hangs is only left out, so it need not get the whole limit of the scenario.
+    // A rerun that hangs is just left out of the count, so its time limit can be shorter than the
+    // scenario's.
     constexpr std::int64_t ns_per_event_max = 20'000;
     std::int64_t const limit_ns =
         std::min(subject.scenario.run.wall_limit.nanoseconds(),

@@ -155,7 +155,7 @@ private:
 std::string debugger_text(const Subject& subject, std::uint64_t event) {
     std::string const replay = fmt::format("replay {} --seed {} --break-at ",
                                            shell_quoted(subject.name), seed_text(subject.seed));
-    std::string format;  // for the command eval of gdb
+    std::string format;  // the replay command, escaped as a format string for gdb's `eval`
     for (char const c : replay) {
         format += c == '%' ? "%" : c == '"' || c == '\\' ? "\\" : "";
         format += c;
@@ -248,7 +248,7 @@ void number_events(const Subject& subject, ReplayCommand& command) {
     command.until = parse_event(words.until, fail);
     command.break_at = parse_event(words.break_at, fail);
     if (command.break_at == 0U) {
-        command.break_at = 1;  // the first event; FAIL-200 may lie before it
+        command.break_at = 1;  // events count from 1, and FAIL-200 may resolve to 0
     }
     command.branch_at = parse_event(words.branch_at, fail);
 }
@@ -258,8 +258,8 @@ EventWindow events_up_to(std::uint64_t last) {
     return {last - std::min(last, usual), last};
 }
 
-/// The events to print, if the command needs the run only up to some event. The rest is then not
-/// played, because the run may hang there.
+/// The events to print if the command needs only the start of the run; nothing if it needs the
+/// whole run. The replay then skips the later events, because the run may hang in them.
 std::optional<EventWindow> part_asked(const ReplayCommand& command, const Filter& filter) {
     bool const needs_all = filter.node != 0 || !filter.message.empty() ||
                            command.log == LogKind::brief ||

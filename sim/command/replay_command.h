@@ -37,11 +37,13 @@ struct ReplayCommand {
     /// Repeats the run `branches` times with another order of events and other latencies after
     /// this event.
     std::optional<std::uint64_t> branch_at;
-    /// --seeds; none: the default of --branch-at or --inevitable.
+    /// The number of reruns, from --seeds; none: the default of --branch-at or --inevitable.
     std::optional<std::uint64_t> branches;
-    bool watch = false;       // --watch: print a result that fits on one screen
-    bool inevitable = false;  // replay_inevitable(), with `branches` futures for each event
-    bool bisect = false;      // exit 0: gone, 1: same signature, 125: anything else
+    bool watch = false;  // --watch: print a result that fits on one screen
+    /// --inevitable: find the event that makes the failure certain, with `branches` reruns per
+    /// event.
+    bool inevitable = false;
+    bool bisect = false;  // exit 0: gone, 1: same signature, 125: anything else
 };
 ExitCode replay_command(const ReplayCommand& command, const std::vector<std::string>& arguments);
 

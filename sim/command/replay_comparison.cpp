@@ -25,7 +25,7 @@ std::string side(std::string_view who, const std::vector<reports::EventMark>& ma
                        mark.state);
 }
 
-/// The first event at which the marks differ; 0: no difference.
+/// The first event at which two runs differ in state hash, time or kind; 0: no difference.
 std::uint64_t first_difference(const std::vector<reports::EventMark>& a,
                                const std::vector<reports::EventMark>& b) {
     std::size_t const both = std::min(a.size(), b.size());

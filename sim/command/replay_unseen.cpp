@@ -44,8 +44,8 @@ ExitCode compare_ends(const Subject& subject, reports::SeedResult now,
         }
         return same || !command.bisect ? ExitCode::finding : ExitCode::cannot_judge;
     }
-    // A crash must repeat with the same source; a hang need not, as CPU time depends on the
-    // machine.
+    // A recorded crash must recur if the sources are the same. A recorded hang need not, because
+    // CPU time depends on the machine.
     if (subject.has_crashed() && then.source == source_id().source) {
         say(
             fmt::format("not deterministic: same source, same seed, recorded: {}; now the run "

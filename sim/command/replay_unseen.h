@@ -6,7 +6,8 @@
 
 namespace brokersim {
 
-/// Replays the bundle of such a run in a process of its own, and compares how it ends.
+/// Replays the bundle of a run that hung or crashed in a child process, and checks whether the
+/// replay ends in the same way.
 ExitCode replay_unseen(const Subject& subject, const ReplayCommand& command);
 
 /// Reports a replay that the watchdog has ended, and compares it with the bundle, if there is one.

@@ -72,8 +72,8 @@ std::string suspects_of(const Subject& subject) {
     return read ? read->text : "";
 }
 
-/// Keeps the page of the recorded run, which this build cannot draw again. Returns false and prints
-/// the reason if that fails.
+/// Renames an existing page to report.recorded.html, because this build does not reproduce the run
+/// that it shows. Returns false and prints the reason if the rename fails.
 bool keep_recorded_page(const files::path& page) {
     files::path const kept = page.parent_path() / "report.recorded.html";
     std::error_code error;
@@ -99,7 +99,7 @@ ExitCode report_run(const Subject& subject, const ReportCommand& command) {
     std::string out = command.out;
     if (subject.folder.empty()) {
         std::string usual = fmt::format("{}-{:x}.html", subject.scenario.name, subject.seed);
-        // The name of a matrix child may hold a rate, such as 100/s.
+        // A scenario generated from a matrix may have a slash in its name, as in the rate 100/s.
         std::ranges::replace(usual, '/', '-');
         out = out.empty() ? usual : out;
     } else if (out.empty()) {

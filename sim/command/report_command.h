@@ -16,7 +16,7 @@ struct ReportCommand {
     std::string subject;                   // a bundle, the folder of a campaign, or a scenario
     std::optional<std::uint64_t> seed;     // required if the subject is a scenario
     bool inevitable = false;               // add the failure-rate curve of `replay --inevitable`
-    std::optional<std::uint64_t> futures;  // runs for each point of that curve
+    std::optional<std::uint64_t> futures;  // reruns per point of the failure-rate curve
     std::string out;  // empty: report.html in the folder, or a file in the current one
 };
 

@@ -83,7 +83,7 @@ std::string summary_line(const Scenario& scenario, const ScenarioOutcome& outcom
 /// With fewer seeds than this, the table of faults that rarely take effect would be noise.
 constexpr std::size_t seeds_for_table = 50;
 
-/// Whether the command runs only this one scenario, which leaves room for tables.
+/// Whether a scenario is the only one that the command runs; the output then has room for tables.
 enum class Alone : std::uint8_t { no, yes };
 
 /// The seeds to run for one scenario. With --until-fail and no --seeds they are practically
@@ -185,7 +185,8 @@ ExitCode play_seeds(const RunCommand& command, const LoadedScenario& loaded, Alo
     std::size_t begun = 0;
     auto const play = [&](std::uint64_t seed) -> std::optional<RunResult> {
         heartbeat.beat(scenario.name, begun++, seeds.all.size());
-        // `check` cannot judge the history of an interrupted seed, so the one before is kept.
+        // Keep the previous seed's history in case this seed is interrupted: `check` cannot judge
+        // an incomplete history.
         std::string finished = std::exchange(history, {});
         RunResult result = run_timed(scenario, seed, options, {.stop = &stop});
         if (!stop.asked()) {

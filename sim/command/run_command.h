@@ -12,16 +12,16 @@
 
 namespace brokersim {
 
-/// Which checks judge a run: the invariants, which see every disk and every message; or the judge
-/// of the clients' history, which sees only what a real broker would show too. One of them alone
-/// shows that it finds a planted bug by itself.
+/// Which checks judge a run: the invariants, which see every disk and message; the judge, which
+/// sees only the clients' history; or both. Choosing one shows whether it finds a planted bug
+/// unaided.
 enum class Net : std::uint8_t { both, history, invariants };
 
 struct RunCommand {
     std::vector<std::string> scenarios;  // files, folders or library names; empty: the library
     std::optional<std::uint64_t> seed;
     std::optional<std::uint64_t> seeds;
-    std::vector<std::string> tags;  // only scenarios that have all of them
+    std::vector<std::string> tags;  // run only scenarios that have all these tags
     bool until_fail = false;        // stop at the first seed that is not as expected
     bool dry_run = false;           // only print what would run
     bool json = false;

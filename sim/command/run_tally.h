@@ -20,7 +20,8 @@ struct LoadedScenario {
 
 struct Seeds {
     std::vector<std::uint64_t> all;
-    /// Seeds requested; further ones run only until the first expected finding.
+    /// How many seeds were requested. The rest of `all` runs only until the expected violation
+    /// occurs.
     std::size_t asked = 0;
     bool is_endless = false;
 };

@@ -100,8 +100,8 @@ bool write_back(const std::string& path, const Text& edited) {
     return written.has_value();
 }
 
-/// Whether a suggested spelling is too uncertain for --fix. Two edits can reverse a word's meaning
-/// or drop its unit: "unpause", "min_events", "linger_ms".
+/// Whether a suggested spelling is too uncertain for --fix, being more than one edit away. Two
+/// edits can reverse a word's meaning ("unpause", "min_events") or drop its unit ("linger_ms").
 bool is_guess(const Diagnostic& diagnostic, std::string_view token) {
     return diagnostic.help.starts_with("did you mean") && token.starts_with('"') &&
            edit_distance(token, diagnostic.replacement) > 1;
@@ -153,7 +153,8 @@ ExitCode check_scenarios(const std::vector<std::string>& names, CheckOutput outp
     if (!paths) {
         return code;
     }
-    constexpr int rounds_max = 10;  // one mistake may hide others
+    // --fix makes several passes, because one mistake may hide others.
+    constexpr int rounds_max = 10;
     for (int round = 0; fix && round < rounds_max; ++round) {
         std::optional<std::vector<std::string>> const edits = make_edits(read_all(*paths, code));
         if (!edits) {

@@ -129,8 +129,8 @@ std::string text_for(const ShrinkResult& result, const std::string& out) {
     return write_scenario(named);
 }
 
-/// Whether `out` can hold the result so far. A stream, a pipe or a link to one of them would
-/// receive every result.
+/// Whether intermediate results may be written to `out`. Not if it is a stream, a pipe or a link to
+/// one, where each result would follow the previous one instead of replacing it.
 bool holds_partial_results(const std::string& out) {
     std::error_code error;
     files::file_status const status = files::symlink_status(out, error);
@@ -144,11 +144,13 @@ ShrinkResult shrink_and_save(const Subject& subject, const RunResult& original, 
     Clock::time_point next_write = Clock::now();
     how.progress = [&, tell = how.progress](const ShrinkResult& result) {
         tell(result);
-        // A write waits for the disk, which takes longer than most attempts.
+        // Save at most four times a second: a write takes longer than most shrinking attempts.
         if (is_stored && Clock::now() >= next_write) {
-            ShrinkResult patient = result;  // attempts may use a shorter run.settle
+            // Restore the original run.settle timeout, which the shrinker may have shortened.
+            ShrinkResult patient = result;
             patient.scenario.run.settle = subject.scenario.run.settle;
-            (void)write_file(out, text_for(patient, out));  // the last write reports an error
+            // Ignore an error here; the write of the final result reports it.
+            (void)write_file(out, text_for(patient, out));
             next_write = Clock::now() + std::chrono::milliseconds{250};
         }
     };

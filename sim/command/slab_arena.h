@@ -38,7 +38,9 @@ public:
         Slab& slab = *with_room_[size_class];
         FreeBlock* const block = slab.free;
         slab.free = block->next;
-        __builtin_prefetch(slab.free);  // a simulated crash frees long-uncached blocks
+        // Prefetch the next free block: blocks freed by a simulated crash are often not in the CPU
+        // cache.
+        __builtin_prefetch(slab.free);
         ++slab.used;
         if (slab.free == nullptr) [[unlikely]] {
             unlink(slab);

@@ -1,4 +1,4 @@
-// One event loop that drives all pairs of workers.
+// One event loop that drives all campaigns; each has a worker with the bug and one without.
 #include "sim/mutants/measure.h"
 
 #include "broker_core/base/hash.h"
@@ -148,7 +148,8 @@ void Measurer::poll_workers() {
                 result = read.seed;
             }
         }
-        // The "done" after a result is read together with the lines of the next run.
+        // Do not wait for the worker's "done" line after a result; it is read with the next run's
+        // output.
         if (result) {
             on_result(slot, std::move(*result));
         } else if (news[i].end) {

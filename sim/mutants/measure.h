@@ -30,16 +30,17 @@ struct Measurement {
 
 struct FalseAlarm {
     std::uint64_t seed = 0;
-    std::string verdict;  // verdict of the clean run
+    std::string verdict;  // verdict of the run without the planted bug
     std::vector<std::string> violated;
 };
 
 /// The result of one campaign.
 struct CampaignOutcome {
     bool found = false;
-    std::uint64_t seeds = 0;    // seeds run; if found, the last one detected the bug
-    reports::SeedResult first;  // the detection; its verdict is empty if there is none
-    std::uint64_t voided = 0;   // seeds with a void or inconclusive run
+    std::uint64_t seeds = 0;  // seeds run; if found, the last one detected the bug
+    /// The first run that detected the bug; its verdict is empty if no run did.
+    reports::SeedResult first;
+    std::uint64_t voided = 0;  // seeds with a void or inconclusive run
     std::int64_t wall_ns = 0;
     std::vector<FalseAlarm> false_alarms;
     std::string trouble;  // a problem of the machine; the campaign does not count

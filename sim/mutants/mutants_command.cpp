@@ -168,8 +168,8 @@ private:
             return;
         }
         score.repro = repro_of(one, found->first.seed);
-        // A bundle names the planted bug, so only a bug of the catalogue can have one. A run that
-        // hangs or kills its process would do so again.
+        // Shrinking needs a bundle, which can name only a bug of the catalogue. A run that hung or
+        // crashed its process is not shrunk, because it would do so again.
         bool const can_shrink = one.patch.is_catalogued() && !reports::is_unseen(found->first);
         if (command_.shrink && can_shrink && !stop_.asked()) {
             score.figures.minimal = shrunk(one, command_, found->first.seed);
@@ -238,8 +238,8 @@ bool is_undisturbed(const MutantScore& score) {
     return score.false_alarms.empty() && score.troubles.empty();
 }
 
-/// Removes from `scores`, and returns, the mutants that survived in a scenario that lacks their
-/// needs.
+/// Removes from `scores`, and returns, the mutants that went undetected in a scenario that lacks a
+/// feature their bug needs.
 std::vector<Prepared> take_inapplicable(const std::vector<Prepared>& measured,
                                         std::vector<MutantScore>& scores) {
     std::vector<Prepared> inapplicable;

@@ -1,4 +1,4 @@
-// One row per tag: what it demands of a scenario, and the scenario keys that provide it.
+// A table of patches' `needs` tags: what each demands of a scenario, and the JSON that provides it.
 #include "sim/mutants/needs.h"
 
 #include "faults/kinds.h"
@@ -82,7 +82,8 @@ constexpr NeedRow rows[] = {
      R"({"faults": {"random": {
          "misdirected_write": {"every": "1s", "for": "300ms", "target": "one"}}}})"},
     {"wipe", "wipe", "", R"({"faults": {"random": {"wipe": {"every": "2s", "target": "one"}}}})"},
-    {"topics", "", "", ""},  // topics are not created or deleted while a broker runs
+    // No scenario can meet this need: topics are not created or deleted while a broker runs.
+    {"topics", "", "", ""},
 };
 
 const NeedRow* find_row(std::string_view tag) {
@@ -123,7 +124,7 @@ bool has_voters(const Scenario& scenario, std::int64_t count) {
                        });
 }
 
-/// The expectation of a file with a planted bug; it replaces the one of its base.
+/// The `expect` section of a generated scenario with a planted bug; it replaces the inherited one.
 Json expectation(const Overlay& overlay) {
     Json expect = {{"violates", overlay.violates}};
     // In a scenario that extends another, null removes an inherited key.

@@ -23,13 +23,14 @@ bool meets(const Scenario& scenario, std::string_view tag);
 struct Overlay {
     std::string name;                 // name of the new scenario
     std::string base;                 // the file that it extends, relative to the new file
-    const Scenario* under = nullptr;  // the parsed base
+    const Scenario* under = nullptr;  // the parsed contents of `base`
     std::vector<std::string> needs;   // tags to provide; empty: keep the base as it is
     std::string plant;                // the planted bug; empty: none
     std::string violates;             // the property that the planted bug violates
 };
-/// Text of a scenario file that extends its base by the needs and the planted bug, so that `run`
-/// and `replay` repeat what was measured. Leaves out needs that this build cannot provide.
+/// The text of a scenario file that extends `overlay.base`, plants the bug and adds the features
+/// that the bug needs, so that `run` and `replay` can repeat a measurement. Leaves out features
+/// that this build cannot provide.
 std::string overlay_text(const Overlay& overlay);
 
 }  // namespace brokersim

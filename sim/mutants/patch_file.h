@@ -34,7 +34,9 @@ struct PatchFile {
     std::string source;
     std::vector<std::string> needs;  // tags of features that the scenario must have
     std::string trigger;
-    std::vector<std::string> detectors;  // rule ids and anomaly codes; the first should fire first
+    /// The rule ids and anomaly codes that should detect the bug, the earliest to fire listed
+    /// first.
+    std::vector<std::string> detectors;
     Tier tier = Tier::nightly;
     std::optional<std::uint64_t> budget;  // seeds per campaign; empty: the tier's default
     std::string scenario;                 // relative to the library; empty: the swarm

@@ -64,7 +64,8 @@ std::string with_option(std::string command, std::string_view option, const std:
 /// The commands with which the build makes brokersim.
 struct Commands {
     std::string compile_target;
-    /// The text of the unity source that includes the target; empty: the target is compiled alone.
+    /// The text of the unity source that includes the patched file; empty if that file is compiled
+    /// alone.
     std::string unit;
     std::string compile_name;
     std::string link;

@@ -25,8 +25,8 @@ std::string most_frequent(const std::vector<std::string>& values) {
     return best;
 }
 
-/// The check that fired first. L5 is reported as HANG (endless work), except for its variants about
-/// a leader that merely replicates wastefully.
+/// The id of the check that fired first. Rule L5 (endless work) is reported as HANG, unless the
+/// leader merely replicates wastefully.
 std::string detector_of(const reports::SeedResult& result) {
     if (result.violated.empty()) {
         return "";
@@ -111,7 +111,7 @@ MutantScore score_of(const PatchFile& patch, const std::string& scenario, std::u
                                   outcome.false_alarms.end());
         if (!outcome.trouble.empty()) {
             score.troubles.push_back(outcome.trouble);
-            continue;  // does not count: neither found nor missed
+            continue;  // a campaign that the machine spoiled counts as neither found nor missed
         }
         ++score.figures.campaigns;
         score.seeds.push_back(outcome.found ? outcome.seeds : budget + 1);

@@ -55,7 +55,8 @@ std::vector<std::string> patches_in(const files::path& where) {
     return paths;
 }
 
-/// The property that the planted bug violates: the first detector that a scenario file may name.
+/// The value for `expect.violates` in the mutant's scenario: the first of the patch's detectors
+/// that is valid there, or else "safety".
 std::string violated_by(const PatchFile& patch) {
     auto const codes = anomaly_codes();
     for (const std::string& id : patch.detectors) {
@@ -131,7 +132,9 @@ bool write_overlay(Prepared& prepared, const MutantsCommand& command) {
         out /= fmt::format("{:016x}", under.scenario->hash);
     }
     files::path base = prepared.library_file;
-    if (under.scenario->name.find('@') != std::string::npos) {  // `extends` drops a matrix
+    // A variant of a matrix ('@' in its name) needs a file of its own, because `extends` does not
+    // inherit a matrix.
+    if (under.scenario->name.find('@') != std::string::npos) {
         base = out / (prepared.patch.name + "-variant.json");
         if (!write_or_refuse(prepared, base, write_scenario(*under.scenario))) {
             return false;

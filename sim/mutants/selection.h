@@ -43,7 +43,8 @@ enum class Readiness : std::uint8_t { ready, stale, not_built, not_applicable, w
 struct Prepared {
     PatchFile patch;
     Readiness readiness = Readiness::ready;
-    std::string why;  // why it is not ready, or else why its scenario may miss it
+    /// Why the mutant cannot be measured or, if it can, why its scenario may miss the bug.
+    std::string why;
     std::string executable;
     std::string library_file;  // its scenario in the library, for the scoreboard
     std::string path;          // the scenario file to run
