@@ -236,7 +236,8 @@ tl::expected<std::string, std::string> write_bundle(const std::string& root, con
     }
     if (auto const earlier = repro_in(folder);
         earlier && earlier->scenario_hash != recorded.scenario_hash) {
-        files::remove(folder / "shrunk.json", error);  // it was shrunk from an older scenario
+        // The existing shrunk.json belongs to an older version of the scenario.
+        files::remove(folder / "shrunk.json", error);
     }
     BundleFiles const written =
         of.repro_only ? BundleFiles{}
@@ -245,7 +246,8 @@ tl::expected<std::string, std::string> write_bundle(const std::string& root, con
     std::size_t used = repro.size();
     for (const auto& [name, text] : written) {
         if (text.empty() || used + text.size() > bundle_bytes_max) {
-            files::remove(folder / name, error);  // an earlier run with this seed may have left it
+            // Skips this file, and removes any copy that an earlier run with this seed left.
+            files::remove(folder / name, error);
             continue;
         }
         used += text.size();

@@ -20,9 +20,9 @@ struct RunLeft {
 
 class EventLog final : public RunObserver {
 public:
-    /// Raises SIGTRAP before that event, for a debugger.
+    /// Raises SIGTRAP before the event with this number, for a debugger.
     void break_at(std::uint64_t event) { break_at_ = event; }
-    /// Ends the run (throws RunLeft) after that event.
+    /// Ends the run (throws RunLeft) after the event with this number.
     void until(std::uint64_t event) { until_ = event; }
     /// Prints every event of this range.
     void print(std::uint64_t from, std::uint64_t to) {
@@ -32,8 +32,8 @@ public:
 
     /// Adds a line to the output of an event, if that event is printed.
     void remark(std::uint64_t event, std::string text) { remarks_.emplace(event, std::move(text)); }
-    /// Prints the remarks of the current event. Each new event does so for the one before; the
-    /// caller must do it at the end of the run.
+    /// Prints the remarks of the current event. Called automatically when the next event begins;
+    /// the caller must call it after the last event.
     void end_event();
 
     /// Restricts printing to these events, which must be in ascending order.
@@ -45,7 +45,7 @@ public:
     void on_event(std::uint64_t number, Time time, const Work& work) override;
     void on_step(std::uint32_t node, std::uint32_t incarnation, const broker::Node& state) override;
 
-    /// How many states with_states() reads: one before the first event, and one for each mark.
+    /// Maximum state hashes that with_states() reads: the initial one, and one per recorded event.
     static constexpr std::size_t states_max = reports::event_marks_max + 1;
     /// Returns one mark per recorded event (kind, target and time), with the state hash after that
     /// event taken from `states`. Event N has index N - 1.

@@ -39,7 +39,8 @@ std::string with_regression(std::string text, const std::string& entry) {
     for (std::size_t at = bare.find(key); at != std::string::npos; at = bare.find(key, at + 1)) {
         std::size_t const colon = token_from(at + key.size());
         std::size_t const open = token_from(colon + 1);
-        if (bare[colon] == ':' && bare[open] == '[') {  // else the word is a value, such as a tag
+        // Without `: [` after it, "regressions" is a string value such as a tag, not the key.
+        if (bare[colon] == ':' && bare[open] == '[') {
             std::size_t const next = text.find_first_not_of(blanks, open + 1);
             return text.replace(open + 1, next - open - 1,
                                 entry + (bare[token_from(open + 1)] == ']' ? "" : ", "));
@@ -61,7 +62,7 @@ std::string with_regression(std::string text, const std::string& entry) {
 void add_to_scenario(const reports::Repro& repro, const files::path& pinned) {
     std::string const path = split_child(repro.scenario_path).path;
     if (is_installed_file(path)) {
-        return;  // other projects share an installed file, and lack this pin
+        return;  // never edit an installed scenario: other projects use it and lack this pin
     }
     std::string const beside =
         files::absolute(pinned)
@@ -73,7 +74,7 @@ void add_to_scenario(const reports::Repro& repro, const files::path& pinned) {
         quote_json(repro.signature), quote_json(repro.commit), quote_json(beside));
     auto const old = read_text(path);
     if (old && blank_comments(old->text).find(quote_json(beside)) != std::string::npos) {
-        return;  // it was pinned before
+        return;  // the scenario already lists this pin
     }
     bool const usable = old && !old->text.empty() && !old->form.compressed;
     std::string const changed = usable ? with_regression(old->text, entry) : "";
@@ -131,7 +132,8 @@ ExitCode pin(const RegressCommand& command) {
     return ExitCode::ok;
 }
 
-constexpr int asked_again = 1000;  // added to the exit code of a second replay
+// Added to the exit code of a replay without --bisect, to tell it from that of the first replay.
+constexpr int asked_again = 1000;
 
 using Kind = reports::PinResult::Outcome;
 

@@ -51,7 +51,7 @@ std::optional<ExitCode> hand_over(const Scenario& scenario,
     build_mutants({wanted});
     std::string const executable = current_mutant(wanted);
     if (executable.empty()) {
-        // An installed program lacks every planted bug, so it says this only once.
+        // An installed program has no planted bugs at all, so it prints the message only once.
         static bool told = false;
         if (installed_files().empty() || !std::exchange(told, true)) {
             say(fmt::format("brokersim: {} plants {} ({}), which is not built here\n{}",

@@ -98,8 +98,9 @@ bool is_expected(const Scenario& scenario, const RunOptions& options, const RunR
         case ExpectSpec::Kind::holds:
             return result.verdict == RunVerdict::pass;
         case ExpectSpec::Kind::violates: {
-            // With one kind of check switched off, the other kind reports the bug under another
-            // rule. But a liveness failure never stands in for an expected safety violation.
+            // With the judge or the invariants switched off, the remaining checker reports the bug
+            // under another rule, so any failure counts. The exception: a liveness failure never
+            // stands in for an expected safety violation.
             bool const half = !options.judge || !options.checks.invariants;
             const std::string& property = scenario.expect.violates;
             return result.verdict == RunVerdict::fail &&

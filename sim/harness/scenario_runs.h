@@ -35,15 +35,16 @@ struct ScenarioOutcome {
     std::int64_t virtual_ns = 0;
     std::int64_t wall_ns = 0;
     std::uint64_t acked = 0;
-    std::uint64_t asked = 0;            // messages that the scenario asks for
-    std::uint64_t never_sent = 0;       // messages that the run had no time to send
-    std::vector<std::string> missed;    // entries of `sometimes` not reached, after enough seeds
-    bool has_only_idle_faults = false;  // enough seeds had random faults, and none took effect
+    std::uint64_t asked = 0;          // messages that the scenario asks for
+    std::uint64_t never_sent = 0;     // messages that the run had no time to send
+    std::vector<std::string> missed;  // entries of `sometimes` not reached, after enough seeds
+    /// Whether no random fault took effect, although enough seeds had some.
+    bool has_only_idle_faults = false;
     ExitCode code = ExitCode::ok;
 };
 
-/// How many of `runs` runs must find the planted bug: the share that `in_seeds` sets, or one if
-/// there are fewer runs than that share was measured over.
+/// How many of `runs` runs must find the planted bug: the share that expect.in_seeds demands, or
+/// just one if `runs` is below the number of seeds for which that share is stated.
 std::uint64_t findings_needed(const ExpectSpec& expect, std::uint64_t runs);
 
 /// The exit code from comparing all seeds with the scenario's expectations; ignores outcome.code.
@@ -59,7 +60,7 @@ std::vector<std::uint32_t> sometimes_reached(const Scenario& scenario, const Run
 /// Limits on a run in addition to the scenario's run.wall_limit.
 struct RunLimit {
     std::int64_t cpu_ns = std::numeric_limits<std::int64_t>::max();
-    const StopSignal* stop = nullptr;  // ends the run before its next event, too
+    const StopSignal* stop = nullptr;  // if raised, ends the run before its next event
 };
 
 /// Runs one seed and measures its time. A run that exceeds the scenario's limit is cut off there.

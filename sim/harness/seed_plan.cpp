@@ -11,8 +11,9 @@ namespace brokersim {
 namespace {
 
 using reports::seeds_per_chunk;
-constexpr std::uint64_t twice_one_in = 20;    // one chunk in 20 runs twice, to check determinism
-constexpr std::uint64_t reserved_one_in = 3;  // every third later chunk is a reserved one
+constexpr std::uint64_t twice_one_in = 20;  // one chunk in 20 runs twice, to check determinism
+// After the opening chunks, every third chunk goes to scenarios that have chunks reserved.
+constexpr std::uint64_t reserved_one_in = 3;
 
 }  // namespace
 

@@ -32,8 +32,8 @@ struct ChunkPlan {
     bool of_swarm = false;
 };
 
-/// The number of seeds in a scenario's opening chunks, if the campaign has enough seeds; and the
-/// number of these chunks.
+/// A campaign begins with "opening" chunks of seeds for each scenario. wanted_first() returns how
+/// many seeds a scenario wants in them, and opening_chunks() how many chunks those fill.
 std::uint64_t wanted_first(const reports::CampaignScenario& one);
 std::uint64_t opening_chunks(const reports::CampaignScenario& one);
 
@@ -77,11 +77,12 @@ private:
 
     const reports::Manifest& manifest_;
     std::vector<bool> is_swarm_;               // by scenario
-    std::vector<std::uint64_t> first_chunks_;  // by scenario
+    std::vector<std::uint64_t> first_chunks_;  // by scenario: its first opening chunk
     std::uint64_t opening_end_ = 0;            // the first chunk after the opening chunks
-    std::vector<std::size_t> by_reservation_;  // scenarios, the smallest reservation first
-    std::uint64_t weights_ = 0;                // total weight of the scenarios that are drawn
-    std::uint64_t first_seeds_ = 0;            // sum of wanted_first(), without planted bugs
+    /// Indexes of the scenarios, in ascending order of their number of reserved chunks.
+    std::vector<std::size_t> by_reservation_;
+    std::uint64_t weights_ = 0;      // total weight of the scenarios that are drawn
+    std::uint64_t first_seeds_ = 0;  // sum of wanted_first(), without planted bugs
     std::uint64_t first_product_chunk_ = 0;
     std::optional<std::uint64_t> end_;
     std::uint64_t last_chunk_seeds_ = 0;

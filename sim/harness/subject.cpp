@@ -71,7 +71,7 @@ std::optional<std::vector<Element>> read_plan(const Scenario& scenario,
     bare.regressions.clear();
     bare.plant.clear();
     bare.expect = ExpectSpec{};
-    bare.expect.holds = {"safety"};  // suits every workload and fault plan
+    bare.expect.holds = {"safety"};  // the parser accepts this with any workload and faults
     std::string text = write_scenario(bare);
     std::string script;
     for (const reports::Repro::PlanElement& element : repro.plan) {
@@ -239,7 +239,8 @@ tl::expected<Subject, ExitCode> find_subject(const std::string& name,
         if (recorded) {
             recorded->json = json;
         }
-        // Only the clean executable warns: one with a planted bug gets the same command line again.
+        // Only the executable without a planted bug warns. It passes its command line on to the one
+        // with the bug, which would repeat the warning.
         if (recorded && seed && *seed != recorded->seed && planted_mutant().empty()) {
             say(fmt::format("brokersim: --seed is ignored: the bundle has the seed {}\n",
                             seed_text(recorded->seed)));

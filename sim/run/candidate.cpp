@@ -98,8 +98,8 @@ bool Candidates::attempt_same_seed(const Scenario& candidate, Grow grow) {
 }
 
 bool Candidates::attempt(const Scenario& candidate, Grow grow) {
-    // The current seed runs first and alone: it matches most often, so the others are rarely
-    // needed.
+    // Tries the current seed first and alone: it reproduces the failure most often, so the other
+    // seeds are rarely needed.
     constexpr std::uint64_t others = 6;
     return attempt_batches(candidate, {Seeds{seed_}, seeds_after(seed_, others)}, grow);
 }
@@ -117,13 +117,15 @@ RunResult Candidates::run_within(const Scenario& scenario, std::uint64_t seed, G
 
 Candidates::Match Candidates::match(const Scenario& scenario, std::uint64_t seed, Grow grow,
                                     RunResult& run) const {
-    // The best seed fails so often that observing it at once is cheaper than a second run.
+    // Records a timeline right away for the current seed: it fails so often that this is cheaper
+    // than a second run for the diagnosis.
     std::optional<reports::Timeline> timeline;
     run = run_within(scenario, seed, grow, seed == seed_ ? &timeline.emplace() : nullptr);
     if (!has_failed(run)) {
         return Match::none;
     }
-    // A diagnosis takes further runs. Of failures under another rule, one example is enough.
+    // Skips a failure under a rule that already has an example, because a diagnosis costs more
+    // runs.
     if (other_rules_.contains(run.violated.front())) {
         return Match::none;
     }
@@ -149,7 +151,7 @@ std::vector<Candidates::Match> Candidates::match_seeds(
     const Scenario& scenario, const Seeds& seeds, Grow grow,
     std::map<std::uint64_t, RunResult>& runs) const {
     constexpr std::uint64_t bits = 2;
-    // First match in this process; later seeds are skipped.
+    // Index of the first seed that reproduced the failure in this process; later seeds are skipped.
     std::uint64_t first_same = seeds.size();
     auto const match_at = [&](std::uint64_t place) -> std::uint64_t {
         if (place > first_same || (options_.stop && options_.stop())) {
@@ -163,8 +165,8 @@ std::vector<Candidates::Match> Candidates::match_seeds(
         }
         return static_cast<std::uint64_t>(found) << (bits * place);
     };
-    // After a fork, both processes copy the pages that they write: that costs as much as a short
-    // run.
+    // Runs with fewer events stay in this process: the page copying after a fork costs as much as
+    // such a run.
     constexpr std::uint64_t shared_events_min = 3000;
     bool const is_short = run_.events > 0 && run_.events < shared_events_min;
     bool const is_shared = options_.sum && !is_short;

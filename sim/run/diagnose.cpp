@@ -55,7 +55,7 @@ std::string mechanism_text(const RunResult& result) {
     return fmt::format("{}: {}", name_of(mechanism), words_of(mechanism));
 }
 
-/// Options that repeat a run with the given plan.
+/// Returns options that repeat a run with the given fault plan.
 RunOptions like(const RunOptions& options, const std::vector<Element>& plan) {
     RunOptions again;
     again.checks = options.checks;
@@ -165,8 +165,8 @@ reports::Timeline excerpt_for(const Scenario& scenario, const RunResult& result,
     if (result.verdict == RunVerdict::fail && !result.ended_by_watch) {
         reports::Failure const failure = failure_of(scenario, result);
         messages = suspects_of(story, failure, result.judgement);
-        // A failure that the judge found has no event, so derive one from the steps of its
-        // messages.
+        // A failure found in the clients' history has no event number, so derive one from what
+        // happened to the affected messages.
         event = failure.event > 0
                     ? failure.event
                     : reports::diagnose(excerpt_of(story, 0, messages), failure, result.judgement)
@@ -211,7 +211,7 @@ RunResult play_observed(const Scenario& scenario, std::uint64_t seed, const RunO
 reports::Timeline observe(const Scenario& scenario, std::uint64_t seed, const RunOptions& options,
                           const RunResult& result) {
     RunOptions again = like(options, result.plan);
-    again.judge = false;  // the result has the judgement
+    again.judge = false;  // `result` already holds the judge's verdict
     return timeline_of(scenario, result,
                        play_with_story(scenario, seed, again, StoryDetail::probes).second,
                        options.excerpt.value_or(ExcerptOptions{}));
@@ -241,7 +241,7 @@ void diagnose(const Scenario& scenario, std::uint64_t seed, const RunOptions& op
               reports::Timeline& timeline, RunResult& result) {
     find_signature(scenario, seed, options, timeline, result);
     result.diagnosis.why = reports::cause_sentence(timeline, result.diagnosis);
-    // Names the message: if several were lost, the judge may name another.
+    // Adds the message's id, because the judge may report a different one if several were lost.
     if (!result.diagnosis.why.empty()) {
         result.diagnosis.why +=
             fmt::format(" (message {})", timeline.message_id(result.diagnosis.messages.front()));

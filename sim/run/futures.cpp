@@ -65,8 +65,9 @@ public:
     }
 
 private:
-    /// The plan of a future: the original plan, which reproduces the past, plus the later random
-    /// faults of the seed `drawn`. The branch cancels the original's pending random faults.
+    /// The faults of a continuation from `point`: the original plan, which reproduces the run so
+    /// far, plus the later random faults of the seed `drawn`. At `point`, the original's pending
+    /// random faults are cancelled.
     [[nodiscard]] std::vector<Element> plan_after(const FuturesAfter& point,
                                                   std::uint64_t drawn) const {
         Duration const now = Duration{point.time_ns} - begins_;
@@ -152,7 +153,8 @@ private:
     /// Finds the largest significant rise, among the closest pairs of points that have one.
     void choose_rise() {
         const std::vector<FuturesAfter>& points = curve_.points;
-        // Scales the failures to `options_.runs`, because a point may have fewer judged futures.
+        // Scales a point's failure count to `options_.runs` continuations, because some of its
+        // continuations may have had no verdict.
         auto const failed = [&](const FuturesAfter& point) {
             return point.runs == 0 ? 0 : point.failed * options_.runs / point.runs;
         };
@@ -181,7 +183,9 @@ reports::FutureCurve draw_futures(const Scenario& scenario, std::uint64_t seed,
     Futures const futures{scenario, seed, options};
     Points points{futures, options};
     points.extend(std::min(options.last, futures.events()), first_points);
-    if (!points.ends_certain()) {  // clients can lose a message long after the first broken rule
+    // If failure is not yet certain at the last point, measure up to the end of the run: clients
+    // can lose a message long after the first broken rule.
+    if (!points.ends_certain()) {
         points.extend(futures.events(), first_points / 2);
     }
     points.narrow();

@@ -11,7 +11,8 @@
 
 namespace brokersim {
 
-/// Plays the future with this number, and returns whether it fails. watch: may be nullptr.
+/// Plays the continuation (future) with this number, and returns whether it fails. watch: may be
+/// nullptr.
 using FutureFails = std::function<bool(std::uint64_t number, RunWatch* watch)>;
 
 struct FutureOptions {

@@ -56,7 +56,8 @@ void collect_symptoms(const Violations& violations, bool hung, RunResult& result
         Breach const standstill{result.stuck ? std::string_view{result.stuck->id} : "L5"};
         add_symptom(result.symptoms, "stuck", violations.examine(standstill));
     }
-    std::string_view examined;  // the findings are sorted, and one code may have thousands
+    // The code examined last. Findings are sorted, so each code is examined once, not per finding.
+    std::string_view examined;
     for (const reports::Finding& finding : result.judgement.anomalies) {
         std::string_view const code = reports::code_name(finding.code);
         if (code != examined) {
@@ -150,7 +151,7 @@ RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& o
         result.inconclusive_reasons.push_back(std::move(unstored));
     }
     collect_symptoms(world.violations(), hung, result);
-    result.plan = std::move(config.plan);  // last, since the world refers to it
+    result.plan = std::move(config.plan);  // moved last, since `world` refers to the plan
     return result;
 }
 

@@ -42,7 +42,7 @@ struct FaultCount {
     FaultKind kind = FaultKind::crash;
     std::uint64_t scheduled = 0;
     std::uint64_t fired = 0;
-    std::uint64_t due = 0;  // fired with something to act on, so an effect was expected
+    std::uint64_t due = 0;  // faults that fired with something to act on, so an effect was expected
     std::uint64_t effective = 0;
 };
 reports::FaultTally tally_of(const FaultCount& count);
@@ -87,9 +87,10 @@ struct RunResult {
     std::vector<Recovery> recoveries;  // in the order of the starts
     std::vector<std::string> failed_starts;
     std::vector<FaultLine> faults;
-    std::vector<Element> plan;                     // the plan that was played
-    std::vector<std::vector<AfterCut>> after_cut;  // with a power_cut: by broker, then partition
-    std::vector<FaultCount> fault_counts;          // kinds that were scheduled
+    std::vector<Element> plan;  // the plan that was played
+    /// The state of each replica after RunOptions::power_cut, indexed by broker, then partition.
+    std::vector<std::vector<AfterCut>> after_cut;
+    std::vector<FaultCount> fault_counts;  // kinds that were scheduled
     std::vector<std::string> drawn;
     std::vector<std::string> notes_hit;  // the judge's notes that occurred: "judge.lost_excused"
     /// The failures, in order: the violations, a stuck cluster, and the anomalies of the judge.
@@ -119,9 +120,10 @@ struct RunOptions {
     bool judge = true;
     bool full_report = false;  // also collect data that only the text report needs
     TraceSink* sink = nullptr;
-    RunObserver* observer = nullptr;  // not used for replays, nor together with `timeline`
-    bool diagnose = true;             // a failed run is run once more for its signature
-    bool keep_states = false;         // fills RunResult::states
+    /// Observes the run, but not its replays. Not used together with `timeline`.
+    RunObserver* observer = nullptr;
+    bool diagnose = true;      // a failed run is run once more for its signature
+    bool keep_states = false;  // fills RunResult::states
     /// The plan to run instead of the one that would be drawn; nullptr: draw it.
     const std::vector<Element>* plan = nullptr;
     Branch branch;

@@ -11,7 +11,8 @@ namespace brokersim {
 namespace {
 
 Element as_scripted(Element element) {
-    // A drawn fault on an idle machine waits for a write.
+    // A random pause, stall or slow disk waits for a write if the machine is idle. The scripted
+    // fault needs an explicit `arm` trigger to do so.
     bool const waits = element.kind == FaultKind::pause || element.kind == FaultKind::disk_stall ||
                        element.kind == FaultKind::slow_disk;
     if (!element.scripted && waits && element.trigger.kind == Trigger::Kind::at) {

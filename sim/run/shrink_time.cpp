@@ -95,7 +95,7 @@ std::optional<Scenario> ended_after(const Scenario& scenario, std::uint64_t seed
 
 void end_after_violation(Candidates& candidates) {
     if (candidates.run().violations.empty()) {
-        return;  // only the complete history shows the failure
+        return;  // no invariant broke, and the judge needs the complete history
     }
     Time const violation = candidates.run().violations.front().time;
     if (auto const shorter = ended_after(candidates.best(), candidates.seed(), violation)) {
@@ -104,7 +104,7 @@ void end_after_violation(Candidates& candidates) {
 }
 
 void shorten_gaps(Candidates& candidates) {
-    constexpr Duration shortest{3 * tenth};  // about an election
+    constexpr Duration shortest{3 * tenth};  // about the duration of an election
     for (std::size_t gap = 0; gap + 1 < times_of(candidates.best().faults.script).size(); ++gap) {
         std::vector<Duration> const times = times_of(candidates.best().faults.script);
         Duration const spare = times[gap + 1] - times[gap] - shortest;

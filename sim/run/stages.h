@@ -15,7 +15,8 @@ namespace brokersim {
 struct Stage {
     std::string_view id;
     broker::Probe probe;
-    /// The kind of acknowledgement that requires this stage; empty: only some batches pass it.
+    /// If this acknowledgement probe fired, the stage must have been reached, too. Empty if
+    /// only some batches pass the stage.
     std::optional<broker::Probe> needed_by;
 };
 
@@ -28,7 +29,7 @@ inline constexpr std::array stages = {
     Stage{"P6", broker::Probe::offset_reserved, broker::Probe::ack_sent},
     Stage{"P7", broker::Probe::raft_proposed, broker::Probe::ack_sent},
     Stage{"P8", broker::Probe::wal_append_done, broker::Probe::ack_sent},
-    Stage{"P9", broker::Probe::append_sent, std::nullopt},  // where there are followers
+    Stage{"P9", broker::Probe::append_sent, std::nullopt},  // only if the partition has followers
     Stage{"P10", broker::Probe::raft_committed, broker::Probe::ack_all_sent},
     Stage{"P11", broker::Probe::ack_sent, std::nullopt},
     Stage{"P12", broker::Probe::produce_released, broker::Probe::ack_sent},

@@ -46,7 +46,7 @@ void Story::on_event(std::uint64_t number, Time time, const Work& /*work*/) {
 
 void Story::on_phase(std::string_view name) {
     moment(Change::phase, 0, 0, 0, 0, std::string{name});
-    if (name == "done") {  // the judge runs next, and needs the memory
+    if (name == "done") {  // free the memory for the judge, which runs next
         replicas_.clear();
         messages_.reset();
     }
@@ -181,8 +181,8 @@ void Story::take_log(std::uint32_t node, std::uint32_t incarnation, const broker
 
 MessageIds Story::admitted_messages(std::uint32_t node, const broker::Replica& state,
                                     broker::LogIndex index) {
-    // Prefer the log, because the batch may come from a request of an earlier step. A buggy broker
-    // may not have appended it, so fall back to the current request.
+    // Looks for the batch in the log first, because it may come from an earlier request. Falls back
+    // to the current request, because a buggy broker may not have appended the batch.
     std::uint32_t const partition = state.partition().value();
     const broker::raft::Log& log = state.raft().log();
     if (index > log.start() && index <= log.last_index() && !log.at(index).control) {
@@ -416,7 +416,7 @@ void Story::on_fault(std::uint32_t number, const ElementState& element, bool beg
     }
     if (begins) {
         if (faults_[number] != SIZE_MAX) {
-            return;  // a later stage of an active fault
+            return;  // this fault is already recorded as active
         }
         reports::Fault fault;
         fault.id = element.element.id;

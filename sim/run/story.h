@@ -20,7 +20,7 @@
 
 namespace brokersim {
 
-/// Each level adds to the one before.
+/// How much of a run is recorded. Each level includes the levels before it.
 enum class StoryDetail : std::uint8_t {
     messages,  // the progress of each message (sent, synced, ...), which decides the signature
     probes,    // the probes that each step hit, for the circumstances of a failure
@@ -93,11 +93,11 @@ private:
     [[nodiscard]] Replica& replica(std::uint32_t node, std::uint32_t partition) {
         return replicas_[(node - 1) * record_.outline.partitions.size() + partition];
     }
-    /// Adds a rung for each message that a produce response reports as stored.
+    /// Records `step` in the story of each message that a produce response reports as stored.
     void on_answer(const Asked& asked, ByteSpan payload, reports::Rung facts, reports::Step step);
     void rung(reports::Step step, std::span<const std::uint32_t> messages,
               const reports::Rung& facts);
-    /// Adds a rung for each message of the entries first..last.
+    /// Records `step` in the story of each message in the log entries first..last.
     void rungs(reports::Step step, std::uint32_t node, std::uint32_t incarnation,
                std::uint32_t partition, std::uint64_t first, std::uint64_t last);
     void moment(reports::Change change, std::uint32_t node, std::uint32_t incarnation,

@@ -57,7 +57,7 @@ MessageIds StoryMessages::read(ByteSpan batch, std::uint32_t partition) {
     if (messages.count == 0) {
         return messages;
     }
-    // Retries, followers and restarts bring the same batch again.
+    // Stores equal lists of message ids once: retries, followers and restarts repeat a batch.
     MessageIds& latest = begun_by_[batches_[messages.first]];
     if (std::ranges::equal(ids(latest), ids(messages))) {
         batches_.resize(messages.first);

@@ -30,7 +30,7 @@ std::vector<Row> all_rows(const SpillingList<Row>& list) {
     return rows;
 }
 
-/// The moments of the outline, with the commits in their places.
+/// Merges `commits` into the timeline's other state changes, in their original order.
 std::vector<reports::Moment> with_commits(const std::vector<reports::Moment>& others,
                                           const std::vector<CommitMoment>& commits) {
     std::vector<reports::Moment> all;
@@ -61,8 +61,9 @@ std::vector<Row> sampled_rows(const SpillingList<Row>& list, const Timeline& out
         sample_rows / std::max<std::size_t>(replicas, 1), 1, of_a_replica_max);
     std::uint64_t const period = outline.events / periods + 1;
 
-    std::vector<std::pair<std::size_t, Row>> kept;        // with their positions in the list
-    std::vector<std::size_t> latest(replicas, SIZE_MAX);  // by replica: its place in `kept`
+    std::vector<std::pair<std::size_t, Row>> kept;  // with their positions in the list
+    // By replica: the index in `kept` of its latest row.
+    std::vector<std::size_t> latest(replicas, SIZE_MAX);
     std::size_t position = 0;
     auto const replaces = [&](const Row& row, const Row& earlier) {
         return row.event / period == earlier.event / period &&

@@ -93,7 +93,7 @@ void Traffic::on_datagram_received(std::uint32_t from, std::uint32_t to, std::ui
         return;
     }
     reports::Flight& flight = flights_[sent[number - 1]];
-    if (flight.event == 0) {  // else a duplicate
+    if (flight.event == 0) {  // a duplicated datagram keeps its first arrival
         flight.event = event_;
         flight.time_ns = time_ns_;
     }

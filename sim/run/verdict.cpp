@@ -176,7 +176,8 @@ void collect_violated(RunResult& result) {
 std::string why_unstored(const Scenario& scenario, const RunOutcome& outcome,
                          const reports::History& history, const reports::Judgement& judgement,
                          bool faults_excuse) {
-    // With acks=0 no send fails. Under retention, such a message may have been stored and deleted.
+    // With acks=0 no send reports failure, so excused losses count as dropped messages. Not so
+    // under retention, where a missing message may have been stored and then deleted.
     std::uint64_t const dropped = judgement.sums.handed > 0 && !history.config.retention
                                       ? judgement.count(Code::lost_excused)
                                       : 0;
@@ -259,7 +260,7 @@ void complete_header(const Scenario& scenario, std::uint64_t seed, const RunConf
     history.header.seed = fmt::format("{:#x}", seed);
     history.header.recorder = "brokersim";
     history.config.acks = reports::Acks::all;
-    history.config.idempotent = false;  // each send has its own flag
+    history.config.idempotent = false;  // idempotence is recorded per send instead
     history.config.max_in_flight = 5;
     history.config.durability = static_cast<reports::DurabilityMode>(config.tuning.wal.durability);
     if (config.reader_stops_at) {
@@ -279,7 +280,7 @@ bool judge_history(const reports::History& history, const RunOptions& options, R
         return false;
     }
     result.judgement = std::move(*judgement);
-    // Only printed reports need the assessment of trust.
+    // Assesses how far the history can be trusted only if a report will be printed.
     if (result.judgement.verdict != reports::Verdict::pass || options.full_report) {
         result.trust = reports::assess_trust(history, result.judgement);
     }

@@ -20,9 +20,9 @@ void warn_of_key(Meaning& m, const std::string& at, std::string message, std::st
     }
 }
 
-/// Whether the file is a resolved form, such as the scenario of a bundle: it has no base and states
-/// every default. The test samples keys that authors rarely write together and that the resolved
-/// form of every release contains.
+/// Whether the file is a resolved form (no `extends`, every default written out), such as the
+/// scenario of a bundle. Decides by a sample of keys that authors rarely write together, but that
+/// the resolved form of every release contains.
 bool is_resolved(const Meaning& m) {
     constexpr std::array sample = {"payload_content", "first_sequence",   "flavour",
                                    "retry_backoff",   "delivery_timeout", "fetch_bytes",
@@ -114,8 +114,8 @@ void check_same(Meaning& m, const Target& target, const std::string& at) {
     if (target.kind != TargetKind::same || other == script.end()) {
         return;
     }
-    // An armed fault resolves its target to brokers as soon as one of them has the awaited work in
-    // flight.
+    // A fault with an "arm" trigger waits until a broker has certain work in flight. Its target
+    // then resolves to brokers, so same(ID) can match.
     bool const is_armed = other->trigger.kind == Trigger::Kind::arm;
     TargetUse const use = rules_of(other->kind).target;
     if (use == TargetUse::links && other->target.kind == TargetKind::all && !is_armed) {
@@ -143,7 +143,7 @@ void check_target_effect(Meaning& m, FaultKind kind, const Target& target, const
 
 void check_flap(Meaning& m, FaultKind kind, const Element& arguments,
                 const std::vector<DrawnField>& drawn, const std::string& at) {
-    // A range for `by` that begins at 0 is fine: it hardly ever draws 0.
+    // A range for the argument `by` gets no warning even if it begins at 0: it hardly ever draws 0.
     auto const by = std::ranges::find(drawn, ElementField::by, &DrawnField::field);
     bool const is_range = by != drawn.end() && by->value.kind() != Distribution::Kind::choice &&
                           by->value.largest() > 0;
@@ -251,7 +251,7 @@ void check_random_effects(Meaning& m, const RandomFault& fault, const std::strin
         check_image_target(m, fault.kind, target, at);
         check_successor(m, fault.kind, fault.arguments, target, at);
     }
-    // The resolved form writes args.probability = 1, so that value gets no warning.
+    // args.probability = 1 gets no warning, because files with all defaults written out contain it.
     if (rules_of(fault.kind).placement == Placement::per_message &&
         m.written(at + "/args", "probability") &&
         fault.arguments.probability.parts_per_billion < 1'000'000'000) {
@@ -286,7 +286,7 @@ void check_effects(Meaning& m) {
     check_setup_effects(m);
     const FaultSpec& faults = m.scenario.faults;
     for (std::size_t i = 0; i < faults.script.size(); ++i) {
-        // A drawn plan that was written as a script states arguments that it does not use.
+        // Skips random faults that were exported as a script, since they state unused arguments.
         bool const was_drawn = faults.script[i].may_miss && is_drawn_id(faults.script[i].id);
         std::string const at = pointer_to("/faults/script", i);
         if (m.good({at}) && !was_drawn) {

@@ -100,7 +100,7 @@ void check_violable(Meaning& m, const std::string& name, const std::string& at) 
     auto const report = [&](std::string code, std::string message, std::string help = "") {
         if (property == name) {
             m.error(at, std::move(code), std::move(message), std::move(help));
-        } else {  // only a warning, because released files name rule ids with any workload
+        } else {  // only a warning: released scenarios pair rule ids with any workload
             m.findings.warn(m.span(at), at, "SCN108", std::move(message), std::move(help));
         }
     };

@@ -303,8 +303,8 @@ bool lasts_on_disk(FaultKind kind) {
            kind != FaultKind::stale_read && kind != FaultKind::lost_fsync;
 }
 
-/// Reports disk damage that the limits never allow. A fault that may have no effect (may_miss) may
-/// also be refused, so it is skipped.
+/// Reports disk damage that faults.limits never allows. Skips faults with may_miss, because the
+/// scenario accepts that they have no effect.
 void check_damage(Meaning& m, const Element& element, const std::string& at) {
     const FaultLimits& limits = m.scenario.faults.limits;
     if (element.may_miss || !is_damage(element.kind) ||

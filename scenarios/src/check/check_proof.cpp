@@ -82,8 +82,9 @@ void check_threats(Meaning& m) {
             if (row != nullptr && m.scenario.cluster.image.empty()) {
                 m.error(at, "SCN231", std::move(message), std::move(help));
             } else {
-                // Only a warning, so that released files stay valid: they may name one of several
-                // rules of a property, or rely on cluster.image to threaten it.
+                // Only a warning, so that released scenarios stay valid: they may name one of
+                // several rules of a property, or rely on cluster.image to put the property at
+                // risk.
                 m.findings.warn(m.span(at), at, "SCN108", std::move(message), std::move(help));
             }
         } else if (name == "no_lost_acks" && excuses_every_loss(m)) {
@@ -240,8 +241,8 @@ void check_firing(Meaning& m) {
     const FaultSpec& faults = m.scenario.faults;
     for (std::size_t i = 0; i < faults.script.size(); ++i) {
         std::string const at = pointer_to("/faults/script", i);
-        // A drawn plan that was written as a script may contain faults without a target; they have
-        // may_miss.
+        // Skips faults with may_miss: a random fault that was exported as a script has that flag,
+        // and its target may match no broker.
         if (m.good({at}) && !faults.script[i].may_miss) {
             check_element(m, faults.script[i], at);
         }

@@ -11,7 +11,7 @@
 
 namespace brokersim {
 
-/// The scenario that is checked, the tree it was read from, and the list of findings.
+/// The state of the semantic checks: the scenario, its JSON tree, and the diagnostics so far.
 struct Meaning {
     Findings& findings;
     const JsonValue& root;
@@ -23,8 +23,8 @@ struct Meaning {
     [[nodiscard]] bool written(std::string_view parent, std::string_view key) const;
     /// Whether no error was reported at these pointers.
     [[nodiscard]] bool good(std::initializer_list<std::string_view> pointers) const;
-    /// Reports a mistake where its author can correct it: if the value at `pointer` is inherited,
-    /// in the file that extends the other one. against: the value that it contradicts.
+    /// Reports an error at `pointer`. If that value is inherited, reports it in the extending file,
+    /// where the author can correct it. against: the pointer of the value that it contradicts.
     void error(const std::string& pointer, std::string code, std::string message,
                std::string help = "", std::string_view against = "") const;
     [[nodiscard]] std::int64_t fewest_brokers() const;
@@ -35,28 +35,28 @@ bool contains(const std::vector<std::string>& list, std::string_view word);
 
 // Warnings about keys without effect.
 void check_effects(Meaning& m);
-// Cluster, workload and knobs.
+// Checks of the cluster, the workload and the broker settings.
 void check_disks(Meaning& m);
 void check_topics(Meaning& m);
 void check_workload(Meaning& m);
 void check_tuning(Meaning& m);
-// Faults.
+// Checks of the faults.
 void check_ids(Meaning& m);
 void check_script(Meaning& m);
 void check_random(Meaning& m);
 void check_limits(Meaning& m);
-/// drawn: fields of the trigger that are drawn.
+/// Checks when a fault or step starts. drawn: the trigger's fields that are distributions.
 void check_trigger(Meaning& m, const Trigger& trigger, const std::vector<DrawnField>& drawn,
                    const std::string& at);
 /// Reports a broker or client number that the smallest drawn cluster or workload lacks.
 void check_target_exists(Meaning& m, const Target& target, const std::string& at);
 /// The smallest number of brokers that the target can match; 0 if unknown.
 std::int64_t fewest_matched(Meaning& m, const Target& target);
-// Expected properties and probes.
+// Checks the properties and probes that the scenario expects.
 void check_expect(Meaning& m);
-// Ids in `covers`, and pinned regressions.
+// Checks the ids in `covers`, and the pinned regressions.
 void check_references(Meaning& m);
-// Properties that cannot fail, and faults that cannot happen.
+// Reports properties that cannot fail, and faults that cannot happen.
 void check_proof(Meaning& m);
 
 }  // namespace brokersim

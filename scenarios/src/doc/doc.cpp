@@ -268,8 +268,8 @@ std::vector<Candidate> topics() {
 
 }  // namespace
 
-/// "faults.random.crash" is explained as the kind, and "faults.random.crash.every" as that key of
-/// every kind.
+/// Drops the fault kind from a path for the lookup: "faults.random.crash" is explained as the kind
+/// "crash", and "faults.random.crash.every" as the key "every" that all kinds share.
 std::string without_kind(std::string_view word) {
     constexpr std::string_view place = "faults.random.";
     if (!word.starts_with(place)) {
@@ -291,7 +291,8 @@ std::optional<std::string> explain_word(std::string_view asked) {
         text += event_list();
     }
     if (std::optional<FaultKind> const kind = fault_kind_named(word)) {
-        text = explain_kind(*kind);  // replaces the shorter text for its key in faults.random
+        // The full explanation of a fault kind replaces the short one of its faults.random key.
+        text = explain_kind(*kind);
     }
     if (const CodeRow* const code = find_code(word)) {
         text += explain_code(*code);

@@ -12,8 +12,8 @@ namespace brokersim {
 /// Lists several meanings one after the other. nullopt: `word` is unknown.
 std::optional<std::string> explain_word(std::string_view word);
 
-/// The rows of all tables whose text has `word`, for words that name no row themselves, such as
-/// "rolling"; empty if there is none.
+/// Lists the documentation entries whose text contains `word`; empty if there is none. For words
+/// that have no entry of their own, such as "rolling".
 std::string mentions_of(std::string_view word);
 
 /// The known word that is spelled most like `word`.

@@ -21,7 +21,7 @@ constexpr std::array kind_texts = {
 #undef BROKERSIM_FAULT_TEXT
 };
 
-/// A common synonym, and the word that this format uses instead.
+/// A word that users may search for, and the word that scenario files use instead.
 struct OtherWord {
     std::string_view word;
     std::string_view ours;

@@ -162,7 +162,7 @@ std::string number_range(const KeyRow& row) {
     return fmt::format(R"({{"type": "integer", "minimum": {}, "maximum": {}}})", row.low, row.high);
 }
 
-/// Returns the schema of a single value of the row, without distributions.
+/// Returns the JSON Schema of a fixed value (not a distribution) of the key `row`.
 std::string single_value(const KeyRow& row) {
     switch (row.type) {
         case ValueType::any:
@@ -224,7 +224,8 @@ std::string drawn_value(const KeyRow& row) {
         std::string const bounds = list_of(value, R"("minItems": 2, "maxItems": 2, )");
         forms.push_back(one_key_object("uniform", bounds));
         forms.push_back(one_key_object("log_uniform", bounds));
-        if (row.low <= 0) {  // an exponential can draw 0
+        // An exponential distribution can draw 0, so only keys that allow 0 accept one.
+        if (row.low <= 0) {
             std::string const body =
                 one_key_object("mean", value, fmt::format(R"("max": {}, )", value));
             forms.push_back(one_key_object("exponential", body));
@@ -286,7 +287,8 @@ std::string property_of(const KeyRow& row, Inherits inherits) {
                        quote_json(std::string{row.text} + "." + fallback), forms);
 }
 
-/// Returns the required and the mutually exclusive keys of an object that is complete in itself.
+/// Returns the JSON Schema clauses for the required and the mutually exclusive keys of the object
+/// at `place`, when it inherits nothing.
 std::string rules_of_whole(std::string_view place) {
     auto const alone = [](std::string_view key, std::string_view others) {
         return fmt::format(R"({{"required": ["{}"], "not": {{"anyOf": [{}]}}}})", key, others);
@@ -355,7 +357,7 @@ std::string required_of(std::string_view place) {
 
 std::string object_of(const std::string& place, Inherits inherits) {
     std::vector<std::string> properties;
-    std::vector<std::string_view> done;  // so that a knob that is also a row is written only once
+    std::vector<std::string_view> done;  // keys already written; a knob may be listed twice
     for (const KeyRow* row : keys_of(place)) {
         if (std::find(done.begin(), done.end(), row->key) == done.end()) {
             properties.push_back(property_of(*row, inherits));

@@ -19,7 +19,7 @@ constexpr std::uint64_t one_knob_in = 4;
 
 using key_tables::Pass;
 
-/// Draws one key from the stream of its JSON pointer.
+/// Draws the value of one scenario key, from the random stream named by the key's JSON pointer.
 class KeyDrawer final : public key_tables::Drawer {
 public:
     KeyDrawer(Draws& draws, std::string_view object, const KeyRow& row, std::uint64_t entity)
@@ -36,8 +36,9 @@ private:
     std::uint64_t entity_;
 };
 
-/// Draws or copies every key of `table` that has this pass and names a field of `config`. object:
-/// the JSON pointer of `spec`. entity: the index of the broker or producer.
+/// Fills `config` from `spec`: draws or copies each key of `table` that is bound to a field of
+/// `config` and belongs to the drawing stage `pass`. object: the JSON pointer of `spec`. entity:
+/// the index of the broker or producer.
 template <class Spec, class Config>
 void draw_keys(Draws& draws, std::string_view object, const key_tables::Table<Spec>& table,
                const Spec& spec, Config& config, std::uint64_t entity = 0,
@@ -50,7 +51,7 @@ void draw_keys(Draws& draws, std::string_view object, const key_tables::Table<Sp
     }
 }
 
-/// Draws a key whose row names no field of the RunConfig.
+/// Draws and returns a scenario key that is not bound to a field of the RunConfig.
 std::int64_t draw_key(Draws& draws, std::string_view place, std::string_view key,
                       const Distribution& from, std::uint64_t entity = 0) {
     std::string object = "/" + std::string{place};
@@ -138,7 +139,8 @@ Duration interval_of(std::int64_t rate_mhz) {
     return Duration{1'000'000'000'000 / rate_mhz};
 }
 
-/// Draws one field of the fault or step at `pointer`, an object of `place`.
+/// Draws one field of the fault or workload step at `pointer`. place: the path of that object in
+/// the table of keys.
 std::int64_t draw_field(Draws& draws, std::string pointer, std::string_view place,
                         const DrawnField& field) {
     std::string_view key = path_of(field.field);
@@ -171,8 +173,8 @@ void draw_steps(Draws& draws, const WorkloadSpec& workload, RunConfig& run) {
     }
 }
 
-/// Draws the disks after the topics and the tuning, because a small disk must have space for a
-/// little more than its logs.
+/// Draws the disks. Call it after the topics and the tuning are drawn: the capacity of a small disk
+/// is a little more than its logs need.
 void draw_disks(Draws& draws, const ClusterSpec& cluster, RunConfig& run) {
     draw_keys(draws, "/cluster/disk", key_tables::disk_keys, cluster, run);
     bool const mixed = draw_key(draws, "cluster.disk", "mixed", cluster.disk_mixed) != 0;
@@ -199,7 +201,8 @@ void draw_disks(Draws& draws, const ClusterSpec& cluster, RunConfig& run) {
     }
     std::int64_t slowness = 1;
     if (!mixed) {
-        // All disks are alike, so the times of the run are scaled.
+        // All disks are equally slow, so the slowness scales the run's shared disk latencies
+        // instead.
         slowness = run.disks.front().slowness;
         for (DiskOfBroker& disk : run.disks) {
             disk.slowness = 1;

@@ -31,7 +31,7 @@ Target default_target(const RandomFault& fault) {
                : Target{.kind = TargetKind::source, .text = "source"};
 }
 
-/// The random streams of one kind, so that a new key changes no other draw.
+/// The random streams of one fault kind. They are separate so that a new key changes no other draw.
 struct KindStreams {
     KindStreams(const Draws& draws, const std::string& at)
         : every{draws.stream(at + "/every")},
@@ -46,8 +46,9 @@ struct KindStreams {
     broker::Random every, lasts, target, topology, direction, arm, event, after;
 };
 
-/// The trigger of a fault that is drawn for the time `at`. It waits for an event only until the
-/// time of the `next` one: otherwise all faults that wait for a rare event would strike at once.
+/// Draws the trigger of a fault planned for the time `at`. The fault waits for an event only until
+/// `next`, the time of the next fault: otherwise all faults that wait for a rare event would strike
+/// at once.
 Trigger draw_trigger(KindStreams& streams, const RandomFault& fault, Duration at, Duration next,
                      const FaultPhase& phase) {
     Trigger trigger;
@@ -71,7 +72,7 @@ void arm_or_place(broker::Random& random, FaultKind kind, Duration at, Trigger& 
     trigger.at = at;
     Waits const waits = rules_of(kind).waits;
     if (waits == Waits::always) {
-        // A stall has an effect only if the machine has work.
+        // A stall affects only a busy machine, so it waits for a write or sync in flight.
         trigger.kind = Trigger::Kind::arm;
         trigger.on = random.below(2) == 0 ? ArmOn::write : ArmOn::sync;
         return;
@@ -186,7 +187,7 @@ void draw_random_fault(Draws& draws, const RandomFault& fault, const FaultPhase&
         element.id = drawn_id(fault.kind, number);
         element.trigger = draw_trigger(streams, fault, now, next, phase);
         if (element.trigger.not_after.value_or(now) < now) {
-            continue;  // its delay would extend past the end of the fault phase
+            continue;  // the fault's delay would reach past the fault phase
         }
         if (fault.lasts) {
             element.lasts = Duration{fault.lasts->draw(streams.lasts)};

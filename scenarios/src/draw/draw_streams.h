@@ -35,7 +35,7 @@ public:
                        std::uint64_t entity = 0);
     void remember(std::string_view pointer, std::string_view value);
 
-    std::vector<std::string> lines;  // "pointer = value"
+    std::vector<std::string> lines;  // the drawn values, as "pointer = value"
 
 private:
     std::uint64_t seed_;
@@ -44,7 +44,7 @@ private:
 /// The part of the run phase in which faults start.
 struct FaultPhase {
     Duration end;      // exclusive
-    Duration timeout;  // T_e: the longest election timeout that can be drawn
+    Duration timeout;  // the longest election timeout that can be drawn (T_e)
     std::uint32_t brokers = 1;
     bool unsafe_wipe = false;             // whether a wiped disk may keep its identity
     std::vector<std::string> partitions;  // by partition id: "orders/0"
@@ -55,7 +55,7 @@ struct FaultPhase {
 void draw_random_fault(Draws& draws, const RandomFault& fault, const FaultPhase& phase,
                        std::vector<Element>& plan);
 
-/// Appends elements for every class of faults that the seed enables, except kinds in `replaced`.
+/// Appends random faults of every class that the seed enables, except the kinds in `replaced`.
 void draw_swarm_faults(Draws& draws, const std::vector<RandomFault>& replaced,
                        const FaultPhase& phase, std::vector<Element>& plan);
 
@@ -69,8 +69,8 @@ void arm_or_place(broker::Random& random, FaultKind kind, Duration at, Trigger& 
 
 /// The id of a drawn element, such as "crash#3" for the third drawn crash.
 std::string drawn_id(FaultKind kind, std::size_t number);
-/// Whether `id` comes from drawn_id(), or belongs to a precondition of such an element, as
-/// "add_voter#1.room" does.
+/// Whether `id` names a random fault (see drawn_id()), or a fault that prepares for one, such as
+/// "add_voter#1.room".
 bool is_drawn_id(std::string_view id);
 
 }  // namespace brokersim

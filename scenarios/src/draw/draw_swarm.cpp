@@ -33,12 +33,12 @@ Duration tenths(Duration timeout, std::int64_t tenths_of_it) {
     return timeout * tenths_of_it / 10;
 }
 
-/// Draws the chaos windows of the run phase, with quiet windows before, between and sometimes after
-/// them.
+/// Draws the chaos windows: the periods of the run phase in which faults occur. Quiet periods lie
+/// before, between and sometimes after them.
 std::vector<Window> draw_windows(Draws& draws, const FaultPhase& phase) {
     broker::Random random = draws.stream("/faults/swarm/windows");
     std::vector<Window> windows;
-    // A run starts in either kind of window: faults in a young cluster matter, too.
+    // Half of the runs start with faults at once, because faults in a young cluster matter, too.
     bool chaos = random.below(2) == 0;
     for (Duration at; at < phase.end && windows.size() < drawn_at_most;) {
         Duration const shortest = tenths(phase.timeout, chaos ? 50 : 30);
@@ -56,7 +56,7 @@ std::vector<Window> draw_windows(Draws& draws, const FaultPhase& phase) {
     return windows;
 }
 
-/// Draws which classes the seed has.
+/// Draws which fault classes this seed enables.
 std::vector<bool> draw_classes(Draws& draws) {
     broker::Random mode = draws.stream("/faults/swarm/mode");
     std::uint64_t const percent = mode.below(100);
@@ -117,7 +117,7 @@ Target role(TargetKind kind, std::string_view name, std::size_t partition,
 }
 
 /// Draws a target: usually one broker, often a leader, sometimes several brokers, and rarely all at
-/// once. percents: upper bound of the draw; with 75 the target is always a single broker.
+/// once. percents: 100 allows all of these targets; 75 allows only single brokers.
 Target draw_brokers(broker::Random& random, const FaultPhase& phase, std::uint64_t percents) {
     std::uint64_t const percent = random.below(percents);
     std::size_t const partition = random.below(phase.partitions.size());
@@ -159,7 +159,8 @@ void draw_message_kinds(ClassStreams& streams, Element& element) {
 /// failure.
 void draw_rare_shape(ClassStreams& streams, const FaultPhase& phase, Element& element) {
     constexpr std::uint32_t ring_needs = 5;
-    constexpr std::uint32_t bridge_needs = 4;  // 3 suffice, but stored seeds would draw other plans
+    // A bridge works with 3 brokers, but lowering this would change the faults of stored seeds.
+    constexpr std::uint32_t bridge_needs = 4;
     constexpr std::array shapes = {Shape::minority_third, Shape::bridge, Shape::majorities_ring};
     std::size_t const possible = phase.brokers >= ring_needs     ? 3
                                  : phase.brokers >= bridge_needs ? 2
@@ -183,8 +184,9 @@ void draw_rare_role(ClassStreams& streams, const FaultPhase& phase, Element& ele
     }
 }
 
-/// A third of the faults that wait for disk work wait for other work instead. A broker has no role
-/// during recovery or shutdown, so these two need the target `one`.
+/// Makes a third of the faults that wait for disk I/O wait for other work, such as a snapshot. Only
+/// faults on any one broker (target `one`) can wait for recovery or shutdown, because a broker has
+/// no Raft role then.
 void draw_work(ClassStreams& streams, Element& element) {
     constexpr std::array works = {ArmOn::unsent_ack, ArmOn::replication, ArmOn::queued_request,
                                   ArmOn::snapshot,   ArmOn::recovery,    ArmOn::shutdown};
@@ -212,7 +214,7 @@ void draw_message_class(ClassStreams& streams, FaultKind kind, const FaultPhase&
     }
 }
 
-/// Draws the duration of an element of a class.
+/// Draws the duration of one fault of the class `row`.
 Duration draw_length(ClassStreams& streams, const SwarmClass& row, const FaultPhase& phase) {
     Duration const usual = streams.lasts.between(tenths(phase.timeout, row.shortest),
                                                  tenths(phase.timeout, row.longest));
@@ -232,7 +234,7 @@ void draw_details(ClassStreams& streams, const SwarmClass& row, const FaultPhase
             element.target = word(TargetKind::all, "all");
         }
     } else if (rules.target == TargetUse::brokers) {
-        // The fault budget allows few damaged disks at once and would refuse the rest.
+        // Disk damage strikes only one broker: the fault budget allows few damaged disks at once.
         constexpr std::uint64_t any_number = 100;
         constexpr std::uint64_t one_broker = 75;
         element.target =
@@ -268,8 +270,8 @@ std::size_t draw_partition(broker::Random& random, const FaultPhase& phase, Elem
     return partition;
 }
 
-/// Returns a fault that creates the precondition of `element`, `before` earlier. what: the suffix
-/// of its id.
+/// Returns a fault that prepares for `element` and fires the duration `before` ahead of it. what:
+/// the suffix of the new fault's id.
 Element fault_before(FaultKind kind, std::string_view what, const Element& element,
                      Duration before) {
     Element fault;
@@ -280,8 +282,8 @@ Element fault_before(FaultKind kind, std::string_view what, const Element& eleme
     return fault;
 }
 
-/// A membership change of the same partition just before `element`. It is still in progress when
-/// `element` happens, which then retries until it is done.
+/// Returns a membership change of the same partition just before `element`. The change is still in
+/// progress when `element` fires, so `element` retries until the change is done.
 Element change_before(FaultKind kind, std::string_view what, const Element& element,
                       Duration before) {
     Element change = fault_before(kind, what, element, before);
@@ -291,8 +293,8 @@ Element change_before(FaultKind kind, std::string_view what, const Element& elem
     return change;
 }
 
-/// If every broker holds the partition, none can join, and only a learner can be promoted. Adds the
-/// changes that must come first.
+/// Adds the membership changes that must precede `element`: no broker can join a partition that all
+/// brokers hold, and only a learner can be promoted.
 void draw_members(ClassStreams& streams, const FaultPhase& phase, Element& element,
                   std::vector<Element>& plan) {
     bool const joins =
@@ -314,9 +316,9 @@ void draw_members(ClassStreams& streams, const FaultPhase& phase, Element& eleme
     }
 }
 
-/// Two in three leadership transfers and record deletions follow a network partition that isolates
-/// the leader. It returns with entries that no other broker has: either records were deleted in its
-/// absence, or leadership is transferred back to it.
+/// Isolates the leader before two in three leadership transfers and record deletions. The old
+/// leader returns with entries that no other broker has, and then either finds records deleted or
+/// gets the leadership back.
 void draw_isolated_leader(ClassStreams& streams, const FaultPhase& phase, Element& element,
                           std::vector<Element>& plan) {
     bool const again = element.kind == FaultKind::transfer_leader;
@@ -431,7 +433,7 @@ void draw_swarm_faults(Draws& draws, const std::vector<RandomFault>& replaced,
             draw_class(draws, classes[i], windows, phase, drawn);
         }
     }
-    // A class may have added faults of a replaced kind as preconditions; those are dropped, too.
+    // Also drops faults of the kinds in `replaced` that were added to prepare for other faults.
     std::erase_if(drawn, [&](const Element& element) { return is_replaced(element.kind); });
     std::move(drawn.begin(), drawn.end(), std::back_inserter(plan));
 }

@@ -126,14 +126,14 @@ void disk_full(Random& random, const FaultPhase& phase, Element& element) {
     element.full_at = static_cast<FullAt>(random.below(5));
 }
 
-/// Half of these faults get no duration, so their damage is permanent.
+/// Removes the duration from half of the faults, which makes their damage permanent.
 void lasting(Random& random, const FaultPhase&, Element& element) {
     if (coin(random)) {
         element.lasts.reset();
     }
 }
 
-/// Draws as lasting() does; in half of the cases the broker also keeps running.
+/// Makes half of the damage permanent, and independently lets half of it strike a running broker.
 void damage(Random& random, const FaultPhase& phase, Element& element) {
     lasting(random, phase, element);
     element.while_up = coin(random);
@@ -144,7 +144,7 @@ void wrong_reading(Random& random, const FaultPhase&, Element& element) {
 }
 
 void lost_fsync(Random& random, const FaultPhase&, Element& element) {
-    // Without then_power, only an unrelated power loss reveals the lost syncs.
+    // Three in four lost syncs end in a power loss; otherwise only an unrelated one reveals them.
     element.then_power = random.below(4) != 0;
 }
 

@@ -21,7 +21,7 @@ struct SwarmClass {
     std::int64_t every;  // 0: the fault lasts for whole chaos windows
     std::int64_t shortest;
     std::int64_t longest;
-    bool long_outages = false;  // one in ten lasts 20-100 T_e
+    bool long_outages = false;  // one fault in ten lasts 20-100 election timeouts
     DrawArguments arguments = nullptr;
 };
 

@@ -26,7 +26,7 @@ Duration default_by(FaultKind kind) {
     return Duration{kind == FaultKind::clock_back ? second : 0};
 }
 
-/// The texts for a missing required argument.
+/// The parts of the error message for a fault that lacks a required argument.
 struct NeededArgument {
     std::string_view name;
     std::string_view what;

@@ -15,7 +15,8 @@ namespace {
 
 constexpr std::string_view as_t03 = "legal if not idempotent and retried";
 
-// "never": such a loss or duplicate is a bug. Loss with acks=0 is never counted.
+// Each row: id, fault, whether records may be lost, whether they may be duplicated. "never" means
+// that it would be a bug. Loss with acks=0 is never counted.
 constexpr std::array legality = {
     LegalityRow{"T01", "no fault", "never", "never"},
     LegalityRow{"T02", "request lost, or connection reset, before the append", "no ack exists",
@@ -79,7 +80,7 @@ constexpr std::array traps = {
             "the response to a batch is lost, and the retry reaches a new leader"},
 };
 
-constexpr int lessons = 36;  // the lessons of the incident have the ids I-01 to I-36
+constexpr int lessons = 36;  // `covers` accepts the incident lessons I-01 to I-36
 
 bool is_lesson(std::string_view id) {
     for (int i = 1; i <= lessons; ++i) {

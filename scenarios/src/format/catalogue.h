@@ -30,7 +30,8 @@ std::span<const TrapRow> trap_table();
 struct FaultRow {
     std::string_view id;  // "FD-07"
     std::string_view text;
-    std::string_view absent = "";  // why no scenario can cover it; empty: one must
+    /// Why no scenario can cover this fault; if empty, some scenario must cover it.
+    std::string_view absent = "";
 };
 std::span<const FaultRow> fault_rows();
 

@@ -305,7 +305,7 @@ std::string with_paths_of_bases(const SourceFile& file) {
     fs::path const folder = fs::absolute(file.path, ignored).lexically_normal().parent_path();
     std::string text = file.text;
     std::vector<const JsonValue*> items = paths_of(extends->value);
-    std::ranges::reverse(items);  // so that earlier positions stay valid
+    std::ranges::reverse(items);  // edits from the end keep earlier text positions valid
     for (const JsonValue* const item : items) {
         FoundScenarios const found = find_by_name(file.path, item->text);
         if (found.paths.empty()) {

@@ -44,7 +44,8 @@ void check_name(Reading& in, Scenario& scenario) {
     std::string const stem = stem_of(scenario.path);
     if (!is_plain_name(scenario.name)) {
         in.error("name", "SCN014", "a name is 3 to 64 lower-case letters, digits and hyphens");
-    } else if (scenario.name != stem && is_plain_name(stem)) {  // a copy "x (1).json" keeps name x
+    } else if (scenario.name != stem && is_plain_name(stem)) {
+        // A file whose name is not a valid scenario name, such as "x (1).json", is exempt.
         in.error("name", "SCN215",
                  fmt::format("the name differs from the file name, {}", quote_json(stem)),
                  "write " + quote_json(stem), quote_json(stem));
@@ -154,7 +155,7 @@ constexpr Key<TuningSpec> tuning_rows[] = {
         "true: a quarter of the knobs not given here get an unusual value").or_else("false"),
 };
 
-// ObjectReader reads these two objects for every key that allows a distribution.
+// The keys of a distribution. ObjectReader reads them wherever a value may be drawn.
 constexpr Key<Distribution> distribution_rows[] = {
     key<Distribution>("uniform", list, "[low, high], both inclusive"),
     key<Distribution>("log_uniform", list,

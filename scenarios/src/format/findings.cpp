@@ -33,7 +33,7 @@ void Findings::add(Span span, std::string pointer, ValueError error,
         return;
     }
     const SourceFile& file = files[span.file];
-    // A line may have a megabyte, and hundreds of mistakes.
+    // Omits a long source line: it may be a megabyte long, and be copied for hundreds of errors.
     std::string line = readable(file.line(span.line).substr(0, longest_line_shown + 1));
     if (line.size() > longest_line_shown) {
         line.clear();

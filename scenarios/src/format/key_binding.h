@@ -31,13 +31,15 @@ enum class Form : std::uint8_t { resolved, hashed };
 /// When the writer leaves a key out, although its field has a value.
 enum class Omit : std::uint8_t {
     never,
-    from_hash,          // the key does not affect a run
-    default_from_hash,  // for every new key with a default, so that older scenarios keep their hash
-    if_default,         // in both forms: for new arguments of faults, which stored plans contain
-    if_below_range,     // in both forms: such a value means that the key was not given
+    from_hash,  // the key does not affect a run
+    /// Left out of the hash while it has its default. Use it for every new key with a default, so
+    /// that older scenarios keep their hash.
+    default_from_hash,
+    if_default,      // in both forms: for new arguments of faults, which stored plans contain
+    if_below_range,  // in both forms: such a value means that the key was not given
 };
 
-/// When a run draws a key. The order changes no value, but reports list the values in this order.
+/// The stage in which a run draws a key. It changes no value, only the order in reports.
 enum class Pass : std::uint8_t { early, usual, per_producer };
 
 /// The part of a Key that does not depend on the type of its object.
@@ -45,8 +47,10 @@ struct KeyOptions : KeyRow {
     Omit omit = Omit::never;
     bool last = false;  // written after the other keys of its object
     Pass pass = Pass::usual;
-    std::optional<ElementField> field;  // the DrawnField that holds a distribution of this key
-    const void* config_type = nullptr;  // the type_tag of the struct that a run draws it into
+    /// The field of a fault or step for which this key may give a distribution.
+    std::optional<ElementField> field;
+    /// Identifies (by its type_tag) the part of the RunConfig that receives the drawn value.
+    const void* config_type = nullptr;
 };
 
 template <class Type>
@@ -82,14 +86,15 @@ protected:
     ~Drawer() = default;
 };
 
-/// Spec: the struct that holds the object to which the key belongs.
+/// One key of a scenario file, with its reader and writer. Spec: the struct that holds its object.
 template <class Spec>
 struct Key : KeyOptions {
     using Read = void (*)(Reading&, Spec&);
-    using Write = std::string (*)(const Writing&, const Spec&);  // returns JSON; "": no key
+    /// Returns the key's value as JSON, or "" to omit the key.
+    using Write = std::string (*)(const Writing&, const Spec&);
     using Condition = bool (*)(const Writing&, const Spec&);
 
-    Read read = nullptr;  // also called if the key is absent
+    Read read = nullptr;  // parses the key; also called if the key is absent
     Read check = nullptr;
     Write write = nullptr;
     Condition written = nullptr;
@@ -112,12 +117,13 @@ struct Key : KeyOptions {
     // clang-format on
 };
 
-/// The keys of one place. Every place also accepts "comment".
+/// The keys of one object of a scenario file. Every object also accepts "comment".
 template <class Spec>
 struct Table {
     std::string_view place;
     std::span<const Key<Spec>> keys;
-    void (*finish)(Reading&, Spec&) = nullptr;  // runs after the keys: checks that need several
+    /// Checks constraints between keys, after all of them were read.
+    void (*finish)(Reading&, Spec&) = nullptr;
 };
 
 // Reading and writing a field, by its type. A missing or wrong value leaves the field unchanged.
@@ -171,7 +177,7 @@ void draw_field(Drawer& drawer, const From& from, To& to) {
 
 // Reading and writing an object, by its table.
 
-/// Item: Spec, or a struct derived from it.
+/// Item: the type of the object, which is Spec or a struct derived from Spec.
 template <class Spec, class Item>
 void read_object(Reading in, const Table<Spec>& table, Item& item) {
     if constexpr (requires { item.drawn; }) {
@@ -228,14 +234,15 @@ std::vector<std::string> write_members(Writing out, const Table<Spec>& table, co
     return members;
 }
 
-// The kinds of rows.
+// Functions that build the rows of a key table.
 
 template <class Owner, class Field>
 Owner owner_of(Field Owner::*);
 template <auto member>
 using OwnerOf = decltype(owner_of(member));
 
-/// A key without a field: it is ignored, or the row names its functions.
+/// A key that is bound to no struct field: it is ignored unless the caller adds a reader and
+/// writer.
 template <class Spec>
 constexpr Key<Spec> key(std::string_view name, ValueType type, std::string_view meaning) {
     return {{{.key = name, .type = type, .text = meaning}}};

@@ -70,7 +70,7 @@ std::span<const KeyRow> key_table() {
 }
 
 const KeyRow* find_key(std::string_view place, std::string_view key) {
-    // Reading or writing a scenario asks for every key of every object.
+    // Uses an index, because reading or writing a scenario looks up every key of every object.
     using Name = std::pair<std::string_view, std::string_view>;
     static const std::map<Name, const KeyRow*> rows = [] {
         std::map<Name, const KeyRow*> by_name;

@@ -21,7 +21,7 @@ enum class ValueType : std::uint8_t {
     boolean,           // 0 or 1
     integer,           // a number without point and exponent
     duration,          // "250ms": nanoseconds
-    auto_or_duration,  // "auto": -1
+    auto_or_duration,  // a duration, or "auto", which is stored as -1
     size,              // "64KiB": bytes
     probability,       // 0.02: parts per billion
     rate,              // "200/s": messages per 1000 s
@@ -48,10 +48,10 @@ struct KeyRow {
 /// adjacent.
 std::span<const KeyRow> key_table();
 
-/// The row of `key` at `place`, or nullptr. Knobs are rows of the place "tuning".
+/// The row of `key` in the object at the path `place`, or nullptr. Knobs are in "tuning".
 const KeyRow* find_key(std::string_view place, std::string_view key);
 
-/// The rows of a place, "comment" last.
+/// The rows of all keys of the object at the path `place`, with "comment" last.
 std::vector<KeyRow const*> keys_of(std::string_view place);
 
 /// The allowed words of a row.

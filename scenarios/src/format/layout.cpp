@@ -22,7 +22,7 @@ class Layout {
 public:
     [[nodiscard]] std::string take() { return std::move(text_); }
 
-    /// after: columns that must stay free on the line after the value.
+    /// Writes `value`. after: the number of columns that must stay free on the line behind it.
     void write(const JsonValue& value, std::size_t indent, std::size_t after, bool outermost) {
         std::string line = one_line(value);
         bool const fits =

@@ -246,7 +246,9 @@ bool ObjectReader::one_of(const std::vector<std::string_view>& keys, bool none) 
         std::string help = "remove one of them";
         if (inherited && span(own).file == 0) {
             help = fmt::format("\"{0}\" is inherited: write \"{0}\": null", other);
-        } else if (inherited) {  // a null in one base does not remove the key of another
+        } else if (inherited) {
+            // Both keys come from base files, and a null in one base cannot remove a key of
+            // another.
             help = fmt::format("\"{}\" comes from {}: set one of them to null in {}", other,
                                findings_->files[span(other).file].path, findings_->files[0].path);
         }

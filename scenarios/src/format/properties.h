@@ -12,7 +12,7 @@ namespace brokersim {
 struct PropertyRow {
     std::string_view name;
     std::vector<std::string_view> ids;
-    bool liveness = false;  // belongs to the group `liveness`; false: to `safety`
+    bool liveness = false;  // true: a liveness property; false: a safety property
     /// Kinds of faults that can violate it, separated by spaces; empty: any kind with an effect.
     std::string_view threats = {};
     std::string_view text = {};  // description for people

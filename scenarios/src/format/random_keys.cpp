@@ -115,8 +115,8 @@ std::string write_random_arguments(const Writing& out, const RandomFault& fault)
     return write_arguments(out, fault.kind, arguments);
 }
 
-/// The kind decides between "every" and "probability". A kind that is never enabled needs neither
-/// of them, nor an argument.
+/// Checks that a random fault has "probability" if its kind acts per message, and "every"
+/// otherwise. A fault with "enabled": 0 needs neither key, and no arguments.
 void check_random_fault(Reading& in, RandomFault& fault) {
     bool const never = fault.enabled.parts_per_billion == 0;
     bool const per_message = in.rules->placement == Placement::per_message;

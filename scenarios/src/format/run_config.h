@@ -77,8 +77,9 @@ struct DiskOfBroker {
 
 struct RunConfig {
     std::uint64_t seed = 0;
-    /// Part of the ids of messages and disks. These ids change compressed sizes and the order of
-    /// members, so only the seed decides it: an equivalent scenario must give the same run.
+    /// The run id is part of the ids of messages and disks, which affect compressed sizes and the
+    /// order of members. It depends only on the seed, so that equivalent scenarios give the same
+    /// run.
     std::uint64_t run_id = 0;
     std::uint32_t brokers = 3;
     std::vector<broker::TopicConfig> topics;
@@ -91,8 +92,9 @@ struct RunConfig {
     std::uint32_t queue_capacity = 0;  // datagrams in flight between two brokers; 0: no limit
     Distribution disk_write;
     Distribution disk_sync;
-    std::optional<Distribution> disk_read;  // none: as a write, and no time in recovery
-    std::vector<DiskOfBroker> disks;        // index: broker number - 1
+    /// Read latency. If absent, a read takes as long as a write, and no time during recovery.
+    std::optional<Distribution> disk_read;
+    std::vector<DiskOfBroker> disks;  // index: broker number - 1
     Distribution payload;
 
     std::vector<NodeClock> clocks;  // index: broker number - 1
@@ -105,11 +107,13 @@ struct RunConfig {
     std::uint32_t partitions_per_request = 1;  // maximum partitions in a fetch request
     Duration reread_after;                     // 0: consumers never start over
     Duration lookup_every;                     // 0: no client looks up offsets
-    std::vector<StepConfig> steps;  // at least one: a continuous stream is one step at time 0
+    /// The bursts of the workload. Never empty: a continuous stream is one step at time 0.
+    std::vector<StepConfig> steps;
     std::optional<Target> read_via;
     std::optional<std::uint64_t> reader_stops_at;
 
-    /// Scripted and drawn elements. Drawn ones are `at` or `arm` elements inside the run phase.
+    /// All faults of the run, scripted and random. Random ones have an `at` or `arm` trigger inside
+    /// the run phase.
     std::vector<Element> plan;
     FaultLimits limits;
     HealMode heal = HealMode::all;

@@ -76,7 +76,7 @@ void read_violates(Reading& in, ExpectSpec& expect) {
     }
 }
 
-// The words of "voids" are those of VoidReason after `none`.
+// Reads "voids". Its words are in the order of VoidReason but lack `none`, hence the offset of 1.
 void read_voids(Reading& in, ExpectSpec& expect) {
     if (std::optional<std::int64_t> const reason = read_number(in)) {
         expect.kind = ExpectSpec::Kind::voids;

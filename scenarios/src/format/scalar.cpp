@@ -59,7 +59,7 @@ bool apply_exponent(Decimal& number) {
     bool const down = text.starts_with('-');
     text.remove_prefix(down || text.starts_with('+') ? 1 : 0);
     if (text.empty() || !is_digit(text[0])) {
-        return true;  // a unit that begins with e, which is refused later
+        return true;  // no exponent: the "e" begins a unit, which the caller refuses
     }
     std::size_t exponent = 0;
     while (!text.empty() && is_digit(text[0])) {
@@ -119,7 +119,7 @@ std::optional<std::int64_t> whole(const Decimal& decimal, std::int64_t factor,
     for (std::size_t i = 0; i < decimal.places; ++i) {
         scale *= 10;
     }
-    // At most 10^25 x 3.6 x 10^12, which 128 bits hold.
+    // The product is at most 10^25 x 3.6 x 10^12, so it fits into 128 bits.
     Wide result = value * factor / scale;
     Wide const rest = (value * factor) % scale;
     constexpr int millionth = 1'000'000;
@@ -165,7 +165,8 @@ Outcome read_duration(const KeyRow& row, const JsonValue& value) {
     if (value.is(JsonValue::Kind::number)) {
         std::optional<Decimal> const number = split_decimal(value.text);
         bool const is_plain = number && number->rest.empty();
-        // The replacement guesses seconds; `scenario check --fix` prints the value that it writes.
+        // The automatic fix assumes seconds; `scenario check --fix` prints the value that it
+        // writes.
         std::string const fixed = is_plain ? quote_json(value.text + "s") : "";
         return wrong("SCN017", "a duration needs a unit",
                      is_plain ? fmt::format("write {} or \"{}ms\"", fixed, value.text)

@@ -38,7 +38,7 @@ struct DrawnField {
 struct TopicSpec {
     std::string name = "orders";
     Distribution partitions = Distribution::fixed(1);
-    std::optional<Distribution> replication_factor;  // none: min(3, brokers)
+    std::optional<Distribution> replication_factor;  // if absent: min(3, brokers)
     Distribution min_insync_replicas = Distribution::fixed(0);
     Distribution retention_bytes = Distribution::fixed(0);
     Distribution retention_time = Distribution::fixed(0);
@@ -69,7 +69,7 @@ struct ClusterSpec {
     bool start_any_order = false;                         // false: brokers start in ascending order
     Distribution start_stagger = Distribution::fixed(0);  // time between the starts of two brokers
     std::string image;                         // path; format 1 keeps the key, but it has no effect
-    std::optional<Distribution> disk_reserve;  // bytes; none: 0
+    std::optional<Distribution> disk_reserve;  // bytes held back for a full disk; default 0
 };
 
 enum class ProducerAcks : std::uint8_t { none, leader, all };
@@ -96,10 +96,11 @@ enum class PayloadContent : std::uint8_t {
 /// it with the same id, epoch and sequence number. After the producer gives up the batch, no later
 /// batch may use that sequence number.
 enum class ProducerFlavour : std::uint8_t {
-    careful,       // after giving up, takes a new producer id; "default" in files
-    naive_bump,    // retries at once under a new epoch, so brokers cannot recognise the batch
-    bump,          // after giving up, raises its epoch, as Kafka clients do since 2.5
-    implicit_ack,  // as bump; an ack also confirms all earlier batches, as in librdkafka
+    careful,     // after giving up, takes a new producer id; "default" in files
+    naive_bump,  // retries at once under a new epoch, so brokers cannot recognise the batch
+    bump,        // after giving up, raises its epoch, as Kafka clients do since 2.5
+    /// Like `bump`, and an ack also confirms all earlier batches, as in librdkafka.
+    implicit_ack,
 };
 
 /// The clock with which a producer stamps its records.
@@ -141,7 +142,7 @@ struct WorkloadSpec {
     Distribution retry_attempts = Distribution::fixed(INT32_MAX);
     Distribution retry_budget = Distribution::fixed(0);  // bytes per producer; 0: no limit
     Distribution request_timeout = Distribution::fixed(1'000'000'000);
-    Distribution ack_timeout = Distribution::fixed(0);  // 0: as request_timeout
+    Distribution ack_timeout = Distribution::fixed(0);  // 0: same as request_timeout
     Distribution delivery_timeout = Distribution::fixed(30'000'000'000);
     Distribution fetch_bytes = Distribution::fixed(1 << 18);
     Distribution fetch_min_bytes = Distribution::fixed(1);
@@ -196,8 +197,9 @@ struct FaultLimits {
     Budget budget = Budget::strict;
     bool keep_quorum = false;  // at most a minority down or cut off at a time
     std::optional<std::int64_t> max_down;
-    std::optional<std::int64_t> max_damaged;  // brokers with disk damage, whatever the budget
-    bool unsafe_wipe = false;                 // a wiped disk may keep its identity
+    /// Maximum number of brokers with disk damage at a time; applies with either Budget.
+    std::optional<std::int64_t> max_damaged;
+    bool unsafe_wipe = false;  // a wiped disk may keep its identity
     Duration stop_before_end;
 };
 
@@ -207,7 +209,9 @@ enum class HealMode : std::uint8_t { all, core };
 
 struct FaultSpec {
     std::vector<ScriptElement> script;
-    bool swarm = false;  // draws kinds and intensities, except for the kinds in `random`
+    /// Whether each seed draws its own fault kinds and intensities, except for the kinds in
+    /// `random`.
+    bool swarm = false;
     std::vector<RandomFault> random;
     Distribution heal = Distribution::fixed(0);  // HealMode
     FaultLimits limits;
@@ -237,7 +241,8 @@ struct ExpectSpec {
     std::vector<std::string> holds;  // properties or groups that this scenario tests
     std::string violates;            // a property, an invariant id or an anomaly code
     std::uint64_t in_seeds_at_least_ppb = 1'000'000'000;
-    std::uint64_t in_seeds_of = 0;  // number of seeds, unless --seeds is given; 0: run.seeds
+    /// How many seeds to search for the violation, unless --seeds is given; 0: use run.seeds.
+    std::uint64_t in_seeds_of = 0;
     VoidReason voids = VoidReason::none;
     std::vector<std::string> reaches;    // probes that every run must reach
     std::vector<std::string> sometimes;  // probes or judge notes that one seed must reach

@@ -71,7 +71,8 @@ std::string write_script_target(const Writing& out, const Element& element) {
     return use == TargetUse::none || all_links ? "" : write_field(out, element.target);
 }
 
-/// A refused "for" must not cause further errors in the semantic checks.
+/// Clears the duration ("for") of a fault whose kind takes none. The error was already reported,
+/// and the semantic checks must not add more.
 void drop_refused_duration(Reading& in, Element& element) {
     if (in.rules == nullptr || !in.rules->lasts) {
         element.lasts.reset();

@@ -61,7 +61,7 @@ private:
 
     Kind kind_ = Kind::fixed;
     std::int64_t low_ = 0;   // fixed: the value; exponential: the mean
-    std::int64_t high_ = 0;  // exponential: the largest
+    std::int64_t high_ = 0;  // upper bound, also of an exponential distribution
     std::vector<std::int64_t> values_;
     std::vector<std::uint32_t> weights_;
 };

@@ -33,7 +33,7 @@ public:
         }
     }
 
-    /// written: the value in a file at `pointer`, or nullptr.
+    /// Records the origin of `value`. written: what a source file has at `pointer`, or nullptr.
     void visit(const JsonValue& value, const JsonValue* written, const std::string& pointer) {
         bool const opens = value.is(JsonValue::Kind::object) && !is_distribution(value);
         if (opens) {

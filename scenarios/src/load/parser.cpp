@@ -22,7 +22,7 @@ Scenario read_scenario(Findings& findings, const JsonValue& root, const std::str
                        const std::string& suffix) {
     Scenario scenario;
     scenario.path = path;
-    // A missing "format" has an error code of its own.
+    // The reader must not report a missing "format" key: that mistake has its own error code.
     ObjectReader object{findings, &root, "", "", {"format"}};
     read_object({std::move(object), &scenario.cluster.topics}, key_tables::file_keys, scenario);
     scenario.name += suffix.empty() ? "" : "@" + suffix;

@@ -29,7 +29,7 @@ struct JsonValue {
         list,
         object
     } kind = Kind::null;
-    Span span;  // list and object: the opening bracket
+    Span span;  // position in the file; for a list or object, of its opening bracket
     bool boolean = false;
     std::string text;                 // string: decoded; number: as written
     std::vector<JsonValue> items;     // list
@@ -70,7 +70,8 @@ struct JsonError {
 
 struct JsonDocument {
     std::optional<JsonValue> root;  // nullopt if the text is not JSON
-    std::vector<JsonError> errors;  // a duplicate key keeps the root, with the first value
+    /// A duplicate key is an error, but `root` is still set and holds the key's first value.
+    std::vector<JsonError> errors;
 };
 
 /// Reads `source`. file: index of the file in all spans. comments: whether `//` and `/* */` are

@@ -45,7 +45,7 @@ std::size_t distance_as_written(std::string_view a, std::string_view b,
             }
         }
         if (std::ranges::min(row) > most) {
-            return most + 1;  // no later row has a lower minimum
+            return most + 1;  // the distance can only grow in later rows
         }
         before.swap(last);
         last.swap(row);
@@ -75,7 +75,7 @@ std::optional<std::string> nearest(std::string_view word,
     for (const Candidate& candidate : candidates) {
         std::string const other = plain(candidate.word);
         if (other.size() + limit < length || length + limit < other.size()) {
-            continue;  // an edit changes the length by at most one
+            continue;  // the lengths alone differ by more than `limit` edits
         }
         std::size_t const edits = distance_as_written(plain_word, other, limit);
         if (edits > limit || (is_number && candidate.word != word)) {
