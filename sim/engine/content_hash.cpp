@@ -34,7 +34,8 @@ std::uint64_t content_hash(broker::ByteSpan bytes) {
         return fold_padded(left, bytes);
     }
     std::uint64_t right = left * odd;
-    // The last step ends with the last byte, and may repeat bytes of the step before it.
+    // The last iteration reads the final bytes of the input, and may overlap the previous
+    // iteration.
     const std::byte* const last = bytes.data() + bytes.size() - step_bytes;
     for (const std::byte* at = bytes.data(); at < last; at += step_bytes) {
         left = fold_block(left, at);

@@ -15,7 +15,7 @@ using broker::Time;
 class Holds {
 public:
     void add(std::uint32_t element, Time until) { holds_.push_back(Hold{element, until}); }
-    /// Removes the hold of a fault early. Returns whether the fault had one.
+    /// Ends the pause or stall of one fault early. Returns whether the fault had one.
     bool remove(std::uint32_t element) {
         return std::erase_if(holds_, [=](const Hold& hold) { return hold.element == element; }) > 0;
     }
@@ -30,7 +30,7 @@ public:
     }
     [[nodiscard]] bool any() const { return !holds_.empty(); }
     [[nodiscard]] bool at(Time now) const { return any() && now < until(); }
-    /// Calls `mark` with every element whose hold lasts beyond `now`.
+    /// Calls `mark` with the plan index of every fault whose pause or stall lasts beyond `now`.
     template <class Mark>
     void credit(Time now, Mark mark) const {
         for (const Hold& hold : holds_) {

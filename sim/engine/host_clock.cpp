@@ -71,7 +71,8 @@ void HostClock::begin(Time now, const ClockChange& change) {
     if (change.wall_stands) {
         stood_at_ = at(now).wall;
     }
-    stood_at_ = stood_at_ + change.wall_offset;  // a stopped clock can be set
+    // A jump also moves the wall clock while that is stopped.
+    stood_at_ = stood_at_ + change.wall_offset;
     changes_.push_back(change);
     sum_.add(change, 1);
     turn(now);

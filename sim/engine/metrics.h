@@ -61,7 +61,7 @@ struct MetricsSummary {
     Gauge fetches_parked;
     Gauge logs_short_of_space;
     Gauge logs_without_vote;
-    Gauge log_bytes_per_second;  // between neighbouring samples
+    Gauge log_bytes_per_second;  // the write rate between two consecutive samples
     std::uint64_t log_written_bytes = 0;
     std::uint64_t syncs = 0;
     Duration sync_time_mean;

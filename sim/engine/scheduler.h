@@ -53,7 +53,7 @@ class Scheduler {
 public:
     explicit Scheduler(std::uint64_t seed) : ties_{broker::mix64(seed)} {}
 
-    /// Tie-breaks of work scheduled from now on are drawn from another seed.
+    /// Changes the seed that orders simultaneous events, for all work scheduled from now on.
     void reseed_ties(std::uint64_t seed) { ties_ = broker::mix64(seed); }
 
     [[nodiscard]] Time now() const { return now_; }
@@ -79,9 +79,9 @@ public:
         ++events_;
         return item.work;
     }
-    /// Advances the time without an event, for live runs. Requires now <= next_time().
+    /// Advances the time without an event, for runs on real brokers. Requires now <= next_time().
     void pass_to(Time now) { now_ = std::max(now_, now); }
-    /// Delays all scheduled work for which `is_delayed` returns true. For live runs.
+    /// Delays all scheduled work for which `is_delayed` returns true. For runs on real brokers.
     template <class IsDelayed>
     void postpone(Duration by, IsDelayed is_delayed) {
         std::vector<Item> items = std::exchange(heap_, {});
@@ -100,7 +100,8 @@ public:
 
 private:
     static constexpr unsigned sequence_bits = 40;
-    static constexpr unsigned tie_shift = sequence_bits;  // 24 bits are left
+    /// The random tie-break takes the 24 bits above the sequence number.
+    static constexpr unsigned tie_shift = sequence_bits;
     static constexpr Duration soon_within{20'000'000};
     static constexpr std::size_t soon_max = 24;
     static constexpr Duration far_beyond{1'000'000'000};
@@ -166,7 +167,7 @@ private:
     // make heap_ deep. Invariant: unless far_ is empty, heap_ has an item that precedes all of
     // far_.
     std::vector<Item> far_;
-    std::uint64_t sequence_ = 0;  // < 2^40 in any run
+    std::uint64_t sequence_ = 0;  // counts the scheduled events; below 2^40 in any run
     std::uint64_t events_ = 0;
     Time now_;
 };

@@ -20,7 +20,8 @@ SpillFile::Extent::~Extent() {
     try {
         file_->released_[size_class_of(size_bytes_)].push_back(offset_);
     } catch (const std::bad_alloc&) {
-        // The space stays unused: a run that is out of memory must still report its own error.
+        // Leak the extent instead of throwing: a run that is out of memory must still report its
+        // own error.
     }
 }
 

@@ -55,7 +55,8 @@ private:
     /// Requires that these bytes were written.
     virtual void read(std::uint64_t offset, std::span<std::byte> into) const = 0;
 
-    std::map<std::size_t, std::vector<std::uint64_t>> released_;  // offsets, by size class
+    /// The offsets of the free extents, by size class.
+    std::map<std::size_t, std::vector<std::uint64_t>> released_;
     std::uint64_t end_ = 0;
     std::uint64_t read_bytes_ = 0;
 };

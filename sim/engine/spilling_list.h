@@ -83,7 +83,7 @@ private:
 
     std::shared_ptr<SpillFile> file_;
     std::vector<Spillable<T>> closed_;
-    std::vector<std::size_t> loaded_;  // indexes of the closed blocks that are in memory
+    std::vector<std::size_t> loaded_;  // indexes of the full blocks that are in memory
     std::vector<T> open_;
 };
 

@@ -85,7 +85,8 @@ private:
     RunObserver* observer_;
     std::size_t states_left_ = 0;
     std::vector<std::uint64_t> states_;
-    std::uint64_t state_ = 0x62726f6b65727369ULL;  // "brokersi": any constant would do
+    /// The running trace hash. It starts as "brokersi" in ASCII; any constant would do.
+    std::uint64_t state_ = 0x62726f6b65727369ULL;
     std::uint64_t event_ = 0;
     broker::Time time_;
     std::vector<std::uint64_t> checkpoints_;

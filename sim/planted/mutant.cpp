@@ -23,7 +23,8 @@ std::string mutant_executable(const std::string& name) {
     std::error_code error;
     std::filesystem::path folder = std::filesystem::path{own_executable()}.parent_path();
     if (planted_mutant().empty()) {
-        // PREFIX/lib/brokersim for PREFIX/bin/brokersim; in a build, a folder beside the clean one.
+        // The programs with planted bugs are in PREFIX/lib/brokersim if this is
+        // PREFIX/bin/brokersim. In a build they are in the folder "mutants" beside this program.
         folder = installed_files().empty() ? folder / "mutants"
                                            : folder.parent_path() / "lib" / "brokersim";
     }

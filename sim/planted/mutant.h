@@ -9,8 +9,8 @@ namespace brokersim {
 /// Name of the bug planted in this executable; empty in the clean one.
 std::string_view planted_mutant();
 
-/// The mutant's name for `plant`, which is its id or its name; `plant` itself if the catalogue has
-/// neither.
+/// Looks up a planted bug by id or name and returns its name; returns `plant` unchanged if the
+/// catalogue has no such bug.
 std::string mutant_name(const std::string& plant);
 
 /// Path of the link brokersim-NAME in this build or installation; empty if it does not exist.

@@ -56,7 +56,8 @@ std::string cause_in(const std::string& output) {
     std::istringstream lines{output};
     for (std::string line; std::getline(lines, line);) {
         if (line.find("error: ") != std::string::npos) {
-            return line.starts_with("// ") ? line.substr(3) : line;  // a comment of merge.py
+            // merge.py reports its errors as C++ comments; strip the comment marker.
+            return line.starts_with("// ") ? line.substr(3) : line;
         }
     }
     return "ninja failed";
@@ -94,7 +95,8 @@ void build_mutants(std::vector<std::string> names) {
     std::filesystem::path const folder = build_folder();
     std::sort(names.begin(), names.end());
     names.erase(std::unique(names.begin(), names.end()), names.end());
-    static std::set<std::string> failed;  // never tried twice, since they would fail again
+    // The planted bugs whose build has failed. They are not built again.
+    static std::set<std::string> failed;
     std::erase_if(
         names, [](const std::string& name) { return failed.contains(name) || is_current(name); });
     if (names.empty()) {

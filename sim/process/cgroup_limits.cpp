@@ -57,8 +57,8 @@ void lower(Limit& limit, Limit other) {
     }
 }
 
-/// Lowers `limits` to those of the cgroup in `folder`. It has only the files of its own cgroup
-/// version and controllers.
+/// Lowers `limits` to those of the cgroup in `folder`. Tries the files of both cgroup versions and
+/// of all controllers, although a folder has only some of them.
 void add_group(const Path& folder, CgroupLimits& limits) {
     lower(limits.processors,
           processors_of(number_in(folder / "cpu.max"), number_in(folder / "cpu.max", 1)));
@@ -87,7 +87,8 @@ std::string unescaped(std::string path) {
 struct Mount {
     Path top;  // the cgroup that appears at the mount point
     Path point;
-    std::vector<std::string> controllers;  // the mount options, which name them; v2: one empty name
+    // In cgroup v1 the mount options, which include the controllers' names; in v2 one empty name.
+    std::vector<std::string> controllers;
 };
 
 /// Parses the cgroup mounts in /proc/self/mountinfo. A line is "ID PARENT DEVICE TOP POINT OPTIONS

@@ -1,4 +1,4 @@
-// Each child writes one line per task. If it dies, a new child continues its share.
+// Each child process writes one line per task. If it dies, a new one takes its remaining tasks.
 #include "sim/process/pool.h"
 
 #include "sim/process/watched_process.h"
@@ -47,7 +47,7 @@ public:
     }
 
 private:
-    /// The tasks `next`, `next + shares_.size()`, and so on.
+    /// The tasks of one child process: `next`, `next + shares_.size()`, and so on.
     struct Share {
         std::uint64_t next = 0;
         std::unique_ptr<WatchedProcess> child;
@@ -60,7 +60,7 @@ private:
         share.next += shares_.size();
     }
 
-    /// Gives an unfinished share a child, unless it has one.
+    /// Starts a child process for the share, unless the share is finished or already has one.
     void start(Share& share) {
         auto const work = [&] {
             for (; !is_done(share); share.next += shares_.size()) {

@@ -29,8 +29,8 @@ using IsolatedRun = std::function<std::string(std::uint64_t number, RunWatch& wa
 std::vector<std::string> run_isolated(std::uint64_t count, const IsolatedRun& run,
                                       std::int64_t limit_ns, const StopSignal& stop);
 
-/// Adds up `value` of the numbers 0 to `count` - 1. The calling process takes a share, and also
-/// computes each value whose process dies or cannot start.
+/// Returns value(0) + .. + value(count - 1), computed in parallel processes. The calling process
+/// computes a part itself, and also each value whose process dies or cannot start.
 std::uint64_t sum_on_all_cores(std::uint64_t count,
                                const std::function<std::uint64_t(std::uint64_t)>& value);
 

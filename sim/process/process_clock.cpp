@@ -51,9 +51,11 @@ ProcessClock::Reading ProcessClock::read() {
     std::int64_t const now_ns = wall_clock_ns();
     std::int64_t const used_ns = std::max(cpu_ns_of(pid_) - cpu_at_start_ns_, reading_.cpu_ns);
     char const state = state_letter_of(pid_);
-    // A process in disk sleep ('D') that computes between its page faults waits for the machine.
+    // Disk sleep ('D') counts as blocked only if the process used no CPU time since the last
+    // sample. Otherwise it is working, and merely slowed by page faults.
     bool const is_blocked = state != 'R' && (state != 'D' || used_ns == reading_.cpu_ns);
-    // Both samples must agree: a process may have ended its work a moment before this one.
+    // Count an interval as blocked only if the samples at both of its ends say so: the process may
+    // have computed until just before the second sample.
     if (is_blocked && was_blocked_) {
         reading_.blocked_ns += std::min(now_ns - sampled_at_ns_, second_ns);
     }

@@ -23,7 +23,7 @@ public:
     };
 
     ProcessClock() = default;
-    /// Counts from zero.
+    /// Measures the times of process `pid` from now on.
     explicit ProcessClock(int pid);
 
     [[nodiscard]] int pid() const { return pid_; }

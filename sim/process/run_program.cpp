@@ -41,12 +41,13 @@ public:
         if (int const number = sigtimedwait(&held_, &info, &timeout);
             number > 0 && number != SIGCHLD) {
             relayed_ = number;
-            if (info.si_code != SI_KERNEL) {  // the terminal signals the child itself
+            // Do not forward a signal from the terminal, since the child has received it as well.
+            if (info.si_code != SI_KERNEL) {
                 child.signal(number);
             }
         }
     }
-    /// Drops the signals so far, because the child has acted on them.
+    /// Discards the signals received so far, because the child has acted on them.
     void forget() {
         timespec const at_once{};
         while (sigtimedwait(&held_, nullptr, &at_once) > 0) {
@@ -80,13 +81,14 @@ bool is_debugged() {
     std::abort();
 }
 
-/// Another build is called by the name of this one, so that the commands it prints begin alike.
+/// The call of another build of brokersim. It gets this program's name as argv[0], so that the
+/// commands that it prints for the user begin with the same name.
 Program other_build(const std::string& path, std::vector<std::string> arguments) {
     arguments.insert(arguments.begin(), program_call());
     return {path, std::move(arguments)};
 }
 
-/// None: no process could be started.
+/// Runs `work` in a child process under the watchdog. Returns nullopt if no child could start.
 std::optional<ExitCode> run_watched(const std::function<ExitCode()>& work, const OnHang& on_hang,
                                     const OnTimeout& on_timeout) {
     SignalRelay relay;

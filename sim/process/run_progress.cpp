@@ -47,7 +47,8 @@ void RunTimer::on_event(std::uint64_t event, Time now, const Work& work) {
 }
 
 void RunTimer::check_limit() {
-    // The CPU clock costs a system call. The wall clock does not, and it is never slower.
+    // Reading the CPU clock costs a system call, so read it only once the cheap wall clock, which
+    // is never slower, shows that the limit may have been reached.
     if (std::int64_t const now_ns = wall_clock_ns(); now_ns >= next_check_ns_) {
         std::int64_t const left_ns = progress_.cpu_deadline_ns - cpu_ns();
         is_over_limit_ = left_ns <= 0;

@@ -14,11 +14,12 @@ struct RunProgress {
     std::atomic<std::uint64_t> seed = 0;
     /// The reading of the process's CPU clock at which the run has used up its limit.
     std::atomic<std::int64_t> cpu_deadline_ns = 0;
-    /// Counts the events of all runs, so that two events with one number differ.
+    /// Counts the events of all runs of the process, so that the parent sees progress even if two
+    /// runs show the same event number.
     std::atomic<std::uint64_t> steps = 0;
     std::atomic<bool> is_in_event = false;
     std::atomic<std::uint64_t> event = 0;
-    std::atomic<std::int64_t> time_ns = 0;  // virtual
+    std::atomic<std::int64_t> time_ns = 0;  // the virtual time of the current event
     std::atomic<WorkKind> kind = WorkKind::phase;
     std::atomic<std::uint32_t> target = 0;
 
@@ -36,7 +37,8 @@ void share_progress(RunProgress& shared);
 /// never blocks, so a busy machine does not make it reach the limit. Only one may exist at a time.
 class RunTimer final : public RunWatch {
 public:
-    /// With keep_running, the limit only says from when an event that does not end is a hang.
+    /// What happens when a run reaches its limit of CPU time. With keep_running the run continues,
+    /// but from then on an event that does not end counts as a hang.
     enum class AtLimit : std::uint8_t { end_run, keep_running };
     /// stop: also ends the run, before its next event; may be nullptr.
     RunTimer(std::uint64_t seed, std::int64_t limit_ns, AtLimit at_limit,
@@ -55,7 +57,8 @@ private:
 
     RunProgress& progress_ = own_progress();
     const StopSignal* stop_;
-    std::int64_t next_check_ns_;  // wall clock; the limit cannot be reached earlier
+    /// The earliest wall-clock time at which the run can reach its limit of CPU time.
+    std::int64_t next_check_ns_;
     bool is_over_limit_ = false;
 };
 

@@ -14,7 +14,8 @@ volatile std::sig_atomic_t hangup_deferred = 0;
 std::atomic<std::int64_t> first_signal_ns = 0;
 
 void on_signal(int number) {
-    // timeout(1) signals its child and then the process group; both count as one request.
+    // Signals within this time count as one request to stop, because timeout(1) signals its child
+    // and then the whole process group.
     constexpr std::int64_t echo_ns = second_ns / 4;
     std::int64_t const now = wall_clock_ns();
     if (std::int64_t first = 0; first_signal_ns.compare_exchange_strong(first, now)) {

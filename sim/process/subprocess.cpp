@@ -67,7 +67,7 @@ void close_descriptor(int& descriptor) {
                             pid_t parent, int input, int output, sigset_t mask) noexcept {
     if (options.parent_death_signal != 0) {
         prctl(PR_SET_PDEATHSIG, options.parent_death_signal);
-        if (getppid() != parent) {  // the parent died before that call
+        if (getppid() != parent) {  // the parent died before prctl() took effect
             _exit(ExitStatus::cannot_execute);
         }
     }
@@ -113,7 +113,8 @@ Subprocess::Subprocess(const Program& program, const SubprocessOptions& options)
 }
 
 Subprocess::Subprocess(const std::function<int()>& work, const SubprocessOptions& options) {
-    std::fflush(stdout);  // else both processes would write the buffered text
+    // Flush before the fork, or both processes would write the buffered text.
+    std::fflush(stdout);
     start(work, options);
 }
 

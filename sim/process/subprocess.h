@@ -52,8 +52,8 @@ struct SubprocessOptions {
     Errors errors = Errors::inherited;
     Group group = Group::inherited;
     int parent_death_signal = SIGKILL;  // sent to the child when this process dies; 0: none
-    /// These hold from the child's first instruction. The child inherits other blocked signals,
-    /// except SIGINT, SIGTERM and SIGCHLD.
+    /// The signals that the child ignores or blocks from its first instruction on. It also inherits
+    /// the parent's blocked signals, except SIGINT, SIGTERM and SIGCHLD.
     std::vector<int> ignored_signals;
     std::vector<int> blocked_signals;
 };

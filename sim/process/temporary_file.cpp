@@ -79,7 +79,7 @@ void TemporaryFile::read(std::uint64_t offset, std::span<std::byte> into) const 
     if (!transfer_all(::pread, descriptor_, into, offset)) {
         fmt::print(stderr, "brokersim: cannot read the temporary file in {}: {}\n",
                    folder_.string(), std::strerror(errno));
-        // abort() would count as a broker crash.
+        // Exit instead of calling abort(), which would be reported as a crash of the broker.
         std::_Exit(static_cast<int>(ExitCode::environment));
     }
 }

@@ -22,8 +22,8 @@ public:
     static std::shared_ptr<SpillFile> make() { return std::make_shared<TemporaryFile>(); }
 
 private:
-    /// Refuses bytes that would leave less than free_bytes_min, or exceed the process's limit on
-    /// file sizes. After one refusal it refuses all.
+    /// Fails if the write would leave less than free_bytes_min on the disk, or exceed the process's
+    /// limit on file sizes. After one failure all later writes fail.
     [[nodiscard]] bool write(std::uint64_t offset, broker::ByteSpan bytes) override;
     /// Ends the process if the disk has lost the bytes.
     void read(std::uint64_t offset, std::span<std::byte> into) const override;

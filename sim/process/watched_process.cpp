@@ -17,7 +17,8 @@ namespace {
 
 constexpr const char* progress_variable = "BROKERSIM_PROGRESS_FD";
 
-/// descriptor: of a memory file; -1: anonymous memory.
+/// Maps shared memory for a RunProgress: the memory file `descriptor`, or anonymous memory if it is
+/// -1.
 void* map_progress(int descriptor) {
     void* const memory =
         mmap(nullptr, sizeof(RunProgress), PROT_READ | PROT_WRITE,
@@ -43,7 +44,8 @@ std::string Hang::text() const {
 }
 
 WatchedProcess::Mapping::Mapping() : descriptor{memfd_create("progress", MFD_CLOEXEC)} {
-    if (descriptor >= 0 && ftruncate(descriptor, sizeof(RunProgress)) != 0) {  // ulimit -f 0
+    // ftruncate() fails under `ulimit -f 0`; anonymous memory is used then.
+    if (descriptor >= 0 && ftruncate(descriptor, sizeof(RunProgress)) != 0) {
         close_descriptor();
     }
     progress = new (map_progress(descriptor)) RunProgress;
@@ -138,8 +140,8 @@ std::optional<ProcessEnd> WatchedProcess::run_watchdog() {
 }
 
 bool WatchedProcess::is_stuck() {
-    // The clock is read before the progress here, and after it below: if this process is delayed
-    // in between, the event seems shorter than it is, never longer.
+    // Read the child's CPU clock before its progress here, and after its progress below. If the
+    // watchdog is delayed between the two reads, the event seems shorter than it is, never longer.
     std::int64_t const used_ns = cpu_ns_of(process_.pid());
     const RunProgress& progress = *shared_.progress;
     std::uint64_t const steps = progress.steps;
@@ -160,8 +162,8 @@ bool WatchedProcess::is_timed_out() {
     if (timeout_ns == 0 || wall_clock_ns() < from_ns) {
         return false;
     }
-    // A child that waits for a pool of its own is not blocked; the process that it waits for
-    // counts.
+    // If the child has a running child of its own, measure that grandchild: waiting for it must not
+    // count as being blocked.
     int const pid = live_child_of(process_.pid()).value_or(process_.pid());
     if (std::exchange(timeout_from_ns_, from_ns) != from_ns || pid != clock_.pid()) {
         clock_ = ProcessClock{pid};

@@ -25,15 +25,15 @@ namespace brokersim {
 struct Hang {
     std::uint64_t seed = 0;
     std::uint64_t event = 0;
-    std::int64_t time_ns = 0;  // virtual
+    std::int64_t time_ns = 0;  // the virtual time of the event
     WorkKind kind = WorkKind::phase;
-    std::uint32_t target = 0;  // as in Work
+    std::uint32_t target = 0;  // the event's Work::target, such as a host
 
     /// "event 12 does not end, at 0.250 s: timer of n2".
     [[nodiscard]] std::string text() const;
 };
 struct TimedOut {};
-/// How a watched child ended: by itself, or killed by the watchdog for one of its two reasons.
+/// How a watched child ended: by itself, or killed by the watchdog after a hang or a timeout.
 using ProcessEnd = std::variant<ExitStatus, Hang, TimedOut>;
 
 class WatchedProcess {
@@ -65,7 +65,9 @@ private:
         ~Mapping();
         void close_descriptor();
 
-        int descriptor = -1;  // for a program; -1: only a forked function can share the memory
+        /// The file descriptor of the shared memory, which an executed program inherits. -1: it is
+        /// closed or the memory is anonymous, so only a forked child can share the memory.
+        int descriptor = -1;
         RunProgress* progress = nullptr;
     };
 
@@ -78,8 +80,9 @@ private:
     Subprocess process_;
     std::string partial_line_;
     std::int64_t next_check_ns_ = 0;
-    std::uint64_t steps_ = 0;           // at the last check
-    std::int64_t stuck_since_ns_ = -1;  // on the child's CPU clock; -1: it makes progress
+    std::uint64_t steps_ = 0;  // at the last check
+    /// The child's CPU time when it was first seen stuck in an event; -1: it makes progress.
+    std::int64_t stuck_since_ns_ = -1;
     std::int64_t timeout_from_ns_ = 0;  // identifies the timeout that clock_ measures
     ProcessClock clock_;
 };

@@ -12,7 +12,8 @@ inline constexpr std::uint64_t default_worker_mib = 2048;
 
 struct WorkerCount {
     std::uint32_t workers = 1;
-    std::uint32_t processors = 1;  // more than the workers if memory is short
+    /// The usable processors; more than `workers` if memory limits the number of workers.
+    std::uint32_t processors = 1;
 };
 
 /// One worker for each processor that the affinity mask and the CPU quota allow, but no more than

@@ -61,7 +61,8 @@ std::unique_ptr<WatchedProcess> start_worker(const std::string& executable,
                                {"TZ", "Pacific/Chatham"},
                                {"BROKERSIM_PADDING", std::string(4000, 'x')}};
     }
-    // The parent decides when to stop: a worker that Ctrl-C ended would count as crashed.
+    // Workers ignore Ctrl-C and leave stopping to the parent: a worker that a signal ended would
+    // count as crashed.
     return std::make_unique<WatchedProcess>(
         std::move(program), SubprocessOptions{.input = SubprocessOptions::Input::pipe,
                                               .output = SubprocessOptions::Output::pipe,

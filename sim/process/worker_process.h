@@ -46,7 +46,8 @@ public:
 
     struct News {
         std::vector<std::string> lines;
-        std::optional<WorkerEnd> end;  // follows these lines; the worker is gone
+        /// Set if the worker has ended, after it wrote `lines`.
+        std::optional<WorkerEnd> end;
     };
     /// Waits up to 0.1 s for output, then returns the news of each worker, in order. Each must have
     /// an unfinished request. Every line restarts the timeout of its worker.

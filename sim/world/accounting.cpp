@@ -1,4 +1,4 @@
-// Computes the two cross-checks, W2 and W4.
+// Cross-checks the harness's own counts of acknowledgements and records (rules W2 and W4).
 #include "sim/world/accounting.h"
 
 #include <fmt/core.h>
@@ -9,7 +9,7 @@ namespace brokersim {
 
 std::string imbalance(const Setting& setting, const RunChecks& checks, const ClientSet& clients) {
     if (!checks.enabled()) {
-        return {};  // nothing was counted
+        return {};  // without the checks there are no counts to compare
     }
     std::vector<reports::ProcessId> unanswered;
     std::uint64_t told = clients.settle_producer().counts().late_successes;
@@ -33,7 +33,8 @@ std::string imbalance(const Setting& setting, const RunChecks& checks, const Cli
         }
         const reports::History::StoredDrain& drain = history.drain_of(op);
         if (drain.source == reports::DrainSource::oracle) {
-            continue;  // read from the simulated disks, so it includes the uncommitted tail
+            // Skip a final read taken from the simulated disks: it includes uncommitted records.
+            continue;
         }
         std::uint64_t const read = std::uint64_t{drain.records.count} + drain.corrupt.count;
         for (const broker::PartitionInfo& info : setting.topics.partitions()) {

@@ -61,7 +61,8 @@ void Announcements::look(std::uint32_t host, std::uint32_t incarnation,
 }
 
 void Announcements::tell_facts(const Host& host) {
-    // Copied: a fault may kill the node.
+    // Collect the events before announcing any: a triggered fault may kill the node, which owns the
+    // facts.
     std::vector<std::pair<std::string_view, std::uint32_t>> events;
     for (const broker::Fact& fact : host.node()->facts()) {
         std::string_view const name = event_of(fact.kind);

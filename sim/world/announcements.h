@@ -24,8 +24,8 @@ public:
     /// step that the event is about.
     void tell(std::string_view event, std::uint32_t host, std::uint64_t times = 1,
               std::string_view of = {}, std::optional<std::uint32_t> partition = {});
-    /// Announces the awaited probes that this incarnation of a host (0-based) has hit since the
-    /// last call.
+    /// Fires the triggers that wait for a probe which this incarnation of a host (0-based) has hit
+    /// since the last call.
     void look(std::uint32_t host, std::uint32_t incarnation, const broker::Probes& probes);
     /// Fires the triggers that wait for the probes or facts of the host's last step.
     void on_step(const Host& host) {
@@ -36,7 +36,8 @@ public:
             tell_facts(host);
         }
     }
-    /// Announces the awaited probes that the host's current process has hit since the last call.
+    /// Fires the triggers that wait for a probe which the host's current process has hit since the
+    /// last call.
     void poll_probes(const Host& host);
 
 private:

@@ -31,7 +31,7 @@ public:
     void look(broker::PartitionId partition);
 
 private:
-    /// The entry that a follower must store, and when its deadline began.
+    /// The entry that a lagging follower must store, and since when it has been expected to.
     struct Task {
         Time since;
         broker::LogIndex target;

@@ -1,4 +1,4 @@
-// The places of CHECKs, and the released names of those that have moved.
+// Names the place of a CHECK. A CHECK that has moved keeps the name that it had in a release.
 #include "sim/world/check_place.h"
 
 #include <fmt/core.h>
@@ -11,7 +11,8 @@ struct MovedCheck {
     std::string_view released;
 };
 
-// tests/house reports a released CHECK that has moved and lacks a row here.
+// The CHECKs that have moved to another file or function since a release. tests/house reports a
+// missing row.
 constexpr MovedCheck moved_checks[] = {
     {"append.lower_commit", "append.cut_committed"},
     {"producer_state.truncate", "producer_state.truncate_to"},

@@ -91,8 +91,8 @@ private:
     RunChecks& checks_;
     Hosts hosts_;
     PastRoles past_roles_;
-    /// Cache for in_flight(), by host and kind of work: the last step after which no replica had
-    /// such work.
+    /// Lets in_flight() skip its search. By host and kind of work: the last step after which no
+    /// replica of the host had such work in flight.
     mutable std::vector<std::array<std::uint64_t, arm_on_count>> idle_after_;
     std::vector<broker::raft::Configuration> first_configurations_;  // by partition
 };

@@ -69,7 +69,7 @@ void Delivery::on_timer(const Work& work) {
     } else {
         timers.expire(setting_.now());
     }
-    // The deadline may have moved since this was scheduled.
+    // The node may have postponed its deadline since this timer event was scheduled.
     if (!host.clock.has_reached(host.node()->next_deadline(), setting_.now())) {
         arm_timer(host, setting_.scheduler);
         return;
@@ -89,7 +89,8 @@ void Delivery::on_disk_done(const Work& work) {
     if (machines_.defers(host, work)) {
         return;
     }
-    if (meets_stall(host, setting_.now(), faults_)) {  // also holds operations submitted earlier
+    // A disk stall also holds back operations that were submitted before it began.
+    if (meets_stall(host, setting_.now(), faults_)) {
         host.process.held_ops.push_back(HeldOperation{work.payload, Duration{}});
         return;
     }

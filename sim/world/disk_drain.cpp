@@ -22,7 +22,8 @@ namespace {
 
 using broker::partition::RecordBatchView;
 
-/// The batches of a log by index - 1; empty: no copy was found, or a control entry.
+/// The record batches of a log; entry i is at position i - 1. An element is empty for a control
+/// entry, or if no disk has a copy.
 using Batches = std::vector<Bytes>;
 
 /// The most up-to-date of the logs (Raft paper, section 5.4.1). If it lacks committed entries,
@@ -56,8 +57,8 @@ void collect(const InfoLog& log, SegmentId segment, Bytes content, std::uint64_t
         }
         ByteSpan const payload = frame.subspan(wal::frame_header_bytes, header->length);
         const EntryInfo* const entry = log.at(header->index);
-        // A misdirected write can leave the intact header of an empty entry of another partition
-        // in front of the batch.
+        // Compare the length too: a misdirected write can put the intact header of another
+        // partition's empty entry in front of the batch.
         bool const is_batch = (header->flags & wal::frame_entry) != 0 && entry != nullptr &&
                               !entry->control && entry->term == header->term &&
                               header->length == entry->batch_bytes;

@@ -112,8 +112,8 @@ CopiesView Disks::copies_of(std::uint32_t target, PartitionId partition, DamageC
         view.damaged.push_back(!can_vote(host, partition));
     }
     view.holds.assign(hosts.size(), true);
-    // A broker whose disk reverts may use a former configuration again, and vote in it with others
-    // that never received the next one.
+    // Damage that a broker cannot detect may revert its disk, so earlier Raft configurations count
+    // too: it may use one again, and vote in it with brokers that never received the next one.
     bool const former = damage != DamageClass::detectable;
     std::vector<std::uint32_t> set;
     set.reserve(hosts.size());
@@ -125,7 +125,8 @@ CopiesView Disks::copies_of(std::uint32_t target, PartitionId partition, DamageC
             for (const broker::Member& voter : *voters) {
                 set.push_back(voter.id.value() - 1);
                 if (hosts[set.back()].disk_uuid != voter.disk) {
-                    view.damaged[set.back()] = true;  // the voter of a replaced disk never answers
+                    // A voter whose disk was replaced never answers, so it counts as damaged.
+                    view.damaged[set.back()] = true;
                 }
             }
             if (!set.empty() && std::ranges::find(view.voter_sets, set) == view.voter_sets.end()) {
@@ -203,8 +204,8 @@ BudgetAnswer Disks::peek_budget(std::uint32_t index, DamageClass damage) const {
         strictest = {false, "a disk that reverts may bring back a topic that was deleted", always};
     }
     for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
-        // After a refusal, continue only to look for one that `beyond` cannot override. Only the
-        // rules about forgotten votes produce such a refusal.
+        // Once the damage budget has refused, go on only to look for a refusal that even the budget
+        // mode `beyond` cannot override. Only the rules about forgotten votes produce one.
         if (!strictest.allowed && (strictest.always || damage != DamageClass::amnesia)) {
             break;
         }
@@ -250,7 +251,9 @@ void Disks::exceed_budget(const Host& host, DamageClass damage, std::string_view
                 setting_.now_ns(), setting_.recorder.key(info.id.value()), reason);
         }
         if (damage != DamageClass::detectable) {
-            checks_.logs().go_on(info.id);  // a disk that reverts may forget a deletion
+            // A disk that reverts may forget that the partition was deleted, so let its log
+            // continue.
+            checks_.logs().go_on(info.id);
         }
     }
 }
@@ -273,8 +276,8 @@ void Disks::declare_lost_entries(const Host& host) const {
 
 CrashReport Disks::lose_power(Host& host, const Survival& loss) {
     const DiskTraits& traits = host.disk->files().spec().traits;
-    // A strict budget is consulted even if no sync has lied, so that the decision does not depend
-    // on the fault itself.
+    // A strict damage budget is consulted even if no sync has lied yet, so that its answer is the
+    // same with and without the fault that makes syncs lie.
     bool const counts = setting_.config.limits.budget == Budget::strict ||
                         host.disk->faults().lies.any() || !traits.atomic_sectors;
     bool const asks =
@@ -299,7 +302,8 @@ CrashReport Disks::lose_power(Host& host, const Survival& loss) {
     }
     std::optional<SurvivalShape> shape;
     if (loss.shape != CrashShape::drawn) {
-        shape = static_cast<SurvivalShape>(static_cast<int>(loss.shape) - 1);  // in the same order
+        // CrashShape lists the values of SurvivalShape in the same order, after `drawn`.
+        shape = static_cast<SurvivalShape>(static_cast<int>(loss.shape) - 1);
     }
     NamesFate names = NamesFate::drawn;
     if (loss.remains) {
@@ -324,7 +328,8 @@ CrashReport Disks::lose_power(Host& host, const Survival& loss) {
     }
     // The clean-shutdown mark may be among the lost data.
     host.stopped_cleanly = host.stopped_cleanly && !report.lies_lost;
-    if (beyond && report.lies_lost) {  // otherwise nothing was lost, so nothing needs an excuse
+    // Exceeding the damage budget is recorded only if synced data was really lost.
+    if (beyond && report.lies_lost) {
         losses_.disk(host.number).while_down = true;
         exceed_budget(host, DamageClass::silent, "syncs that lied", answer.why);
     }
@@ -340,15 +345,16 @@ void Disks::replace_disk(std::uint32_t index, const DiskImage& image, bool new_i
         note_reverting(host);
     }
     if (losses_.disk(host.number).while_down) {
-        // The excuse covers the loss of the whole disk, not only of the data that the power loss
-        // took.
+        // The power loss was allowed to lose synced data. Extend that excuse to the loss of the
+        // whole disk.
         losses_.excuse_next_loss(host.number);
     }
     CHECK(host.disk->operations().none_in_flight());
     host.disk->files().replace(image);
     host.stopped_cleanly = false;
     if (image.empty()) {
-        // Term and vote are gone. The budget made sure that no voter asks for that vote again.
+        // The empty disk has forgotten its term and vote. The damage budget allowed this only if no
+        // candidate can ask for a vote in that term again.
         if (!new_identity) {
             losses_.note_forgotten_votes();
         }

@@ -62,7 +62,8 @@ public:
     [[nodiscard]] bool syncs_may_lie(const DiskTraits& traits) const;
 
 private:
-    /// Whether the budget refuses the damage, but the scenario's `beyond` budget overrides that.
+    /// Whether the damage budget refuses the damage, but the scenario's budget mode `beyond` allows
+    /// it anyway.
     [[nodiscard]] bool may_exceed(const BudgetAnswer& answer) const {
         return !answer.allowed && !answer.always && may_exceed_budget();
     }
@@ -71,7 +72,7 @@ private:
     void exceed_budget(const Host& host, DamageClass damage, std::string_view by,
                        std::string_view why);
     /// Records the committed indexes before the disk silently reverts to an older state, so that
-    /// the ledger can tell when it has caught up.
+    /// the LossLedger can tell when the broker has caught up again.
     void note_reverting(const Host& host);
     [[nodiscard]] CopiesView copies_of(std::uint32_t target, broker::PartitionId partition,
                                        DamageClass damage) const;

@@ -20,7 +20,8 @@ void check_directory_sync(const Host& host, const broker::DiskDone& done, Violat
 void check_silent_request(const Host& host, const Connection& connection, std::uint64_t proposed,
                           Violations& violations) {
     violations.checked(Rule::b14);
-    // A broker stops reading a connection whose request waits for admission.
+    // The batch was dropped only if the broker still reads the connection: it stops reading while a
+    // request waits for admission.
     if (connection.reaches(host.incarnation) && connection.known_to_broker && connection.read &&
         proposals_of(host) == proposed) {
         violations.add("B14.silent", host.number, [&] {

@@ -19,8 +19,8 @@ void check_directory_sync(const Host& host, const broker::DiskDone& done, Violat
 inline std::uint64_t proposals_of(const Host& host) {
     return host.node()->probes().count(broker::Probe::raft_proposed);
 }
-/// B14.silent, after the step that handled an acks=0 request. proposed: proposals_of() before that
-/// step.
+/// Checks that a broker does not drop an acks=0 batch and keep its connection open (B14.silent).
+/// Call it after the step that handled the request. proposed: proposals_of() before that step.
 void check_silent_request(const Host& host, const Connection& connection, std::uint64_t proposed,
                           Violations& violations);
 

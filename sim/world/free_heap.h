@@ -9,8 +9,8 @@
 
 namespace brokersim {
 
-/// Large arrays get new pages, so the holes that small blocks left in the heap would add to the
-/// peak.
+/// Returns the heap's free pages to the kernel. Large arrays get new pages instead of reusing the
+/// holes that small blocks left, so those holes would add to the peak memory.
 inline void release_free_heap() {
 #ifdef __GLIBC__
     ::malloc_trim(0);

@@ -64,7 +64,8 @@ void FullDiskRule::look(PartitionId partition, bool calm) {
             is_short = is_short || replica->wal().short_of_space();
             state = broker::fold64(state, progress_of(*replica));
         }
-        // Another partition may have freed the space that this one needs.
+        // Any change of the disk's usage counts as progress, since another partition may have freed
+        // the space that this partition needs.
         state = broker::fold64(state, host.disk->files().contents().allocated_bytes());
         state = broker::fold64(state, host.incarnation);
     }
@@ -134,8 +135,8 @@ bool FullDiskRule::needs_no_records(const Host& host, PartitionId partition) con
 void FullDiskRule::check_empty_log(const Host& host, const broker::Replica& replica) {
     PartitionId const partition = replica.partition();
     const VirtualDisk& disk = *host.disk;
-    // Space for a snapshot file and the smallest segment, after the entries that are not stored
-    // yet.
+    // The broker needs space for the entries that it has not stored yet, and then for a snapshot
+    // file and the smallest segment.
     const broker::raft::Log& log = replica.raft().log();
     std::uint64_t const needed = 2 * log.snapshot_bytes().size() + 16 * 1024 +
                                  reserve_needed_after(log, replica.wal().stored());

@@ -27,7 +27,7 @@ public:
     /// Whether the rule applies to this run: some disk has a capacity limit, and segments are
     /// preallocated.
     [[nodiscard]] bool applies() const { return applies_; }
-    /// calm: no fault affects a host or a link.
+    /// Samples the partition and checks the rule. calm: no fault affects a host or a link.
     void look(broker::PartitionId partition, bool calm);
 
 private:

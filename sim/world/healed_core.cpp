@@ -17,7 +17,7 @@ using broker::PartitionId;
 
 namespace {
 
-/// Stands in for a plan element as the cause of the pauses and cuts that outlast the faults.
+/// A made-up fault index for the pauses and link cuts of the brokers that stay unhealed.
 constexpr std::uint32_t left_behind = UINT32_MAX;
 
 }  // namespace
@@ -77,11 +77,13 @@ bool HealedCore::keeps_quorum(const std::vector<bool>& core,
                !cluster_.withholds_vote(host, info.id);
     };
     if (!lives_.is_begun(info) && !lives_.was_deleted(info.id)) {
-        return true;  // not created yet; a deleted partition still needs a quorum that knows of it
+        // A topic that is not created yet needs no quorum. A deleted partition still needs a quorum
+        // that knows of the deletion.
+        return true;
     }
     std::uint32_t const needed = setting_.topics.topic_of(info.id).min_insync_replicas;
-    // Include the configuration of every replica in the core: if that replica has the most
-    // up-to-date log, it may refuse its vote to the others.
+    // The healed brokers must also be a quorum in each of their own configurations: the replica
+    // with the most up-to-date log may refuse its vote to the others.
     std::vector<const broker::raft::Configuration*> members =
         cluster_.configurations_of(info.id, false);
     for (const Host& host : cluster_.hosts()) {
@@ -138,7 +140,7 @@ void HealedCore::choose() {
             broken.push_back(host.index());
         }
     }
-    // Choose at random, so that the core is not always the smallest possible one.
+    // Choose at random, so that the set of healed brokers is not always the smallest possible one.
     while (!broken.empty()) {
         std::uint64_t const at = random_.below(broken.size());
         bool const stays = random_.below(4) != 0;

@@ -29,21 +29,23 @@ public:
     HealedCore(const Setting& setting, Cluster& cluster, const TopicLives& lives,
                Machines& machines, Processes& processes);
 
-    /// Draws which brokers stay behind. Must be called before the faults end.
+    /// Draws which brokers stay unhealed. Must be called before the faults end.
     void choose();
-    /// The faults are over: heals the core, and cuts off the others as they were before.
+    /// Called when the faults end: heals the chosen brokers, and keeps the others cut off as they
+    /// were.
     void heal();
     void heal_all();
-    /// By host, whether it stays behind; empty if choose() was not called.
+    /// By host, whether it stays unhealed; empty if choose() was not called.
     [[nodiscard]] std::vector<bool> behind() const;
     [[nodiscard]] bool any_left_behind() const;
     /// Whether choose() was called, even if it left no broker behind.
     [[nodiscard]] bool chosen() const { return !residues_.empty(); }
-    /// Whether the core still has a quorum of every partition, whatever configuration is current.
+    /// Whether the healed brokers are a quorum of every partition, whatever configuration is
+    /// current.
     [[nodiscard]] bool keeps_quorum() const { return keeps_quorum(members()); }
-    /// Whether each partition has a voter in the core that could win an election: a quorum has logs
-    /// that are not more up-to-date than its own (Raft paper, 5.4.1). A forced configuration needs
-    /// all votes.
+    /// Whether each partition has a healed voter that could win an election: a quorum has logs that
+    /// are not more up-to-date than its own (Raft paper, 5.4.1). A forced configuration needs all
+    /// votes.
     [[nodiscard]] bool can_elect() const;
     enum class Fences : std::uint8_t { obeyed, ignored };
     [[nodiscard]] bool can_elect(broker::PartitionId partition,

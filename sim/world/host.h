@@ -33,7 +33,8 @@ struct Effect {
     } kind = Kind::datagram;
     std::uint32_t to = 0;  // broker (0-based) or connection
     Bytes bytes;
-    std::uint64_t disk_ops = 0;  // disk operations that the host had submitted before this effect
+    /// How many disk operations the host had submitted before this network action.
+    std::uint64_t disk_ops = 0;
 };
 
 class EffectBuffer final : public broker::Network {
@@ -53,7 +54,9 @@ public:
     }
 
     std::vector<Effect> effects;
-    const VirtualDisk* disk = nullptr;  // the host's disk, to order effects among its operations
+    /// The host's disk. Its count of submitted operations orders network actions among disk
+    /// operations.
+    const VirtualDisk* disk = nullptr;
 
 private:
     static std::uint32_t id_of(broker::ConnectionId connection) {
@@ -109,10 +112,11 @@ struct Process {
     bool replied = false;                  // it has answered a client
     bool recovered = false;                // it has finished recovery and begun to serve
     std::uint32_t files_at_recovery = 0;   // files that its disk had created by the end of recovery
-    std::uint64_t damage_at_recovery = 0;  // reads that had returned wrong bytes by then
+    /// The number of disk reads that had returned wrong bytes by the end of recovery.
+    std::uint64_t damage_at_recovery = 0;
     ProcessTimers timers;
     Time busy_until;     // the end of its boot or of its last step
-    SlowStep slow_step;  // its last slow step
+    SlowStep slow_step;  // the last step that a slow_cpu fault prolonged
     Time slowed_until;   // the end of the last boot or disk operation that a fault delayed
     std::optional<Time> backlog_at;       // when its backlog event is due; earlier ones are stale
     std::vector<HeldOperation> held_ops;  // held until the last stall of the disk ends
@@ -124,7 +128,7 @@ struct Process {
 /// Events that have reached a host and wait to be handled, in order of arrival.
 struct Inbox {
     Holds pauses;
-    std::vector<Work> deferred;  // during a pause
+    std::vector<Work> deferred;  // the events that arrived during a pause
     std::deque<Work> backlog;    // while the CPU is busy
     bool takes_backlog = false;  // the event being handled comes from the backlog
 };
@@ -133,7 +137,7 @@ struct Inbox {
 struct HostDraws {
     broker::Random disk_times;   // duration of each operation
     broker::Random boot_times;   // duration of reads during a boot
-    broker::Random late_timers;  // delay of deadlines
+    broker::Random late_timers;  // how late a timer fires
     broker::Random cut_steps;    // how much of a step happens before a crash inside it
 };
 
@@ -233,10 +237,10 @@ using Hosts = std::vector<Host>;  // must not grow, since nodes refer to them
 
 class FaultEngine;
 
-/// Marks the stalls that hold the host's disk as effective.
+/// Marks the faults that currently stall the host's disk as effective.
 void credit_stalls(const Host& host, Time now, FaultEngine& faults);
-/// Counts one disk operation, and marks the stalls that hold it as effective. Returns whether it is
-/// held.
+/// Counts one disk operation, and marks the faults that stall it as effective. Returns whether the
+/// operation must wait.
 inline bool meets_stall(Host& host, Time now, FaultEngine& faults) {
     ++host.activity.disk_met;
     bool const is_held = host.limits.stalls.at(now);

@@ -21,8 +21,8 @@ struct Checks {
 struct Branch {
     std::uint64_t event = UINT64_MAX;
     std::uint64_t seed = 0;
-    /// The branch cancels the pending random faults among the first `withdrawn` elements of the
-    /// plan.
+    /// The first `withdrawn` faults of the plan are cancelled at the branch, if they are random and
+    /// have not fired yet.
     std::size_t withdrawn = 0;
 };
 

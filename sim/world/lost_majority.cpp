@@ -62,7 +62,9 @@ std::optional<ForcedOrder> choose_forced_leader(const Hosts& hosts, broker::Part
             return std::nullopt;
         }
         highest_term = std::max(highest_term, raft_of(host).term());
-        bool const is_new = raft_of(host).term() == broker::Term{};  // brokerd does not force it
+        // A replica that is still in term 0 is no candidate, because brokerd does not force such a
+        // replica to lead.
+        bool const is_new = raft_of(host).term() == broker::Term{};
         if (!is_new && holds_all_commits(raft_of(host).log(), hosts, partition) &&
             (furthest == nullptr || is_more_advanced(raft_of(host), raft_of(*furthest)))) {
             furthest = &host;

@@ -47,7 +47,8 @@ void Machines::on_backlog(Host& host) {
     }
     backlog_at.reset();
     if (inbox.pauses.any()) {
-        // The backlog came before everything that the pause deferred.
+        // Keep the order of arrival: the events that waited for the CPU came before those that
+        // arrived during the pause.
         inbox.deferred.insert(inbox.deferred.begin(), inbox.backlog.begin(), inbox.backlog.end());
         inbox.backlog.clear();
         return;
@@ -75,7 +76,8 @@ void Machines::resume(Host& host) {
     host.inbox.pauses.clear();
     std::deque<Work> waiting;
     if (!host.up()) {
-        waiting.swap(host.inbox.backlog);  // no step is under way any more
+        // The process is gone, so the events that waited for its CPU need not wait any longer.
+        waiting.swap(host.inbox.backlog);
     }
     for (const Work& work : waiting) {
         handler_.handle(work);
@@ -104,7 +106,8 @@ bool Machines::pause(std::uint32_t index, Time until, std::uint32_t element) {
         return false;
     }
     host.inbox.pauses.add(element, until);
-    if (until != Time::never()) {  // else the heal phase ends it
+    // A pause without an end time lasts until the heal phase.
+    if (until != Time::never()) {
         setting_.scheduler.push(until, Work{WorkKind::resume, index, 0, 0});
     }
     return true;

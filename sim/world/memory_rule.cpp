@@ -9,8 +9,8 @@ using broker::LogIndex;
 
 namespace {
 
-/// L8.memory and L8.undo. The logs are fully stored, so all but their newest payloads can be read
-/// back from the disk.
+/// Checks how much memory the logs hold (L8.memory and L8.undo). They are fully stored, so all but
+/// their newest payloads can be read back from the disk.
 void check_logs(const Host& host, const RunConfig& config, const broker::Topics& topics,
                 Violations& violations) {
     std::uint64_t const most = config.tuning.broker.hot_buffer_bytes;

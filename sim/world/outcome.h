@@ -36,7 +36,7 @@ std::string recovery_text(const Recovery& recovery);
 
 /// Why the cluster did not settle in time.
 struct Stuck {
-    std::string id;  // L1..L4
+    std::string id;  // the id of the broken liveness rule, L1 to L4
     std::string text;
     std::uint64_t event = 0;  // the number of the event at which the settle phase gave up
     Time at;
@@ -59,22 +59,24 @@ struct RunOutcome {
     /// By partition, the disk damage that excuses its lack of progress; empty: none.
     std::vector<std::string> excuses;
     std::vector<BudgetExcess> excesses;
-    /// Describes the failed start that ended the run, because a fault had taken the broker's
-    /// address without declaring so; empty: none.
+    /// Describes the failed start that ended the run; empty: none. A start ends the run if a
+    /// start_conflict fault with `declared` off has taken the broker's address.
     std::string start_failure;
     std::vector<std::string> failed_starts;
     std::vector<Recovery> recoveries;              // in the order of the starts
     std::vector<NodeLife> lives;                   // by node, then by incarnation
     std::vector<std::vector<AfterCut>> after_cut;  // by broker, then by partition
     MetricsSummary metrics;
-    std::uint64_t asked = 0;       // messages that the scenario asks for
-    std::uint64_t never_sent = 0;  // asked messages for which no request was ever sent
+    std::uint64_t asked = 0;  // messages that the scenario asks for
+    /// Messages that the scenario asks for, but for which no request was ever sent.
+    std::uint64_t never_sent = 0;
     std::vector<std::string> unstarted_steps;
     std::uint64_t failed = 0;     // asked messages that were sent and certainly not stored
     std::uint64_t too_large = 0;  // batches that a broker refused for their size
     std::uint64_t retries = 0;
-    std::uint64_t progress_windows = 0;  // time windows in which L6 applied
-    std::size_t partitions = 0;          // partitions that exist at the end
+    /// The number of time windows in which the progress rule L6 applied.
+    std::uint64_t progress_windows = 0;
+    std::size_t partitions = 0;  // partitions that exist at the end
 };
 
 }  // namespace brokersim

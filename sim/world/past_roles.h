@@ -12,7 +12,7 @@ namespace brokersim {
 class PastRoles {
 public:
     struct OfPartition {
-        /// The host whose reply or disk completed the last commit.
+        /// The host whose reply or disk write completed the quorum for the last commit.
         std::optional<std::uint32_t> tiebreaker;
         std::optional<std::uint32_t> last_leader;
         std::optional<std::uint32_t> former_leader;  // the leader before last_leader

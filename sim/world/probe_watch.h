@@ -38,7 +38,8 @@ private:
     struct Watched {
         std::string name;
         broker::Probe probe;
-        std::vector<std::pair<std::uint32_t, std::uint64_t>> seen;  // by host: incarnation, count
+        /// By host: its incarnation and the probe's hit count at the last check.
+        std::vector<std::pair<std::uint32_t, std::uint64_t>> seen;
     };
     std::vector<Watched> watched_;
 };

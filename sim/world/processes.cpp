@@ -146,7 +146,8 @@ void Processes::refuse_start(Host& host, const BootFailure& failure) {
     } else {
         failed_starts_.push_back(
             fmt::format("n{}/{} did not start: {}", host.number, host.incarnation, failure.reason));
-        // The disk gave it no reason to refuse, or a CHECK failed: the broker's own fault.
+        // The broker is to blame for the failed start: its disk gave it no reason to refuse, or a
+        // CHECK failed.
         checks_.violations().add("R24.start", host.number, [&] { return failed_starts_.back(); });
         host.state = HostState::failed;
     }

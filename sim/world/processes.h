@@ -51,8 +51,8 @@ public:
     /// fail at the same place again. excused: damage beyond the budget explains the failure.
     void end_tripped(Host& host, bool excused);
 
-    /// Describes the failed start that ends the run, because a fault took the broker's address
-    /// without declaring so; empty: none.
+    /// Describes the failed start that ends the run; empty: none. A start ends the run if a
+    /// start_conflict fault with `declared` off has taken the broker's address.
     [[nodiscard]] const std::string& start_failure() const { return start_failure_; }
     [[nodiscard]] const std::vector<std::string>& failed_starts() const { return failed_starts_; }
     [[nodiscard]] const std::vector<Recovery>& recoveries() const { return recoveries_; }

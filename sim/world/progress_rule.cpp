@@ -19,7 +19,8 @@ using broker::PartitionId;
 
 namespace {
 
-constexpr std::size_t quorum_hosts_max = 10;  // the rule looks at every subset of them
+// Limits the cluster size, because the rule tries every subset of the hosts as a quorum.
+constexpr std::size_t quorum_hosts_max = 10;
 
 /// A practical upper bound of a latency. The configured maximum of an exponential distribution is
 /// far above almost every draw, so eight times the mean is used instead.
@@ -89,7 +90,7 @@ ProgressRule::ProgressRule(const Setting& setting, RunChecks& checks, const Clus
       stored_(setting.topics.partitions().size() * setting.config.brokers) {}
 
 bool ProgressRule::is_healthy(const Host& host) const {
-    // Each of its logs may need another segment.
+    // A healthy host needs disk space for a further segment in each of its logs.
     std::uint64_t const wanted =
         setting_.topics.partitions().size() * setting_.config.tuning.wal.segment_bytes * 2;
     return is_free_of_faults(host) && has_room(*host.disk, wanted) &&
@@ -132,8 +133,8 @@ bool ProgressRule::is_quorum(PartitionId partition, std::uint32_t set,
     if (!std::ranges::all_of(of_cluster, is_enough_in)) {
         return false;
     }
-    // The most up-to-date replica of the set refuses its vote to the others, and counts the votes
-    // for itself by its own configuration.
+    // The hosts must also be a quorum in the configuration of their most up-to-date replica: it
+    // refuses its vote to the others, and counts its own votes by that configuration.
     const broker::raft::Raft* const furthest = furthest_replica(cluster_.hosts(), partition, set);
     return furthest == nullptr || is_enough_in(&furthest->configuration());
 }
@@ -171,8 +172,9 @@ std::optional<Duration> ProgressRule::healthy_quorum_extension(PartitionId parti
 }
 
 ProgressWatch::View ProgressRule::view_of(PartitionId partition) {
-    // The window already allows for the last few entries, so they do not count as progress.
-    // Otherwise endless elections, which append one entry each, would count.
+    // Storing the last few entries of a log does not count as progress; the rule's time window
+    // already allows for them. Otherwise endless elections, which append one entry each, would look
+    // like progress.
     constexpr std::uint64_t last_entries = 8;
     ProgressWatch::View view;
     bool writes_backlog = false;

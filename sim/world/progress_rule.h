@@ -30,12 +30,13 @@ public:
 
     [[nodiscard]] bool due() const { return watch_.due(setting_.now()); }
     void look();
-    /// Restarts the partition's window, because an admin request may interrupt its progress.
+    /// Restarts the time in which the partition must make progress, because an admin request may
+    /// interrupt it.
     void disturb(broker::PartitionId partition) { watch_.disturb(partition.value()); }
     /// Whether the host is up and serving, has disk space and its vote, and no fault affects its
     /// CPU, disk or clocks.
     [[nodiscard]] bool is_healthy(const Host& host) const;
-    /// Whole windows in which the rule applied to some partition.
+    /// The number of complete time windows in which the rule applied to some partition.
     [[nodiscard]] std::uint64_t windows() const { return watch_.windows(); }
 
 private:
@@ -48,7 +49,7 @@ private:
     /// in each of the cluster's configurations, and in that of their own most up-to-date log.
     [[nodiscard]] bool is_quorum(broker::PartitionId partition, std::uint32_t set,
                                  const Configurations& of_cluster) const;
-    /// Tells the watch which sets of hosts are no quorum.
+    /// Tells the ProgressWatch which sets of hosts are not a quorum of the partition.
     void look_at_quorums(broker::PartitionId partition);
     /// If some quorum was healthy and connected for a whole window, returns the least time by which
     /// link delays within such a quorum extend the window. Otherwise nullopt: L6 does not apply.

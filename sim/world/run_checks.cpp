@@ -12,8 +12,8 @@ using broker::PartitionId;
 namespace {
 
 /// Whether the broker ignores input for this replica, because it is exiting or deleting the
-/// partition. Pass the state before a step for its datagram, and the state after it for the timers
-/// that follow.
+/// partition. state: to ask about a step's datagram, the node's state before the step; to ask about
+/// the timers that fire in the step, its state afterwards.
 bool ignores(broker::NodeState state, const broker::Replica& replica) {
     return state == broker::NodeState::syncing || replica.deleted();
 }
@@ -40,8 +40,8 @@ void check_elections(Violations& violations, const RaftInvariants& raft,
 
 void check_snapshots(Violations& violations, const std::vector<NodeLife>& lives,
                      std::uint32_t brokers) {
-    // A follower needs a snapshot if it lacks entries that were compacted since the last one, if it
-    // starts anew, or if it has a new leader.
+    // Only three causes justify sending a snapshot: a compaction since the previous snapshot, a
+    // restart of the follower, or a new leader.
     std::uint64_t started = 0;
     std::uint64_t causes = 0;
     for (const NodeLife& life : lives) {
@@ -182,7 +182,8 @@ void RunChecks::check_stepped(std::uint32_t node, const broker::Node& state, Par
     const broker::Replica* const replica = state.replica(partition);
     if (replica != nullptr && replica->leads()) {
         if (!ignores(state.state(), *replica)) {
-            leaders_.on_leader_step(node, *replica);  // timers fire in any step
+            // Check the leader after every step, since its timers may fire in a step of any kind.
+            leaders_.on_leader_step(node, *replica);
             if (std::holds_alternative<broker::DeadlineReached>(event)) {
                 leaders_.on_leader_timer(node, *replica, clock_.monotonic);
             }
@@ -213,8 +214,8 @@ RunChecks::Answer RunChecks::on_response(Time now, std::uint32_t node, RequestTa
     for (RequestTag& part : tag.further) {
         part.answer_epoch = term_at(state, PartitionId{part.partition});
     }
-    // The final read stops at end offsets that were sampled earlier. A later, higher watermark in
-    // the history would make it look as if the watermark had gone back.
+    // Record no high watermarks during the final read. That read stops at end offsets sampled
+    // earlier, so after a higher watermark it would look as if the watermark had gone back.
     while (std::optional<Promise> const promise = sends_.take_promise()) {
         if (!draining) {
             records_.on_promise(now, node, *promise);

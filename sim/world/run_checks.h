@@ -75,7 +75,7 @@ public:
     /// recorded in the history. Stores the broker's term for each further partition in `tag`.
     Answer on_response(Time now, std::uint32_t node, RequestTag& tag, ByteSpan payload,
                        const broker::Node& state, bool draining);
-    /// The step that answered on this connection is over.
+    /// Called after the step in which the broker sent a response on this connection.
     void on_answered(const Connection& connection);
     /// A client closes a connection to a healthy broker. No fault has been able to delay a response
     /// since `well_since`.

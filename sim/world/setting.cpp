@@ -6,7 +6,8 @@
 namespace brokersim {
 
 void Setting::declare_loss(broker::PartitionId partition) const {
-    // With synced logs only damage beyond the budget loses stored entries, whatever the event was.
+    // Name the cause of the loss. In durability mode fsync a power loss cannot lose stored entries,
+    // so the cause must be disk damage beyond the budget.
     bool const synced = config.tuning.wal.durability == broker::Durability::fsync;
     std::string_view const reason = synced ? "damage" : reports::power_loss_reason;
     recorder.history().budget_exceeded(now_ns(), recorder.key(partition.value()), reason);

@@ -95,8 +95,8 @@ Duration slowest(const RunConfig& config, const Distribution& operation) {
 }
 
 Duration harness_timeout(const Setting& setting) {
-    // The client's round trip, the leader's for a read index, and a disk read for each partition,
-    // since the answers on a connection keep their order.
+    // An answer may take the client's round trip, the leader's round trip to confirm a read, and
+    // one disk read per partition, since the answers on a connection keep their order.
     auto const partitions = static_cast<std::int64_t>(setting.topics.partitions().size());
     Duration const answer = setting.network.largest_latency() * 4 +
                             slowest(setting.config, read_times(setting.config)) * partitions;
@@ -117,12 +117,13 @@ Duration settle_budget(const Setting& setting, const DiskTruth& truth, const Hos
     Duration const exchange = setting.network.largest_latency() * 2 + write + sync + read;
     Duration const round = exchange + on_slowest_clock(config, config.tuning.wal.group_window);
     auto const files = static_cast<std::int64_t>(volume.files + volume.future_segments);
-    // Boot: moving tails and hard state to fresh files, six operations deep.
+    // A starting broker copies its log tails and hard state to fresh files, which takes six disk
+    // operations in sequence.
     Duration budget = (write + sync) * 6 + exchange * files;
     // A replica that lacks a log creates each of its segments: four operations on the file and its
     // name, and a sync of each. With the smallest segments that is most of what catching up takes.
     budget += (write * 4 + sync * 2) * files;
-    // A node that is still stopping continues until its grace is over.
+    // A node that is still stopping may take its whole shutdown grace period.
     budget += config.tuning.broker.shutdown_grace;
     budget += election * 20;
     // An append carries at least one entry, however low its byte limit.
@@ -143,7 +144,7 @@ Duration settle_budget(const Setting& setting, const DiskTruth& truth, const Hos
     // A leader accepts no message while it transfers its leadership.
     budget += config.tuning.raft.transfer_timeout + remaining_delay(hosts, setting.now());
     // Allow for request timeouts, including those of the harness's own clients: once, and once more
-    // for each broker that stays behind.
+    // for each broker that stays unhealed.
     std::int64_t const behind = std::count_if(hosts.begin(), hosts.end(),
                                               [](const Host& host) { return host.left_behind; });
     return budget + harness_timeout(setting) * 5 * (1 + behind);

@@ -231,14 +231,15 @@ std::optional<Stuck> Settlement::unacknowledged_message() {
             sent = sends = true;
             producer.produce(info.id.value());
         }
-        // The excuse may have appeared after the message was sent.
+        // Give up the test message of a partition that is excused from making progress. The excuse
+        // may have appeared after the message was sent.
         if (standstill_.is_excused(info.id)) {
             sent = false;
             producer.give_up(info.id.value());
         }
     }
-    // Since the heal, logs may have grown by the producers' backlog. That is sent now, so recompute
-    // the deadline from the final sizes.
+    // The producers' queued messages may have made the logs grow since the heal. All of those are
+    // sent by now, so recompute the deadline from the final log sizes.
     if (sends && !setting_.config.settle) {
         deadline_ = std::max(deadline_, new_deadline());
     }

@@ -44,7 +44,8 @@ public:
 private:
     /// The first condition that does not hold yet; nullopt if all hold.
     [[nodiscard]] std::optional<Stuck> unsettled();
-    /// Builds a Stuck. Calls `text` only at the deadline, since check() reports nothing before it.
+    /// Builds the report of a condition that does not hold. Calls `text` only at the deadline,
+    /// since check() reports nothing before it.
     template <class Text>
     [[nodiscard]] Stuck unmet(const char* id, const Text& text) const;
     [[nodiscard]] std::optional<Stuck> half_created() const;
@@ -79,8 +80,8 @@ private:
     std::optional<Time> settled_since_;
     bool awaits_notices_ = false;     // the deadline was extended for metadata to spread
     std::vector<bool> message_sent_;  // by partition
-    /// By consumer and partition: Reader::moves() when first checked, or the marker `not_asked` or
-    /// `fed`..
+    /// By consumer and partition: how many fetches had advanced the consumer at the first check.
+    /// -1: not checked yet; INT64_MAX: it has since advanced, or reached the end of the log.
     std::vector<std::vector<std::int64_t>> first_moves_;
     std::optional<Stuck> stuck_;
 };

@@ -11,7 +11,7 @@ namespace brokersim {
 namespace {
 
 ShutdownWatch::Windows shutdown_windows(const broker::Tuning& tuning, Duration slack) {
-    // The broker's clock may drift.
+    // Allow a quarter more than each timeout, since the broker's clock may drift.
     auto const window = [&](Duration timer) { return timer + timer / 4 + slack; };
     constexpr Duration retry_on_full_disk{500'000'000};  // longer than the broker's retry interval
     return {.stop = window(tuning.broker.shutdown_grace),

@@ -58,7 +58,8 @@ void check_replaced(const Host& host, const broker::Topics& topics, Violations& 
     std::vector<std::uint64_t> const by_partition =
         replaced_segments(host, topics.partitions().size());
     for (const broker::PartitionInfo& info : topics.partitions()) {
-        // A disk outside the healed core may stay too full for the file of the snapshot.
+        // Skip a log that is still compacting on a disk of limited size: a disk that was not healed
+        // may stay too full for the snapshot file.
         const broker::Replica* const replica = host.serving(info.id);
         if (host.disk->files().spec().capacity != 0 && replica != nullptr &&
             replica->wal().compacting()) {
@@ -149,7 +150,8 @@ bool keeps_damaged_files(const Host& host, const broker::Topics& topics) {
 
 void check_space(const Host& host, const DiskTruth& truth, const RunConfig& config,
                  const broker::Topics& topics, Violations& violations) {
-    // A broker repeats a failed removal only when it needs the space, or at its next start.
+    // Leftover files are legal after a failed removal: a broker retries it only when it needs the
+    // space, or at its next start.
     bool const has_failed_cleanup =
         trouble_of(*host.disk).failed_cleanups > host.process.trouble_before.failed_cleanups;
     if (keeps_damaged_files(host, topics) || has_failed_cleanup) {

@@ -37,7 +37,8 @@ bool StallRule::should_leave(const Host& leader, const broker::Replica& replica)
                    .stored_log(host.number, replica.partition())
                    .holds(waiting, entry->chain);
     });
-    return others_store_it && leader.runs_freely(now);  // last, because it visits all replicas
+    // runs_freely() is tested last, because it visits all replicas.
+    return others_store_it && leader.runs_freely(now);
 }
 
 void StallRule::look(PartitionId partition) {
@@ -57,7 +58,8 @@ void StallRule::look(PartitionId partition) {
         for (const Host& other : cluster_.hosts()) {
             replicas |= other.serving(partition) != nullptr ? 1U << other.index() : 0U;
         }
-        // The window holds four round trips. Heartbeats and their answers may be lost, as in L6.
+        // Extend the allowed time by the link delays of four round trips. Double it on a lossy
+        // network, as rule L6 does, since heartbeats and their answers may be lost.
         Duration const window =
             (window_ + watch_.delay_among(replicas, now) * 8) * (watch_.is_lossy(now) ? 2 : 1);
         if (stalls_.overdue(partition.value(), host.index(), window, now)) {

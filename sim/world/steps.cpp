@@ -70,7 +70,9 @@ Steps::Steps(const Setting& setting, RunChecks& checks, Cluster& cluster, Proces
 
 void Steps::step(Host& host, const broker::Event& event) {
     if (host.node()->over()) {
-        return;  // a fault that the node's own stop triggered has reached it before its cleanup
+        // The node has exited and awaits its cleanup. A fault that its exit triggered can still
+        // send it an event.
+        return;
     }
     std::uint64_t const submitted = host.disk->operations().submitted();
     ++host.activity.steps;
@@ -201,7 +203,7 @@ void Steps::credit_memory(Host& host) {
         }
     }
     if (!host.up() || host.incarnation != incarnation) {
-        return;  // an armed fault ended the process just now
+        return;  // a fault that waited for this step has just killed the process
     }
     if (node.over()) {
         processes_.end(host);
@@ -213,7 +215,9 @@ void Steps::credit_memory(Host& host) {
 inline void Steps::trace_facts(const Host& host) const {
     for (const broker::Fact& fact : host.node()->facts()) {
         if (fact.kind == broker::FactKind::fate) {
-            continue;  // the response carries this, and enters the trace hash when it is sent
+            // Skip the outcome of a produce attempt: the response carries it, and enters the trace
+            // hash when it is sent.
+            continue;
         }
         setting_.trace.fold((static_cast<std::uint64_t>(fact.kind) << 48U) ^
                             (fact.index.value() << 8U) ^ fact.term.value());
@@ -304,7 +308,9 @@ void Steps::release_effects(Host& host) {
                 break;
         }
     }
-    if (!host.process.planned_crash) {  // else the rest of the step does not happen
+    // Check the answered connections only after a complete step; a planned crash cuts the step
+    // short.
+    if (!host.process.planned_crash) {
         for (const Effect& effect : effects) {
             if (effect.kind == Effect::Kind::response &&
                 setting_.network.connections().at(effect.to).reaches(host.incarnation)) {
@@ -314,7 +320,7 @@ void Steps::release_effects(Host& host) {
     }
     effects.clear();
     if (host.network.effects.empty()) {
-        host.network.effects.swap(effects);  // keep the capacity
+        host.network.effects.swap(effects);  // reuse the vector's capacity in the next step
     }
 }
 

@@ -18,7 +18,8 @@ using broker::PartitionId;
 
 namespace {
 
-/// Stands in for a plan element as the number of a request that the administrator repeats.
+/// The request number of every admin request that is repeated. Other requests are numbered by their
+/// fault's index in the plan.
 constexpr std::uint32_t asked_again = UINT32_MAX;
 
 /// The committed entries that none of the voters stores.
@@ -115,7 +116,8 @@ void TopicLives::on_step(const Host& host) {
         }
         if (fact.kind == broker::FactKind::serving &&
             setting_.topics.topic_of(fact.partition).created_later && !partition.deleted) {
-            // One more replica has joined, so restart the L6 window.
+            // One more replica has joined, so restart the time in which the partition must make
+            // progress (L6).
             progress_.disturb(fact.partition);
             on_created(fact.partition);
         }
@@ -168,8 +170,8 @@ bool TopicLives::is_begun(const broker::PartitionInfo& info) const {
 
 bool TopicLives::ask(Host& host, const broker::AdminRequested& request) {
     progress_.disturb(request.partition);
-    // Compare counts instead of reading facts: the step may trigger another step of the same host,
-    // which overwrites them.
+    // Detect acceptance by a counter, not by the node's list of facts: the step may trigger another
+    // step of the same host, which overwrites that list.
     std::uint64_t const accepted_before = accepted_[request.number];
     steps_.step(host, request);
     return !host.process.node || accepted_[request.number] != accepted_before;
@@ -253,7 +255,8 @@ bool TopicLives::force_members(std::uint32_t index, std::uint32_t partition,
     checks_.raft().on_forced(id, left.voters);
     checks_.logs().note_forced(id, broker::raft::forced_term(std::max(own_term, left.highest_term),
                                                              left.voters.front().id));
-    // Declared before the request: the host may crash in the same step, with its new state on disk.
+    // Declare the loss of entries as legal before sending the request: the host may crash in the
+    // same step, with its new state already on disk.
     LossLedger::Excuses before =
         checks_.losses().declare_gone(host.number, id, entries_lacked(checks_, id, left.voters));
     bool const accepted = ask(host, broker::AdminRequested{element, id, left});
@@ -291,14 +294,15 @@ std::optional<ForcedOrder> TopicLives::replica_to_force(std::uint32_t partition)
     };
     if (cluster_.leader_of(partition) ||
         std::ranges::any_of(setting_.network.datagrams().in_flight(), is_of_leader)) {
-        return std::nullopt;  // logs may still grow
+        return std::nullopt;  // while a leader is active, the logs may still grow
     }
     return choose_forced_leader(cluster_.hosts(), PartitionId{partition},
                                 cluster_.past_roles().of(partition).highest_term);
 }
 
-// The damage budget counts only partitions that exist, so the disks that a forced reconfiguration
-// replaces need not exceed it. Yet the remaining voters reuse offsets of the deleted log.
+// Records that a forced reconfiguration may revive a deleted partition, which counts as exceeding
+// the damage budget: the remaining voters reuse offsets of the deleted log. Replacing the other
+// voters' disks need not record that, since the budget counts only partitions that exist.
 void TopicLives::note_revival(const Host& host, PartitionId partition) {
     std::string const reason =
         fmt::format("a forced reconfiguration of n{} may revive {}, which was deleted", host.number,

@@ -35,7 +35,8 @@ std::uint64_t usual_events(const Setting& setting, const Hosts& hosts, std::uint
 }
 
 bool is_livelocked(std::uint64_t events, std::uint64_t usual) {
-    constexpr std::uint64_t margin = 4;  // a burst early in a run is no livelock
+    // A generous factor, so that a burst of events early in a run is not taken for a livelock.
+    constexpr std::uint64_t margin = 4;
     return events > margin * usual;
 }
 

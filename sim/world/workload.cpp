@@ -117,7 +117,8 @@ void Workload::produce_next(std::uint32_t step) {
     }
     --state.left;
     auto const partitions = static_cast<std::uint32_t>(existing.size());
-    // Every producer reaches every partition, even if the two counts have a common divisor.
+    // Rotate so that every producer reaches every partition, even if the numbers of producers and
+    // partitions have a common divisor.
     std::uint32_t const producer = next_message_ % producers;
     std::uint32_t const partition = existing[(next_message_ / producers + producer) % partitions];
     ++next_message_;

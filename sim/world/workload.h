@@ -42,7 +42,8 @@ public:
     /// How often a message was due, even if no topic existed to send it to.
     [[nodiscard]] std::uint64_t turns() const { return turns_; }
 
-    /// Shifts the time windows of triggers, for time that a live run spent in a user's command.
+    /// Shifts the time windows of triggers, by the time that a run on real brokers spent in a
+    /// user's command.
     void postpone(Duration by) { began_ = began_ + by; }
 
     // Values of Work::target in the workload's WorkKind::phase events.
@@ -54,7 +55,8 @@ private:
         std::uint32_t left = 0;  // messages to send
         std::uint64_t seen = 0;  // occurrences of the event that it waits for
         bool started = false;
-        broker::Random random;  // for the targets of its trigger and of `via`
+        /// Draws the hosts that the step's trigger and its `via` setting select.
+        broker::Random random;
     };
     void schedule(Duration after, std::uint32_t what, std::uint32_t step) const;
     void on_step_event(std::uint32_t step, std::string_view event, std::uint32_t host,

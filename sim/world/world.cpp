@@ -19,9 +19,10 @@
 namespace brokersim {
 namespace {
 
-constexpr Duration look_every{25'000'000};                 // while settling and draining
-constexpr std::uint64_t livelock_check_every = 1U << 17U;  // events
-constexpr std::uint64_t spill_check_every = 32;            // events
+constexpr Duration look_every{25'000'000};  // while settling and draining
+// The number of events between two checks for a livelock.
+constexpr std::uint64_t livelock_check_every = 1U << 17U;
+constexpr std::uint64_t spill_check_every = 32;  // events
 
 /// occasion_of() as a table by WorkKind. A switch would cost each event a mispredicted branch.
 constexpr auto occasions = [] {

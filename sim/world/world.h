@@ -31,7 +31,7 @@ public:
     /// Plays the run to its end. Call it only once.
     void run();
 
-    // After run().
+    // The results of the run. Requires that run() has returned.
     [[nodiscard]] RunOutcome outcome() const;
     [[nodiscard]] const Violations& violations() const { return parts_.checks.violations(); }
     [[nodiscard]] const FaultEngine& faults() const { return parts_.faults; }
@@ -42,7 +42,8 @@ public:
 private:
     void begin();
     [[nodiscard]] bool has_too_many_events() const;
-    /// Spills or branches if that is due before the next event, and sets next_check_.
+    /// Before the next event, moves old data to the spill file or switches to the branch's seed, if
+    /// either is due. Sets next_check_.
     void spill_and_branch();
     void next_event();
     void handle(const Work& work) override;
