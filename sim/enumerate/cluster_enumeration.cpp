@@ -1,4 +1,4 @@
-// Visits every instant of I/O, and every combination of disks at that instant.
+// At each disk event, cuts all power and plays every combination of what the disks may keep.
 #include "sim/enumerate/cluster_enumeration.h"
 
 #include "broker_core/base/check.h"
@@ -128,7 +128,8 @@ tl::expected<ClusterReport, std::string> ClusterEnumeration::run() {
 
 void ClusterEnumeration::visit(std::uint64_t event, std::uint32_t brokers,
                                ClusterReport& report) const {
-    // Find the distinct variants of each disk. The first of several equal ones represents them.
+    // Find the distinct contents that the power loss can leave on each disk. Of several Remains
+    // that leave the same content, only the first is played.
     std::vector<std::vector<std::vector<AfterCut>>> seen(brokers);
     std::vector<std::vector<Remains>> ways(brokers);
     std::uint64_t all = 1;

@@ -29,7 +29,7 @@ inline constexpr std::uint64_t cluster_records_max = 64;
 /// One simultaneous power loss.
 struct ClusterState {
     std::uint64_t event = 0;
-    std::vector<Remains> remains;  // by broker
+    std::vector<Remains> remains;  // what each broker's disk keeps of its unsynced writes
 };
 /// For example "c120.keep.drop.max": after event 120, broker 1 keeps all unsynced data, broker 2
 /// drops it, and broker 3 keeps all but a torn last sector.
@@ -47,7 +47,7 @@ struct ClusterReport {
     std::optional<ClusterState> first_undecided;
     struct Row {
         std::string code;          // the rule that was violated first
-        std::uint64_t states = 0;  // played states that violated it
+        std::uint64_t states = 0;  // played states that violated this rule
         ClusterState first;
     };
     std::vector<Row> findings;  // in the order in which they were found

@@ -1,4 +1,4 @@
-// Builds each image from its units, sectors, sizes and names.
+// Builds a disk image from the choice of which unsynced writes, file sizes and names survive.
 #include "sim/enumerate/crash_images.h"
 
 #include "broker_core/base/check.h"
@@ -10,7 +10,8 @@ namespace brokersim::enumeration {
 namespace {
 
 constexpr std::uint32_t bits_per_fate = 3;
-constexpr std::uint32_t units_per_sector_max = 17;  // Variant::key has 51 bits for their fates
+// The most unsynced writes in one sector: Variant::key has 51 bits, 3 for the Fate of each.
+constexpr std::uint32_t units_per_sector_max = 17;
 
 }  // namespace
 
@@ -18,7 +19,7 @@ void CrashImages::look_at(DiskState& state, const IoTrace& trace) {
     state_ = &state;
     trace_ = &trace;
     name_ops_ = state.pending_names();
-    // Operations in flight may have happened, in the order of submission.
+    // Directory operations in flight may have taken effect, in the order of their submission.
     Names names = state.names();
     for (const DiskState::InFlight& row : state.in_flight()) {
         const IoOp& op = trace.ops()[row.op];
@@ -49,7 +50,8 @@ void CrashImages::choose_names(const std::vector<std::uint8_t>& survive) {
     }
     files_used_ = 0;
     units_.clear();
-    // Sort the files by creation, so that a unit keeps its position whichever names survive.
+    // Sort the files by creation, so that each unsynced write keeps its index in units_ whichever
+    // file names survive.
     std::vector<FileId>& read = read_;
     read.clear();
     for (const auto& [name, file] : shown_) {
@@ -150,8 +152,8 @@ CrashImages::Touched& CrashImages::touch(File& file, std::uint64_t number) {
 }
 
 void CrashImages::add_unit(File& file, Unit unit) {
-    // The cuts depend only on seed, file and offset, so that a state replays the same in every
-    // process.
+    // The position at which a write tears depends only on seed, file and offset, so that a crash
+    // replays the same in every process.
     if (unit.length > 1) {
         std::uint64_t const mixed =
             broker::mix64(broker::fold64(broker::fold64(seed_, file.id), unit.offset));
@@ -173,8 +175,8 @@ void CrashImages::cut_into_units(std::uint32_t place) {
         bool const in_flight = i >= file.first_in_flight;
         if (piece.is_truncate) {
             add_unit(file, Unit{place, i, piece.offset, 0, 0, 0, in_flight});
-            // A truncate that shortens the file leaves zeros for later operations that extend it
-            // again.
+            // A truncate touches every sector that it cuts off: they read as zeros if a later
+            // operation extends the file again.
             for (std::uint64_t at = piece.offset / sector_bytes; at * sector_bytes < extent; ++at) {
                 touch(file, at).units.push_back(number);
             }

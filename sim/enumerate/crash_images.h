@@ -24,18 +24,18 @@
 
 namespace brokersim::enumeration {
 
-/// The content of one unit after the power loss.
+/// What a power loss leaves of one unit (the part of an unsynced write in one 512-byte block).
 enum class Fate : std::uint8_t {
     lost,      // the old bytes
     kept,      // the new bytes
     cut,       // the new bytes up to a cut, then the old ones
-    cut_by_8,  // like `cut`, but at a multiple of eight bytes
+    cut_by_8,  // like `cut`, but the tear is at a multiple of eight bytes
     zeros,     // zeros instead of the new bytes
     garbage,   // garbage instead of the new bytes
 };
 inline constexpr std::size_t fate_count = 6;
 
-/// An image as a list of choices; together with the crash point it identifies the image.
+/// Which unsynced changes survive a power loss. With the crash point, this identifies a disk image.
 struct Choice {
     std::vector<Fate> units;
     bool grown = true;                // files have grown as far as their data; false: old sizes
@@ -64,19 +64,21 @@ public:
     static constexpr std::size_t drawn_subsets = 64;
     static constexpr std::size_t all_names_max = 4;
 
-    /// seed: for cuts, garbage and random subsets.
+    /// seed: decides where writes tear, the garbage bytes, and the random subsets of sectors.
     CrashImages(const NameTable& names, std::uint64_t seed, const DiskSpec& spec = {})
         : names_table_{names}, seed_{seed}, spec_{spec} {}
 
-    /// Selects the crash point by the disk's state at it. Both arguments must outlive the visits.
+    /// Selects the crash point; `state` is the disk at that instant. Both arguments must outlive
+    /// the visits.
     void look_at(DiskState& state, const IoTrace& trace);
-    /// shaped: leaves out the random subsets and those that form no simple pattern.
+    /// Which images to visit. shaped: only those whose surviving sectors form a simple pattern,
+    /// such as a prefix, and no random subsets.
     enum class Families : std::uint8_t { all, shaped };
     /// Visits all images of these families; returns false if the visitor stopped.
     bool visit_all(ImageVisitor& visitor, Families families);
 
-    /// Makes one image the current one. Missing fates mean `lost`; missing names did not survive.
-    /// Returns the hash of the image.
+    /// Makes the image that `choice` describes the current one, and returns its hash. Writes and
+    /// directory operations that `choice` does not list are lost.
     std::uint64_t choose(const Choice& choice);
     /// Chooses the image in which everything completed or in flight survives.
     std::uint64_t choose_all();
@@ -92,7 +94,7 @@ public:
     }
     /// The current image, valid until another one is chosen.
     const Image& image();
-    /// The position and size of a unit, for StatePlayer::story().
+    /// The position and size of one part of an unsynced write, for StatePlayer::story().
     struct UnitText {
         FileId file = 0;
         bool is_truncate = false;
@@ -113,25 +115,26 @@ private:
         std::uint32_t cut_by_8 = 0;  // bytes kept by Fate::cut_by_8
         bool in_flight = false;
     };
-    /// One possible content of a sector, given by the fates of its units.
+    /// One possible content of a sector, given by what survives of each unsynced write to it.
     struct Variant {
         std::uint64_t key = 0;
         std::uint64_t hash = 0;
         std::array<std::byte, sector_bytes> bytes{};
     };
-    /// A sector that at least one unit changes.
+    /// A sector that at least one unsynced write or truncate changes.
     struct Touched {
         std::uint64_t number = 0;
-        std::vector<std::uint32_t> units;  // in order
+        std::vector<std::uint32_t> units;  // indexes into units_, ascending
         std::vector<Variant> variants;
         std::size_t variants_used = 0;
         std::uint32_t current = 0;  // index into variants, for the current image
         std::uint32_t in_buffer = no_variant;
     };
-    /// A file that a recovery reads under the chosen names.
+    /// A file that a recovery reads, given the directory operations that survive in the current
+    /// image.
     struct File {
         FileId id = 0;
-        std::vector<Piece> pieces;  // those in flight last
+        std::vector<Piece> pieces;  // unsynced writes and truncates; those in flight last
         std::uint32_t first_in_flight = 0;
         std::uint32_t first_unit = 0;
         std::uint32_t units = 0;
@@ -159,7 +162,7 @@ private:
                      std::byte* sector) const;
     std::uint64_t hash_now();
     void gather_sectors();
-    /// Gives all units of a sector the same fate.
+    /// Gives all unsynced writes to a sector the same fate, such as kept or lost.
     void set_fate(std::size_t sector, Fate fate);
     bool visit_units(ImageVisitor& visitor, Families families);
     bool visit_subset(ImageVisitor& visitor, bool shaped);
@@ -171,17 +174,17 @@ private:
     DiskSpec spec_;
     DiskState* state_ = nullptr;
     const IoTrace* trace_ = nullptr;
-    std::vector<NameOp> name_ops_;  // pending, then in flight
+    std::vector<NameOp> name_ops_;  // unsynced directory operations; those in flight last
     Names shown_;                   // the directory of the current image
     std::vector<FileId> read_;      // the files in shown_ whose content a recovery reads
     std::vector<File> files_;
     std::size_t files_used_ = 0;
     std::vector<Unit> units_;
-    /// Index of the first unit of each sector, then units_.size().
+    /// For each unsynced sector, the index of its first element in units_; then units_.size().
     std::vector<std::size_t> sectors_;
     Choice choice_;
     Image image_;
-    bool any_growth_ = false;  // some file of the current image is larger than before
+    bool any_growth_ = false;  // an unsynced change has grown a file of the current image
 };
 
 }  // namespace brokersim::enumeration

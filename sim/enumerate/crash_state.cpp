@@ -1,4 +1,4 @@
-// Parses, prints, plays and shrinks single states.
+// Parses, prints, replays and shrinks a single crash of a recorded log.
 #include "sim/enumerate/crash_state.h"
 
 #include "sim/engine/check_tripped.h"
@@ -50,7 +50,8 @@ std::optional<std::size_t> parse_event(std::string_view text) {
     return text.starts_with('e') ? parse_number<std::size_t>(text.substr(1)) : std::nullopt;
 }
 
-/// Parses parts such as "u0110", "s1" and "n01".
+/// Parses the parts of a crash state's text that say which writes ("u0110"), file sizes ("s1") and
+/// directory operations ("n01") survive.
 std::optional<Choice> parse_choice(std::string_view units, std::string_view size,
                                    std::string_view names) {
     if (!units.starts_with('u') || !names.starts_with('n') || (size != "s0" && size != "s1")) {

@@ -33,8 +33,9 @@ struct NestedCrash {
 struct CrashState {
     std::size_t event = 0;  // number of events of the recorded trace before the crash
     Loss kind = Loss::power;
-    Choice choice;                     // only for Loss::power
-    std::vector<std::uint32_t> fates;  // only for Loss::process; see DiskState::process_dies
+    Choice choice;  // only for Loss::power
+    /// For Loss::process: how far each operation in flight got; see DiskState::process_dies.
+    std::vector<std::uint32_t> fates;
     std::optional<NestedCrash> nested;
 
     friend bool operator==(const CrashState&, const CrashState&) = default;
@@ -49,8 +50,8 @@ class StatePlayer {
 public:
     explicit StatePlayer(LogRecording& recording);
 
-    /// Whether the recording has this crash point, with matching numbers of units and directory
-    /// operations.
+    /// Whether the recording has the state's crash point, with as many unsynced write parts and
+    /// directory operations as the state lists.
     [[nodiscard]] bool fits(const CrashState& state);
     /// Runs the recovery on the state. Returns the finding, or nullopt if the result is correct.
     std::optional<Judgement> play(const CrashState& state);
@@ -85,9 +86,9 @@ private:
     bool process_ = false;
 };
 
-/// Judges the second recovery after a crash inside the first one. If the log was not open yet, the
-/// claims of the first crash apply. Otherwise the log must hold everything that the first recovery
-/// found, and the entry appended since if that was acknowledged.
+/// Judges the recovery that follows a crash inside an earlier recovery. If the earlier one had not
+/// opened the log yet, `claims` of the original crash apply. Otherwise the log must hold everything
+/// that the earlier recovery found, and the entry appended since if that was acknowledged.
 std::optional<Judgement> judge_nested(const LogModel& model, const Found& found,
                                       const RecoveryRun& run, std::size_t event,
                                       const Claims& claims);

@@ -1,4 +1,4 @@
-// Records the first state of each finding, with its nested crash, so that it can be replayed.
+// Records the first crash that shows each finding, and any crash in its recovery, for replay.
 #include "sim/enumerate/enumeration.h"
 
 #include <algorithm>
@@ -6,7 +6,7 @@
 namespace brokersim::enumeration {
 namespace {
 
-/// Stops at the first image inside a recovery that shows the finding.
+/// Visits the disk images that a crash during recovery leaves, until one shows the finding.
 class CulpritVisitor final : public ImageVisitor {
 public:
     CulpritVisitor(const LogModel& model, const RecoveryRun& run, RecoveryRun& inner,
@@ -58,7 +58,7 @@ void Enumeration::found(Finding finding, const Class& culprit) {
     row.first = std::move(state);
 }
 
-/// Repeats the recovery of the current image up to the nested crash that shows the finding.
+/// Repeats the recovery of the current image, to find the crash during it that shows the finding.
 std::optional<NestedCrash> Enumeration::nested_culprit(Finding finding) {
     bool const process = now_.kind == Loss::process;
     const Image& image = process ? dead_images_.image() : images_.image();

@@ -1,4 +1,4 @@
-// Applies one event after the other; a sync makes pieces durable.
+// Applies the events of an I/O trace to a model of the disk; a sync makes earlier writes durable.
 #include "sim/enumerate/disk_state.h"
 
 #include "broker_core/base/check.h"
@@ -189,7 +189,9 @@ void DiskState::finish(const IoTrace& trace, const InFlight& done) {
         case IoKind::sync:
             make_durable(op.file, syncs_lie_ ? 0 : done.covers);
             if (spec_.traits.sync_commits_names) {
-                std::size_t covered = 0;  // directory operations up to the last one on this file
+                // The sync also makes directory operations durable, up to the last one on this
+                // file.
+                std::size_t covered = 0;
                 for (std::size_t i = 0; i < pending_names_.size(); ++i) {
                     const NameOp& name = pending_names_[i];
                     covered =
@@ -277,7 +279,7 @@ std::uint32_t DiskState::process_fates(const IoTrace& trace, std::size_t place) 
         }
         case IoKind::sync:
         case IoKind::sync_dir:
-            return 1;  // it never happens, so its data stays unsynced
+            return 1;  // a sync in flight dies with the process, so its data stays unsynced
         case IoKind::create:
         case IoKind::truncate:
         case IoKind::rename:

@@ -36,9 +36,9 @@ struct Image {
 
 /// A change of a file's content that no completed sync covers.
 struct Piece {
-    std::uint64_t sequence = 0;  // order of its completion
+    std::uint64_t sequence = 0;  // the position of this change in the order of completions
     bool is_truncate = false;
-    std::uint64_t offset = 0;  // truncate: the new size
+    std::uint64_t offset = 0;  // where a write begins; for a truncate, the new size
     ByteSpan data;
 };
 
@@ -47,7 +47,7 @@ struct FileState {
     std::uint64_t durable_size = 0;
     Bytes own;
     std::vector<Piece> pieces;       // ascending by sequence
-    std::uint64_t durable_hash = 0;  // over all sectors; see content_hash
+    std::uint64_t durable_hash = 0;  // content_hash() of the durable bytes
     bool hash_known = false;
 };
 
@@ -83,8 +83,9 @@ public:
     [[nodiscard]] std::uint32_t process_fates(const IoTrace& trace, std::size_t place) const;
 
     struct InFlight {
-        std::uint32_t op = 0;      // index into the trace's operations
-        std::uint64_t covers = 0;  // for a sync: it covers pieces up to this sequence
+        std::uint32_t op = 0;  // index into the trace's operations
+        /// A sync makes the changes up to this sequence number durable.
+        std::uint64_t covers = 0;
     };
     [[nodiscard]] const std::vector<InFlight>& in_flight() const { return in_flight_; }
     [[nodiscard]] const std::vector<NameOp>& pending_names() const { return pending_names_; }
@@ -94,7 +95,7 @@ public:
     [[nodiscard]] const FileState& file(FileId id) const { return files_[id]; }
     [[nodiscard]] FileId next_file() const { return files_used_; }
 
-    /// Makes syncs cover nothing, as on a disk that lies; for tests of the checks.
+    /// Makes syncs persist nothing, as on a disk that lies; for tests of the checks.
     void lie_about_syncs() { syncs_lie_ = true; }
 
 private:

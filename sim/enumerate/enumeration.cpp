@@ -53,7 +53,8 @@ bool Enumeration::visit(CrashImages& images, std::uint64_t hash, bool shaped) {
     }
     bool const nested =
         options_.nested == Nested::all || (options_.nested == Nested::shaped && shaped);
-    // An image has different outcomes with and without nested crashes, so it needs two keys.
+    // An image has a different outcome if its recovery is crashed too, so the two cases have
+    // separate cache keys.
     std::uint64_t const key = nested ? hash : ~hash;
     std::uint32_t number = classes_by_image_.find(key);
     if (number == StateTable::none) {
@@ -98,8 +99,8 @@ void Enumeration::visit_process_deaths() {
 std::uint32_t Enumeration::class_of(const Image& image, std::uint64_t hash, const DiskState* start,
                                     bool nested) {
     Class made;
-    // Without nested crashes, an image that was already recovered inside a recovery needs no new
-    // run.
+    // Reuse the outcome if a crash during some recovery has left the same image, unless this
+    // recovery is to be crashed too.
     std::uint32_t const known =
         nested || start != nullptr ? StateTable::none : outcomes_by_image_.find(hash);
     if (known != StateTable::none) {

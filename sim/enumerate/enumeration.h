@@ -19,12 +19,13 @@
 
 namespace brokersim::enumeration {
 
-/// Which images have their recovery crashed too.
+/// Which disk images get a second crash, during their recovery. shaped: those whose surviving
+/// sectors form a simple pattern, such as a prefix.
 enum class Nested : std::uint8_t { none, shaped, all };
 
 struct EnumerationOptions {
     Nested nested = Nested::shaped;
-    bool syncs_lie = false;  // for tests: the recorded disk's syncs cover nothing
+    bool syncs_lie = false;  // for tests: the recorded disk's syncs persist nothing
 };
 
 struct EnumerationReport {
@@ -56,11 +57,13 @@ private:
     static constexpr std::int8_t unjudged = -2;
     static constexpr std::int8_t sound = -1;
 
-    /// The outcome of an image: of its recovery, and of the recoveries after nested crashes.
+    /// The outcome of a disk image: of its recovery, and of the recoveries after crashes during
+    /// that one. Images with equal outcomes share a Class.
     struct Class {
         std::uint32_t outcome = 0;
         std::vector<std::uint32_t> nested;  // outcomes of crashes before the log was open
-        /// Findings that do not depend on the first crash point.
+        /// Findings after crashes during the recovery that hold whatever the original crash point
+        /// was.
         std::vector<Finding> nested_findings;
         friend auto operator<=>(const Class&, const Class&) = default;
     };
@@ -80,8 +83,8 @@ private:
 
     bool visit(CrashImages& images, std::uint64_t hash, bool shaped) override;
     void visit_process_deaths();
-    /// Judges the class with this number, and records its finding. claims: those at the current
-    /// crash point.
+    /// Judges the outcomes in classes_[number], and records any finding. claims: what a recovery
+    /// may find at the current crash point.
     void judge(std::uint32_t number, const Claims& claims);
     std::uint32_t class_of(const Image& image, std::uint64_t hash, const DiskState* start,
                            bool nested);
@@ -104,16 +107,18 @@ private:
     NestedVisitor nested_visitor_{*this};
 
     StateTable classes_by_image_;
-    StateTable outcomes_by_image_;  // for images inside recoveries
+    StateTable outcomes_by_image_;  // for images that a crash during recovery leaves
     std::vector<Class> classes_;
     std::map<Class, std::uint32_t> known_classes_;
     std::vector<Outcome> outcomes_;
-    std::map<std::uint64_t, std::uint32_t> known_outcomes_;  // by a hash of the whole outcome
-    std::vector<std::int8_t> verdicts_;                      // verdict of each class under claims_
+    /// Maps the hash of an outcome to its index in outcomes_.
+    std::map<std::uint64_t, std::uint32_t> known_outcomes_;
+    std::vector<std::int8_t> verdicts_;  // verdict of each class under claims_
     std::optional<Claims> claims_;
-    Claims nested_claims_;  // the claims that apply after a power loss inside the recovery
+    Claims nested_claims_;  // what the log may hold after a power loss during the recovery
 
-    CrashState now_;  // state of the current image, without its choice
+    /// The crash that is being visited; its `choice` is not filled in.
+    CrashState now_;
 };
 
 }  // namespace brokersim::enumeration

@@ -37,8 +37,8 @@ std::vector<std::string> ForkDisk::list() {
 broker::Result<Bytes> ForkDisk::read(std::string_view name, std::uint64_t offset) {
     for (const ImageFile& file : image_->files) {
         if (names_.text(file.name) == name) {
-            CHECK(offset == 0 ||
-                  offset == file.size);  // a recovery reads whole files, and then at their end
+            // A recovery reads a file whole, and then reads once more at the end of the file.
+            CHECK(offset == 0 || offset == file.size);
             Bytes content;
             if (offset == file.size) {
                 return content;

@@ -7,8 +7,8 @@
 namespace brokersim::enumeration {
 namespace {
 
-/// Whether the set bits of `count` form a simple pattern: none, all, a prefix, a suffix, all but
-/// one, or only one.
+/// Whether the lowest `count` bits of `mask` form a simple pattern: none set, all, a prefix, a
+/// suffix, all but one, or only one.
 bool is_shaped(std::uint32_t mask, std::size_t count) {
     std::uint32_t const all = (1U << count) - 1;
     std::uint32_t const lost = all & ~mask;
@@ -26,7 +26,8 @@ bool CrashImages::visit_all(ImageVisitor& visitor, Families families) {
         choose_names(survive);
         return visit_units(visitor, families);
     };
-    bool const in_order = spec_.traits.sync_commits_names;  // as a journal keeps them
+    // A journaling file system persists directory operations in order.
+    bool const in_order = spec_.traits.sync_commits_names;
     if (count <= all_names_max && !in_order) {
         for (std::uint32_t mask = 0; mask < (1U << count); ++mask) {
             for (std::size_t i = 0; i < count; ++i) {
@@ -46,7 +47,7 @@ bool CrashImages::visit_all(ImageVisitor& visitor, Families families) {
             return false;
         }
     }
-    // Omitting the last one is a prefix.
+    // Lose one directory operation at a time, except the last: the prefixes above cover that case.
     for (std::size_t omitted = 0; !in_order && omitted + 1 < count; ++omitted) {
         for (std::size_t i = 0; i < count; ++i) {
             survive[i] = i == omitted ? 0 : 1;
@@ -141,8 +142,9 @@ bool CrashImages::visit_sizes(ImageVisitor& visitor, bool shaped) {
     return visitor.visit(*this, hash_now(), shaped);
 }
 
-/// Visits the images in which one sector was being written when power failed. Each lost unit in
-/// flight is torn in turn, or only the first one if the subsets are sampled.
+/// Visits the images in which one sector was being written when power failed. Each lost part of a
+/// write in flight is torn in turn; only the first one if there are too many unsynced sectors to
+/// try every subset.
 bool CrashImages::visit_torn(ImageVisitor& visitor, bool shaped) {
     bool const every = unsynced_sectors() <= exhaustive_units_max;
     for (std::size_t i = 0; i < units_.size(); ++i) {
@@ -150,7 +152,7 @@ bool CrashImages::visit_torn(ImageVisitor& visitor, bool shaped) {
         if (!unit.in_flight || unit.length < 2 || choice_.units[i] != Fate::lost) {
             continue;
         }
-        // A sector is written from its beginning.
+        // A sector is written from its beginning, so its bytes before the torn part survive.
         std::size_t const first = *std::prev(std::upper_bound(sectors_.begin(), sectors_.end(), i));
         auto const before = choice_.units.begin() + static_cast<std::ptrdiff_t>(first);
         auto const here = choice_.units.begin() + static_cast<std::ptrdiff_t>(i);

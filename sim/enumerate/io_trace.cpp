@@ -1,4 +1,4 @@
-// Numbers names, records operations, and describes them.
+// Interns file names, records disk operations, and describes them as text.
 #include "sim/enumerate/io_trace.h"
 
 #include "broker_core/base/hash.h"

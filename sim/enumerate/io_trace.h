@@ -44,10 +44,10 @@ struct IoOp {
     IoKind kind = IoKind::write;
     OpId id;
     FileId file = 0;           // create, write, truncate, sync
-    std::uint64_t offset = 0;  // write; truncate: the new size
+    std::uint64_t offset = 0;  // where a write begins; for a truncate, the new size
     std::size_t data_at = 0;   // write: position of the data in the trace's buffer
     std::size_t data_bytes = 0;
-    NameId from = 0;  // create, remove: the name
+    NameId from = 0;  // the name that is created, removed or renamed
     NameId to = 0;    // rename
 };
 

@@ -31,7 +31,7 @@ enum class Finding : std::uint8_t {
     lost_acked,   // an acknowledged entry is gone, or another one has its index
     phantom,      // an entry that was never appended
     offset_gap,   // a gap between entries
-    resurrected,  // an entry is back that was truncated or that an earlier recovery lacked
+    resurrected,  // a truncated entry, or one that an earlier recovery lacked, has reappeared
     torn_batch,   // an entry without its whole payload
     double_vote,  // a term or vote that is stale or was never stored, or a term below the log's
     crashloop,    // the log refuses a legal image, or its recovery never ends
@@ -42,9 +42,11 @@ std::string_view name_of(Finding finding);
 
 /// An entry that was appended: its index in LogModel::items().
 using ItemId = std::uint32_t;
-inline constexpr ItemId unknown_item = UINT32_MAX;  // never appended
-inline constexpr ItemId torn_item =
-    UINT32_MAX - 1;  // index and term are known, but not the payload
+/// The id for a recovered entry that was never appended.
+inline constexpr ItemId unknown_item = UINT32_MAX;
+/// The id for a recovered entry whose index and term match an appended one, but whose payload does
+/// not.
+inline constexpr ItemId torn_item = UINT32_MAX - 1;
 
 struct Item {
     LogIndex index;
@@ -68,9 +70,8 @@ struct Found {
     friend bool operator==(const Found&, const Found&) = default;
 };
 
-/// The results that a recovery may have at one crash point, as inclusive ranges of log states, hard
-/// states and snapshot indexes. Each range runs from the last acknowledged one to the last one
-/// begun.
+/// What a recovery may find at one crash point, as inclusive ranges of log states, hard states and
+/// snapshot indexes. Each range runs from the last acknowledged change to the last one begun.
 struct Claims {
     std::uint32_t state_least = 0;
     std::uint32_t state_most = 0;
@@ -97,8 +98,8 @@ public:
     void store(const HardState& state);
     void write_base(LogIndex index);
 
-    // Acknowledgements of the log. promise() covers the entries up to `index`, and every operation
-    // before them.
+    // These functions record what the log has acknowledged. promise() covers the entries up to
+    // `index`, and every operation before them.
     void promise(LogIndex index);
     void promise_all();
     void promise_vote(const HardState& state);
@@ -114,13 +115,13 @@ public:
     /// items().size() on.
     [[nodiscard]] ItemId identify(const broker::wal::RecoveredEntry& entry,
                                   std::span<const Item> extras) const;
-    /// Converts the result of a boot to a Found. extras: as in identify().
+    /// Converts what the WAL recovered to a Found. extras: entries appended after the recording.
     [[nodiscard]] Found describe(const broker::wal::Booted& booted,
                                  std::span<const Item> extras) const;
     /// The content of the snapshot that replaces the log up to `index`.
     static Bytes snapshot_of(LogIndex index, Term term);
 
-    /// Returns the finding, or nullopt if the claims allow `found`.
+    /// Returns what is wrong with the recovered log `found`; nullopt if `claims` allow it.
     [[nodiscard]] std::optional<Judgement> judge(const Found& found, const Claims& claims) const;
     /// Whether the claims allow `found`. Faster than judge(), since it builds no text.
     [[nodiscard]] bool allows(const Found& found, const Claims& claims) const;
@@ -139,10 +140,11 @@ private:
     [[nodiscard]] bool is_state(const Found& found, std::uint32_t state) const;
 
     std::vector<Item> items_;
-    std::vector<std::vector<ItemId>> by_index_;  // all entries that an index ever had
+    std::vector<std::vector<ItemId>> by_index_;  // for each log index, all entries that it ever had
     std::vector<State> states_;
-    std::vector<std::uint32_t> appended_at_;  // state in which the entry was appended, by index - 1
-    std::uint32_t promised_ = 0;              // index of the last acknowledged state
+    /// By log index - 1: the element of states_ in which the entry was appended.
+    std::vector<std::uint32_t> appended_at_;
+    std::uint32_t promised_ = 0;  // index of the last acknowledged state
     std::vector<HardState> votes_;
     std::uint32_t vote_promised_ = 0;
     LogIndex base_least_;

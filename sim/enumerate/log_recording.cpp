@@ -27,7 +27,7 @@ DiskSpec spec_of(const RunConfig& config) {
     return DiskSpec{traits_of(disk.profile), 0, disk.sector};
 }
 
-/// Records the log's acknowledgements as claims, alongside the trace of its I/O.
+/// Records, for each crash point of the I/O trace, what the log had acknowledged by then.
 class ClaimNotes {
 public:
     explicit ClaimNotes(LogRecording& recording) : recording_{recording} {}
@@ -39,8 +39,8 @@ public:
     }
     /// The entries from `first` on were truncated.
     void on_truncated(LogIndex first) { acked_ = std::min(acked_, first.previous()); }
-    /// Takes the log's output, and turns its acknowledgements into promises of the model. vote: the
-    /// last one stored. compacted: a compaction has begun.
+    /// Takes the log's output, and records its acknowledgements in the model. vote: the vote that
+    /// was stored last. compacted: whether a compaction has begun.
     void listen(broker::wal::Wal& log, BrokerId vote, bool compacted) {
         broker::wal::Wal::Output output;
         log.take(output);
@@ -74,7 +74,8 @@ public:
             recording_.model.promise_all();
         }
     }
-    /// Stores the model's current claims for the crash points since the last call.
+    /// Stores what a recovery may find, according to the model, for each crash point since the last
+    /// call.
     void stamp() {
         Claims const power = recording_.model.claims();
         Claims process = power;
@@ -83,8 +84,8 @@ public:
             acknowledged.promise(acked_);
             process = acknowledged.claims();
         }
-        // The promises of a step hold only at its end. Crash points inside the step keep the
-        // previous lower bounds.
+        // The log's acknowledgements count only from the end of a step. A crash inside the step
+        // must preserve only what was acknowledged before the step.
         std::size_t const count = recording_.trace.events().size() + 1;
         Claims between_power =
             recording_.after_power.empty() ? Claims{} : recording_.after_power.back();
@@ -223,7 +224,7 @@ private:
         std::uint64_t const most = std::min(cut_entries_max, last - 1);
         LogIndex const first{last - random_.below(most)};
         if (first <= recording_.model.claims().base_most) {
-            return;  // the entry is in the snapshot, so it is committed
+            return;  // never truncate an entry in the snapshot: it is committed
         }
         Term const next = term_.next();
         HardState const state{next, BrokerId{}};

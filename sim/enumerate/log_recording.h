@@ -21,8 +21,9 @@
 namespace brokersim::enumeration {
 
 inline constexpr std::uint64_t records_max = 64;
-inline constexpr std::uint64_t groups_max = 4;    // group commits that contain client batches
-inline constexpr std::uint64_t segments_max = 3;  // including the one that booting creates
+inline constexpr std::uint64_t groups_max = 4;  // group commits that contain client batches
+/// The most segments of a recorded log, including the one that booting creates.
+inline constexpr std::uint64_t segments_max = 3;
 
 struct LogRecording {
     std::uint64_t seed = 0;
@@ -31,19 +32,20 @@ struct LogRecording {
     NameTable names;
     IoTrace trace;
     LogModel model;
-    /// The claims after the first i events of the trace, for a power loss and for the death of the
-    /// process. They differ only if entries are acknowledged before they are synced.
+    /// Element i: what a recovery may find after i events of the trace and a power loss, or a
+    /// process crash. The two differ only if entries are acknowledged before they are synced.
     std::vector<Claims> after_power;
     std::vector<Claims> after_process;
     struct Note {
-        std::size_t event = 0;  // before this event of the trace
+        std::size_t event = 0;  // the note is printed before this event of the trace
         std::string text;
     };
     std::vector<Note> notes;  // operations and acknowledgements, for StatePlayer::story()
     std::uint64_t records = 0;
     std::uint64_t groups = 0;
     std::uint64_t segments = 0;
-    RunWatch* watch = nullptr;  // is told of each recovery as if it were a run with one event
+    /// An observer, to which each recovery is reported as a run with one event.
+    RunWatch* watch = nullptr;
 };
 
 inline constexpr broker::wal::DiskIdentity recorded_identity{

@@ -49,7 +49,7 @@ bool carries_batch(ByteSpan data) {
         auto const flags = broker::load_le<std::uint16_t>(data.data() + at + 12);
         auto const version = broker::load_le<std::uint16_t>(data.data() + at + 14);
         if (version != broker::wal::frame_version) {
-            at += broker::wal::frame_alignment;  // zeros up to the next sector
+            at += broker::wal::frame_alignment;  // no frame here: skip the zero padding
             continue;
         }
         if ((flags & broker::wal::frame_entry) != 0 && (flags & broker::wal::frame_control) == 0) {

@@ -45,7 +45,7 @@ private:
 
 /// A client's batch that has not arrived yet.
 struct Batch {
-    Duration at;  // since the log opened
+    Duration at;  // arrival time, counted from the opening of the log
     std::uint32_t records = 0;
     Bytes payload;
 };

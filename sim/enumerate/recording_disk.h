@@ -46,7 +46,7 @@ private:
     IoTrace& trace_;
     NameTable& names_;
     std::vector<std::uint32_t> in_flight_;  // indexes into the trace's operations
-    /// With their sizes when reopened.
+    /// The handle of each reopened file, and the file's size when it was reopened.
     std::vector<std::pair<broker::FileHandle, std::uint64_t>> reopened_;
 };
 

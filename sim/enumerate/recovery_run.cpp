@@ -6,7 +6,8 @@
 namespace brokersim::enumeration {
 namespace {
 
-constexpr std::uint64_t appended_bytes = 40;  // payload size, unless this index had an entry before
+// The payload size of the entry appended after a recovery, unless its index had an entry before.
+constexpr std::uint64_t appended_bytes = 40;
 
 }  // namespace
 
@@ -85,7 +86,8 @@ void RecoveryRun::bring_up() {
 
 void RecoveryRun::append_group() {
     LogIndex const index = log_->last_index().next();
-    std::size_t size = appended_bytes;  // never 0, so that the entries of two runs differ
+    // The payload is never empty: its bytes tell this entry from that of another recovery.
+    std::size_t size = appended_bytes;
     // Use the size of the earlier entry at this index, so that stale frames would line up after the
     // new one.
     for (const Item& item : recording_.model.items()) {

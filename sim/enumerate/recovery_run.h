@@ -16,17 +16,17 @@ namespace brokersim::enumeration {
 /// The results of the two recoveries of one image.
 struct Outcome {
     Found first;
-    /// The finding of the second recovery, if any. It does not depend on the claims of the crash
-    /// point.
+    /// What the second recovery found wrong, if anything. This does not depend on what was
+    /// acknowledged before the crash.
     std::optional<Finding> later;
     std::string later_text;
 };
 
-/// Positions in the trace of a run at which the claims of the log change.
+/// Positions in the I/O trace of a recovery at which the log's durability guarantees change.
 struct Marks {
     std::size_t opened = SIZE_MAX;    // number of events until the log was open
-    std::size_t appended = SIZE_MAX;  // number of events until the group was appended
-    std::size_t acked = SIZE_MAX;     // number of events until the group was acknowledged
+    std::size_t appended = SIZE_MAX;  // number of events until the new entry was appended
+    std::size_t acked = SIZE_MAX;     // number of events until the new entry was acknowledged
 };
 
 class RecoveryRun {
@@ -39,7 +39,7 @@ public:
     /// call.
     const Outcome& run(const Image& image, const DiskState* start);
 
-    // For crashes inside the run; valid until the next run.
+    // The disk operations of the last run(), for crashing it midway; valid until the next run().
     [[nodiscard]] const IoTrace& trace() const { return fork_.trace(); }
     [[nodiscard]] const Marks& marks() const { return marks_; }
     [[nodiscard]] const Outcome& outcome() const { return outcome_; }

@@ -1,4 +1,4 @@
-// Reads the commands, and finds out which of them a plan needs.
+// Parses the user's `--on` shell commands, and finds out which of them a fault plan needs.
 #include "sim/live/broker_commands.h"
 
 #include "sim/live/host_references.h"
@@ -28,7 +28,7 @@ std::string with_numbers(std::string pattern, const BrokerAddress& broker) {
     return pattern;
 }
 
-/// Whether the fault may apply this action to brokers.
+/// Whether playing the fault may need the user's command for `action`, such as "kill".
 bool acts(const Element& element, std::string_view action) {
     using K = FaultKind;
     auto const is_one_of = [&element](std::initializer_list<K> kinds) {

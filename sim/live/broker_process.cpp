@@ -29,8 +29,8 @@ BrokerProcess::BrokerProcess(const std::vector<std::string>& command, const std:
         throw LiveError{ExitCode::environment,
                         fmt::format("{} cannot be written: {}", log, std::strerror(errno))};
     }
-    // Ctrl-C is for this program, which ends its brokers itself. A SIGTERM stays pending until
-    // brokerd reads it; otherwise it could kill the broker before its main().
+    // Keep Ctrl-C from the broker, since this program ends its brokers itself. A SIGTERM stays
+    // pending until brokerd reads it; otherwise it could kill the broker before its main().
     process_.emplace(Program{std::filesystem::absolute(command.front()), command},
                      SubprocessOptions{.output = SubprocessOptions::Output::file,
                                        .file = output,
@@ -72,13 +72,13 @@ std::string brokerd_executable(const std::string& plant) {
     std::string const bug = plant.empty() ? "" : mutant_name(plant);
     std::filesystem::path const here = std::filesystem::path{own_executable()}.parent_path();
     std::string const name = bug.empty() ? "brokerd" : "brokerd-" + bug;
-    // The first two are of an installation, the others of a build.
+    // Look for brokerd in the two folders of an installation, then in the two of a build tree.
     std::array const folders = {here, here / "../lib/brokersim", here / "../broker_core/posix",
                                 here / "../sim/mutants"};
     for (const std::filesystem::path& folder : folders) {
         std::error_code ignored;
         if (std::filesystem::exists(folder / name, ignored)) {
-            // A link stays unresolved, because its name selects the bug.
+            // Do not resolve a symlink to brokerd: the link's name selects the planted bug.
             return (std::filesystem::weakly_canonical(folder, ignored) / name).string();
         }
     }

@@ -1,4 +1,4 @@
-// BrokerProcess: one life of a brokerd that this program started.
+// BrokerProcess: one brokerd process that this program started.
 #pragma once
 
 #include "broker_core/posix/watch_file.h"
@@ -12,18 +12,20 @@ namespace brokersim {
 
 class BrokerProcess {
 public:
-    /// log: receives what it prints. watch: the file in which it counts probes. Throws LiveError.
+    /// log: the file for the broker's output. watch: the file in which the broker counts probes.
+    /// Throws LiveError.
     BrokerProcess(const std::vector<std::string>& command, const std::string& log,
                   std::string watch);
 
     void signal(int number) const { process_->signal(number); }
-    /// Kills it, and returns when it is gone.
+    /// Kills the process, and returns when it is gone.
     void kill() { process_->kill(); }
-    /// How it ended, once it has: "exit code 70", "signal 9".
+    /// How the process ended, such as "exit code 70" or "signal 9"; nullopt while it runs.
     std::optional<std::string> ended();
-    /// Whether it ended with exit code 0.
+    /// Whether the process ended with exit code 0.
     [[nodiscard]] bool ended_well() const { return status_.exited_with(0); }
-    /// What it showed last; all zero before it shows anything.
+    /// What the broker last wrote to its watch file, such as probe counts; all zero until it
+    /// writes.
     const broker::posix::Watched& look();
 
 private:

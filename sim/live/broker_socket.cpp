@@ -41,7 +41,7 @@ BrokerSocket::~BrokerSocket() {
 }
 
 bool BrokerSocket::ask() const {
-    // Length 10, key 18, version 0, correlation id 1, an empty client id.
+    // An ApiVersions request: length 10, key 18, version 0, correlation id 1, empty client id.
     constexpr std::array<unsigned char, 14> request{0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 1, 0, 0};
     return is_connected() &&
            ::send(socket_, request.data(), request.size(), MSG_NOSIGNAL) == std::ssize(request);

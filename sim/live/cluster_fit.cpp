@@ -17,7 +17,8 @@ void fit_to_topic(RunConfig& config, const std::string& name, std::uint32_t part
     config.topics.resize(1);
     config.topics.front().name = name;
     config.topics.front().partitions = partitions;
-    config.topics.front().min_insync_replicas = 0;  // unknown, so it excuses no refusal
+    // The real topic's min.insync.replicas is unknown; with 0, it excuses no refused write.
+    config.topics.front().min_insync_replicas = 0;
     auto const fit = [partitions](std::optional<Target>& target) {
         if (target) {
             target->partition %= partitions;
@@ -38,7 +39,7 @@ void fit_to_topic(RunConfig& config, const std::string& name, std::uint32_t part
 void fit_to_cluster(RunConfig& config, const ClusterShape& cluster) {
     std::uint32_t const brokers = cluster.brokers;
     config.brokers = brokers;
-    // Topics of an earlier run with this seed may still exist.
+    // Mix the time into the run id: topics of an earlier run with this seed may still exist.
     auto const now = std::chrono::system_clock::now().time_since_epoch().count();
     config.run_id = broker::fold64(config.run_id, static_cast<std::uint64_t>(now));
     config.starts.clear();

@@ -18,7 +18,7 @@ bool is_before(const FinalLog::Record& a, const FinalLog::Record& b) {
     return std::tie(a.message, a.offset) < std::tie(b.message, b.offset);
 }
 
-/// Requires: both are sorted by is_before().
+/// The records of `first` that `second` lacks. Requires: both are sorted by is_before().
 FinalRecords only_in_first(const FinalRecords& first, const FinalRecords& second) {
     FinalRecords rest;
     std::ranges::set_difference(first, second, std::back_inserter(rest), is_before);

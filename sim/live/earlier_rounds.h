@@ -25,7 +25,7 @@ struct FinalLog {
     std::int64_t start = 0;
     std::vector<Record> records;
 };
-/// By partition label. Contains only partitions that were read to their end.
+/// The final reads by partition label, only of partitions that were read to their end.
 using FinalLogs = std::map<std::string, FinalLog>;
 
 class EarlierRounds {

@@ -11,10 +11,11 @@ namespace brokersim {
 enum class Failover : std::uint8_t {
     none,
     provoked,  // a scripted fault stops or isolates the leader of a replicated topic
-    expected,  // the scenario also expects the probe of an election or of a deposed leader
+    expected,  // as `provoked`, and the scenario expects an election or a deposed leader
 };
 
-/// topics: as the scenario draws them, even if the cluster has fewer brokers. plan: what is played.
+/// topics: with the scenario's replication factors, before they are reduced to fit a smaller
+/// cluster. plan: the faults that the round plays.
 Failover failover_of(const ExpectSpec& expect, const std::vector<broker::TopicConfig>& topics,
                      const std::vector<Element>& plan);
 

@@ -24,7 +24,9 @@ FinalRead::FinalRead(const Setting& setting, const std::string& brokers, std::ui
       earlier_{earlier},
       client_{connect_kafka(RD_KAFKA_CONSUMER, brokers, name_of_client(client),
                             {{"check.crcs", "true"},
-                             {"auto.offset.reset", "error"},  // else deleted records look lost
+                             // A silent reset of the offset would make records that retention
+                             // deleted look lost.
+                             {"auto.offset.reset", "error"},
                              {"enable.partition.eof", "true"},
                              {"fetch.wait.max.ms", "20"},
                              {"fetch.error.backoff.ms", "20"}})},
@@ -36,7 +38,7 @@ FinalRead::~FinalRead() {
     for (const broker::PartitionInfo& info : setting_.topics.partitions()) {
         Partition& partition = partitions_[info.id.value()];
         if (partition.ends.valid()) {
-            partition.ends.wait();  // bounded by the request's timeout
+            partition.ends.wait();  // this wait ends with the request's timeout at the latest
         } else if (partition.is_consumed) {
             rd_kafka_consume_stop(topics_[info.topic].get(), info.index);
         }
@@ -116,8 +118,9 @@ void FinalRead::take(const rd_kafka_message_t& message) {
     }
     Partition& partition = partitions_[id->value()];
     if (message.err == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
-        // The last offsets may belong to control records, which no client receives.
-        // A stale broker may have named too low an end, which must not make records look lost.
+        // Use the EOF event, since the last offsets may belong to control records, which no client
+        // receives. Take the end from it too: a stale broker may have reported too low an end
+        // offset, which must not make records look lost.
         if (message.offset >= partition.end) {
             partition.progress = Progress::complete;
             partition.end = message.offset;

@@ -15,7 +15,7 @@ namespace brokersim {
 
 class FinalRead {
 public:
-    /// client: its number among the clients of the run.
+    /// client: this reader's number among the clients of the run.
     FinalRead(const Setting& setting, const std::string& brokers, std::uint32_t client,
               const EarlierRounds& earlier);
     FinalRead(const FinalRead&) = delete;
@@ -40,13 +40,13 @@ private:
         std::future<LogEnds> ends;  // the pending request for the start and end offsets
         std::int64_t start = -1;    // -1: not known yet
         std::int64_t end = -1;
-        int timeout_ms = 1'000;  // timeout of that request; doubles after each failure
+        int timeout_ms = 1'000;  // timeout of the `ends` request; doubles after each failure
         Progress progress = Progress::open;
         bool is_consumed = false;
-        std::string error = "no answer in time";  // why it is not complete
-        /// Without those of earlier rounds.
+        std::string error = "no answer in time";  // why the read is not complete
+        /// The offset and value of each record read, except for records of earlier rounds.
         std::vector<std::pair<std::int64_t, broker::Bytes>> records;
-        std::vector<FinalLog::Record> messages;  // including those of earlier rounds
+        std::vector<FinalLog::Record> messages;  // the messages read, also those of earlier rounds
         std::vector<std::int64_t> corrupt;
     };
     void ask(std::uint32_t partition);

@@ -38,15 +38,15 @@ std::string why_silent(const std::string& trouble) {
     if (trouble.empty() || says("Invalid response size")) {
         return "something listens there that does not speak the Kafka protocol";
     }
-    // "HOST:PORT/bootstrap: REASON (after 0ms in state CONNECT)"
+    // librdkafka's error reads "HOST:PORT/bootstrap: REASON (after 0ms in state CONNECT)".
     constexpr std::string_view before = "bootstrap: ";
     std::size_t const name = trouble.find(before);
     std::size_t const begin = name == std::string::npos ? 0 : name + before.size();
     return trouble.substr(begin, trouble.find(" (after ", begin) - begin);
 }
 
-/// Rejects invalid metadata, since these values reach the user's commands and the programs that
-/// those start.
+/// Rejects a broker with an invalid id or address, since these values reach the user's shell
+/// commands and the programs that the commands start.
 void check_address(const BrokerAddress& broker) {
     if (!is_host(broker.host)) {
         throw LiveError{
@@ -80,7 +80,8 @@ bool survives(const BrokerSocket& socket) {
 }
 
 std::unique_ptr<BrokerSocket> ask_paused(const BrokerAddress& broker) {
-    // The broker's threads may keep running until one of them has handled the signal.
+    // Wait for the pause to take hold: the broker's threads may keep running until one of them has
+    // handled the signal.
     std::this_thread::sleep_for(std::chrono::milliseconds{200});
     auto socket = std::make_unique<BrokerSocket>(broker);
     socket->ask();
@@ -99,7 +100,7 @@ std::vector<BrokerAddress> brokers_of(const std::string& cluster, const std::str
     LastTrouble trouble;
     KafkaClient const client =
         connect_kafka(RD_KAFKA_PRODUCER, cluster, "brokersim-look", {}, &trouble);
-    // Without a topic, librdkafka would ask for all topics. The named one need not exist.
+    // Name one topic, which need not exist: otherwise librdkafka would ask for all topics.
     KafkaTopic const handle{rd_kafka_topic_new(
         client.get(), topic.empty() ? "brokersim-look" : topic.c_str(), nullptr)};
     const struct rd_kafka_metadata* answer = nullptr;
@@ -174,7 +175,7 @@ void ForeignBrokers::act(std::string_view action, std::uint32_t broker,
 
 void ForeignBrokers::start(std::uint32_t broker) {
     State& state = states_[broker];
-    if (state.life == State::Life::down) {  // otherwise it is running already
+    if (state.life == State::Life::down) {  // a broker in any other state needs no start
         act("start", broker, [&state] { state.life = State::Life::starts; });
     }
 }
@@ -205,14 +206,15 @@ void ForeignBrokers::stop(std::uint32_t broker) {
 }
 
 void ForeignBrokers::kill(std::uint32_t broker) {
-    if (states_[broker].life != State::Life::down) {  // else its stop command has just ended
+    // A stop command may have just ended the broker.
+    if (states_[broker].life != State::Life::down) {
         end("kill", broker);
     }
 }
 
 void ForeignBrokers::pause(std::uint32_t broker) {
     State& state = states_[broker];
-    if (state.life != State::Life::down) {  // otherwise its stop ended just now
+    if (state.life != State::Life::down) {  // a stop command may have just ended the broker
         state.is_paused = true;
         retire(State{.probe = std::move(state.probe)});
         act("pause", broker, [] {});
@@ -227,7 +229,8 @@ void ForeignBrokers::await_resumed(std::uint32_t broker) const {
         if (!socket.is_connected() || socket.answers()) {
             return false;
         }
-        std::this_thread::sleep_for(50ms);  // a port forwarder closes the connection at once
+        // Avoid a busy loop when a port forwarder accepts the connection and closes it at once.
+        std::this_thread::sleep_for(50ms);
         return true;
     };
     auto const timeout = std::max(15s, std::chrono::ceil<std::chrono::seconds>(recovery_wait_));
@@ -307,7 +310,8 @@ BrokerState ForeignBrokers::look(std::uint32_t broker) {
     State::Life& life = states_[broker].life;
     std::future<bool>& accepts = states_[broker].accepts;
     if (life == State::Life::starts) {
-        // A distant or silent host must not hold up the clients, which share this thread.
+        // Check in another thread: a distant or silent host must not hold up the clients, which
+        // share this thread.
         if (!accepts.valid()) {
             accepts = std::async(std::launch::async, is_answering, brokers_[broker]);
         } else if (is_ready(accepts) && accepts.get()) {

@@ -51,12 +51,13 @@ public:
 private:
     /// The state into which our commands have put a broker.
     struct State {
-        /// starts: it was started, but does not answer yet. doubtful: a kill or stop has failed or
-        /// was interrupted.
+        /// starts: the broker was started, but does not answer yet. doubtful: a kill or stop
+        /// command has failed or was interrupted.
         enum class Life : std::uint8_t { serves, starts, doubtful, down } life = Life::serves;
-        bool is_paused = false;  // also if the pause has failed or was interrupted
-        bool owes_stop = false;  // a paused process would never end, so its stop waits for resume
-        bool may_be_paused = false;  // it has not answered since its resume
+        bool is_paused = false;  // true also if the pause command failed or was interrupted
+        /// A stop is deferred until the broker resumes, since a paused process cannot exit.
+        bool owes_stop = false;
+        bool may_be_paused = false;  // the broker has not answered since it was resumed
         std::future<bool> accepts;   // the pending check of whether a starting broker answers
         /// A connection with a request that the paused broker must not answer.
         std::future<std::unique_ptr<BrokerSocket>> probe;

@@ -126,10 +126,12 @@ std::map<std::string, std::int64_t> kafka_settings(const broker::TopicConfig& to
     constexpr std::int64_t ns_per_ms = 1'000'000;
     constexpr std::int64_t unlimited = -1;
     std::map<std::string, std::int64_t> settings;
-    // Raft acknowledges what a majority stores. By default, Kafka is content with the leader alone.
+    // Require a majority of replicas, as Raft does. By default, Kafka acknowledges what the leader
+    // alone stores.
     settings["min.insync.replicas"] =
         std::max(topic.min_insync_replicas, topic.replication_factor / 2 + 1);
-    // Kafka's retention deletes whole segments, which by default hold 1 GiB or a week.
+    // Make segments roll sooner: Kafka's retention deletes only whole segments, which by default
+    // hold 1 GiB or a week.
     if (topic.retention_bytes == broker::TopicConfig::unlimited_bytes) {
         settings["retention.bytes"] = unlimited;
     } else if (topic.retention_bytes > 0) {

@@ -138,7 +138,8 @@ private:
     std::string_view rest_;
     std::string_view host_;
     std::string out_;
-    std::vector<Place> places_{Place::command};  // the innermost one is last
+    // The open quotes and substitutions, innermost last.
+    std::vector<Place> places_{Place::command};
     std::vector<HereDocument> announced_;  // here-documents whose bodies follow the current line
 };
 

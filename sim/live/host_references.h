@@ -9,8 +9,9 @@ namespace brokersim {
 
 inline constexpr std::string_view host_variable = "BROKERSIM_HOST";
 
-/// Each reference is quoted as its context requires. A here-document with a quoted delimiter gets
-/// `host` itself, because the shell neither expands nor parses its lines. Requires: is_host(host).
+/// Replaces each {host} by a variable reference, quoted as its context requires. A here-document
+/// with a quoted delimiter gets `host` itself, because the shell neither expands nor parses its
+/// lines. Requires: is_host(host).
 std::string with_host_references(std::string_view command, std::string_view host);
 
 }  // namespace brokersim

@@ -44,7 +44,8 @@ int on_statistics(rd_kafka_t* client, char* text, std::size_t size, void* opaque
 
 void on_error(rd_kafka_t* client, int code, const char* reason, void* opaque) {
     (void)client;
-    if (code != RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN) {  // that one would hide the real reason
+    // Ignore "all brokers down", which would hide the error that says why they are down.
+    if (code != RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN) {
         static_cast<KafkaReports*>(opaque)->troubled(reason);
     }
 }

@@ -17,7 +17,8 @@ namespace brokersim {
 
 namespace {
 
-constexpr int queue_max = 50'000;  // messages; librdkafka accepts twice as many
+// The most messages that a producer hands to librdkafka at a time; its queue holds twice as many.
+constexpr int queue_max = 50'000;
 
 /// Packs a message's partition and sequence into the opaque pointer that librdkafka returns in its
 /// delivery report.
@@ -43,7 +44,7 @@ KafkaSettings settings_of(const ProducerConfig& config) {
     // librdkafka wants the delivery timeout to exceed the linger.
     std::int64_t const delivery =
         std::max(config.delivery_timeout.nanoseconds(), config.linger.nanoseconds() + 1'000'000);
-    // The most that librdkafka accepts; --stretch may ask for more.
+    // The longest request timeout that librdkafka accepts; --stretch may ask for more.
     constexpr Duration broker_timeout_max{900'000'000'000};
     constexpr std::int64_t delivery_max = std::int64_t{INT32_MAX} * 1'000'000;
     return {{"acks", acks[static_cast<std::size_t>(config.acks)]},
@@ -96,7 +97,8 @@ DeliveryReport report_of(const rd_kafka_message_t& message) {
     if (rd_kafka_message_status(&message) != RD_KAFKA_MSG_STATUS_NOT_PERSISTED) {
         return {Result::unknown, latency, has_vanished(message.err)};
     }
-    // Negative codes are the client's own, and hide the broker's last answer.
+    // Only a broker's error code can prove a refusal. Negative codes are librdkafka's own, and hide
+    // the broker's last answer.
     bool const is_definite = message.err > 0 &&
                              message.err != RD_KAFKA_RESP_ERR_NOT_LEADER_FOR_PARTITION &&
                              message.err != RD_KAFKA_RESP_ERR_KAFKA_STORAGE_ERROR;
@@ -290,9 +292,9 @@ void LiveConsumer::take(const rd_kafka_message_t& message) {
     bool const corrupt = message.err == RD_KAFKA_RESP_ERR__BAD_MSG;
     Position& position = positions_[partition->value()];
     if (message.err == RD_KAFKA_RESP_ERR_NO_ERROR || corrupt) {
-        // Record the reset as a seek, unless it moved the consumer back in a scenario without
-        // retention: the judge must see that jump. A log start that has moved is reported by the
-        // round itself.
+        // Record an offset reset as a seek, unless it moved the consumer back in a scenario without
+        // retention: the judge must see such a jump. live_run.cpp reports a log start that has
+        // moved without cause.
         if (position.is_reset &&
             (deletes_records(setting_.config) || message.offset > position.offset)) {
             observations_.sought(setting_.now_ns(), client_number_, partition->value());
@@ -339,7 +341,8 @@ void LiveClients::work() {
             announcements_.tell("producer_expired", 0, expired);
         }
         std::uint64_t const acknowledged = producer->take_acknowledged();
-        // Otherwise brokerd's own probes report acks.
+        // On an existing cluster, announce acks to the fault triggers here. Local brokers announce
+        // them through their own probes.
         if (proxies_ == nullptr && acknowledged > 0) {
             announcements_.tell("ack_sent", 0, acknowledged);
             if (producer->acks() == ProducerAcks::all) {
@@ -400,7 +403,8 @@ std::uint32_t LiveClients::count() const {
 
 std::uint32_t LiveClients::break_connections(std::uint32_t client, std::optional<ResetPoint> point,
                                              broker::Random& random) {
-    (void)random;  // what is in flight at this moment decides what a reset loses
+    // No draw is needed: the bytes really in flight decide what a connection reset loses.
+    (void)random;
     if (proxies_ == nullptr) {
         return 0;
     }

@@ -147,7 +147,7 @@ public:
     void send_next(std::uint32_t producer, std::uint32_t partition) override {
         producers_[producer]->send(partition);
     }
-    /// Real clients find the leader of a partition whichever broker they ask first.
+    /// Does nothing: real clients find the leader of a partition whichever broker they ask first.
     void contact(std::uint32_t broker) override { (void)broker; }
 
     // ClientControl
@@ -162,7 +162,8 @@ private:
     Setting setting_;
     Proxies* proxies_;
     Announcements& announcements_;
-    std::vector<std::unique_ptr<LiveProducer>> producers_;  // the last one is the settler
+    /// The workload's producers, then the harness's own, which writes after the faults.
+    std::vector<std::unique_ptr<LiveProducer>> producers_;
     std::vector<std::unique_ptr<LiveConsumer>> consumers_;
 };
 

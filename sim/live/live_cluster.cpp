@@ -103,7 +103,7 @@ const std::vector<broker::BrokerId>& LiveCluster::replicas_of(std::uint32_t part
 
 std::vector<std::uint32_t> LiveCluster::voters_of(std::uint32_t partition) const {
     std::vector<std::uint32_t> voters = holders_[partition].replicas;
-    if (voters.empty()) {  // the cluster has not named any yet
+    if (voters.empty()) {  // the metadata has not listed any replicas yet
         for (broker::BrokerId const replica : replicas_of(partition)) {
             voters.push_back(replica.value() - 1);
         }
@@ -148,8 +148,8 @@ std::uint32_t LiveCluster::in_flight(std::uint32_t host, std::uint32_t kinds) co
     if (hosts_[host].state == LiveHost::State::stopping) {
         found |= bit_of(ArmOn::shutdown);
     }
-    // For all other kinds of work, unanswered requests are the only sign that is visible from
-    // outside.
+    // Apart from recovery and shutdown, a broker's activity is invisible from outside. Assume that
+    // it does every other kind of work while a client waits for a response.
     if ((kinds & ~of_process) != 0 && is_up(host) && has_requests_()) {
         found |= ~of_process;
     }

@@ -85,9 +85,9 @@ private:
     std::vector<LiveEvent>& events_;
     FaultEngine& faults_;
     std::function<bool()> has_requests_;
-    // By partition.
+    // The following vectors are indexed by partition.
     std::vector<PartitionHolders> holders_;
-    /// Kept while the partition has no leader.
+    /// The last known leader of each partition, kept while the partition has none.
     std::vector<std::optional<std::uint32_t>> last_leaders_;
     std::vector<bool> vanished_;
     std::uint64_t leader_changes_ = 0;

@@ -36,11 +36,11 @@ namespace {
 struct Source {
     LivePlace place = LivePlace::local;
     std::string executable;              // the brokerd to start, for LivePlace::local
-    std::vector<BrokerAddress> brokers;  // for LivePlace::cluster
+    std::vector<BrokerAddress> brokers;  // the existing cluster's brokers, for LivePlace::cluster
     BrokerCommands commands;
     std::uint32_t topic_partitions = 0;  // the partition count of --topic
     EarlierRounds earlier;               // the rounds that have written to --topic
-    bool is_unusable = false;  // a round has left the cluster in a state that is unknown or unfit
+    bool is_unusable = false;  // a round has left the cluster broken, or in an unknown state
 };
 
 Source source_of(const LiveCommand& command) {
@@ -230,7 +230,8 @@ private:
             try {
                 delete_topics(command_.cluster, plan.config.topics);
             } catch (const LiveError& error) {
-                fail(error.code, error.what());  // no further round begins, but this one counts
+                // No further round begins, but this round's verdict counts.
+                fail(error.code, error.what());
             }
         }
         return played;
@@ -244,8 +245,8 @@ private:
         return text;
     }
 
-    /// Ends all rounds if the cluster has not recovered or --topic has vanished. A further fault
-    /// could take the majority from a cluster that still lacks a broker.
+    /// Ends all rounds if the cluster has not recovered or the topic of --topic has vanished.
+    /// Another fault could cost a cluster that still lacks a broker its quorum.
     void end_if_unfit(const LiveOutcome& played) {
         bool const lacks_topic = played.has_vanished && !command_.topic.empty();
         if (source_.place == LivePlace::cluster && (lacks_topic || !played.has_recovered)) {
@@ -334,7 +335,7 @@ private:
     /// Removes the brokers' data folders, which are large, and their probe files. Their text logs
     /// stay.
     static void remove_data(const std::string& folder) {
-        std::error_code ignored;  // data that stays only takes space
+        std::error_code ignored;  // a failed removal only wastes disk space
         for (const auto& entry : std::filesystem::directory_iterator{folder, ignored}) {
             if (entry.is_directory(ignored) || entry.path().extension() == ".probes") {
                 std::filesystem::remove_all(entry.path(), ignored);
@@ -345,7 +346,8 @@ private:
     void fail(ExitCode code, const std::string& text) {
         std::scoped_lock const lock{mutex_};
         if (!failed_.exchange(true)) {
-            if (source_.place == LivePlace::cluster) {  // local rounds read this from other threads
+            // Local rounds run in parallel and read source_, so only cluster rounds may write it.
+            if (source_.place == LivePlace::cluster) {
                 source_.is_unusable = true;
             }
             code_ = signal_.asked() ? signal_.exit_code() : code;

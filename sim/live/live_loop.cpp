@@ -64,7 +64,7 @@ void LiveLoop::turn() {
 
 void LiveLoop::turn_during_command() {
     Time const now = real_time();
-    // One nanosecond more, so that no work of the schedule is due now.
+    // Postpone the schedule by the elapsed time plus a nanosecond, so that none of it is due now.
     Duration const passed = now - parts_.scheduler.now() + Duration{1};
     in_commands_ = in_commands_ + passed;
     parts_.scheduler.postpone(passed, [](const Work& work) { return !is_next_message(work); });
@@ -74,7 +74,7 @@ void LiveLoop::turn_during_command() {
         Work const work = parts_.scheduler.pop();
         if (is_next_message(work)) {
             play_step(work);
-        } else {  // triggered just now by a step's last message; defer it
+        } else {  // defer other work, which the last message of a workload step has just triggered
             parts_.scheduler.push(now + Duration{1}, work);
         }
     }
@@ -130,7 +130,7 @@ void LiveLoop::play_step(const Work& work) {
     if (is_next_message(work)) {
         parts_.workload.produce_next(work.payload);
     } else {
-        parts_.workload.start_step(work.payload);  // sends its first message
+        parts_.workload.start_step(work.payload);  // sends the workload step's first message
     }
     limit.count(real_time());
 }
@@ -154,9 +154,9 @@ void LiveLoop::poll_clients() {
     }
 }
 
-// Marks pauses as effective on a cluster without proxies, where the bytes that reach a broker
-// cannot be seen. An unanswered message stands in for them, since it goes to all replicas of its
-// partition.
+// On a cluster without proxies, marks a pause as effective if a message to a partition of the
+// paused broker is unanswered. The bytes that reach a broker cannot be seen there, but a message
+// goes to all replicas of its partition.
 void LiveLoop::note_paused_replicas() {
     auto const is_paused = [](const LiveHost& host) { return !host.pauses.empty(); };
     if (std::ranges::none_of(parts_.hosts, is_paused)) {

@@ -38,7 +38,8 @@ public:
     void wait_to_send();
 
     void watch_leaders();
-    /// Requires: watch_leaders(), and every partition has had a leader.
+    /// Starts to watch for partitions that vanish from the cluster. Requires that watch_leaders()
+    /// was called, and that every partition has had a leader.
     void watch_for_vanishing();
     void stop_watching();
 
@@ -48,8 +49,8 @@ private:
     [[nodiscard]] Time real_time() const;
     [[nodiscard]] Time scenario_time() const { return parts_.scheduler.now() - in_commands_; }
     void turn();
-    /// One iteration while a user's command runs. It is called from inside a fault, so it must not
-    /// play another one.
+    /// One iteration of the loop while a user's shell command runs. A fault is waiting for that
+    /// command, so this must not start another fault.
     void turn_during_command();
     void play_until(Time now);
     void play_fault(const Work& work);

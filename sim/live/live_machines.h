@@ -16,8 +16,8 @@ public:
     LiveMachines(const Setting& setting, Brokers& brokers, LiveHosts& hosts, FaultEngine& faults)
         : setting_{setting}, brokers_{brokers}, hosts_{hosts}, faults_{faults} {}
 
-    /// Bytes have reached a broker. If it is paused, they have to wait, so its pauses are marked as
-    /// effective.
+    /// Called when bytes reach a broker. If the broker is paused, its pause faults are marked as
+    /// effective, since they delay these bytes.
     void on_arrival(std::uint32_t host);
 
     // MachineControl

@@ -19,7 +19,8 @@
 
 namespace brokersim {
 
-/// Some parts keep references to later ones, and use them only during the run.
+/// Some members keep references to members that are constructed later, and use them only during the
+/// run.
 struct LiveParts {
     LiveParts(const LiveRound& round, const Phase& phase, TraceSink& timeline)
         : config{round.adapted.config},

@@ -39,7 +39,8 @@ void LiveProcesses::look_at(std::uint32_t index) {
     ++host.activity.steps;
     host.activity.steps_with_effects = host.seen.probes.count(Probe::append_sent) +
                                        host.seen.probes.count(Probe::wal_write_submitted);
-    if (host.seen.probes.count(Probe::space_short) > 0) {  // no fault of a live run fills a disk
+    // No fault of a live run fills a disk, so a full disk is a problem of this machine.
+    if (host.seen.probes.count(Probe::space_short) > 0) {
         throw LiveError{ExitCode::environment,
                         fmt::format("the disk has no space for the log files of n{}; --out names a "
                                     "folder on another one",
@@ -142,14 +143,14 @@ bool LiveProcesses::stop(std::uint32_t index) {
 }
 
 bool LiveProcesses::crash(std::uint32_t index, CrashKind kind, CrashShape shape) {
-    (void)kind;  // a machine loses no power here
+    (void)kind;  // every live crash is a SIGKILL, never a power loss
     (void)shape;
     LiveHost& host = hosts_[index];
     if (host.state == State::down) {
         return false;
     }
     brokers_.kill(index);
-    host.seen.probes = brokers_.look(index).probes;  // the final counts
+    host.seen.probes = brokers_.look(index).probes;  // read the dead process's final probe counts
     announcements_.look(index, host.incarnation, host.seen.probes);
     events_.push_back(LiveEvent{LiveEvent::Kind::crash, setting_.now_ns(), index + 1});
     setting_.trace.line([&] { return fmt::format("n{}/{} SIGKILL", index + 1, host.incarnation); });
@@ -159,7 +160,7 @@ bool LiveProcesses::crash(std::uint32_t index, CrashKind kind, CrashShape shape)
 
 bool LiveProcesses::crash_in_step(std::uint32_t host, CrashKind kind, CrashShape shape,
                                   std::uint32_t element) {
-    // From outside, the step in which a process dies is unknown, so any moment is as good.
+    // Kill at once: from outside, a crash cannot be aimed at a particular step of the broker.
     bool const crashed = crash(host, kind, shape);
     if (crashed) {
         faults_.mark_effective(element);
@@ -168,7 +169,7 @@ bool LiveProcesses::crash_in_step(std::uint32_t host, CrashKind kind, CrashShape
 }
 
 void LiveProcesses::spare(std::uint32_t host, std::uint32_t element) {
-    (void)host;  // crash_in_step() never waits
+    (void)host;  // nothing to cancel: crash_in_step() kills at once
     (void)element;
 }
 

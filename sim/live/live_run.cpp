@@ -112,7 +112,8 @@ private:
         enter(Phase::run, "run");
         parts_.faults.begin(parts_.scheduler.now());
         parts_.workload.begin();
-        // Once everything was played, more time would show nothing new.
+        // End the phase early once the workload and the faults are done: more time would show
+        // nothing.
         loop_.wait_for(parts_.config.virtual_time, [this] {
             return parts_.cluster.has_any_vanished() ||
                    (parts_.workload.is_done() && parts_.faults.is_done() &&
@@ -142,7 +143,7 @@ private:
         has_recovered_ = !stuck;
         if (parts_.stage.is_own) {
             stuck_ = stuck;
-        } else if (stuck) {  // an existing cluster has no known bound on its recovery time
+        } else if (stuck) {  // not a failure: an existing cluster may take any time to recover
             inconclusive_reasons_.push_back(stuck->text + std::string{wait_hint});
         }
     }
@@ -282,7 +283,8 @@ private:
             return;
         }
         outcome.had_failover = parts_.cluster.leader_changes() > changes_in_warm_up_;
-        // With local brokers, the scenario's expected probes already check this.
+        // A missing failover makes the round inconclusive on an existing cluster. With local
+        // brokers, the scenario's expected probes already check for it.
         if (!*outcome.had_failover && failover == Failover::expected && !parts_.stage.is_own) {
             inconclusive_reasons_.emplace_back(
                 "the scenario expects a failover, and none happened");
@@ -311,7 +313,8 @@ private:
             return "";
         }
         std::int64_t const acked = sums.below_start + round_.earlier.deleted(logs_);
-        // With acks=0, no client may have seen the records.
+        // If no acknowledged record was deleted, count the offsets that the log start has passed:
+        // with acks=0, no client may have seen the records.
         std::int64_t const deleted = acked > 0 ? acked : round_.earlier.deleted_offsets(logs_);
         return deleted == 0
                    ? ""

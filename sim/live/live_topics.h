@@ -23,7 +23,7 @@ public:
     const std::vector<std::uint32_t>& existing_partitions() const override { return existing_; }
     bool administrate(const broker::AdminRequested& request) override;
 
-    // playable.h keeps the faults that need these out of the plan.
+    // Never called: playable.h drops the faults that need the following functions.
     std::vector<std::uint32_t> existing_topics() const override;
     std::vector<std::uint32_t> partitions_of(std::uint32_t topic) const override;
     std::optional<std::uint32_t> topic_named(std::string_view name) const override;

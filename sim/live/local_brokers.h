@@ -50,7 +50,8 @@ private:
     [[nodiscard]] std::string path_of(std::uint32_t broker, const std::string& what) const;
 
     std::string folder_;
-    std::vector<broker::posix::Listener> reservations_;  // keep the ports reserved across restarts
+    /// Bound sockets that keep the brokers' ports reserved across restarts.
+    std::vector<broker::posix::Listener> reservations_;
     std::vector<Local> locals_;
 };
 

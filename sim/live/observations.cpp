@@ -88,7 +88,9 @@ void Observations::on_leader(const LiveEvent& event) {
         return;  // no other broker can have led in between
     }
     if (auto const early = leadership.deposed.find(event.node); early != leadership.deposed.end()) {
-        seen_[early->second].kind = Kind::withdrawn;  // not deposed: its acks preceded the metadata
+        // Withdraw the assumed step-down: this broker acknowledged as the new leader before the
+        // metadata named it.
+        seen_[early->second].kind = Kind::withdrawn;
     }
     leadership = {event.node, event.is_only_replica, {}};
     seen_.push_back(Seen{Kind::leader, event.node, event.partition, event.time_ns});
@@ -96,8 +98,8 @@ void Observations::on_leader(const LiveEvent& event) {
 
 void Observations::on_crash(const LiveEvent& event) {
     seen_.push_back(Seen{Kind::crash, event.node, 0, event.time_ns});
-    // Record a leader change for each replicated partition that it led: metadata may never show a
-    // successor that leads only briefly.
+    // Record a leader change for each replicated partition that the crashed broker led: metadata
+    // may never show a successor that leads only briefly.
     for (const auto& [partition, leadership] : leaderships_) {
         if (leadership.node == event.node && !leadership.is_only_replica) {
             seen_.push_back(Seen{Kind::leader, event.node, partition, event.time_ns});

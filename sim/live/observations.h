@@ -15,8 +15,8 @@
 
 namespace brokersim {
 
-/// Kept until the end of the run: only then is it known how often a client may have repeated a
-/// message, which decides how many copies are legal.
+/// Buffers the clients' observations until the run ends. Only then is it known how often a client
+/// may have resent a message, which decides how many copies are legal.
 class Observations {
 public:
     Observations(Recorder& recorder, const EarlierRounds& earlier)
@@ -43,13 +43,13 @@ public:
     void sought(std::int64_t time_ns, std::uint32_t client, std::uint32_t partition);
     void happened(const LiveEvent& event);
 
-    /// Whether the statistics of all producers cover their deliveries.
+    /// Whether every producer has reported statistics that include all of its deliveries.
     [[nodiscard]] bool is_current() const;
     /// B4: no producer has more records in the logs than it has transmitted. Requires:
     /// is_current().
     void check_totals(std::uint64_t run_id, const FinalLogs& logs, Violations& violations) const;
-    /// Writes everything into the recorder's history. Before is_current(), legal copies may look
-    /// wrong.
+    /// Writes all observations into the recorder's history. If is_current() is still false, legal
+    /// duplicates may be judged as violations.
     void record();
 
 private:
@@ -66,7 +66,7 @@ private:
     };
     struct Seen {
         Kind kind;
-        std::uint32_t client = 0;  // producer, consumer, or the node
+        std::uint32_t client = 0;  // the number of the producer, consumer or broker, as `kind` says
         std::uint32_t partition = 0;
         std::int64_t time_ns = 0;
         std::int64_t offset = reports::absent;
@@ -81,8 +81,8 @@ private:
     struct Leadership {
         std::uint32_t node = 0;  // the leader according to the cluster's metadata
         bool is_only_replica = false;
-        /// By node, for brokers other than `node` that acknowledged a message: the index in `seen_`
-        /// of the leader change that stands for their stepping down.
+        /// For each broker that acknowledged a message although the metadata named another leader:
+        /// the index in `seen_` of the leader change that was recorded as its step-down.
         std::map<std::uint32_t, std::size_t> deposed;
     };
 

@@ -161,7 +161,8 @@ public:
                 if (wal.segment_bytes < least) {
                     note("wal.segment_bytes is 1MiB, the least that brokerd accepts");
                 }
-            } else if (!knob.name.starts_with("partition.retention_")) {  // set per topic instead
+            } else if (!knob.name.starts_with("partition.retention_")) {
+                // Retention needs no note: it is applied as a topic setting.
                 note(fmt::format("{} keeps the value that brokerd has", knob.name));
             }
         }

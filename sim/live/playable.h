@@ -11,13 +11,15 @@ namespace brokersim {
 
 /// Something that a live run cannot play.
 struct Obstacle {
-    std::string word;  // `--without WORD` leaves it out: a fault kind, "power_loss", "min_insync"
+    /// The value of --without that waives this obstacle: a fault kind, "power_loss" or
+    /// "min_insync".
+    std::string word;
     std::string text;
 };
 
 struct Adapted {
     RunConfig config;                 // without what cannot be played
-    std::vector<Obstacle> obstacles;  // those that --without does not waive
+    std::vector<Obstacle> obstacles;  // the obstacles that --without does not waive
     std::vector<std::string> notes;   // what is left out or played differently
     std::vector<std::string> flags;   // extra flags for every brokerd
     bool lacks_faults = false;        // --without has removed at least one fault

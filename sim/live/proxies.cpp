@@ -170,7 +170,8 @@ void Proxies::identify(Relay& relay, std::string_view bytes) {
     if (!id) {
         return;
     }
-    std::uint32_t const own = clients_of(setting_.config) - 1;  // for unknown client ids
+    // Connections with an unknown client id count as those of the last client.
+    std::uint32_t const own = clients_of(setting_.config) - 1;
     std::uint32_t client = own;
     if (id->starts_with(client_prefix)) {
         std::from_chars(id->data() + client_prefix.size(), id->data() + id->size(), client);
@@ -267,7 +268,8 @@ bool Proxies::forward(int socket, Flow& flow) {
 
 bool Proxies::serve(Relay& relay, const pollfd& near, const pollfd& far) {
     if (relay.silent) {
-        return true;  // stays open until the run ends, since neither side may notice
+        // A half-open connection stays until the run ends, so that neither side notices.
+        return true;
     }
     if (near.revents != 0) {
         receive(relay.near, relay, relay.upstream);
@@ -291,7 +293,8 @@ bool Proxies::serve(Relay& relay, const pollfd& near, const pollfd& far) {
             return false;
         }
         if (flow->ended && flow->chunks.empty()) {
-            return false;  // one side has closed it, and the other one has received everything
+            // One side has closed the connection, and the other has received everything.
+            return false;
         }
     }
     return relay.known || !relay.upstream.ended;
@@ -368,8 +371,8 @@ void Proxies::end_delays() {
 }
 
 bool Proxies::is_asked_by(std::uint32_t client, const Relay& relay) const {
-    // An answer that has reached the proxy may not have reached the client, and with pipelining
-    // further requests may be in flight behind it.
+    // Count buffered bytes as in flight too: a response that has reached the proxy may not have
+    // reached the client, and with pipelining further requests may be behind it.
     bool const in_flight =
         relay.awaits || !relay.upstream.chunks.empty() || !relay.downstream.chunks.empty();
     return relay.known && in_flight && !relay.silent &&

@@ -46,7 +46,7 @@ public:
     /// Makes the connections on which the client waits for a response half-open: nothing is
     /// forwarded any more, not even a close. Returns how many.
     std::uint32_t silence(std::uint32_t client);
-    /// Makes all delayed bytes due now, since they hold up their whole connection.
+    /// Makes all delayed bytes due now; otherwise they would hold up their whole connection.
     void end_delays();
 
 private:
@@ -78,7 +78,7 @@ private:
         std::string first;  // a client's first bytes, buffered until its client id is complete
         bool known = false;
         bool awaits = false;  // a request was received, and no response since
-        bool silent = false;  // a half-open connection
+        bool silent = false;  // the connection is half-open: nothing is forwarded
         Flow upstream;
         Flow downstream;
     };

@@ -1,4 +1,4 @@
-// Derives the bounds from the total of transmissions, from latencies, and from epoch changes.
+// Bounds how often a message was resent, from total transmissions, latencies and epoch changes.
 #include "sim/live/resend_bounds.h"
 
 #include <algorithm>
@@ -10,7 +10,8 @@ void ResendBounds::on_send() {
 }
 
 void ResendBounds::on_delivery(std::uint32_t message, const DeliveryReport& delivery) {
-    // Another thread collects the statistics, so the next ones may be older than this delivery.
+    // Wait for two more statistics reports: another thread collects them, so the next report may
+    // predate this delivery.
     reports_needed_ = changes_.size() + 2;
     messages_[message].delivery = delivery;
     messages_[message].reports_after = static_cast<std::uint32_t>(reports_needed_);

@@ -25,11 +25,12 @@ struct DeliveryReport {
     enum class Result : std::uint8_t {
         acknowledged,
         unknown,
-        /// librdkafka reports it as not stored, but an attempt may have failed with
+        /// librdkafka reports the message as not stored, but an attempt may have failed with
         /// NOT_LEADER_OR_FOLLOWER or KAFKA_STORAGE_ERROR, which a broker also returns for batches
         /// that it has appended.
         given_up,
-        refused,  // at once by the client, or by a broker that did not append the last attempt
+        /// The client rejected the message at once, or a broker did not append the last attempt.
+        refused,
     };
     Result result = Result::unknown;
     broker::Duration latency;  // from the produce call to the delivery report
@@ -45,7 +46,7 @@ public:
     void on_delivery(std::uint32_t message, const DeliveryReport& delivery);
     void on_statistics(const ProducerStatistics& statistics);
 
-    /// Whether the statistics cover every delivery so far. The bounds below require that.
+    /// Whether librdkafka's statistics include every delivery so far, as the bounds below require.
     [[nodiscard]] bool is_current() const { return changes_.size() >= reports_needed_; }
     /// An upper bound on the transmissions of all messages together. It is far lower than the sum
     /// of their attempts_max().
@@ -63,8 +64,8 @@ public:
 private:
     struct Message {
         DeliveryReport delivery{.latency = broker::Duration{INT64_MAX}};
-        // The number of statistics reports received before the send, and the number needed to cover
-        // the delivery.
+        // How many statistics reports had arrived before the message was sent, and how many must
+        // arrive until one includes its delivery.
         std::uint32_t reports_before = 0;
         std::uint32_t reports_after = UINT32_MAX;
     };
@@ -77,7 +78,8 @@ private:
 
     broker::Duration retry_backoff_;
     std::vector<Message> messages_;
-    std::vector<std::int64_t> changes_;  // changes_by() of each report
+    /// For each statistics report: how often the producer had changed its id or epoch by then.
+    std::vector<std::int64_t> changes_;
     ProducerStatistics latest_;
     std::size_t reports_needed_ = 0;
     std::uint64_t acknowledged_ = 0;

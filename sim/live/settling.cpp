@@ -13,7 +13,8 @@ namespace {
 using broker::operator""_s;
 using broker::posix::duration_text;
 
-constexpr Duration last_chance = 10_s;  // the timeout once an earlier wait has timed out
+// The shorter timeout for the remaining waits, once one wait has timed out.
+constexpr Duration last_chance = 10_s;
 
 }  // namespace
 
@@ -35,7 +36,7 @@ std::optional<Stuck> Settling::await_recovery() {
     Duration const for_producers = round_.timeout() + delivery;
     Duration const for_brokers = round_.recovery_wait.value_or(for_producers);
     auto const have_brokers = [this] {
-        parts_.processes.start_all();  // also those that were still stopping
+        parts_.processes.start_all();  // on every poll, since a broker may still have been stopping
         return has_recovered();
     };
     Duration waited = for_brokers;

@@ -23,12 +23,12 @@ public:
     /// must not end it, nor a broker that it leaves running. Throws LiveError.
     explicit ShellCommand(const ShellScript& script);
 
-    /// Of the shell, once it has ended; 128 and more for a signal. Processes that it started in the
-    /// background may still run.
+    /// The shell's exit code, 128 or more for a signal; nullopt while it runs. Processes that it
+    /// started in the background may outlive it.
     std::optional<int> exit_code();
-    /// The same, but waits for it.
+    /// Like exit_code(), but waits up to `patience` for the shell to end.
     std::optional<int> exit_code_within(std::chrono::milliseconds patience);
-    /// The beginning of what it has printed.
+    /// The beginning of what the command has printed.
     [[nodiscard]] std::string output() const;
 
 private:
@@ -36,7 +36,8 @@ private:
         void operator()(std::FILE* file) const { std::fclose(file); }
     };
 
-    // Not a pipe: a broker that the command leaves running would block on it or die of SIGPIPE.
+    // The command's output goes to this file. A broker that the command leaves running would block
+    // on a pipe or die of SIGPIPE.
     std::unique_ptr<std::FILE, Close> output_;
     // Its destructor kills a shell that still runs, and the processes that the shell has started.
     std::optional<Subprocess> shell_;

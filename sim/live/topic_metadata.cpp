@@ -26,7 +26,8 @@ TopicMetadata::TopicMetadata(const broker::Topics& topics, const std::string& ad
     : topics_{topics},
       client_{connect_kafka(
           RD_KAFKA_PRODUCER, addresses, "brokersim-watch",
-          // Otherwise an unresponsive broker would block the connection for a minute.
+          // Shorten the timeouts: by default, an unresponsive broker blocks the connection for a
+          // minute.
           {{"socket.timeout.ms", "2000"}, {"api.version.request.timeout.ms", "2000"}})},
       handles_{topics_of(client_.get(), topics)} {}
 

@@ -11,7 +11,8 @@
 namespace brokersim {
 namespace {
 
-constexpr int answer_within_ms = 4'000;  // for a connection, the versions and the metadata
+// The time that a broker has to accept a connection and answer ApiVersions and Metadata.
+constexpr int answer_within_ms = 4'000;
 constexpr std::chrono::milliseconds ask_every{250};
 
 /// Asks one particular broker. librdkafka chooses the broker for a metadata request, so this uses a
@@ -20,7 +21,7 @@ std::optional<std::vector<PartitionMetadata>> ask_one(const broker::Topics& topi
                                                       const std::string& address) {
     try {
         return TopicMetadata{topics, address}.ask(answer_within_ms);
-    } catch (const LiveError&) {  // no client, so no answer
+    } catch (const LiveError&) {  // the client could not be created, which counts as no answer
         return std::nullopt;
     }
 }

@@ -8,7 +8,7 @@
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming)
 extern "C" {
-// Both are set by the linker.
+// The linker sets these two symbols to the start and the end of the program's code.
 extern const char __executable_start;
 extern const char etext;
 void __sanitizer_cov_trace_pc();
@@ -25,7 +25,7 @@ constexpr std::uintptr_t return_distance = 4;
 /// and would re-enter the callback.
 struct Table {
     std::vector<Block> numbers;             // by address / return_distance; 0: it never ran
-    std::vector<std::uintptr_t> addresses;  // by number, from 1
+    std::vector<std::uintptr_t> addresses;  // each block's address, by its number (from 1)
     std::vector<std::uint32_t> rounds;      // by number: the last round in which the block ran
     std::vector<Block> covered;  // the blocks that ran since begin_coverage(), which starts a round
     Block known = 0;
@@ -58,7 +58,7 @@ std::uintptr_t load_offset() {
     dl_iterate_phdr(
         [](dl_phdr_info* info, std::size_t, void* into) {
             *static_cast<std::uintptr_t*>(into) = info->dlpi_addr;
-            return 1;  // the first one is the program itself
+            return 1;  // stop at the first loaded object, which is the program itself
         },
         &offset);
     return offset;

@@ -52,7 +52,7 @@ private:
     struct Failed {
         std::uint64_t seed = 0;
         const std::vector<Element>* plan = nullptr;
-        std::deque<CoveredStep> steps;  // StepRecorder::last_steps()
+        std::deque<CoveredStep> steps;  // the last steps up to the failure, newest first
     };
 
     void look_at(std::uint64_t seed) {
@@ -61,7 +61,7 @@ private:
         RunResult const result = options_.run(seed, once);
         ++located_.runs;
         if (result.ended_by_watch) {
-            return;  // it exceeded the time limit, and a replay would, too
+            return;  // the run exceeded the time limit, and so would its replay
         }
         if (result.verdict != RunVerdict::fail) {
             if (passes_ < options_.passes) {

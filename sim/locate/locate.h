@@ -16,11 +16,13 @@ namespace brokersim {
 struct LocateOptions {
     /// Plays one seed: run_once() with the caller's time limits.
     std::function<RunResult(std::uint64_t seed, const RunOptions& options)> run;
-    std::vector<std::uint64_t> seeds;  // the first that fails decides which failures count
-    std::uint64_t failures = 12;       // stop after this many failures of the same group
-    std::uint64_t passes = 10;         // passing runs to record as the baseline
-    std::function<bool()> stops;       // called before each seed; true ends the search
-    const std::vector<Element>* plan = nullptr;  // the first seed's plan; nullptr: draw it
+    /// The seeds to run. Only failures that resemble the first failure are analysed.
+    std::vector<std::uint64_t> seeds;
+    std::uint64_t failures = 12;  // stop after this many failures of the same group
+    std::uint64_t passes = 10;    // passing runs to record as the baseline
+    std::function<bool()> stops;  // called before each seed; true ends the search
+    /// The fault plan for the first seed; nullptr: the seed draws its own.
+    const std::vector<Element>* plan = nullptr;
 };
 
 struct Located {

@@ -1,4 +1,4 @@
-// Sorts the blocks that ran by step, and the steps by kind.
+// Assigns the basic blocks that ran to broker steps, and classifies the steps by their event.
 #include "sim/locate/step_recorder.h"
 
 #include "broker_core/broker/replica.h"
@@ -67,7 +67,8 @@ void StepRecorder::on_disk(std::uint32_t /*node*/, std::uint32_t /*incarnation*/
 
 void StepRecorder::on_request_received(std::uint32_t /*node*/, std::uint32_t /*incarnation*/,
                                        std::uint32_t /*connection*/, ByteSpan payload) {
-    constexpr std::size_t api_key_at = 1;  // the low byte; all keys are below 256
+    // The offset of the Kafka API key's low byte, which suffices: all keys are below 256.
+    constexpr std::size_t api_key_at = 1;
     begin_step(WorkKind::request, payload.size() > api_key_at
                                       ? std::to_integer<std::uint8_t>(payload[api_key_at])
                                       : 0);

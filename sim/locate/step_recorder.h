@@ -48,7 +48,7 @@ public:
     /// How many steps of the broker that failed are kept.
     static constexpr std::size_t steps_kept = 24;
 
-    /// usual: receives all steps before the failure.
+    /// usual: the baseline of normal coverage, to which all steps before the failure are added.
     StepRecorder(UsualCode& usual, const FailurePlace& failure)
         : usual_{usual}, failure_{failure} {}
 

@@ -13,15 +13,16 @@ namespace {
 // windows favour the code that ran last.
 constexpr std::size_t windows[] = {1, 2, 3, 4, 6, 8, 12, 16, StepRecorder::steps_kept};
 
-/// A function's score is the mean of its top lines, this many, so that one rare branch does not
-/// decide.
+/// A function's score is the mean of this many of its highest-scoring lines, so that one rare
+/// branch does not decide.
 constexpr std::size_t lines_of_function = 3;
 
 }  // namespace
 
 void Suspicion::add(const std::deque<CoveredStep>& steps, const UsualCode& usual) {
     ++failures_;
-    std::map<Block, std::size_t> newest;  // the age of the step in which the block ran last
+    // By block: how many steps before the failure it last ran.
+    std::map<Block, std::size_t> newest;
     for (std::size_t age = 0; age < steps.size(); ++age) {
         for (Block const block : steps[age].blocks) {
             newest.emplace(block, age);

@@ -45,7 +45,7 @@ std::optional<CodePlace> frame_of(const std::string& function, std::string_view 
         return std::nullopt;
     }
     CodePlace place{short_name(function), std::string{at.substr(begin, colon - begin)}, 0};
-    // A discriminator may follow the number.
+    // Parse only the line number: addr2line may print "(discriminator N)" after it.
     std::from_chars(at.data() + colon + 1, at.data() + at.size(), place.line);
     return place.file.ends_with(".cpp") ? std::optional{place} : std::nullopt;
 }
@@ -115,7 +115,8 @@ std::vector<CodePlace> parse_places(const std::string& printed) {
 
 tl::expected<std::vector<CodePlace>, std::string> places_of(
     const std::string& executable, const std::vector<std::uint64_t>& addresses) {
-    constexpr std::size_t at_once = 4096;  // addresses per call, to fit on a command line
+    // The most addresses per call of addr2line, so that they fit on a command line.
+    constexpr std::size_t at_once = 4096;
     std::string printed;
     for (std::size_t first = 0; first < addresses.size(); first += at_once) {
         std::vector<std::string> command = {"addr2line", "-a", "-f", "-C", "-i", "-e", executable};
