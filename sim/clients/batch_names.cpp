@@ -76,7 +76,7 @@ void Producer::encode_batch(std::uint32_t partition, Batch& batch) {
 void Producer::bump_epoch(std::uint32_t partition) {
     Partition& state = partitions_[partition];
     if (state.epoch == std::numeric_limits<std::int16_t>::max()) {
-        return;  // no higher epoch exists, so it retries like any other producer
+        return;  // the epoch cannot rise further: retry without a bump
     }
     ++state.epoch;
     // A new epoch begins at sequence 0, whatever sequence the first epoch began at.

@@ -127,7 +127,7 @@ void Client::on_connected(std::uint32_t connection) {
 }
 
 void Client::ask_versions(Link& link) {
-    // The first request of every Kafka client on a new connection (KIP-35, KIP-511).
+    // Every Kafka client begins a new connection with an ApiVersions request (KIP-35, KIP-511).
     RequestTag tag;
     tag.kind = RequestKind::api_versions;
     tag.correlation_id = next_correlation();
@@ -237,7 +237,7 @@ inline void Client::ask_metadata() {
     }
     if (!reach(cluster_.contact())) {
         if (links_[cluster_.contact()].retry_at > now()) {
-            cluster_.next_contact();  // the present contact has just failed
+            cluster_.next_contact();  // the connection to the contact broker has just failed
         }
         return;
     }
@@ -260,7 +260,7 @@ inline void Client::ask_metadata() {
 void Client::read_metadata(ByteSpan body, std::int16_t version) {
     metadata_asked_ = false;
     if (!cluster_.read(body, version) || cluster_.lacks_leaders()) {
-        // A broker may not have heard of each leader yet: another one may know the rest.
+        // This broker may not know every leader yet, so the client asks the next broker.
         cluster_.next_contact();
     }
     metadata_retry_at_ = now() + backoff();

@@ -38,13 +38,13 @@ public:
     /// Calls on_timer() at `at` or a little later. Wake-ups that were requested before still
     /// happen.
     virtual void wake(std::uint32_t client, Time at) = 0;
-    /// Whether the partition was deleted. Stands for asking an administrator when no broker knows
-    /// the topic.
+    /// Whether the partition was deleted. A real client would ask an administrator when no broker
+    /// knows the topic.
     [[nodiscard]] virtual bool was_deleted(std::uint32_t partition) const {
         (void)partition;
         return false;
     }
-    /// Reports an event of a broker (0-based) that an element of a scenario may wait for.
+    /// Reports a named event on a broker (0-based), which may trigger a fault of the scenario.
     virtual void happened(std::string_view event, std::uint32_t broker) {
         (void)event;
         (void)broker;
@@ -57,7 +57,7 @@ private:
 struct ClientConfig {
     std::uint32_t id = 0;  // its index among all clients, from 0
     std::uint64_t seed = 0;
-    std::uint32_t first_contact = 0;  // 0-based broker asked first
+    std::uint32_t first_contact = 0;  // the 0-based broker that the client first asks for metadata
     Duration request_timeout{1'000'000'000};
     Duration retry_backoff{100'000'000};
 };
@@ -76,7 +76,7 @@ public:
     Client& operator=(const Client&) = delete;
 
     void on_connected(std::uint32_t connection);
-    void on_closed(std::uint32_t connection);  // broke, or was refused
+    void on_closed(std::uint32_t connection);  // the connection broke, or was refused
     void on_response(std::uint32_t connection, const FrameInFlight& frame);
     void on_timer();
     /// The index of this client among all clients, from 0.

@@ -8,8 +8,8 @@
 
 namespace brokersim {
 
-/// The record timestamp that this kind of clock gives at `now`. `now` counts from the start of the
-/// run, or from 1970 in a live run.
+/// The record timestamp in ms that a client with the given `clock` writes at `now`. `now` counts
+/// from the start of the run, or from 1970 in a run on real brokers.
 constexpr std::int64_t shown_ms(Timestamps clock, Time now) {
     constexpr std::int64_t day_ms = 86'400'000;
     std::int64_t const now_ms = now.nanoseconds() / 1'000'000;

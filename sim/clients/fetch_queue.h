@@ -28,7 +28,8 @@ public:
             queued_.insert(place, partition);
         }
     }
-    /// Moves a queued partition to the end, also behind the partitions that add() returns later.
+    /// Moves a queued partition to the end of the queue. Partitions that add() puts back later keep
+    /// their old positions, and so come before this one.
     void move_to_end(std::uint32_t partition) {
         auto const place = place_of(partition);
         std::rotate(place, place + 1, queued_.end());
@@ -42,7 +43,7 @@ private:
                                         [this](std::uint32_t other) { return turns_[other]; });
     }
 
-    std::vector<std::uint32_t> queued_;  // by ascending turn
+    std::vector<std::uint32_t> queued_;  // partitions, least recently served first
     std::vector<std::uint64_t> turns_;   // by partition
     std::uint64_t next_turn_;
 };

@@ -18,8 +18,8 @@ constexpr std::uint64_t record_bytes_min = 7;
 }  // namespace
 
 void FetchedRecords::note_corrupt(const partition_ns::RecordBatchView& header, std::uint64_t size) {
-    // The header may be damaged, too: the batch has no more records than fit into its bytes, and if
-    // its offset is wrong, only this position is known to be unreadable.
+    // The batch header may be damaged, too. So the record count is capped at what fits into the
+    // batch, and if the base offset is wrong, only the reader's position is marked unreadable.
     auto const room = static_cast<std::int64_t>(size / record_bytes_min);
     std::int64_t first = header.base_offset().value();
     std::int64_t last = first + std::clamp<std::int64_t>(header.last_offset_delta(), 0, room);
@@ -68,7 +68,7 @@ void FetchedRecords::note_corrupt(const partition_ns::RecordBatchView& header, s
             for (partition_ns::Record record; reader.next(record);) {
                 std::int64_t const offset = reader.offset().value();
                 if (offset < from) {
-                    continue;  // the first batch of a response may begin earlier
+                    continue;  // the first batch may begin before the requested offset
                 }
                 ByteSpan const value = record.value.value_or(ByteSpan{});
                 records_.push_back(reports::Record{offset, recorder_.value_read(value)});

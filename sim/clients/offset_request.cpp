@@ -1,4 +1,4 @@
-// One partition per request, so that an answer is about one leader.
+// Encodes ListOffsets requests. Each names one partition, so its response concerns one leader.
 #include "sim/clients/offset_request.h"
 
 #include "broker_core/protocol/frame.h"

@@ -8,8 +8,8 @@
 
 namespace brokersim {
 
-/// The tag of a request for the offset that belongs to a time, or to one of the special timestamps
-/// (protocol/list_offsets.h).
+/// Builds the RequestTag of a ListOffsets request for `timestamp_ms`, which is a time or one of the
+/// special timestamps (protocol/list_offsets.h).
 [[nodiscard]] RequestTag offset_tag(std::int32_t correlation_id, std::uint32_t partition,
                                     std::int64_t timestamp_ms);
 

@@ -13,7 +13,7 @@ inline ProducerBatch* find_batch(OpenBatches& batches, std::uint64_t cookie) {
     return at == batches.end() || at->cookie != cookie ? nullptr : at;
 }
 
-/// Whether the batch at `place` is a retry, and an earlier one went to a former leader.
+/// Whether the batch at index `place` is a retry, and an earlier batch went to a former leader.
 inline bool retry_would_overtake(const OpenBatches& batches, std::size_t place,
                                  std::optional<std::uint32_t> leader) {
     const ProducerBatch* const batch = &batches[place];

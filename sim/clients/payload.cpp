@@ -57,7 +57,8 @@ std::optional<MessageIdentity> read_payload(broker::ByteSpan value) {
     }
     auto const checksum = broker::load_le<std::uint32_t>(value.data() + checksum_at);
     std::uint32_t const crc = crc_of(value);
-    // Topics of real clusters still have values of the first release, with the plain CRC.
+    // Also accept an unmasked CRC: real topics still hold such values from brokersim's first
+    // release.
     if (checksum != masked(crc) && checksum != crc) {
         return std::nullopt;
     }

@@ -1,4 +1,4 @@
-// Which offsets the prober asks for, and when.
+// Prober, a client that sends only ListOffsets requests: which offsets it asks for, and when.
 #include "sim/clients/prober.h"
 
 #include "broker_core/protocol/list_offsets.h"

@@ -95,7 +95,7 @@ void Producer::work() {
         ask_producer_id();
     }
     busy_.for_each([this](std::uint32_t partition) {
-        // A request for another partition may have sent its batches.
+        // Skip a partition whose batches have just left in the request of another partition.
         if (!partitions_[partition].is_idle()) {
             work_on(partition);
         }
@@ -140,7 +140,7 @@ void Producer::expire(std::uint32_t partition) {
         ++counts_.never_sent;
         port_.happened("producer_expired", cluster_.leader(partition).value_or(cluster_.contact()));
     }
-    // In order, so that a batch is never given up before the batches ahead of it.
+    // The producer gives up expired batches in order, never one before the batches ahead of it.
     while (!state.batches.empty() && state.batches.front().expires <= now() &&
            state.batches.front().state != BatchState::in_flight) {
         const Batch& batch = state.batches.front();
@@ -157,7 +157,7 @@ void Producer::expire(std::uint32_t partition) {
     }
     std::size_t count = std::min<std::size_t>(state.queued.size(), producer_.batch_records);
     while (state.queued[count - 1].accepted > now()) {
-        --count;  // this message waits for the end of a pause
+        --count;  // this message must wait until the producer's pause ends
     }
     bool const full = count == producer_.batch_records;
     if (!full && linger == Linger::holds &&
@@ -223,9 +223,10 @@ inline void Producer::work_on(std::uint32_t partition) {
 }
 
 std::vector<Producer::Part> Producer::with_others(const Part& first, std::uint32_t broker) {
-    // At most one batch per partition: forming a second could invalidate the pointer to the first.
+    // Take at most one batch per partition: forming a second batch could invalidate the pointer to
+    // the first.
     std::vector<Part> parts{first};
-    for (bool const later : {true, false}) {  // round robin, from the first part on
+    for (bool const later : {true, false}) {  // round robin, starting after first.partition
         busy_.for_each([&](std::uint32_t other) {
             bool const may_join = (later ? other > first.partition : other < first.partition) &&
                                   parts.size() < producer_.partitions_per_request &&
@@ -256,8 +257,8 @@ std::vector<Producer::Part> Producer::with_others(const Part& first, std::uint32
         of.first_sequence = parts[place].batch->base_sequence;
         of.batch = parts[place].batch->cookie;
     });
-    // No nonexistent partition with acks=0: the broker could refuse it only by closing the
-    // connection.
+    // A request with acks=0 never names a nonexistent partition, because the broker could refuse
+    // that partition only by closing the connection.
     if (producer_.partitions_per_request > 1 && producer_.acks != ProducerAcks::none) {
         tag.missing_at = draw_missing(request_random_);
     }
@@ -319,7 +320,7 @@ void Producer::answered(const Request& request, ByteSpan body) {
 void Producer::on_part(const RequestTag& tag, const protocol::ProducePartitionResponse* answer) {
     std::uint32_t const partition = tag.partition;
     Batch* const batch = find_batch(partitions_[partition].batches, tag.batch);
-    if (batch == nullptr) {  // given up meanwhile
+    if (batch == nullptr) {  // the producer has given up the batch meanwhile
         bool const stored =
             answer != nullptr && (answer->error == KafkaError::none ||
                                   answer->error == KafkaError::duplicate_sequence_number);
@@ -349,7 +350,7 @@ void Producer::on_part(const RequestTag& tag, const protocol::ProducePartitionRe
     batch->maybe_appended = batch->maybe_appended || unknown;
     if (part.error == KafkaError::not_leader_or_follower ||
         part.error == KafkaError::unknown_topic_or_partition ||
-        // As in Kafka's producer: the leader may have moved.
+        // Like Kafka's producer, assume after these errors that the leader may have moved.
         part.error == KafkaError::kafka_storage_error) {
         cluster_.forget_leader(partition);
     }
@@ -357,8 +358,8 @@ void Producer::on_part(const RequestTag& tag, const protocol::ProducePartitionRe
         on_deleted(partition);
         return;
     }
-    // This error is transient if an earlier batch of the producer failed: that one is retried
-    // first.
+    // OUT_OF_ORDER_SEQUENCE_NUMBER is transient if an earlier batch of the producer failed. The
+    // producer then retries the earlier batch first.
     bool const out_of_order = part.error == KafkaError::out_of_order_sequence_number;
     if (protocol::retriable(part.error) || out_of_order) {
         if (unknown) {
@@ -385,7 +386,8 @@ void Producer::unanswered(const Request& request) {
     for_each_part(request.tag, [this](const RequestTag& tag, std::size_t) {
         if (Batch* const batch = find_batch(partitions_[tag.partition].batches, tag.batch)) {
             if (memory_.expires_during_attempt && batch->base_sequence == 0) {
-                // This attempt may still arrive after any number of later batches.
+                // The unanswered request may still reach the broker after any number of later
+                // batches.
                 batch->may_straggle = true;
                 allow_copies_with_first(partitions_[tag.partition].batches);
             }

@@ -61,19 +61,20 @@ struct ProducerCounts {
     std::uint64_t retries = 0;
     /// Responses that reported a batch as stored after the producer had given it up.
     std::uint64_t late_successes = 0;
-    /// Batches that count as stored without a response that says so.
+    /// The number of batches that the producer treats as stored, although no response said so.
     std::uint64_t implicit_acks = 0;
 };
 
 /// How brokers keep and expire producer state, as far as it affects what a producer may expect.
 struct BrokerMemory {
     Copies copies = Copies::of_none;  // see SendHistory::allow_copies()
-    /// An unknown producer may begin at any sequence.
+    /// Whether a broker lets a producer that it does not know begin at any sequence number.
     bool accepts_any_sequence = false;
-    /// Epochs are never forgotten, so another instance may take over while this one pauses.
+    /// Whether brokers remember producer epochs forever. Only then may a new instance of the
+    /// producer take over while the old instance pauses.
     bool keeps_epochs = false;
-    // Whether the producer's state may expire between two attempts of a batch, and even during one.
-    // See allow_copies_with_first().
+    // Whether a broker may expire the producer's state between two attempts to send a batch, and
+    // even during one attempt. See allow_copies_with_first().
     bool expires_during_retries = false;
     bool expires_during_attempt = false;
 };
@@ -141,7 +142,8 @@ private:
     /// Gives a batch the next sequences of its partition.
     void assign_sequence(Partition& state, Batch& batch) const;
     void encode_batch(std::uint32_t partition, Batch& batch);
-    /// naive_bump: raises the epoch, and renumbers and resends all open batches.
+    /// For the naive_bump option: raises the epoch, and renumbers and resends all unfinished
+    /// batches.
     void bump_epoch(std::uint32_t partition);
     /// Handles an attempt that may or may not have been appended.
     void on_unknown_fate(std::uint32_t partition, Batch& batch);
@@ -160,8 +162,8 @@ private:
                 std::int64_t base_offset);
     /// Makes the next batch of the partition start at sequence 0, with a new epoch or producer id.
     void restart_sequence(std::uint32_t partition);
-    /// Lets a new instance of the producer take over. The old one keeps the queued messages as a
-    /// zombie batch. Returns whether a takeover was possible.
+    /// Lets a new instance of the producer take over. The old instance keeps the queued messages as
+    /// a zombie batch, which it sends late. Returns whether a takeover was possible.
     bool hand_over(std::uint32_t partition);
 
     ProducerConfig producer_;
@@ -178,7 +180,7 @@ private:
     RetryBudget retry_budget_;
     std::vector<Partition> partitions_;
     IndexSet busy_;                    // Invariant: holds every partition that is not idle.
-    std::uint32_t next_sequence_ = 0;  // of the next message's identity; not a Kafka sequence
+    std::uint32_t next_sequence_ = 0;  // numbers the messages; not a Kafka sequence number
     std::uint64_t next_cookie_ = 0;
     std::uint64_t open_messages_ = 0;
     ProducerCounts counts_;

@@ -46,7 +46,8 @@ private:
     broker::Duration length_;
     broker::Random random_;
     broker::Time back_at_;
-    bool successor_pauses_ = false;  // the new instance pauses after its next message
+    // The producer instance that took over pauses after its next message.
+    bool successor_pauses_ = false;
 };
 
 }  // namespace brokersim

@@ -12,7 +12,7 @@ void Producer::retry(std::uint32_t partition, Batch& batch) {
     batch.state = BatchState::backing_off;
     batch.retry_at = now() + backoff(batch.attempts_at_leader);
     if (batch.attempts > producer_.retry_attempts) {
-        batch.expires = now();  // given up in order, like an expired batch
+        batch.expires = now();  // expire the batch, so that it is given up in order
     }
     if (!producer_.idempotent) {
         retries.add(batch);
@@ -82,7 +82,7 @@ Time Producer::own_deadline() const {
             deadline = earlier(deadline, accepted + producer_.delivery_timeout);
             if (accepted + producer_.linger > now()) {
                 deadline = earlier(deadline, accepted + producer_.linger);
-                // A batch may be full when a pause ends.
+                // Also wake up when the producer's pause ends, because a batch may be full by then.
                 Time const resumes = state.queued.back().accepted;
                 deadline = resumes > now() ? earlier(deadline, resumes) : deadline;
             }

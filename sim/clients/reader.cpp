@@ -144,7 +144,7 @@ bool Reader::may_ask(std::uint32_t index) {
 }
 
 void Reader::maybe_start_over(Partition& partition) const {
-    // Each pass sends at least one fetch, however short reread_after is.
+    // Each pass over the log sends at least one fetch, however short reread_after is.
     if (habits_.reread_after == Duration{} || !partition.fetched ||
         now() < partition.began + habits_.reread_after) {
         return;
@@ -306,8 +306,8 @@ void Reader::on_offset(std::uint32_t index, std::int64_t offset) {
                                        reports::Choice::yes);
             return;
         }
-        // Records below the new start were deleted meanwhile: the drain covers the remaining ones,
-        // up to an end that is sampled after the start.
+        // The broker has meanwhile deleted the records below the new log start. The final read
+        // drops them too, and looks up the log end again.
         partition.end.reset();
         std::int64_t const start = partition.start;
         std::erase_if(partition.records,
@@ -345,13 +345,14 @@ void Reader::on_fetch(const RequestTag& tag, std::size_t place,
             cluster_.forget_leader(index);
         }
         if (part.error == KafkaError::offset_out_of_range) {
-            partition.seeks = true;  // retention has deleted the position
+            partition.seeks = true;  // retention deleted the records at the reader's offset
         }
         back_off(partition);
         return;
     }
     if (!part.records.empty() && habits_.partitions_per_request > 1) {
-        // As Kafka's consumers do, so that one busy partition does not fill every answer (KIP-74).
+        // Rotate the partitions as Kafka's consumers do, so that one busy partition does not fill
+        // every response (KIP-74).
         queue_.move_to_end(index);
     }
     fetched_.read(part.records, from, partition.position);
@@ -395,7 +396,8 @@ void Reader::end_poll(std::uint32_t partition, reports::OpType type,
 void Reader::write_drain(std::uint32_t index) {
     Partition& partition = partitions_[index];
     partition.complete = true;
-    // Fetches may have returned records past the sampled end; the drain excludes them.
+    // Fetches may have returned records past the log end that the drain (the final read) looked up
+    // at its start. The drain leaves such records out.
     std::int64_t const end = *partition.end;
     std::erase_if(partition.records, [end](const reports::Record& r) { return r.offset >= end; });
     std::erase_if(partition.control, [end](std::int64_t offset) { return offset >= end; });

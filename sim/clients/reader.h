@@ -41,18 +41,22 @@ public:
     void set_habits(const ReaderHabits& habits) { habits_ = habits; }
     void on_created(std::uint32_t partition) override;
     void on_deleted(std::uint32_t partition) override;
-    /// Starts a drain. A consumer needs no such call: it starts with its first pump().
+    /// Starts the drain, the final read of all partitions. A consumer needs no such call: it starts
+    /// with its first pump().
     void begin();
-    /// Excludes an unreadable partition from a drain and from its history. Call before begin().
+    /// Excludes an unreadable partition from the drain (the final read) and from the history. Call
+    /// before begin().
     void leave_out(std::uint32_t partition) { partitions_[partition].complete = true; }
     /// Stops sending requests, and ignores the responses to those in flight.
     void stop() { stopped_ = true; }
-    /// For a drain: whether every partition was read to its sampled end and written to the history.
+    /// Whether the drain (the final read) has read every partition to its end, and has written the
+    /// records to the history.
     [[nodiscard]] bool complete() const;
     [[nodiscard]] std::int64_t position(std::uint32_t partition) const {
         return partitions_[partition].position;
     }
-    /// The number of fetches that advanced the position, including those of a reread.
+    /// The number of fetches that advanced the reader's offset in the partition, including fetches
+    /// of records that it reads again.
     [[nodiscard]] std::int64_t moves(std::uint32_t partition) const {
         return partitions_[partition].moves;
     }
@@ -63,7 +67,7 @@ private:
         std::int64_t start = 0;  // drain: the log start offset
         bool seeks = false;      // must look up the log start offset before it fetches
         bool asks_end = false;   // consumer: looks up the log end offset before it rereads
-        std::optional<std::uint32_t> waits_at;  // the broker that holds its long poll
+        std::optional<std::uint32_t> waits_at;  // the broker that holds the partition's long poll
         Time began;                             // when the current pass over the log began
         bool fetched = false;                   // has sent a fetch in the current pass
         std::int64_t moves = 0;                 // fetches that advanced the position
@@ -104,7 +108,7 @@ private:
     /// place: the index of the partition in the request. part: nullptr if the response omits it.
     void on_fetch(const RequestTag& tag, std::size_t place,
                   const broker::protocol::FetchPartitionResponse* part);
-    /// Records in the history the end of the poll that a consumer's fetch began.
+    /// Records in the history that a consumer's poll (one fetch of the partition) has ended.
     void end_poll(std::uint32_t partition, reports::OpType type,
                   std::span<const reports::PollPart> parts = {});
     void write_drain(std::uint32_t partition);

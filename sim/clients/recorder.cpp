@@ -1,4 +1,4 @@
-// Names of keys, clients and messages in the history.
+// Recorder: the names of partitions, clients and messages in the history.
 #include "sim/clients/recorder.h"
 
 #include "broker_core/base/hash.h"

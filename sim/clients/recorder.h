@@ -25,9 +25,9 @@ public:
     [[nodiscard]] reports::ProcessId process(std::uint32_t client) const {
         return processes_[client];
     }
-    /// The history process for one client's polls of one partition: (client + 1) * 1000 +
-    /// partition. A process has one operation in flight, but a reader polls several partitions at
-    /// once.
+    /// The id under which the history lists one client's polls of one partition: (client + 1) *
+    /// 1000 + partition. Each id may have only one operation in flight, but a reader polls several
+    /// partitions at once.
     [[nodiscard]] reports::ProcessId poller(std::uint32_t client, std::uint32_t partition) const {
         return pollers_[client * keys_.size() + partition];
     }

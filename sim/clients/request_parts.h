@@ -24,7 +24,7 @@ void for_each_part(Tag& tag, Visit visit) {
     }
 }
 
-/// Extends the tag to `count` partitions, and calls `name` to fill in the tag of each.
+/// Extends a request's tag to `count` partitions, and calls `name` to fill in each partition's tag.
 template <class Name>
 void name_parts(RequestTag& tag, std::size_t count, Name name) {
     if (count > 1) {
@@ -75,8 +75,8 @@ template <class Decoded>
                                      : std::nullopt;
 }
 
-/// Adds the partitions of `tag` to a request, grouped by topic. Calls `add` with the tag and the
-/// new part of each; the nonexistent partition gets the tag of the first one.
+/// Adds the partitions of `tag` to a request, grouped by topic. Calls `add` with each partition's
+/// tag and its new entry in the request. A nonexistent partition gets the first partition's tag.
 template <class Message, class Add>
 void add_parts(Message& message, const RequestTag& tag, const broker::Topics& topics, Add add) {
     std::size_t place = 0;

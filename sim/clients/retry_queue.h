@@ -15,7 +15,7 @@ namespace brokersim {
 
 class RetryQueue {
 public:
-    /// The cookie and the times of the batch must not change until remove().
+    /// Queues a batch for retry. Its cookie, retry_at and expires must not change until remove().
     void add(const ProducerBatch& batch) {
         timers_.emplace(batch.retry_at, batch.cookie);
         timers_.emplace(batch.expires, batch.cookie);
@@ -28,7 +28,7 @@ public:
             due_.erase(batch.cookie);
         }
     }
-    /// The cookie of the oldest batch whose backoff or delivery time is over.
+    /// The cookie (id) of the oldest batch whose backoff or delivery timeout has run out.
     [[nodiscard]] std::optional<std::uint64_t> first_due(Time now) {
         while (!timers_.empty() && timers_.begin()->first <= now) {
             due_.insert(timers_.begin()->second);
@@ -36,7 +36,7 @@ public:
         }
         return due_.empty() ? std::nullopt : std::optional{*due_.begin()};
     }
-    /// The first end of a backoff or of a delivery time after `now`.
+    /// The earliest time after `now` at which a backoff or a delivery timeout runs out.
     [[nodiscard]] Time next_deadline(Time now) const {
         auto const next = timers_.upper_bound({now, UINT64_MAX});
         return next == timers_.end() ? Time::never() : next->first;

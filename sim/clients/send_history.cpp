@@ -1,4 +1,4 @@
-// Sends and their outcomes, as the judge reads them.
+// Writes sends and their outcomes into the history, in the form that the judge reads.
 #include "sim/clients/send_history.h"
 
 #include "broker_core/partition/producer_state.h"
@@ -47,7 +47,7 @@ void SendHistory::on_send(Time now, std::uint32_t partition, const ProducerBatch
     if (config_.idempotent) {
         fields.pid = batch.pid;
         fields.epoch = batch.epoch;
-        if (copies_ != Copies::of_any) {  // else a retry may be stored after later batches, too
+        if (copies_ != Copies::of_any) {  // with of_any, sequences prove no order in the log
             fields.sequence = batch.unwrapped;
         }
     }

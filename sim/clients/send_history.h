@@ -32,7 +32,7 @@ enum class Copies : std::uint8_t {
 struct ProducerMessage {
     std::uint32_t sequence = 0;  // counts all messages of its producer, from 0
     std::uint32_t payload_bytes = 0;
-    broker::Duration age;  // its timestamp lies this long before the batch is formed
+    broker::Duration age;  // how far the message's timestamp predates the forming of its batch
 };
 
 /// Messages that a producer sends together.
@@ -49,21 +49,23 @@ struct ProducerBatch {
     Time expires;
     std::uint32_t attempts = 0;
     std::uint32_t leader = 0;              // 0-based broker of the last attempt
-    std::uint32_t attempts_at_leader = 0;  // consecutive attempts at that broker
+    std::uint32_t attempts_at_leader = 0;  // consecutive attempts at the same leader
     bool maybe_appended = false;           // some attempt had an unknown outcome
     bool is_zombie = false;                // belongs to an instance that was replaced
     std::int64_t pid = -1;
-    // Its identity: brokers recognise a batch by producer id, epoch and base sequence.
+    // The batch's identity: brokers recognise a batch by producer id, epoch and base sequence.
     std::int16_t epoch = 0;
     std::int32_t base_sequence = -1;
     std::int64_t unwrapped = -1;  // base_sequence without wrap-around, for the history
-    /// An attempt under the current identity had an unknown outcome.
+    /// Whether a send with the current producer id, epoch and sequence had an unknown outcome.
     bool identity_maybe_stored = false;
-    /// Counts the current identity, and the earlier ones under which the batch may be stored.
+    /// The number of identities (producer id, epoch, sequence) under which the batch may be stored,
+    /// including the current one.
     std::uint32_t identities_maybe_stored = 1;
     std::uint32_t ordinal = 0;   // counts the identities given out in its partition
     bool may_be_copied = false;  // see allow_copies_with_first()
-    /// Sequence 0 only: a delayed attempt may arrive after the producer's state has expired.
+    /// For a batch of sequence 0: whether a delayed request with the batch may arrive after the
+    /// broker has expired the producer's state.
     bool may_straggle = false;
 };
 
@@ -86,7 +88,7 @@ public:
                 std::uint32_t producer)
         : recorder_{recorder}, config_{config}, client_{client}, producer_{producer} {}
 
-    /// Declares that these batches may be stored once per attempt, although the producer is
+    /// Declares which batches may legally be stored once per attempt, although the producer is
     /// idempotent.
     void allow_copies(Copies copies) { copies_ = copies; }
     void on_send(Time now, std::uint32_t partition, const ProducerBatch& batch);
@@ -95,8 +97,9 @@ public:
                     reports::OpType outcome, std::int64_t base_offset);
 
 private:
-    /// Whether delayed attempts can store this batch again after a Straggler restarts the sequence.
-    /// Such a replay stops at the first batch that was never retried. Call once for each outcome.
+    /// Whether delayed requests can store this batch again after a late batch of sequence 0 (a
+    /// Straggler) has restarted the producer's sequence at the broker. Such a replay stops at the
+    /// first batch that was never retried. Call once for each outcome.
     bool track_straggler(std::uint32_t partition, const ProducerBatch& batch);
     /// Whether this batch may be stored after batches of a later epoch, so that its sequence proves
     /// no order. A broker that forgets a producer forgets its epoch too, and then accepts a
@@ -115,8 +118,8 @@ private:
     std::uint32_t client_;
     std::uint32_t producer_;
     Copies copies_ = Copies::of_none;
-    /// A batch of sequence 0 with a delayed attempt that may arrive after the producer's state has
-    /// expired.
+    /// A batch of sequence 0 in a delayed request, which may arrive after the broker has expired
+    /// the producer's state.
     struct Straggler {
         /// The ordinal of the first batch of this epoch that was never retried.
         std::uint32_t first_unretried = UINT32_MAX;

@@ -68,7 +68,8 @@ struct RequestTag {
     Time wait_ends;                   // arrival + max_wait, on the broker's monotonic clock
     std::int32_t named_epoch = -1;    // fetch: current_leader_epoch of the request; -1: none
     std::vector<RequestTag> further;  // the other partitions, in the order of the request
-    /// If set, the request also names a nonexistent partition of its first topic, at this position.
+    /// If set, the request also names a nonexistent partition of its first topic, at this index
+    /// among the request's partitions.
     std::optional<std::uint32_t> missing_at;
 };
 

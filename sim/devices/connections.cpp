@@ -10,7 +10,8 @@ namespace brokersim {
 
 namespace {
 
-/// Gives each partition of a request the attempt number that the broker will compute for it.
+/// Gives each partition of a request the attempt number (an id of the send, from the connection and
+/// the position on it) that the broker will compute, too.
 void number_attempts(RequestTag& tag, std::uint32_t connection, std::uint64_t slot) {
     broker::wal::ProducePart part;
     part.connection = broker::ConnectionId{std::uint64_t{connection} + 1};

@@ -41,12 +41,13 @@ Time Datagrams::leave(MessageFault& fault, DatagramInFlight& datagram) {
     while (!lane->waiting.empty() && lane->waiting.front() <= now) {
         lane->waiting.pop_front();
     }
-    // The fault also counts as effective if a stricter limit has already dropped the datagram.
+    // This bandwidth fault also counts as effective if it would have delayed a datagram that a
+    // stricter bandwidth limit has already dropped.
     if (lane->free_at > now || (would_wait && datagram.evicted)) {
         links_.mark_effective(fault.element);
     }
     if (datagram.evicted) {
-        return now;  // another queue has dropped it
+        return now;  // another bandwidth limit has dropped the datagram
     }
     if (lane->waiting.size() >= fault.queue_max) {
         for (const DatagramStrike& strike : datagram.strikes) {
@@ -123,11 +124,11 @@ void Datagrams::dispatch(Time at, DatagramInFlight&& datagram) {
         bool const drawn = fault.kind == FaultKind::drop || fault.kind == FaultKind::duplicate ||
                            fault.kind == FaultKind::reorder;
         if (!drawn) {
-            continue;  // other kinds of fault count their chances where they act
+            continue;  // other faults count the datagrams they could affect elsewhere
         }
         datagram.may_be_copied = datagram.may_be_copied || fault.kind == FaultKind::duplicate;
-        // A reorder fault has a chance only if datagrams follow each other closely enough to
-        // overtake. The chances of a duplicate fault are counted on delivery.
+        // A reorder fault counts a chance to take effect only if datagrams follow each other
+        // closely enough to overtake. A duplicate fault counts its chances on delivery.
         bool const soon = scheduler_.now() - sent_before < fault.by;
         bool const counts = fault.kind == FaultKind::reorder ? soon : fault.kind == FaultKind::drop;
         fault.chances += counts ? 1U : 0U;
@@ -202,7 +203,8 @@ void Datagrams::enqueue(std::uint32_t slot) {
     queue.push_back(slot);
     if (queue.size() > queue_max_) {
         // A short queue drops late and duplicated datagrams before they can have their usual
-        // effect. So these faults count as effective if they helped to overflow the queue.
+        // effect. So reorder and duplicate faults count as effective if they helped to overflow the
+        // queue.
         for (std::uint32_t const waiting : queue) {
             const DatagramInFlight& other = in_flight_.at(waiting);
             bool const is_twin = waiting != slot && other.number == datagram.number;

@@ -21,7 +21,8 @@ namespace brokersim {
 
 using broker::Bytes;
 
-/// A duplicate or reorder fault that struck a datagram. Its effect shows only on arrival.
+/// A duplicate or reorder fault that hit a datagram. The effect shows only when the datagram
+/// arrives.
 struct DatagramStrike {
     std::uint32_t element = 0;
     FaultKind kind = FaultKind::duplicate;
@@ -69,7 +70,8 @@ public:
     [[nodiscard]] bool limits_queues() const { return queue_max_ > 0; }
 
 private:
-    /// The fault's random stream for the message with this number on the link from -> to.
+    /// Call when a clog fault ends. Sends on the datagrams that it held back, unless another clog
+    /// holds them.
     [[nodiscard]] broker::Random draws_of(const MessageFault& fault, std::uint32_t from,
                                           std::uint32_t to, std::uint32_t number) const;
     /// Schedules the arrival of a datagram, after queue limits, bandwidth limits and clogs.

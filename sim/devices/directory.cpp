@@ -1,4 +1,4 @@
-// The names of a disk: which file each refers to, and which changes survive a power loss.
+// The directory of a disk: which file each name refers to, and which changes survive a power loss.
 #include "sim/devices/directory.h"
 
 #include "broker_core/base/check.h"
@@ -105,7 +105,7 @@ std::uint64_t Directory::lose_power(NamesFate fate, bool in_order, broker::Rando
     std::uint64_t lost = 0;
     std::uint64_t const count = waiting_.size();
     if (count > 0) {
-        // A prefix of the operations, all but one, or an independent choice for each.
+        // Draw which directory operations survive: a prefix, all but one, or a random subset.
         std::uint64_t const drawn = random.below(3);
         std::uint64_t const way = in_order ? 0 : drawn;
         std::uint64_t const cut = random.below(count + 1);
@@ -135,7 +135,7 @@ void Directory::settle() {
     references_.clear();
     for (const auto& [name, inode] : durable_) {
         add_reference(inode);
-        add_reference(inode);  // once for each view
+        add_reference(inode);  // once for the durable names, once for the visible names
     }
 }
 

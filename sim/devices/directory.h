@@ -28,17 +28,19 @@ public:
 
     Directory(std::uint32_t node, DiskWatcher& watcher) : node_{node}, watcher_{watcher} {}
 
-    /// The names that the machine sees.
+    /// The file names that are visible to processes, including unsynced changes.
     [[nodiscard]] const Names& seen() const { return seen_; }
     /// The names that remain if a power loss undoes every pending operation.
     [[nodiscard]] const Names& durable() const { return durable_; }
     [[nodiscard]] std::optional<std::uint32_t> find(std::string_view name) const;
-    /// Whether a name refers to the file, in either view or through a pending operation.
+    /// Whether a visible name, a durable name or an unsynced directory operation refers to the
+    /// file.
     [[nodiscard]] bool refers_to(std::uint32_t inode) const {
         return inode < references_.size() && references_[inode] > 0;
     }
 
-    // The machine sees these operations at once. `sequence` must ascend from call to call.
+    // Creates, renames and removes are visible at once, but not durable. `sequence` must ascend
+    // from call to call.
     void create(std::uint64_t sequence, std::string name, std::uint32_t inode);
     /// Requires that `from` exists. Replaces any file named `to`.
     void rename(std::uint64_t sequence, std::string from, std::string to);
@@ -47,8 +49,8 @@ public:
     /// Every operation up to `sequence` becomes durable. Returns the files that thereby lost their
     /// last name to a remove or a rename.
     std::vector<std::uint32_t> sync(std::uint64_t sequence);
-    /// Makes the changes to the names of one file durable, and all operations before them, because
-    /// there is one journal.
+    /// Makes the directory operations on one file durable. All earlier directory operations become
+    /// durable too, because the file system has a single journal.
     std::vector<std::uint32_t> sync_names_of(std::uint32_t inode, std::uint64_t sequence);
 
     /// Simulates a power loss: some unsynced operations become durable, and the others are undone.
@@ -77,7 +79,7 @@ private:
     /// name.
     std::vector<std::uint32_t> commit(std::size_t count);
     void add_reference(std::uint32_t inode);
-    /// Drops the pending operations and resets the machine's view to the durable names.
+    /// Drops the unsynced directory operations, and resets the visible names to the durable names.
     void settle();
 
     std::uint32_t node_;

@@ -1,4 +1,4 @@
-// Overlays, and how they change what a read returns.
+// DiskDamage: overlays wrong or unreadable bytes on what a read of a file returns.
 #include "sim/devices/disk_damage.h"
 
 #include <algorithm>
@@ -173,8 +173,8 @@ bool DiskDamage::read(std::uint32_t inode, std::uint64_t offset, Bytes& content)
             differs = differs || right[at - offset] != shown;
             content[at - offset] = shown;
         }
-        // The fault had a chance only if the read returned wrong bytes or covered its whole range.
-        // A partial read may have missed the flipped bits.
+        // The read counts as a chance for the fault to take effect only if it returned wrong bytes
+        // or covered the whole damaged range. A partial read may have missed the flipped bits.
         if (differs || (!one.moot && shared.end - shared.begin == one.length)) {
             count(one.element);
         }
@@ -183,7 +183,7 @@ bool DiskDamage::read(std::uint32_t inode, std::uint64_t offset, Bytes& content)
             persistent_bad_reads_ += one.once ? 0U : 1U;
             effective_.push_back(one.element);
         }
-        // A read that stopped before the wrong bytes did not return them.
+        // A one-time wrong read enters the page cache only if this read reached the wrong bytes.
         one.cached = one.cached || (one.once && differs);
     }
     return true;

@@ -28,8 +28,9 @@ public:
     /// The next time that the machine reads these bytes from the media, it receives `shown`, and
     /// keeps that in its page cache.
     void mislead(std::uint32_t element, std::uint32_t inode, std::uint64_t offset, Bytes shown);
-    /// Hides the file from directory listings. It keeps its name until the broker has recovered
-    /// without it, so that the oracle and the budget treat it like an unreadable file.
+    /// Hides the file from directory listings. The file keeps its name until the broker has
+    /// recovered without it, so that the oracle and the damage budget treat it like an unreadable
+    /// file.
     void lose(std::uint32_t element, std::uint32_t inode);
     [[nodiscard]] bool is_lost(std::uint32_t inode) const;
     /// Reads find the end of the file at `offset`. The oracle treats the rest as unreadable.
@@ -48,9 +49,9 @@ public:
     void dirtied(std::uint32_t inode, std::uint64_t offset, std::uint64_t length);
     /// Records a write to the media, which repairs the damage that it touches.
     void overwritten(std::uint32_t inode, std::uint64_t offset, std::uint64_t length);
-    /// Records that a power loss reverted these bytes to older ones. Cancels pending wrong reads
-    /// from the start of the file to the end of the range: the old bytes may equal the wrong ones,
-    /// and the lost bytes may have been the only proof that the log continues.
+    /// Records that a power loss reverted these bytes to older ones. Cancels the pending one-time
+    /// wrong reads from the start of the file to the end of the range. The old bytes may equal the
+    /// wrong bytes, and the lost bytes may have been the only proof that the log continues.
     void reverted(std::uint32_t inode, std::uint64_t offset, std::uint64_t length);
     /// Drops all damage of a deleted file.
     void forget(std::uint32_t inode);
@@ -87,7 +88,7 @@ private:
         bool once = false;     // one wrong read; the media are intact
         bool cached = false;   // the wrong read has happened, and is in the page cache
         bool moot = false;     // the real bytes were reverted, and may now equal `shown`
-        bool covered = false;  // hidden by a dirty page, until a sync or a power loss
+        bool covered = false;  // a dirty page hides the damage until a sync or a power loss
         bool lost = false;     // the whole file is missing
         bool cut = false;      // the file ends here
 
@@ -112,7 +113,7 @@ private:
     std::uint64_t persistent_bad_reads_ = 0;
 };
 
-/// Stands in for a plan element where the cause is the disk's profile and not a fault.
+/// Used in place of a fault's index when the disk's profile, and not a fault, is the cause.
 inline constexpr std::uint32_t no_element = UINT32_MAX;
 
 /// Syncs that reported success and left the media as it was. Until power fails no reader can tell.
@@ -146,11 +147,13 @@ public:
     }
     /// Counts a write that a sync reports as durable. Returns its number, from 1.
     std::uint64_t count_synced_write() { return ++synced_writes_; }
-    /// Records that the write with this number was at risk in a power loss that exposed lies.
+    /// Records that a power loss could have reverted the write with this number, because a sync had
+    /// falsely reported it as durable.
     void on_exposed_write(std::uint64_t synced_write);
     /// The number of writes that syncs have reported as durable, in files whose syncs may lie.
     [[nodiscard]] std::uint64_t synced_writes() const { return synced_writes_; }
-    /// The number of the newest synced write that was at risk in a power loss; 0 if there is none.
+    /// The number, from count_synced_write(), of the newest write that a power loss could have
+    /// reverted after a lying sync; 0 if there is none.
     [[nodiscard]] std::uint64_t lossy_up_to() const { return lossy_up_to_; }
     void mark_effective(std::uint32_t element) { effective_.push_back(element); }
     /// Returns the faults whose lies were exposed since the last call.

@@ -1,4 +1,4 @@
-// Which error strikes which operation.
+// DiskErrors: decides which injected error hits which disk operation.
 #include "sim/devices/disk_errors.h"
 
 #include <algorithm>
@@ -105,7 +105,7 @@ bool DiskErrors::strikes(Active& active, DiskWork work, std::uint32_t inode, boo
     bool const writeback = error.during == During::writeback;
     bool const of_file = work != DiskWork::sync_names;
     bool const counts = of_file && (covers || !writeback);
-    // Directory syncs do not count towards the nth sync.
+    // An error that waits for the nth sync counts only file syncs, not directory syncs.
     return counts ? reaches_nth_sync(active, inode) : !writeback && error.nth <= 1;
 }
 
@@ -188,7 +188,7 @@ std::uint64_t DiskErrors::sync_chances(const DiskError& error) const {
 std::uint64_t DiskErrors::chances(const DiskError& error) const {
     std::uint64_t sum = 0;
     for (std::size_t work = 0; work < disk_work_count; ++work) {
-        // An operation that failed could not have been cut short.
+        // Short reads and writes could not have hit the operations that failed, so subtract those.
         std::uint64_t const met = met_[work] - (is_short_io(error.kind) ? failed_[work] : 0);
         sum += could_strike(error, static_cast<DiskWork>(work)) ? met : 0;
     }

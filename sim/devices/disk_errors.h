@@ -40,7 +40,7 @@ struct DiskError {
     Strikes strikes = Strikes::once;
     During during = During::sync;     // sync_error
     std::uint32_t nth = 1;            // sync_error: fails the nth sync of a file from now on
-    ErrorAt error_at = ErrorAt::any;  // file_error
+    ErrorAt error_at = ErrorAt::any;  // for file_error: the operation that fails
 };
 
 /// The errors that strike one operation.
@@ -79,10 +79,11 @@ public:
     bool take_rolled_back() { return std::exchange(rolled_back_, false); }
     /// Marks faults as effective although no error was reported.
     void mark_effective(const std::vector<std::uint32_t>& elements);
-    /// How many operations the kind of error could have struck so far.
+    /// The number of disk operations so far that an error of this kind could have hit.
     [[nodiscard]] std::uint64_t chances(const DiskError& error) const;
-    /// Like chances(), for a sync error. For a writeback error it counts the syncs that had data to
-    /// write. For an nth-sync error it counts the files that reached n syncs while it was active.
+    /// The number of syncs that a sync error could have hit. For a writeback error, only syncs with
+    /// data to write count. For an nth-sync error, it is the number of files that reached n syncs
+    /// while the error was active.
     [[nodiscard]] std::uint64_t sync_chances(const DiskError& error) const;
     /// The number of I/O errors reported so far. refused() counts the ENOSPC errors.
     [[nodiscard]] std::uint64_t reported() const { return reported_; }

@@ -12,7 +12,7 @@ void FileBytes::write(std::uint64_t offset, ByteSpan data) {
     }
     std::uint64_t const end = offset + data.size();
     if (written.capacity() < end) {
-        // Growing by a factor of two would copy a log several times while it is written.
+        // Grow fourfold: doubling would copy a log file too often while it is written.
         constexpr std::uint64_t growth = 4;
         written.reserve(size < end ? std::max(end, 2 * written.size())
                                    : std::min(size, end * growth));
@@ -109,7 +109,7 @@ Bytes FileImage::content() const {
 }
 
 bool same_bytes(ByteSpan a, std::uint64_t a_size, ByteSpan b, std::uint64_t b_size) {
-    // Logs grow, so two versions of a file usually differ at the end.
+    // Compare the ends first: logs grow, so two versions of a file usually differ there.
     std::size_t const both = std::min(a.size(), b.size());
     return a_size == b_size && is_zero(a.subspan(both)) && is_zero(b.subspan(both)) &&
            is_equal(a.first(both), b.first(both));

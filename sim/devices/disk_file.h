@@ -45,7 +45,8 @@ struct FileImage {
 /// Whether two files have the same content. Each is given as its written bytes and its size; the
 /// rest is zeros.
 bool same_bytes(ByteSpan a, std::uint64_t a_size, ByteSpan b, std::uint64_t b_size);
-/// This overload loads no spilled bytes if one file is an unchanged copy of the other.
+/// This overload reads nothing back from the spill file if one file is an unchanged copy of the
+/// other.
 bool same_bytes(const SharedBytes& a, std::uint64_t a_size, const SharedBytes& b,
                 std::uint64_t b_size);
 bool operator==(const FileImage& a, const FileImage& b);
@@ -61,7 +62,8 @@ struct FileChange {
     Bytes data;
 };
 
-/// The machine reads the durable bytes with the unsynced changes on top, so a file is stored once.
+/// One simulated file. Reads return the durable bytes with the unsynced changes applied on top, so
+/// the content is stored only once.
 struct DiskFile {
     /// The size that the machine sees.
     std::uint64_t size = 0;
@@ -78,7 +80,7 @@ struct DiskFile {
     std::uint32_t handles = 0;         // the number of open handles
     bool in_use = false;
     bool spared = false;     // exempt from lying syncs, and from torn durable sectors
-    bool essential = false;  // may take space from the reserve
+    bool essential = false;  // the file may use the disk's reserve when the disk is full
     bool refused = false;    // its create failed: every operation on the handle fails
     bool unopened = false;   // too many files were open: every operation on the handle fails
 

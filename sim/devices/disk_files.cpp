@@ -85,7 +85,7 @@ void DiskFiles::keep_named() {
     }
     for (const auto& [name, inode] : names()) {
         const FileBytes& durable = contents_.at(inode).durable;
-        if (durable.written.is_spilled()) {  // loading them all would keep the whole disk in memory
+        if (durable.written.is_spilled()) {  // loading all spilled files would fill the memory
             watcher_.survived(node_, inode, name, durable.part(0, durable.written.size()),
                               durable.size);
         } else {
@@ -106,7 +106,7 @@ void DiskFiles::replace(const DiskImage& image) {
         file.durable = FileBytes{other.written, other.size};
         file.reserved = other.size;
         std::uint32_t const inode = contents_.add(other.name, std::move(file));
-        // keep_named() reports the file again, with its full size.
+        // Report only part of the trailing zeros here; keep_named() later reports the full size.
         std::uint64_t const length =
             std::min(other.size, other.written.size() + unwritten_bytes_max);
         watcher_.written(node_, inode, 0, contents_.at(inode).durable.part(0, length));
@@ -164,7 +164,7 @@ broker::UnwrittenEnd DiskFiles::zeros_at_end(std::string_view name) const {
     const DiskFile& file = contents_.at(*inode);
     bool const has_faults = faults_.errors.any() || faults_.damage.any();
     if (has_faults && file.size <= unwritten_bytes_max) {
-        return {};  // the reader must read the whole file to meet the faults
+        return {};  // report no zeros, so that the reader reads on and hits the faults
     }
     std::uint64_t const begin =
         broker::wal::sector_end(has_faults ? std::max(file.content_end() + unwritten_bytes_max,

@@ -67,8 +67,8 @@ public:
     [[nodiscard]] DiskImage image() const;
     /// Whether image() would equal `image`. Copies nothing.
     [[nodiscard]] bool matches_image(const DiskImage& image) const;
-    /// The name and content of each file as the machine reads it now, including damage and
-    /// excluding zeros_at_end().
+    /// The name and content of each file as a process would read it now, including damage, but
+    /// without the trailing zeros of zeros_at_end().
     [[nodiscard]] std::vector<std::pair<std::string, Bytes>> readable() const;
     /// The errors that later syncs will report.
     [[nodiscard]] const OwedErrors& owed_errors() const { return faults_.owed; }
@@ -85,7 +85,7 @@ public:
     [[nodiscard]] std::vector<SharedBytes> all_durable_bytes() const;
     /// The total size of all files that the machine sees.
     [[nodiscard]] std::uint64_t image_bytes() const;
-    /// Spills the files that are closed, and the page file.
+    /// Moves the content of closed files, and the page file, out of memory into `file`.
     void spill(SpillFile& file) const;
 
 private:
@@ -101,7 +101,8 @@ private:
     DiskFaults& faults_;
     FileContents contents_;
     Directory directory_;
-    std::vector<std::uint32_t> replaced_;  // inodes whose name a create took; they still use space
+    // Files replaced by a create of the same name; they still use space.
+    std::vector<std::uint32_t> replaced_;
     MemoryPages page_file_;
     std::uint64_t machine_start_ = 1;
 };

@@ -1,4 +1,4 @@
-// Slots of operations, and how many of them are writes and syncs.
+// DiskOperations: stores the operations in flight, and counts the writes and syncs among them.
 #include "sim/devices/disk_operations.h"
 
 #include "broker_core/base/check.h"

@@ -43,7 +43,7 @@ struct DiskOperation {
     Kind kind = Kind::write;
     std::uint32_t inode = 0;
     std::uint64_t offset = 0;  // truncate, allocate: the new file size
-    std::uint64_t covers = 0;  // sync, sync_dir: changes up to this sequence
+    std::uint64_t covers = 0;  // sync, sync_dir: the last change that it makes durable
     std::uint64_t length = 0;  // read: bytes wanted
     Bytes data;
     std::string from;  // create, remove, read: the name
@@ -65,8 +65,8 @@ public:
     [[nodiscard]] const std::vector<DiskOperation>& slots() const { return slots_; }
     /// Marks the operation in `slot` as completed. The reference is valid until the next submit().
     DiskOperation& complete(std::uint32_t slot);
-    /// Cancels the last `count` submissions, because the process died before it made them. Requires
-    /// that none of them has completed.
+    /// Cancels the last `count` submissions, to simulate a process that died before it made them.
+    /// Requires that none of them has completed.
     void retract(std::uint64_t count);
     /// Removes and returns all operations in flight, ascending by id. For crashes.
     std::vector<DiskOperation> take_all();

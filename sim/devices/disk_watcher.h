@@ -26,9 +26,9 @@ public:
     /// A sync made an earlier write durable.
     virtual void durable(std::uint32_t node, std::uint32_t inode, std::uint64_t offset,
                          broker::ByteSpan data) = 0;
-    /// A failed sync undid its writes. `content` is the whole file as the machine reads it now.
+    /// A failed sync undid the writes that it covered. `content` is the whole file as it reads now.
     virtual void reverted(std::uint32_t node, std::uint32_t inode, broker::ByteSpan content) = 0;
-    /// A name now refers to this file, for the machine or durably.
+    /// A name now refers to this file, either visibly or durably.
     virtual void linked(std::uint32_t node, std::uint32_t inode, std::string_view name,
                         bool durably) = 0;
     virtual void unlinked(std::uint32_t node, std::string_view name, bool durably) = 0;

@@ -107,7 +107,8 @@ void OperationRunner::write_back(std::uint32_t inode) {
     if (elements.empty()) {
         return;
     }
-    // On a file system that rolls back, the rollback happens in the sync that reports the error.
+    // A file system that rolls back failed writes does so later, in the sync that reports the
+    // error. On the others, the pages fail now.
     if (spec_.traits.sync_failure != SyncFailure::rolls_back) {
         fail_pages(inode, files_.contents().last_sequence(), BadPages::old, no_element);
     }
@@ -117,14 +118,15 @@ void OperationRunner::write_back(std::uint32_t inode) {
 void OperationRunner::fail(DiskOperation& op, DiskOutcome outcome) {
     bool const changes_metadata =
         !op.is_write() && op.kind != Kind::sync && op.kind != Kind::sync_dir;
-    // POSIX promises unchanged names only for errors other than EIO.
+    // POSIX promises an unchanged directory only for errors other than EIO. So after EIO the
+    // operation may have taken effect.
     if (changes_metadata && outcome == DiskOutcome::io_error && random_.below(2) == 0) {
         perform(op);
     } else if (op.is_write()) {
         std::uint64_t const choice = random_.below(3);
         write_part(op, draw_part(op, choice));
     } else if (op.kind == Kind::create) {
-        files_.remove(op.inode);  // writes into it may have completed before
+        files_.remove(op.inode);  // also drops writes that completed before the create
         files_.contents().at(op.inode).refused = true;
     } else if (op.kind == Kind::sync) {
         if (spec_.traits.sync_failure == SyncFailure::rolls_back) {
@@ -143,7 +145,7 @@ void OperationRunner::fail_pages(std::uint32_t inode, std::uint64_t covers, BadP
     for (const FileChange& change : covered) {
         pages += units_in(disk_page, change.offset, change.data.size());
     }
-    // One page fails, or all that follow a drawn one.
+    // The failure hits either one random page, or all pages from a random one on.
     bool const single = random_.below(2) == 0;
     std::uint64_t const first_bad = pages == 0 ? 0 : random_.below(pages);
     std::uint64_t number = 0;
@@ -162,8 +164,9 @@ void OperationRunner::fail_pages(std::uint32_t inode, std::uint64_t covers, BadP
                 faults_.lies.tell(
                     DiskLies::Lie{element, inode, offset, file.durable.part(offset, length)});
             }
-            // A sync that reported success must not lose the term or vote, so the page is written
-            // here. Only a recorded lie can revert it later.
+            // A lying sync still writes the page here, because the term and vote must never be
+            // lost. For log files, a lie is recorded, by which a power loss can revert the page
+            // later.
             bool const kept = !bad || bad_pages == BadPages::reported_good;
             if (kept) {
                 file.durable.write(offset, ByteSpan{change.data}.subspan(at, length));
@@ -171,8 +174,8 @@ void OperationRunner::fail_pages(std::uint32_t inode, std::uint64_t covers, BadP
             whole = whole && kept;
             at += length;
         }
-        // The watcher is not told of a write that survived in part, because a frame with a gap
-        // counts as lost.
+        // The oracle's watcher hears only of writes that survived whole, because a log frame with a
+        // gap counts as lost.
         if (whole) {
             files_.contents().report_durable(inode, change);
         }

@@ -138,7 +138,7 @@ void FileContents::report_cut_write(std::uint32_t inode, std::uint64_t write_end
 
 void FileContents::report_held(std::uint32_t inode, std::uint64_t offset, std::uint64_t size) {
     const DiskFile& file = files_[inode];
-    // Bytes past the end of the file are missing, not zeros.
+    // Report nothing past the end of the file: those bytes are missing, not zeros.
     std::uint64_t const end = std::min(offset + size, file.size);
     if (file.in_use && offset < end) {
         watcher_.written(node_, inode, offset, file.read(offset, end - offset));

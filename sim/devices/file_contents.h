@@ -79,7 +79,8 @@ public:
     Bytes buffer_with(ByteSpan content);
 
 private:
-    /// Records that a sync reports this write as durable, and the lie if syncs are lying.
+    /// Counts a write that a sync reports as durable. If syncs are lying, also records the old
+    /// bytes, which a power loss may bring back.
     void on_synced_write(std::uint32_t inode, const FileChange& change);
     void set_allocated(DiskFile& file, std::uint64_t bytes) {
         allocated_bytes_ = allocated_bytes_ - file.allocated + bytes;

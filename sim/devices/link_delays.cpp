@@ -1,4 +1,4 @@
-// Keeps the sums as delays begin and end.
+// LinkDelays: updates the total delay per message filter as delay faults begin and end.
 #include "sim/devices/link_delays.h"
 
 #include "broker_core/base/check.h"

@@ -38,8 +38,8 @@ public:
     /// The number of messages that this fault has delayed; nullopt if it is not active.
     [[nodiscard]] std::optional<std::uint64_t> chances(std::uint32_t element) const;
 
-    /// Returns the total delay of a message. Calls `on_first` with each fault for which it is the
-    /// first delayed message.
+    /// Returns the total delay of a message. Calls `on_first` for each delay fault that had not
+    /// delayed any message before.
     template <class OnFirst>
     Duration strike(std::uint32_t ends, std::uint32_t word, OnFirst on_first) {
         Duration added;
@@ -70,7 +70,8 @@ private:
     struct Delay {
         MessageFilter filter;
         Duration by;
-        std::uint64_t struck_before = 0;  // Sum::struck when this delay began
+        // The message count of the delay's Sum when the delay began.
+        std::uint64_t struck_before = 0;
     };
 
     std::vector<Sum> sums_;

@@ -1,4 +1,4 @@
-// Which cuts and message faults strike a message.
+// Links: decides which cuts and message faults hit a message.
 #include "sim/devices/links.h"
 
 #include "broker_core/base/check.h"

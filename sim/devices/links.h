@@ -35,7 +35,7 @@ struct MessageFault {
     std::uint32_t queue_max = 0;         // bandwidth: the queue length per link, in messages
     std::uint64_t stream = 0;            // key of its random stream; independent of its plan index
 
-    /// bandwidth: the queue of one link.
+    /// For a bandwidth fault: the queue of one link.
     struct Lane {
         std::uint32_t from = 0;
         std::uint32_t to = 0;
@@ -107,7 +107,7 @@ public:
     [[nodiscard]] bool stops(std::uint32_t from, std::uint32_t to, std::uint32_t word) const {
         return cut(from, to) && stops_word(from, to, word);
     }
-    /// Marks the cuts that stop such a message as effective.
+    /// Marks as effective every cut that stops a message of type `word` on the link from -> to.
     void mark_cut(std::uint32_t from, std::uint32_t to, std::uint32_t word);
 
     void begin(const MessageFault& fault);

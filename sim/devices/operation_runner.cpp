@@ -29,7 +29,7 @@ broker::Result<Bytes> OperationRunner::read(std::string_view name, std::uint64_t
     }
     const DiskFile& file = files_.contents().at(*inode);
     if (offset > 0 && offset >= file.size) {
-        return Bytes{};  // at the end of the file no fault applies
+        return Bytes{};  // a read at the end of the file is exempt from faults
     }
     DiskStrike const strike = faults_.errors.strike(DiskWork::read, *inode, false);
     if (strike.outcome != DiskOutcome::ok) {

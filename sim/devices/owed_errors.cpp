@@ -1,4 +1,4 @@
-// Errors that wait for a sync which reports them.
+// OwedErrors: write errors that the disk defers until a later sync reports them.
 #include "sim/devices/owed_errors.h"
 
 #include <algorithm>

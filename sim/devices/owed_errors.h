@@ -11,7 +11,7 @@
 
 namespace brokersim {
 
-/// Elements are the faults of a plan, by index.
+/// Disk errors that a later sync must report. An element is the index of a fault in the plan.
 class OwedErrors {
 public:
     using Elements = std::vector<std::uint32_t>;

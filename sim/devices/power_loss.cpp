@@ -1,4 +1,4 @@
-// The draws of a power loss, sector by sector.
+// PowerLoss: decides at random, sector by sector, which unsynced data survives.
 #include "sim/devices/power_loss.h"
 
 #include <algorithm>
@@ -50,8 +50,8 @@ PowerLoss::Draws PowerLoss::draw(SurvivalShape shape, std::uint64_t units) {
     draws.torn_at = 1 + random_.below(spec_.sector - 1);
     bool const draws_size = random_.below(2) == 0;
     draws.keeps_size = draws_size || torn_shape || shape == SurvivalShape::keep_all;
-    // After the tear come the old bytes (half of the cases), garbage, or old bytes up to the end of
-    // the page (a shorn write).
+    // The rest of a torn sector holds the old bytes (half of the cases) or garbage, or else the old
+    // bytes stay up to the end of the page (a shorn write).
     std::uint64_t const behind = tears ? tear_random_.below(4) : 0;
     draws.leaves_garbage = !torn_shape && behind == 2;
     draws.shears = !torn_shape && behind == 3;
@@ -196,8 +196,8 @@ void PowerLoss::expose_lies(DiskFiles& files, DiskFaults& faults, CrashReport& r
     std::uint64_t const way = lie_random_.below(3);
     std::uint64_t const cut = way == 0 ? 0 : lie_random_.below(units);
     std::uint64_t const single = lie_random_.below(units);
-    // If the disk profile lies too, the draws could miss all lies of a fault. So the last sector of
-    // each fault is always lost.
+    // If the disk's profile also causes lying syncs, a random choice could miss all sectors that a
+    // fault lied about. So the last such sector of each fault is always lost.
     std::uint32_t exposed = no_element;
     std::uint64_t unit = units;
     for (auto at = told.rbegin(); at != told.rend(); ++at) {

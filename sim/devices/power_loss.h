@@ -24,7 +24,7 @@ enum class SurvivalShape : std::uint8_t {
     all_but_one,
     only_one,
     random_subset,
-    // Never drawn, for callers that try every shape:
+    // The shapes below are never chosen at random; they serve callers that try every shape.
     first_torn,  // only half of the first sector survives
     last_torn,   // everything survives but half of the last sector
 };
@@ -73,11 +73,12 @@ private:
         bool leaves_garbage = false;   // random bytes follow the tear
         bool shears = false;           // the rest of the torn page keeps its old bytes
         bool keeps_size = false;       // files that had grown keep their new size
-        std::uint64_t old_blocks = 0;  // random value that picks the content of unwritten blocks
+        std::uint64_t old_blocks = 0;  // random value that selects the content of unwritten blocks
 
-        /// Whether the shape fixes where a sector is torn.
+        /// Whether the survival shape itself fixes where a sector is torn.
         [[nodiscard]] bool has_torn_shape() const { return shape >= SurvivalShape::first_torn; }
-        /// Whether units are counted in the order of their completion, not file by file.
+        /// Whether the survival shape orders the unsynced sectors and size changes by completion
+        /// time, and not file by file.
         [[nodiscard]] bool is_by_time() const {
             return shape == SurvivalShape::prefix || shape == SurvivalShape::suffix_only;
         }
@@ -85,7 +86,7 @@ private:
     /// One unsynced write that a power loss hits, with its context.
     struct Struck {
         const FileChange& change;
-        std::uint64_t unit;  // the index of its first unit
+        std::uint64_t unit;  // the index of the write's first sector among all unsynced changes
         bool whole_write;    // whether it survives, if Draws::whole_writes is set
         /// The file's durable bytes before the power loss; empty with atomic sectors.
         ByteSpan synced;
@@ -100,13 +101,13 @@ private:
                                CrashReport& report);
     void limit_size(FileBytes& durable, std::uint64_t old_size, std::uint64_t first_lost,
                     const Draws& draws) const;
-    /// Maps the sequence number of each unsynced change to its first unit, numbering the units of
-    /// all files in the order of completion.
+    /// Numbers the unsynced sectors and size changes of all files in the order of completion.
+    /// Returns the first such number of each change, by the change's sequence number.
     [[nodiscard]] std::map<std::uint64_t, std::uint64_t> units_by_sequence(
         const FileContents& contents) const;
     [[nodiscard]] std::uint64_t units_of(const FileChange& change) const;
 
-    // Bytes that no write contained (unwritten_bytes.cpp).
+    // Returns random bytes that no write contained. Defined in unwritten_bytes.cpp.
     Bytes garbage(std::uint64_t length);
     /// Fills a torn sector with garbage, as when a drive loses power in the middle of it. If the
     /// sector holds durable bytes, this happens only if `struck.lies` allows their loss.

@@ -1,4 +1,4 @@
-// Copy on write, except for appends.
+// SharedBytes: a write copies a shared buffer first, unless it only appends.
 #include "sim/devices/shared_bytes.h"
 
 #include "broker_core/base/check.h"
@@ -62,7 +62,8 @@ bool SharedBytes::disturbs_copies(std::size_t offset, ByteSpan data) const {
     if (size_ < buffer_->size()) {
         return true;  // another copy has appended, or this one was truncated
     }
-    // A log writes its last sector again when it adds a frame to it.
+    // Rewriting the same bytes disturbs no copy. A log does that to its last sector when it adds a
+    // frame.
     ByteSpan const old = span().subspan(std::min(offset, size_));
     std::size_t const both = std::min(old.size(), data.size());
     return !is_equal(old.first(both), data.first(both));

@@ -20,7 +20,8 @@ namespace brokersim {
 class SharedBytes {
 public:
     [[nodiscard]] std::size_t size() const { return buffer_ ? size_ : 0; }
-    /// Valid until this object changes, whatever its copies do, and until the next spill().
+    /// The bytes. The span stays valid until this object changes or spill() is called; changes to
+    /// copies do not affect it.
     [[nodiscard]] broker::ByteSpan span() const {
         return buffer_ ? broker::ByteSpan{buffer_->items().data(), size_} : broker::ByteSpan{};
     }
@@ -38,7 +39,7 @@ public:
     /// Drops the bytes past `size`, if there are any.
     void truncate(std::size_t size) { size_ = std::min(size_, size); }
 
-    /// Also spills the bytes of the copies that share them.
+    /// Moves the bytes out of memory into `file`, also for the copies that share them.
     void spill(SpillFile& file) const {
         if (buffer_) {
             buffer_->spill(file);

@@ -1,4 +1,4 @@
-// Drawn latencies, and what faults add to them.
+// TravelTimes: draws message latencies, and adds the delays that faults cause.
 #include "sim/devices/travel_times.h"
 
 #include <algorithm>
@@ -29,7 +29,7 @@ Duration TravelTimes::delayed(std::int64_t latency, std::uint32_t ends, std::uin
 
 Time TravelTimes::client_arrival(std::uint32_t from, std::uint32_t to, std::uint32_t word) {
     std::int64_t const latency = to_clients_.draw(streams_[links_.number(from, to)]);
-    std::uint32_t const broker = std::min(from, to);  // clients have the larger numbers
+    std::uint32_t const broker = std::min(from, to);  // clients are numbered after brokers
     return arrival(latency, broker_bit(broker), word);
 }
 

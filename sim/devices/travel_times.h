@@ -26,7 +26,7 @@ public:
     std::int64_t draw(std::uint32_t from, std::uint32_t to) {
         return between_brokers_.draw(streams_[links_.number(from, to)]);
     }
-    /// Draws such a latency from the given stream instead of the link's.
+    /// Draws a latency between two brokers from `random`, instead of from the link's own stream.
     [[nodiscard]] std::int64_t draw(broker::Random& random) const {
         return between_brokers_.draw(random);
     }

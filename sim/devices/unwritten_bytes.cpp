@@ -1,5 +1,5 @@
-// PowerLoss: bytes that no write contained, in a sector that a power loss tore and where a file
-// grew without its data.
+// PowerLoss: produces bytes that no write contained. They appear in a torn sector, and where a
+// file's new size survived without its data.
 #include "broker_core/base/hash.h"
 #include "sim/devices/power_loss.h"
 
@@ -40,7 +40,7 @@ void PowerLoss::spoil_sector(DiskFile& file, const Struck& struck, std::uint64_t
         return change.offset <= begin && begin < change.offset + change.data.size();
     };
     // Whether the sector holds durable bytes that the write does not replace. Zeros before the
-    // write may be the end of a payload.
+    // write's offset count too, because they may be the end of a payload.
     bool durable = begin < std::min<std::uint64_t>(offset, synced.size()) &&
                    std::ranges::none_of(file.unsynced, writes_begin);
     for (std::uint64_t at = begin; at < end && at < synced.size(); ++at) {
@@ -56,7 +56,7 @@ void PowerLoss::spoil_sector(DiskFile& file, const Struck& struck, std::uint64_t
 
 void PowerLoss::show_old_blocks(const FileContents& contents, DiskFile& file,
                                 std::uint64_t old_blocks, CrashReport& report) const {
-    std::uint64_t const way = old_blocks % 4;  // zeros in two of four
+    std::uint64_t const way = old_blocks % 4;  // 0, 1: stale blocks appear; 2, 3: zeros
     std::uint64_t end = 0;
     for (const FileChange& change : file.unsynced) {
         // A preallocation may add a GiB; only its first MiB shows old blocks.
@@ -67,7 +67,8 @@ void PowerLoss::show_old_blocks(const FileContents& contents, DiskFile& file,
     if (way > 1 || end <= file.durable.size || spec_.traits.data_before_size) {
         return;
     }
-    // A block may have been another file's, at another offset.
+    // A reused block may have belonged to another file, at another offset, so it may show that
+    // file's bytes.
     ByteSpan other;
     for (const DiskFile& from : contents.all()) {
         bool const longer = from.durable.written.size() > other.size() && &from != &file;

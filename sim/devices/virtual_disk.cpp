@@ -79,14 +79,15 @@ std::vector<std::string> VirtualDisk::list_with_prefix(std::string_view prefix) 
 broker::UnwrittenEnd VirtualDisk::unwritten_end(std::string_view name) {
     broker::UnwrittenEnd const zeros = files_.zeros_at_end(name);
     if (zeros.size_bytes > 0) {
-        // This call replaces the read that would find the end of the file.
+        // Count this call as a read: it replaces the read that would find the end of the file.
         operations_.count_read_at_once();
     }
     return zeros;
 }
 
 broker::Result<Bytes> VirtualDisk::read(std::string_view name, std::uint64_t offset) {
-    // Like PosixDisk, stop before the unwritten end. A read that continues there takes no time.
+    // Like PosixDisk, stop before the file's trailing unwritten zeros. A second read that starts at
+    // those zeros takes no time.
     std::uint64_t const end = files_.zeros_at_end(name).begin;
     if (offset != end) {
         operations_.count_read_at_once();
@@ -110,7 +111,8 @@ void VirtualDisk::drop_cached(std::string_view name) {
 
 FileHandle VirtualDisk::create(OpId op, std::string_view name) {
     DiskFile file;
-    // The budget for silent loss of term and vote is zero: a second vote is never legal.
+    // Files outside the log, such as the hard state, are exempt from silent data loss: a broker
+    // that forgot its vote could vote twice, which is never legal.
     file.spared = !is_of_log(name);
     std::uint32_t const inode = files_.contents().add(name, std::move(file));
     files_.contents().open(inode, open_files_max(spec_, files_));
@@ -226,7 +228,8 @@ CrashReport VirtualDisk::crash_process() {
             files_.contents().report_cut_write(op.inode, op.offset + op.data.size());
         }
     }
-    // No process will complete these short writes, but the file may already hold the missing bytes.
+    // The dead process cannot finish its short writes. The file may already hold the missing bytes,
+    // so report its content in those ranges to the watcher.
     DiskAnswers const answers = std::exchange(faults_.answers, {});
     for (const DiskAnswers::ShortWrite& one : answers.short_writes) {
         files_.contents().report_held(one.inode, one.end, one.missing);
@@ -246,9 +249,9 @@ CrashReport VirtualDisk::crash_power(std::optional<SurvivalShape> shape, LieFate
     report.shape = shape.value_or(static_cast<SurvivalShape>(drawn));
     power_loss_.keep_changes(files_.contents(), report.shape, lies, report);
     report.names_lost += files_.lose_names(names, spec_.traits.sync_commits_names, random_);
-    // A power loss drops the pages of failed writebacks, reported or not. If the failed sync
-    // poisoned them, that loss is the fault's effect. Otherwise the recorded lies decide what is
-    // lost.
+    // A power loss drops the pages of failed writebacks, reported or not. On a disk whose failed
+    // syncs poison pages, that loss makes the fault effective. On other disks, the record of lying
+    // syncs decides what is lost.
     OwedErrors::Elements const owed = faults_.owed.take_all();
     if (spec_.traits.sync_failure == SyncFailure::poisons) {
         faults_.errors.mark_effective(owed);

@@ -66,7 +66,7 @@ public:
     /// Simulates a process crash. A random part of the operations in flight takes effect.
     CrashReport crash_process();
     /// Simulates a power loss. `shape` is random if it is not given. With LieFate::lost, a random
-    /// part of the bytes that syncs lied about is lost, at least one sector.
+    /// part of the bytes that syncs falsely reported as durable is lost, at least one sector.
     CrashReport crash_power(std::optional<SurvivalShape> shape = std::nullopt,
                             LieFate lies = LieFate::come_true, NamesFate names = NamesFate::drawn);
     /// Lifts the capacity limit, and stops the lying syncs that the disk's profile causes.

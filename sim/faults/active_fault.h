@@ -18,13 +18,14 @@
 
 namespace brokersim {
 
-/// The context of one call to a fault: its plan element, its targets, and its access to the run.
+/// The context of one call to a fault: its entry in the fault plan, its targets, and its access to
+/// the run.
 struct FaultScene : FaultReach {
-    Element& element;  // values drawn when it fires are stored in it, for reports
+    Element& element;  // the fault's entry in the plan; also stores drawn values, for reports
     std::uint32_t index;
-    std::vector<std::uint32_t>& hosts;  // the hosts its target resolved to, 0-based
+    std::vector<std::uint32_t>& hosts;  // the 0-based hosts that the fault targets
     TargetFinder targets;
-    broker::Random& random;  // this fault's own stream, which `targets` also uses
+    broker::Random& random;  // the fault's own random stream, shared with `targets`
     Downtimes& downtimes;
     std::uint64_t seed;            // of the run
     std::uint64_t name;            // hash of the element's id; keys its further random streams
@@ -40,7 +41,7 @@ struct FaultScene : FaultReach {
     [[nodiscard]] broker::Random stream(std::string_view purpose) const {
         return broker::Random{seed, purpose, name};
     }
-    /// When the element is to end; Time::never() if only healing ends it.
+    /// When the fault is to end; Time::never() if only healing ends it.
     [[nodiscard]] Time until() const {
         return element.lasts ? now() + *element.lasts : Time::never();
     }
@@ -48,7 +49,8 @@ struct FaultScene : FaultReach {
     bool restart(std::uint32_t host) const {
         return !downtimes.keep_down(host) && processes.start(host);
     }
-    /// Records that the fault ends without its planned power loss, because the limits forbid that.
+    /// Records that the fault ends without its planned power loss, because the scenario's limits on
+    /// down brokers forbid it.
     void refuse_power_loss() {
         refusal = "max_down or keep_quorum did not let its power fail";
         refused_in_part = true;
@@ -123,8 +125,9 @@ public:
         (void)scene;
         return 0;
     }
-    /// Whether `chances` opportunities are enough to expect an effect. They are counted
-    /// independently of the fault, so that a broken fault that does nothing is noticed.
+    /// Whether `chances` opportunities to act are enough to expect an effect from the fault. The
+    /// simulator counts them independently of the fault, to notice a broken fault that does
+    /// nothing.
     [[nodiscard]] virtual bool had_chance(const Element& element, std::uint64_t chances) const {
         (void)element;
         (void)chances;
@@ -132,7 +135,7 @@ public:
     }
 };
 
-/// The fault of a kind, before it begins. Not for `heal`, which the engine does itself.
+/// Creates a fault of this kind, not yet begun. Not for `heal`, which FaultEngine does itself.
 std::unique_ptr<ActiveFault> make_fault(FaultKind kind);
 
 // One factory per family of faults.

@@ -1,5 +1,5 @@
-// Administrative requests: leadership transfers, membership changes and record deletion. Each is
-// built from the leader's state at the time when its element fires.
+// Administrative requests: leadership transfers, membership changes and record deletion. Each
+// request is built from the leader's state at the time when its fault fires.
 #include "sim/faults/active_fault.h"
 
 #include <algorithm>
@@ -139,7 +139,7 @@ std::optional<broker::ChangeMembers> change_of_one(FaultScene& scene, std::uint3
         leave(change.voters, host);
     } else {
         leave(change.learners, host);
-        leave(change.voters, host);  // its identity from an earlier disk
+        leave(change.voters, host);  // drop the broker's membership from an earlier disk
         join(kind == FaultKind::add_learner ? change.learners : change.voters,
              scene.cluster.member(host));
     }
@@ -188,8 +188,8 @@ std::optional<broker::ChangeMembers> drawn_voters(FaultScene& scene, std::uint32
 std::optional<broker::AdminRequested> compose(FaultScene& scene, std::uint32_t partition) {
     std::optional<View> const view = scene.cluster.partition_view(partition);
     FaultKind const kind = scene.element.kind;
-    // A leader that has committed nothing in its own term must refuse. Unless the element targets
-    // that case, wait until it has.
+    // A leader must refuse the request until it has committed an entry in its own term. So wait for
+    // that commit, unless the fault is meant to ask too early.
     if (!view || (!view->high_watermark && !scene.element.asks_early)) {
         return std::nullopt;
     }
@@ -223,7 +223,7 @@ std::optional<broker::AdminRequested> compose(FaultScene& scene, std::uint32_t p
     if (!change) {
         return std::nullopt;
     }
-    // As a Kafka client would request it.
+    // Request the change as a partition reassignment, as a Kafka client would.
     if (kind == FaultKind::replace_voter || scene.element.reassigns) {
         request.what = broker::ReassignPartition{broker::raft::ids_of(change->voters)};
     } else {
@@ -232,8 +232,8 @@ std::optional<broker::AdminRequested> compose(FaultScene& scene, std::uint32_t p
     return request;
 }
 
-/// Whether the broker that the element is to add has already joined by itself, as a broker with a
-/// new disk does.
+/// Whether the broker that the fault is to add has already joined by itself, as a broker with a new
+/// disk does.
 bool has_joined(const FaultScene& scene, std::uint32_t partition) {
     const Element& element = scene.element;
     bool const joins =
@@ -276,7 +276,7 @@ public:
             return false;
         }
         if (element.kind == FaultKind::transfer_leader) {
-            transfers_ = partition;  // takes effect when the successor leads
+            transfers_ = partition;  // the fault becomes effective once the successor leads
             transfers_before_ = scene.cluster.activity(scene.hosts.front()).transfers;
         } else {
             scene.effective = true;
@@ -299,7 +299,8 @@ public:
     void on_leader(FaultScene& scene, std::uint32_t host, std::uint32_t partition) override {
         if (transfers_ == partition) {
             transfers_.reset();
-            // The target of an abandoned transfer may win an ordinary election.
+            // The transfer worked only if its target leads and has received a TimeoutNow: the
+            // target of an abandoned transfer may also win an ordinary election.
             scene.effective = !scene.hosts.empty() && scene.hosts.front() == host &&
                               scene.cluster.activity(host).transfers > transfers_before_;
         }
@@ -316,7 +317,7 @@ public:
 private:
     std::optional<Time> asked_since_;         // the time of the first attempt
     std::optional<std::uint32_t> transfers_;  // the partition whose transfer is pending
-    // TimeoutNow messages that the successor had received before.
+    // The number of TimeoutNow messages that the transfer's target had received before the request.
     std::uint64_t transfers_before_ = 0;
 };
 

@@ -20,8 +20,8 @@ public:
     [[nodiscard]] virtual std::uint32_t count() const = 0;
     [[nodiscard]] virtual std::uint32_t producers_count() const = 0;
     /// Breaks the client's connections that have requests in flight, and returns their number.
-    /// point: when a reset strikes; empty makes them half-open, so that data vanishes and neither
-    /// side is notified. random: for the choices that `point` leaves open.
+    /// point: when the reset happens; if empty, the connections become half-open, so that data
+    /// vanishes and neither side is notified. random: for the choices that `point` leaves open.
     virtual std::uint32_t break_connections(std::uint32_t client, std::optional<ResetPoint> point,
                                             broker::Random& random) = 0;
 };

@@ -14,8 +14,8 @@ constexpr std::uint32_t bit_of(ArmOn work) {
     return 1U << static_cast<unsigned>(work);
 }
 
-/// Counts what reached a host so far, with or without faults. A fault had no chance to take effect
-/// if nothing arrived that it could have acted on.
+/// Counts the events that have reached a host so far, with or without faults. They show whether a
+/// fault had anything to act on.
 struct Activity {
     std::uint64_t events = 0;              // datagrams and disk completions, paused or not
     std::uint64_t steps = 0;               // steps of the node
@@ -67,8 +67,8 @@ public:
     /// The voters at the creation of the partition.
     [[nodiscard]] virtual const std::vector<broker::BrokerId>& replicas_of(
         std::uint32_t partition) const = 0;
-    /// The current voters, ascending: by the leader's configuration, or else by the newest known
-    /// one. Includes the outgoing voters of a joint configuration, except in a live run.
+    /// The current voters, ascending, from the leader's configuration or else the newest known one.
+    /// Includes the outgoing voters of a joint configuration, except on real brokers.
     [[nodiscard]] virtual std::vector<std::uint32_t> voters_of(std::uint32_t partition) const = 0;
     /// The hosts, ascending, that have this role in the partition: candidate, learner, lagging,
     /// tiebreaker or former_leader.

@@ -10,8 +10,8 @@ constexpr Duration wait_for_stop{10'000'000};  // poll interval while a node is 
 // Poll interval while the limits forbid a power loss.
 constexpr Duration wait_for_limits{50'000'000};
 
-/// Reserves the downtime of a scripted fault. Random faults may shorten each other's downtimes,
-/// which adds variety.
+/// Keeps the hosts of a scripted fault down until it ends, so that no other fault starts them
+/// early. Random faults may shorten each other's downtimes, which adds variety.
 void begin_downtime(const FaultScene& scene) {
     if (scene.element.lasts && !is_by_chance(scene.element)) {
         scene.downtimes.begin(scene.index, scene.hosts);
@@ -30,8 +30,8 @@ public:
         }
         return crash(scene, kind == CrashKind::serve_then_power ? CrashKind::process : kind);
     }
-    /// The second stage of serve_then_power: power fails after the restarted nodes have read their
-    /// page caches and acted on that data.
+    /// The second stage of a serve_then_power crash: power fails after the restarted brokers have
+    /// read unsynced data from their page caches and acted on it.
     void on_stage(FaultScene& scene) override {
         awaits_limits_ = !scene.allowed && !is_by_chance(scene.element);
         if (awaits_limits_) {
@@ -55,7 +55,7 @@ public:
             scene.processes.spare(host, scene.index);  // cancels a pending crash_in_step()
             scene.downtimes.spare(scene.index, host);
         }
-        // Later steps of these hosts no longer count as chances.
+        // Freeze the count of steps in which the fault could have crashed these hosts.
         steps_passed_ = chances(scene);
         lives_.clear();
         if (!scene.running) {
@@ -111,7 +111,8 @@ private:
         return acted;
     }
 
-    /// A host that is to crash inside a step, with its incarnation and step count at that request.
+    /// A host that is to crash inside a step, with its incarnation and step count when the crash
+    /// was requested.
     struct Life {
         std::uint32_t host;
         std::uint32_t incarnation;
@@ -120,7 +121,7 @@ private:
     std::vector<Life> lives_;
     std::uint64_t steps_passed_ = 0;  // steps with effects that the hosts took before end()
     bool served_ = false;
-    bool awaits_limits_ = false;  // the power loss is overdue
+    bool awaits_limits_ = false;  // the power loss waits until the fault limits allow it
 };
 
 class Shutdown final : public ActiveFault {

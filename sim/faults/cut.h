@@ -18,21 +18,21 @@ std::uint32_t largest_group(const ClusterView& cluster, const VirtualNetwork& ne
 
 class Cut {
 public:
-    /// Resolves the groups or the shape of the element; false if no member fits. The brokers of the
-    /// first group become the hosts of the scene.
+    /// Chooses the links to cut, from the groups or the shape that the fault names; false if no
+    /// broker or client fits. The brokers of the first group become scene.hosts.
     bool plan(FaultScene& scene);
-    /// Adds the pairs between two groups, in the direction that the element gives.
+    /// Adds the links between two groups to the cut, in the direction that the fault specifies.
     void between(const FaultScene& scene, const std::vector<std::uint32_t>& a,
                  const std::vector<std::uint32_t>& b);
-    /// Applies the cut. Returns false if it blocks nothing, or if the limits require a majority
-    /// that it would split.
+    /// Applies the cut. Returns false if it blocks no link, or if the fault limits require a
+    /// connected majority and the cut would leave none.
     bool make(FaultScene& scene);
     void heal(FaultScene& scene);
     [[nodiscard]] bool made() const { return made_; }
     /// The nodes, numbered from 1, that this cut separates from a majority of the brokers.
     [[nodiscard]] std::vector<std::uint32_t> cut_off(std::uint32_t brokers) const;
-    /// Messages sent across the cut so far while it was applied. The network counts them before it
-    /// checks for cuts.
+    /// The number of messages sent across the cut while it was applied. The network counts messages
+    /// before it checks for cuts.
     [[nodiscard]] std::uint64_t chances(const FaultScene& scene) const;
 
 private:
@@ -40,8 +40,9 @@ private:
 
     Pairs pairs_;
     bool made_ = false;
-    std::uint64_t wanted_before_ = 0;  // wanted() when the cut was last applied
-    std::uint64_t met_ = 0;            // messages that met the cut in earlier periods
+    // The send attempts on the cut's links when it was last applied.
+    std::uint64_t wanted_before_ = 0;
+    std::uint64_t met_ = 0;  // messages that met the cut in earlier periods
 };
 
 }  // namespace brokersim

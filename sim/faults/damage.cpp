@@ -78,8 +78,8 @@ class BitRot final : public DamageWithRestart {
         }
         damage.show(scene.index, spot.inode, spot.offset, std::move(shown));
         if (scene.element.damage_at == DamageAt::hard_state) {
-            // Damage both slots. One bad slot looks like a torn update, and the broker would simply
-            // use the other.
+            // Damage both slots of the hard-state file. One bad slot looks like a torn update, and
+            // the broker would simply use the intact slot.
             spot.offset += broker::wal::hard_state_slot_stride;
             Bytes other = with_flipped_bits(scene, bytes_at(scene, host, spot));
             if (!other.empty()) {
@@ -89,8 +89,8 @@ class BitRot final : public DamageWithRestart {
         return true;
     }
 
-    /// Damages one of the four slot copies, or all four. Damage to both copies of just one slot
-    /// would look like a torn update.
+    /// Damages one of the four slot copies in a mirrored hard-state file, or all four. Damage to
+    /// both copies of just one slot would look like a torn update.
     static bool strike_mirrored(FaultScene& scene, std::uint32_t host, Spot spot) {
         DiskDamage& damage = scene.disks.disk(host).faults().damage;
         if (!allowed(scene, host, DamageClass::detectable)) {
@@ -138,8 +138,8 @@ class SectorError final : public DamageWithRestart {
     }
 };
 
-/// The header of one frame was written over the header of another, and its own place keeps zeros.
-/// Both are frames whose loss recovery can detect.
+/// A misdirected write: the header of one log frame lands on the header of another, and zeros stay
+/// in its intended place. Recovery can detect the loss of either frame.
 class MisdirectedWrite final : public DamageWithRestart {
     bool strike(FaultScene& scene, std::uint32_t host) override {
         std::vector<Spot> const spots = spots_of(scene, host, DamageAt::header);
@@ -202,8 +202,9 @@ private:
     FaultKind kind_;
 };
 
-/// Syncs lie for a while. When power fails, then or later, a drawn part of what they covered is
-/// missing, if the budget allows that at that moment; otherwise all of it becomes durable.
+/// For a while, syncs report success without writing. When power fails, then or later, a random
+/// part of the falsely synced data is lost, if the damage budget allows that; otherwise all of it
+/// becomes durable.
 class LostSync final : public ActiveFault {
 public:
     bool begin(FaultScene& scene) override {
@@ -251,10 +252,11 @@ public:
             scene.end_in(Duration{});
         }
     }
-    /// The number of hosts at which a power loss could have exposed a lie of this fault.
+    /// The number of hosts at which a power loss could have lost data that this fault falsely
+    /// reported as synced.
     [[nodiscard]] std::uint64_t chances(const FaultScene& scene) const override {
         if (down_) {
-            return met_;  // syncs are honest again
+            return met_;  // the count is final, because syncs have stopped lying
         }
         std::uint64_t sum = 0;
         for (std::size_t i = 0; i < synced_before_.size(); ++i) {
@@ -299,9 +301,9 @@ private:
     bool down_ = false;
 };
 
-/// Takes an image of the whole disk when the fault begins, and restores it when the fault ends.
-/// Term and vote must not have changed, and every entry that is lost must be on a quorum of other
-/// brokers.
+/// Takes an image of the whole disk when the fault begins, and restores the image when the fault
+/// ends. The broker's term and vote must not have changed, and a quorum of other brokers must hold
+/// every entry that is lost.
 class StaleImage final : public BudgetedDamage {
 public:
     bool begin(FaultScene& scene) override {
@@ -332,16 +334,17 @@ public:
 
 private:
     static constexpr std::uint32_t retakes = 20;
-    // Attempts to find something to lose within the budget.
+    // How often the fault checks whether restoring the image would lose data within the damage
+    // budget.
     static constexpr std::uint32_t waits = 200;
 
-    /// Puts the image back if the budget allows it. Returns whether the element is over; if not, it
-    /// tries again later.
+    /// Restores the disk image if the damage budget allows it. Returns whether the fault is over;
+    /// if not, the fault tries again later.
     bool proceed(FaultScene& scene) {
         std::uint32_t const host = scene.hosts.front();
         if (states_of(scene) != states_) {
-            // No broker may forget a term or a vote. They have changed, so take a new image and try
-            // again later.
+            // The term or vote has changed since the image was taken, and no broker may forget
+            // either. So take a new image and try again later.
             take(scene);
             scene.stage_in(scene.element.lasts.value_or(Duration{50'000'000}));
             return ++retaken_ == retakes;
@@ -356,7 +359,8 @@ private:
             }
             return scene.allowed && ++waited_ == waits;
         }
-        // A vote in flight may have reached the media with the power loss.
+        // Check the term and vote again after the power loss: a vote in flight may have become
+        // durable.
         scene.processes.crash(host, CrashKind::power);
         if (states_of(scene) == states_) {
             struck(scene, host, *answer);

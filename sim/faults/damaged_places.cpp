@@ -20,7 +20,7 @@ namespace {
 /// The part of a frame that `where` names; of length 0 if the frame has no such part.
 Spot spot_in(const FaultScene& scene, std::uint32_t host, const FrameSpan& frame, DamageAt where) {
     namespace wal = broker::wal;
-    constexpr std::uint64_t length_at = 8;  // frame.h
+    constexpr std::uint64_t length_at = 8;  // offset of the length field; see frame.h
     Spot const length{frame.inode, frame.offset + length_at, sizeof(std::uint32_t)};
     if (where == DamageAt::header) {
         return {frame.inode, frame.offset, wal::frame_header_bytes};

@@ -29,9 +29,9 @@ ByteSpan bytes_at(const FaultScene& scene, std::uint32_t host, const Spot& spot)
 /// All spots of one kind on the host's disk, over all partitions.
 std::vector<Spot> spots_of(const FaultScene& scene, std::uint32_t host, DamageAt where);
 
-/// Base of the faults that need the damage budget. A refused fault retries for a while, because the
-/// number of copies changes with every append. A random fault also waits for something to damage,
-/// and draws another broker each time if its target is `one`.
+/// Base of the faults that must stay within the damage budget. A refused fault retries for a while,
+/// because the number of replicas that hold an entry changes with every append. A random fault also
+/// waits for something to damage, and draws another broker each time if its target is `one`.
 class BudgetedDamage : public ActiveFault {
 public:
     [[nodiscard]] std::optional<Duration> look_again(const FaultScene& scene) override {
@@ -56,8 +56,8 @@ protected:
         }
         return answer.allowed;
     }
-    /// Asks the budget about silent damage that begins with a power loss, without recording it;
-    /// empty if the damage is forbidden. The caller must pass the answer to struck() once the
+    /// Asks the damage budget about silent damage that begins with a power loss, without recording
+    /// it; empty if the damage is forbidden. The caller must pass the answer to struck() once the
     /// damage is done.
     static std::optional<BudgetAnswer> before_power_loss(FaultScene& scene, std::uint32_t host) {
         BudgetAnswer answer = scene.disks.peek_budget(host, DamageClass::silent);
@@ -72,7 +72,7 @@ protected:
             scene.disks.pass_budget(host, DamageClass::silent, scene.element.id, answer.why);
         }
     }
-    /// Narrows the hosts of the element to those that it struck. Returns whether there are any.
+    /// Narrows scene.hosts to the hosts that the fault has damaged. Returns whether there are any.
     static bool keep_damaged_hosts(FaultScene& scene, const std::vector<std::uint32_t>& hosts) {
         if (!hosts.empty()) {
             scene.refused_in_part = !scene.refusal.empty();
@@ -94,7 +94,8 @@ public:
         }
         has_restarted_ = true;
     }
-    /// Restarts the hosts if that is still pending: the engine runs no stage after the end.
+    /// Restarts the damaged hosts if they are still down, because FaultEngine calls no on_stage()
+    /// after end().
     bool end(FaultScene& scene) override {
         if (scene.running && !has_restarted_) {
             StagedDamage::on_stage(scene);
@@ -167,8 +168,9 @@ public:
             StagedDamage::on_stage(scene);
         }
     }
-    /// Asks the budget again, because the broker may have acknowledged more entries since the
-    /// damage, and will read it at its next start. Undoes damage that is no longer allowed.
+    /// Asks the damage budget again, because the broker may have acknowledged more entries since
+    /// its disk was damaged, and will read the damage at its next start. Undoes damage that is no
+    /// longer allowed.
     void on_host_down(const FaultScene& scene, std::uint32_t host) override {
         if (std::erase(serving_, host) == 0) {
             return;
@@ -216,8 +218,8 @@ public:
     }
 
 private:
-    /// Whether the budget would now undo the damage, because the broker has just acknowledged an
-    /// entry that too few others hold. The restart then waits, for a limited time.
+    /// Whether the damage now exceeds the budget, because the broker has just acknowledged an entry
+    /// that too few others hold. The restart then waits, for a limited time.
     bool must_delay_restart(const FaultScene& scene, std::uint32_t host) {
         constexpr std::uint32_t waits_max = 40;
         bool const serves = std::find(serving_.begin(), serving_.end(), host) != serving_.end();
@@ -235,13 +237,13 @@ private:
     virtual bool strike(FaultScene& scene, std::uint32_t host) = 0;
 };
 
-// Both in empty_disk.cpp.
+// The next two factories are defined in empty_disk.cpp.
 std::unique_ptr<ActiveFault> make_wipe();
 std::unique_ptr<ActiveFault> make_replace();
-// Both in lost_file.cpp.
+// The next two factories are defined in lost_file.cpp.
 std::unique_ptr<ActiveFault> make_lost_file();
 std::unique_ptr<ActiveFault> make_cut_file();
-// Both in old_bytes.cpp.
+// The next two factories are defined in old_bytes.cpp.
 std::unique_ptr<ActiveFault> make_lost_write();
 std::unique_ptr<ActiveFault> make_stale_read();
 

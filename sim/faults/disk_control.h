@@ -23,9 +23,9 @@ public:
     [[nodiscard]] virtual VirtualDisk& disk(std::uint32_t host) = 0;
     [[nodiscard]] virtual const DiskTruth& truth() const = 0;
     [[nodiscard]] virtual broker::Durability durability() const = 0;
-    /// Whether the budget allows damage to this disk now, for every partition that it holds. A
-    /// caller that gets permission damages the disk in the same instant: where the scenario allows
-    /// more than the budget, the answer records the excess as done. by: the fault, for reports.
+    /// Whether the damage budget allows damage to this disk now, for every partition on it. A
+    /// caller that gets permission must do the damage at once: if the scenario allows exceeding the
+    /// budget, this call already records the excess. by: the fault, for reports.
     [[nodiscard]] virtual BudgetAnswer ask_budget(std::uint32_t host, DamageClass damage,
                                                   std::string_view by) = 0;
     /// Like ask_budget(), but records nothing and grants no permission.

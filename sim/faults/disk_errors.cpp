@@ -56,8 +56,8 @@ public:
             }
         }
         if (owed && scene.running) {
-            // The cause is removed, but a broker that receives the error with a later sync stops
-            // only then.
+            // The fault injects no more errors, but a later sync may still report one and stop the
+            // broker. So the fault ends later.
             constexpr Duration patience{50'000'000};
             scene.end_in(patience);
             return false;
@@ -92,7 +92,7 @@ private:
     }
 
     FaultKind kind_;
-    bool latent_ = false;  // pages failed, and no sync has reported it yet
+    bool latent_ = false;  // a writeback failed, and no sync has reported it yet
 };
 
 }  // namespace

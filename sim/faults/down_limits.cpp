@@ -1,4 +1,4 @@
-// Counts the brokers that would be down, and those that would still reach each other.
+// Checks the fault limits: how many brokers would be down, and how many would stay connected.
 #include "sim/faults/down_limits.h"
 
 #include "faults/kinds.h"
@@ -21,7 +21,7 @@ std::string exceeded_limit(const FaultLimits& limits, const FaultReach& reach,
     if (downs == Downs::all) {
         doomed.insert(doomed.end(), hosts.begin(), hosts.end());
     }
-    // A rolling fault takes one more host down.
+    // A rolling restart needs room within the limits for one more host to be down.
     std::uint32_t const next = downs == Downs::one_by_one ? 1 : 0;
     std::uint32_t const quorum = reach.cluster.brokers() / 2 + 1;
     if (limits.keep_quorum &&

@@ -32,7 +32,7 @@ public:
         return std::ranges::find(downtimes_, host, &Downtime::host) != downtimes_.end();
     }
 
-    /// Records that the fault may stop these hosts at any time, until spare().
+    /// Records that the fault may stop these hosts at any time, until spare() is called.
     void doom(std::uint32_t element, std::span<const std::uint32_t> hosts) {
         for (std::uint32_t const host : hosts) {
             doomed_.emplace_back(element, host);

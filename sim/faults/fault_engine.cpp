@@ -1,5 +1,5 @@
-// Triggers, limits and accounting of plan elements. The other files of this folder implement the
-// kinds of fault.
+// FaultEngine: triggers the faults of a plan, applies the limits, and records the effects. The
+// other files of this folder implement the kinds of fault.
 #include "sim/faults/fault_engine.h"
 
 #include "faults/kinds.h"
@@ -52,7 +52,8 @@ FaultEngine::FaultEngine(std::vector<Element> plan, const FaultLimits& limits, s
     states_.reserve(plan.size());
     for (Element& element : plan) {
         if (element.age > Duration{}) {
-            // A stale_image with an `age` begins that much earlier, if its trigger is a fixed time.
+            // A stale_image fault with an `age` must take its disk image that long before its
+            // trigger time. So it begins earlier, if the trigger is a fixed time.
             bool const timed = element.trigger.kind == Trigger::Kind::at;
             element.lasts = timed ? std::min(element.age, element.trigger.at) : element.age;
             element.trigger.at = timed ? element.trigger.at - *element.lasts : element.trigger.at;
@@ -128,7 +129,8 @@ void FaultEngine::on_fire(std::uint32_t element) {
         settle(scene);
         return;
     }
-    // A drawn element would have no effect on an idle machine, so it waits for a write.
+    // Some kinds of fault have no effect on an idle machine. A random fault of such a kind waits
+    // for a write.
     bool const needs_work = rules_of(state.element.kind).waits == Waits::always;
     if (state.element.trigger.kind == Trigger::Kind::arm ||
         (needs_work && is_by_chance(state.element))) {
@@ -164,7 +166,8 @@ bool FaultEngine::try_armed(std::uint32_t element, std::uint32_t host) {
         io_count(armed, reach_.cluster, host) < state.io_before[host] + armed.nth) {
         return false;
     }
-    // Roles are resolved again on each attempt. The target `one` accepts any broker with such work.
+    // Resolve the fault's target again on each attempt, because roles change. The target `one`
+    // accepts any broker that has the awaited work in flight.
     const Target& target = state.element.target;
     std::vector<std::uint32_t> hosts = target.kind == TargetKind::one
                                            ? std::vector{host}
@@ -309,12 +312,13 @@ void FaultEngine::fire(std::uint32_t element) {
         }
     }
     if (trace_.observer() != nullptr &&
-        !looks_again) {  // before the fault acts and changes the brokers' roles
+        !looks_again) {  // report now, before the fault changes the brokers' roles
         trace_.observer()->on_fault(element, state, true);
     }
     FaultScene scene = scene_of(element);
     state.refusal.clear();
-    // Active before it acts, because events that it causes at once may refer to it.
+    // Mark the fault as active before it acts, because events that it causes at once may refer to
+    // it.
     state.active = true;
     active_.add(element);
     bool const acted = state.fault->begin(scene);
@@ -370,8 +374,8 @@ void FaultEngine::end_at_once(std::uint32_t element) {
 }
 
 void FaultEngine::on_leader(std::uint32_t host, std::uint32_t partition) {
-    // Only the latest transfer counts: a leader accepts a new one only after abandoning the
-    // previous.
+    // Only the latest leadership transfer gets credit for the new leader: a leader accepts a
+    // transfer only after abandoning the previous one.
     std::optional<std::uint32_t> latest;
     leader_watchers_.for_each([&](std::uint32_t i) {
         if (states_[i].fate == ElementFate::effective) {
@@ -437,8 +441,8 @@ void FaultEngine::on_host_down(std::uint32_t down) {
 bool FaultEngine::heal(const std::string& id) {
     bool ended = false;
     active_.for_each([&](std::uint32_t i) {
-        // A general heal skips a stale_image with an `age`, because ending it is what does the
-        // damage.
+        // A heal without an id skips a stale_image fault with an `age`, because that fault does its
+        // damage when it ends.
         if (id.empty() ? states_[i].element.age == Duration{} : states_[i].element.id == id) {
             states_[i].fault->skip_later_stages();
             finish(i);

@@ -26,7 +26,7 @@
 
 namespace brokersim {
 
-/// One element of the plan, with its progress in this run.
+/// One element (a fault) of the plan, with its progress in this run.
 struct ElementState {
     ElementState(Element what, std::uint64_t seed)
         : element{std::move(what)},
@@ -35,26 +35,27 @@ struct ElementState {
 
     Element element;
     std::uint64_t name;
-    broker::Random random;  // its own stream, so that removing one element changes no other
+    broker::Random random;  // one stream per fault, so that removing a fault changes no other
     ElementFate fate = ElementFate::scheduled;
     Time fired_at;
     Time effective_at;                 // when it first took effect
     std::vector<std::uint32_t> hosts;  // the hosts that its target resolved to, 0-based
-    /// By host: the disk operations so far when the element was armed.
+    /// By host: the count of disk operations when the fault began to wait for its trigger
+    /// operation.
     std::vector<std::uint64_t> io_before;
     std::unique_ptr<ActiveFault> fault;  // null until the element fires
     bool active = false;                 // the fault is in force
     bool done = false;
     bool told_over = false;  // the observer was told of the end, which may take several attempts
-    bool had_chance = true;  // false: a missing effect proves nothing
-    std::uint64_t seen = 0;  // occurrences of its `when` event so far
-    std::optional<std::uint32_t> source;  // the host of the occurrence that triggered it
+    bool had_chance = true;  // false: the fault had too few opportunities to take effect
+    std::uint64_t seen = 0;  // how often the event of its `when` trigger has occurred
+    std::optional<std::uint32_t> source;  // the host of the event that triggered the fault
     std::uint64_t chances_before = 0;
     std::optional<Time> unresolved_since;  // since when no host has matched its target
     std::optional<Time> looks_since;       // since when it has found nothing to act on
     std::string refusal;                   // the limit that forbade it, if it was refused
     bool refused_in_part = false;          // only some hosts, partitions or stages were refused
-    std::string spared;  // why the budget kept a power loss from exposing its lying syncs
+    std::string spared;  // why the damage budget forbade losing falsely synced data
 };
 
 /// The name of a fault in signatures and reports: "crash.power", "partition".
@@ -62,19 +63,19 @@ std::string fault_text(const Element& element);
 
 class FaultEngine {
 public:
-    /// Passes fault_started or fault_ended to all that may wait for it, on_event() included.
+    /// Passes a fault_started or fault_ended event to every listener, including on_event().
     using Announce =
         std::function<void(std::string_view event, std::uint32_t host, std::string_view fault)>;
 
     FaultEngine(std::vector<Element> plan, const FaultLimits& limits, std::uint64_t seed,
                 const FaultReach& reach, Trace& trace, Announce announce);
 
-    /// Schedules the plan, at the start of the run phase.
+    /// Schedules the faults of the plan, at the start of the run phase.
     void begin(Time now);
-    /// Excludes this much time from the windows of triggers. For live runs.
+    /// Shifts the time windows in which triggers accept events by `by`. For runs on real brokers.
     void postpone(Duration by) { began_ = began_ + by; }
-    /// Ends the active faults, and cancels all others. behind: by host, whether it is left
-    /// unhealed; empty if all heal. The end of a fault that struck only unhealed hosts is not
+    /// Ends the active faults, and cancels the pending ones. behind: for each host, whether it
+    /// stays unhealed; empty if all heal. The end of a fault that hit only unhealed hosts is not
     /// reported.
     void end(const std::vector<bool>& behind = {});
     /// Cancels the pending random faults among the first `count` elements.
@@ -87,12 +88,12 @@ public:
     /// partition; a trigger without a partition matches only events without one.
     void on_event(std::string_view event, std::uint32_t host, std::uint64_t times,
                   std::string_view of = {}, std::optional<std::uint32_t> partition = {});
-    /// Call after every event of a host. Fires armed elements whose awaited work is in flight, and
-    /// notifies the faults that watch steps.
+    /// Call after every event of a host. Fires the faults that wait for work which the host now has
+    /// in flight, and notifies the faults that watch steps.
     void look(std::uint32_t host);
     [[nodiscard]] bool looks() const { return !watchers_.empty(); }
-    /// Notifies the faults on a host that went down, and ends those that end with it, such as
-    /// pauses.
+    /// Notifies the faults on a host that went down, and ends those that cannot outlive its
+    /// process, such as pauses.
     void on_host_down(std::uint32_t down);
     /// Notifies the faults that wait for a new leader, such as leadership transfers.
     void on_leader(std::uint32_t host, std::uint32_t partition);
@@ -101,21 +102,21 @@ public:
 
     [[nodiscard]] const std::vector<ElementState>& elements() const { return states_; }
     [[nodiscard]] bool active() const { return running_; }
-    /// Whether no element will fire any more, and none is in force.
+    /// Whether no fault will fire any more, and none is active.
     [[nodiscard]] bool is_done() const;
-    /// The 0-based hosts that a target means now; `random` decides what it leaves open. Empty if no
-    /// host fits.
+    /// The 0-based hosts that a fault target such as "leader" means now; `random` makes any choice
+    /// among them. Empty if no host fits.
     std::vector<std::uint32_t> resolve(const Target& target, broker::Random& random) {
         return finder(random).hosts(target);
     }
-    /// The host of an event if it matches the trigger's target; else empty. An event about the
-    /// fault `of` counts as happening on all hosts of that fault.
+    /// Returns the host on which an event happened, if that host matches the trigger's target. An
+    /// event about the fault `of` counts as happening on all hosts of that fault.
     std::optional<std::uint32_t> source_of(const Trigger& trigger, std::uint32_t host,
                                            std::string_view of, broker::Random& random);
 
 private:
-    /// Triggers an armed element if the host is its target and has made enough disk operations.
-    /// Returns whether it did.
+    /// Fires a fault that waits for disk work, if the host is its target and has made enough disk
+    /// operations. Returns whether the fault fired.
     bool try_armed(std::uint32_t element, std::uint32_t host);
     void trigger(std::uint32_t element);
     void fire(std::uint32_t element);
@@ -145,7 +146,7 @@ private:
     StepWatchers watchers_;
     IndexSet active_;
     IndexSet leader_watchers_;              // elements that a new leader may still make effective
-    std::vector<std::uint32_t> listeners_;  // ascending: elements that a named event triggers
+    std::vector<std::uint32_t> listeners_;  // the faults that a named event triggers, ascending
 };
 
 }  // namespace brokersim

@@ -9,7 +9,8 @@ namespace brokersim {
 namespace {
 
 constexpr Duration poll_interval{50'000'000};
-constexpr Duration between_reassignments{500'000'000};  // a restart forgets a reassignment
+// The fault repeats its reassignment request at this interval, because a restart forgets it.
+constexpr Duration between_reassignments{500'000'000};
 
 class ForcedLeader final : public ActiveFault {
 public:
@@ -38,7 +39,7 @@ public:
     void on_stage(FaultScene& scene) override {
         std::optional<PartitionView> const view = scene.cluster.partition_view(partition_);
         if (!view) {
-            force(scene, partition_);  // a broker forgets the order if it restarts before it leads
+            force(scene, partition_);  // repeat the order, which a restarted broker forgets
         } else if (view->high_watermark && is_complete(scene, view->members)) {
             scene.end_in(Duration{});
             return;
@@ -55,8 +56,8 @@ public:
     [[nodiscard]] bool had_chance(const Element&, std::uint64_t) const override { return false; }
 
 private:
-    /// Returns whether a broker has accepted the order. The choice must have held for a while, so
-    /// that the last votes have arrived.
+    /// Orders a broker to force itself to lead, and returns whether it accepted. The same broker
+    /// must have been the best choice for a while, so that the last votes have arrived.
     bool force(FaultScene& scene, std::uint32_t partition) {
         std::optional<ForcedOrder> const order = scene.topics.replica_to_force(partition);
         if (!order || order != choice_ || partition != partition_) {

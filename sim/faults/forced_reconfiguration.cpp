@@ -18,7 +18,8 @@ namespace {
 
 using Hosts = std::vector<std::uint32_t>;
 
-constexpr Duration until_leaderless{50'000'000};  // retry while a quorum or a leader is left
+// The retry interval while the partition still has a quorum or a leader.
+constexpr Duration until_leaderless{50'000'000};
 
 class ForcedReconfiguration final : public ActiveFault {
 public:
@@ -76,10 +77,11 @@ private:
                 if (members->is_voter(member)) {
                     left.voters.push_back(member);
                 } else {
-                    gone.push_back(host);  // a learner may hold more than the remaining voters
+                    // A learner may hold more entries than the remaining voters.
+                    gone.push_back(host);
                 }
             } else if (same_disk && scene.cluster.is_up(host)) {
-                return;  // still starting: it may hold entries that the others need
+                return;  // the broker is still starting, and may hold entries that the others need
             } else if (same_disk) {
                 gone.push_back(host);
             }
@@ -112,7 +114,7 @@ private:
             }
         }
         if (refused.size() == left.voters.size()) {
-            return;  // they all still follow a leader
+            return;  // all remaining voters still follow a leader
         }
         waiting_.insert(waiting_.end(), refused.begin(), refused.end());
         if (!refused.empty()) {
@@ -153,7 +155,7 @@ private:
         broker::ForceMembers left;
     };
     std::vector<Waiting> waiting_;
-    std::vector<std::uint32_t> forced_;  // partitions
+    std::vector<std::uint32_t> forced_;  // the partitions whose voters were forced
     std::uint32_t tried_ = 0;
 };
 

@@ -21,8 +21,8 @@ std::vector<RecordedSegment> recorded_on(const FaultScene& scene, std::uint32_t 
     return all;
 }
 
-/// Draws a segment. Sealed segments far outnumber the newest ones, so a third of the draws choose
-/// among the newest only.
+/// Picks a random log segment. Sealed segments far outnumber each log's newest segment, so a third
+/// of the picks choose among the newest segments only.
 RecordedSegment draw_segment(FaultScene& scene, std::vector<RecordedSegment> segments) {
     if (std::ranges::any_of(segments, &RecordedSegment::is_newest) && scene.random.below(3) == 0) {
         std::erase_if(segments, [](const RecordedSegment& one) { return !one.is_newest; });
@@ -51,7 +51,7 @@ class CutFile final : public DamageWithRestart {
         }
         RecordedSegment const segment = draw_segment(scene, segments);
         const FrameSpan& frame = segment.frames[scene.random.below(segment.frames.size())];
-        // Half of the cuts fall between two frames, and leave no torn frame.
+        // Half of the time, the file is truncated between two frames, which leaves no torn frame.
         std::uint64_t const kept =
             scene.random.below(2) == 0 ? 0 : scene.random.below(frame.end - frame.offset);
         scene.disks.disk(host).faults().damage.cut(scene.index, segment.inode, frame.offset + kept);

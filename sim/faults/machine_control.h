@@ -14,7 +14,7 @@ class HostClock;
 struct Slowness {
     Strengths disk;    // factor on the duration of disk operations
     Strengths cpu;     // nanoseconds that each step takes
-    Strengths timers;  // mean delay of deadlines in nanoseconds
+    Strengths timers;  // timer delays: the mean delay in nanoseconds
 };
 
 class MachineControl {

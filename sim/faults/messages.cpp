@@ -37,9 +37,9 @@ public:
     [[nodiscard]] std::uint64_t chances(const FaultScene& scene) const override {
         return scene.network.links().chances(scene.index);
     }
-    /// A probabilistic fault needs a minimum of expected hits before a missing effect proves
-    /// anything. Duplicates and reordering need more: one copy may be lost, and few late messages
-    /// are overtaken.
+    /// A probabilistic fault is expected to have an effect only after enough matching messages.
+    /// Duplication and reordering need more messages: a copy may be lost, and few late messages are
+    /// overtaken.
     [[nodiscard]] bool had_chance(const Element& element, std::uint64_t chances) const override {
         constexpr std::uint64_t certain = 1'000'000'000;
         std::uint64_t const hits = kind_ == FaultKind::drop        ? 10

@@ -20,8 +20,8 @@ namespace {
 
 constexpr std::uint64_t frames_max = 4;  // frames that one lost write may span
 
-/// Merges up to `count` consecutive spots from `first` on into one, stopping at the end of the
-/// file.
+/// Merges up to `count` consecutive byte ranges, from index `first` on, into one range. Stops at
+/// the end of the file.
 Spot run_of(std::span<const Spot> spots, std::size_t first, std::uint64_t count) {
     Spot run = spots[first];
     for (std::size_t i = first + 1; i < spots.size() && i < first + count; ++i) {
@@ -33,19 +33,20 @@ Spot run_of(std::span<const Spot> spots, std::size_t first, std::uint64_t count)
     return run;
 }
 
-/// Widens a spot to whole sectors.
+/// Widens a byte range of a file to whole sectors.
 Spot sectors_of(const Spot& spot) {
     std::uint64_t const begin = spot.offset / broker::wal::sector_bytes * broker::wal::sector_bytes;
     return {spot.inode, begin, broker::wal::sector_end(spot.offset + spot.length) - begin};
 }
 
-/// The leading spots that lie in the same file as the first. Requires !spots.empty().
+/// The leading byte ranges that lie in the same file as the first. Requires !spots.empty().
 std::span<const Spot> first_file_of(std::span<const Spot> spots) {
     auto const is_other = [&](const Spot& spot) { return spot.inode != spots.front().inode; };
     return {spots.begin(), std::ranges::find_if(spots, is_other)};
 }
 
-/// Whole frames whose presence later frames prove, ascending within each file.
+/// The log frames whose loss recovery can detect, because later frames prove that they were
+/// durable. Ascending within each file.
 std::vector<Spot> proven_spots(const FaultScene& scene, std::uint32_t host,
                                const WantedBehind& wanted = {}) {
     std::vector<Spot> spots;
@@ -122,8 +123,8 @@ private:
         }
         return tails;
     }
-    /// An image of the disk in which the tail is zeroed from its frame number `kept` on. Empty if
-    /// the power loss has removed or sealed that segment.
+    /// An image of the disk in which the frames of the log's tail are zeroed from index `kept` on.
+    /// Empty if the power loss has removed or sealed the tail's segment.
     static std::optional<DiskImage> without(const FaultScene& scene, std::uint32_t host,
                                             const Tail& tail, std::uint64_t kept) {
         std::vector<std::uint32_t> const chain =
@@ -165,7 +166,7 @@ public:
         return fault_->look_again(scene);
     }
     [[nodiscard]] std::uint64_t chances(const FaultScene& scene) const override {
-        return fault_ ? fault_->chances(scene) : 0;  // not begun yet: no chance so far
+        return fault_ ? fault_->chances(scene) : 0;  // the fault has not begun yet
     }
     [[nodiscard]] bool had_chance(const Element& element, std::uint64_t chances) const override {
         return !fault_ || fault_->had_chance(element, chances);
@@ -199,7 +200,8 @@ public:
         return !scene.hosts.empty();
     }
     void on_stage(FaultScene& scene) override {
-        // A log that grows slowly takes a while to write frames after the changed sectors.
+        // Try many times: a slow log takes a while to write the later frames by which recovery can
+        // detect the stale sectors.
         std::uint32_t const tries = is_by_chance(scene.element) ? 320 : 40;
         if (struck_) {
             DamageWithRestart::on_stage(scene);
@@ -240,8 +242,8 @@ private:
         bytes.resize(spot.length);
         return bytes;
     }
-    /// The proven frames that may have changed since the fault began. The result is cached, because
-    /// the disk is usually unchanged between two attempts.
+    /// The frames that may have changed since the fault began, and whose loss recovery can detect.
+    /// The result is cached, because the disk is usually unchanged between two attempts.
     std::span<const Spot> changed_frames(const FaultScene& scene, std::uint32_t host) {
         DiskVersion const version{
             host, scene.cluster.incarnation(host), scene.cluster.is_running(host),
@@ -250,7 +252,8 @@ private:
             return changed_;
         }
         const DiskFiles& files = scene.disks.disk(host).files();
-        // Logs mostly grow: then only frames from the former last sector on have changed.
+        // If a file has only grown, as logs mostly do, only the frames from its former last sector
+        // on have changed.
         changed_ = proven_spots(scene, host, [&](std::uint32_t inode) {
             SharedBytes const then = file_before(scene, host, inode);
             bool const has_grown = files.durable_bytes(inode).starts_with(then);
@@ -258,8 +261,8 @@ private:
         });
         return changed_;
     }
-    /// The runs of sectors that have changed since the fault began and are followed by a proven
-    /// frame, so that recovery can detect their old content.
+    /// The runs of sectors that have changed since the fault began and are followed by a frame
+    /// known to be durable, so that recovery can detect their old content.
     [[nodiscard]] std::vector<Spot> stale_spots(FaultScene& scene, std::uint32_t host) {
         std::vector<Spot> spots;
         const DiskFiles& files = scene.disks.disk(host).files();

@@ -55,8 +55,8 @@ std::vector<Group> draw_listed_groups(FaultScene& scene) {
     return groups;
 }
 
-/// Like draw_listed_groups(), but draws again if a group is empty, as when `one` picks the only
-/// member of another group.
+/// Like draw_listed_groups(), but draws again if a group is empty, as when the target `one` picks
+/// the only member of another group.
 std::vector<Group> listed_groups(FaultScene& scene) {
     constexpr int draws_max = 64;
     std::vector<Group> first = draw_listed_groups(scene);
@@ -71,7 +71,7 @@ std::vector<Group> listed_groups(FaultScene& scene) {
     return groups;
 }
 
-/// The leader of a partition that is drawn among those with a leader.
+/// The leader of a random partition, among the partitions that have a leader.
 Group drawn_leader(const FaultScene& scene) {
     Group leaders;
     for (std::uint32_t partition = 0; partition < scene.cluster.partitions(); ++partition) {
@@ -85,7 +85,7 @@ Group drawn_leader(const FaultScene& scene) {
     return {leaders[scene.random.below(leaders.size())]};
 }
 
-/// Draws one side of a two-sided partition; empty if no broker fits.
+/// Draws one side of a two-sided network partition; empty if no broker fits.
 Group side_of(FaultScene& scene) {
     std::uint32_t const brokers = scene.cluster.brokers();
     switch (scene.element.shape) {
@@ -152,7 +152,7 @@ std::vector<Group> groups_of(FaultScene& scene) {
     return groups;
 }
 
-/// Common base of the kinds in this file: they take effect where a cut stops a message.
+/// Base of the network partition faults. They take effect when a cut link stops a message.
 class OnLinks : public ActiveFault {
 public:
     bool end(FaultScene& scene) override {
@@ -163,8 +163,8 @@ public:
         return cut_.chances(scene);
     }
     [[nodiscard]] bool had_chance(const Element& element, std::uint64_t chances) const override {
-        // Messages are not counted by type, so a missing effect of a cut with `only` proves
-        // nothing.
+        // The network does not count messages by type, so no effect is expected of a cut that stops
+        // `only` some types.
         return chances > 0 && element.only == 0;
     }
     /// Retries for two election timeouts, because a targeted role may be vacant only briefly.

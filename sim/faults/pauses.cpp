@@ -8,7 +8,8 @@
 namespace brokersim {
 namespace {
 
-/// Common base of the kinds in this file: they take effect where an event arrives at the host.
+/// Base of the faults that pause or slow a host. They take effect when an event arrives at the
+/// host.
 class OnHosts : public ActiveFault {
 public:
     [[nodiscard]] std::uint64_t chances(const FaultScene& scene) const override {
@@ -29,7 +30,8 @@ private:
     }
 };
 
-/// Pauses the process that runs when it begins. The next process of the host runs normally.
+/// Pauses the broker process that is running when the fault begins. The host's next process runs
+/// normally.
 class Pause : public OnHosts {
 public:
     bool begin(FaultScene& scene) override {
@@ -100,7 +102,8 @@ public:
         Pause::on_host_down(scene, host);
     }
     bool end(FaultScene& scene) override {
-        // The clock runs again before the first deferred event is handled.
+        // Resume the clocks first, so that they run when the brokers handle the events that the
+        // pause deferred.
         for (std::uint32_t const host : scene.hosts) {
             resume_clock(scene, host);
         }
@@ -140,8 +143,8 @@ private:
     }
 };
 
-/// A timer that is set during the fault keeps its delay until the broker sets an earlier one, or
-/// its clock changes.
+/// Makes timers fire late. A timer that is set during the fault keeps its delay until the broker
+/// sets an earlier timer, or the host's clock changes.
 class LateTimer final : public ActiveFault {
 public:
     bool begin(FaultScene& scene) override {
@@ -174,7 +177,8 @@ public:
     }
 
 private:
-    std::vector<std::uint64_t> timers_before_;  // by host of the scene
+    // For each of scene.hosts: timers fired before the fault.
+    std::vector<std::uint64_t> timers_before_;
 };
 
 class MemoryLimit final : public ActiveFault {

@@ -20,15 +20,15 @@ public:
     virtual bool stop(std::uint32_t host) = 0;
     virtual bool crash(std::uint32_t host, CrashKind kind,
                        CrashShape shape = CrashShape::drawn) = 0;
-    /// Crashes the host inside its next step that has any effect: some of its last effects never
-    /// happen. The element is credited when that happens.
+    /// Crashes the host inside its next step that sends a message or uses the disk: the last
+    /// effects of that step never happen. The fault `element` then counts as effective.
     virtual bool crash_in_step(std::uint32_t host, CrashKind kind, CrashShape shape,
                                std::uint32_t element) = 0;
     /// Cancels crash_in_step() if it has not happened yet.
     virtual void spare(std::uint32_t host, std::uint32_t element) = 0;
 
     /// Limits the bytes of produce requests that the host's processes may hold in memory, until the
-    /// element lifts its limit.
+    /// fault `element` lifts its limit.
     virtual void limit_memory(std::uint32_t host, std::uint64_t bytes, std::uint32_t element) = 0;
     virtual void lift_memory(std::uint32_t host, std::uint32_t element) = 0;
     /// Keeps the host's processes from binding their address until free_address(). Unless the

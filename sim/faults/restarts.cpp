@@ -10,7 +10,7 @@ namespace {
 
 constexpr Duration until_stopped{10'000'000};
 
-/// Resolves the element's crash kind to `process` or `power` for one crash.
+/// Resolves the fault's crash kind to `process` or `power` for one crash.
 CrashKind next_kind(FaultScene& scene) {
     CrashKind const kind = scene.element.crash;
     if (kind == CrashKind::mixed) {
@@ -19,7 +19,8 @@ CrashKind next_kind(FaultScene& scene) {
     return kind == CrashKind::serve_then_power ? CrashKind::power : kind;
 }
 
-/// Like next_kind(), but stores a drawn kind in the element, for later crashes and for reports.
+/// Like next_kind(), but stores a randomly chosen crash kind in the fault's plan entry, for later
+/// crashes and for reports.
 CrashKind kind_for_all(FaultScene& scene) {
     CrashKind const kind = next_kind(scene);
     if (scene.element.crash == CrashKind::mixed) {
@@ -108,7 +109,7 @@ public:
         std::uint32_t const host = scene.hosts[next_];
         if (!started_) {
             if (scene.cluster.is_running(host) && !scene.cluster.is_up(host)) {
-                scene.stage_in(until_stopped);  // still stopping
+                scene.stage_in(until_stopped);  // the node is still stopping
                 return;
             }
             bool const down = !scene.cluster.is_running(host);
@@ -143,7 +144,7 @@ public:
         scene.stage_in(Duration{});  // restarts the current node, and then ends the fault
         return false;
     }
-    /// Nodes that were taken down and run again.
+    /// The number of nodes that the fault has taken down and that are running again.
     [[nodiscard]] std::uint64_t chances(const FaultScene& scene) const override {
         (void)scene;
         return turns_;
@@ -172,8 +173,9 @@ private:
     bool is_held_ = false;  // the limits forbid taking the next node down
 };
 
-/// Crashes that each hit the recovery from the previous one, in any of its steps. With `mixed`,
-/// each draws its own kind: a power loss can then take what a crashed recovery left in the cache.
+/// Crashes a broker repeatedly, each time in a random step of its recovery from the previous crash.
+/// With `mixed`, each crash draws its own kind: a power loss can then destroy what a crashed
+/// recovery left in the page cache.
 class CrashLoop final : public ActiveFault {
 public:
     bool begin(FaultScene& scene) override {
@@ -211,7 +213,8 @@ public:
         if (at == victims_.end() || at->left == 0 || !scene.cluster.is_running(host)) {
             return;
         }
-        // A recovery with fewer steps than were drawn is hit in its last one.
+        // If the recovery ends before the step that was drawn for the crash, the crash hits its
+        // last step.
         bool const was_recovering =
             std::exchange(at->is_recovering, !scene.cluster.is_serving(host));
         bool const is_in_recovery = was_recovering || at->is_recovering;
@@ -239,7 +242,8 @@ public:
         }
         return most;
     }
-    /// Two crashes must hit a recovery, and one more is allowed to come too late.
+    /// An effect is expected after three crashes: two must hit a recovery, and one may come after
+    /// the recovery has finished.
     [[nodiscard]] bool had_chance(const Element& element, std::uint64_t chances) const override {
         (void)element;
         return chances >= 3;
@@ -280,19 +284,19 @@ private:
     std::uint32_t ended_in_recovery_ = 0;
 };
 
-/// A process hangs during its exit and keeps its address: its successor fails to start until it is
-/// gone.
+/// A broker process hangs during its exit and keeps its network address. The next process fails to
+/// start until the hung process is gone.
 class StartConflict final : public ActiveFault {
 public:
     bool begin(FaultScene& scene) override {
         bool acted = false;
         for (std::uint32_t const host : scene.hosts) {
             if (scene.cluster.is_failed(host)) {
-                continue;  // its disk prevents any process from starting, so none needs the address
+                continue;  // the broker cannot start anyway, so no conflict can arise
             }
             scene.processes.crash(host, CrashKind::process);
             scene.processes.take_address(host, scene.index, scene.element.declared);
-            scene.processes.start(host);  // fails
+            scene.processes.start(host);  // fails, because the address is taken
             acted = true;
         }
         return acted;

@@ -18,8 +18,8 @@ struct StepWatcher {
     std::uint32_t element = 0;
     bool is_active = false;              // true: an active fault; false: an armed element
     std::uint32_t waits_for = 0;         // bit_of() the awaited kind of work; 0: none
-    std::optional<std::uint32_t> leads;  // the partition, if its leader is the target
-    /// The partition, if its follower or learner is the target.
+    std::optional<std::uint32_t> leads;  // set if the fault targets this partition's leader
+    /// Set if the fault targets a follower or learner of this partition.
     std::optional<std::uint32_t> needs_leader;
 };
 
@@ -37,8 +37,8 @@ public:
     void remove_armed() {
         remove_if([](const StepWatcher& each) { return !each.is_active; });
     }
-    /// Calls `acts`, in plan order, for each watcher whose awaited work and role the host may have.
-    /// `acts` must return true if it changes the cluster or the watchers.
+    /// Calls `acts`, in plan order, for each fault whose awaited work and target role the host may
+    /// have now. `acts` must return true if it changes the cluster or the watchers.
     template <class Acts>
     void for_each_concerned(const ClusterView& cluster, std::uint32_t host, Acts acts) {
         std::uint32_t idle = idle_work(cluster, host);
@@ -65,7 +65,8 @@ private:
     [[nodiscard]] std::vector<StepWatcher>::const_iterator behind(std::uint32_t element) const {
         return std::ranges::upper_bound(watchers_, element, {}, &StepWatcher::element);
     }
-    /// The awaited kinds of work that the host does not have in flight.
+    /// A bit mask of the kinds of work that faults wait for, but that the host does not have in
+    /// flight.
     [[nodiscard]] std::uint32_t idle_work(const ClusterView& cluster, std::uint32_t host) const {
         return awaited_ & ~cluster.in_flight(host, awaited_);
     }

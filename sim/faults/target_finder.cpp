@@ -1,4 +1,4 @@
-// Resolves roles, and draws hosts.
+// TargetFinder: resolves roles such as "leader" to hosts, and picks random hosts.
 #include "sim/faults/target_finder.h"
 
 #include <algorithm>

@@ -15,9 +15,9 @@ namespace brokersim {
 
 class TargetFinder {
 public:
-    /// Returns the hosts that the element with this id has resolved to.
+    /// Returns the hosts that the fault with this id targets.
     using Resolved = std::function<std::vector<std::uint32_t>(const std::string&)>;
-    /// source: the host whose event triggered the element.
+    /// source: the host whose event triggered the fault.
     TargetFinder(const ClusterView& cluster, const ClientControl& clients, broker::Random& random,
                  Resolved resolved, std::optional<std::uint32_t> source = {})
         : cluster_{cluster},
@@ -32,7 +32,8 @@ public:
     [[nodiscard]] std::vector<std::uint32_t> candidates(const Target& target) const;
     /// Like hosts(), but also resolves clients. Returns member numbers: brokers, then clients.
     [[nodiscard]] std::vector<std::uint32_t> members(const Target& target) const;
-    /// Draws `count` hosts whose broker has not failed through a bug, ascending.
+    /// Picks `count` random hosts, in ascending order, among those whose broker has not failed
+    /// through a bug.
     [[nodiscard]] std::vector<std::uint32_t> draw_some(std::uint32_t count) const;
     /// All hosts, in a drawn order.
     [[nodiscard]] std::vector<std::uint32_t> draw_order() const;

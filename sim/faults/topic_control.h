@@ -10,7 +10,8 @@
 
 namespace brokersim {
 
-/// The broker on which an operator runs `brokerd --force-leader`, and the term that is passed.
+/// The broker on which an operator runs `brokerd --force-leader`, and the term that the operator
+/// passes to it.
 struct ForcedOrder {
     std::uint32_t host = 0;
     broker::Term highest_term;  // the highest term of any replica
@@ -31,15 +32,15 @@ public:
     [[nodiscard]] virtual std::vector<std::uint32_t> existing_topics() const = 0;
     /// The partitions of a topic, including those that do not exist now.
     [[nodiscard]] virtual std::vector<std::uint32_t> partitions_of(std::uint32_t topic) const = 0;
-    /// The first existing topic with this name, or created under it: "orders" also means
-    /// "orders#2".
+    /// The first existing topic with this name. "orders" also matches "orders#2", a topic that was
+    /// created again under that name.
     [[nodiscard]] virtual std::optional<std::uint32_t> topic_named(std::string_view name) const = 0;
 
     /// Asks a broker to create a partition that it does not hold. Returns whether it accepted.
     virtual bool create_partition(std::uint32_t host, std::uint32_t partition,
                                   std::uint32_t element) = 0;
-    /// Sends a request to the partition's leader, and a reassignment to any broker. Returns whether
-    /// that broker accepted it.
+    /// Sends an admin request to the partition's leader, or to any broker if it is a reassignment.
+    /// Returns whether the broker accepted it.
     virtual bool administrate(const broker::AdminRequested& request) = 0;
     /// Records that an accepted deletion will not be retried, so the partition may survive.
     virtual void give_up_deletion(std::uint32_t partition) { (void)partition; }

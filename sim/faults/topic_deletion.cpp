@@ -48,7 +48,8 @@ public:
     }
 
 private:
-    /// A drawn element never deletes the last topic: nothing would be left to test.
+    /// Chooses the topic to delete. A random fault never deletes the last topic: nothing would be
+    /// left to test.
     void choose(FaultScene& scene) {
         std::vector<std::uint32_t> const existing = scene.topics.existing_topics();
         std::optional<std::uint32_t> topic = scene.topics.topic_named(scene.element.topic);
@@ -80,8 +81,9 @@ private:
         return begun;
     }
 
-    std::vector<std::uint32_t> partitions_;  // of the chosen topic; empty until one is found
-    std::optional<Time> asked_since_;        // the time of the first attempt
+    // The partitions of the topic to delete; empty until chosen.
+    std::vector<std::uint32_t> partitions_;
+    std::optional<Time> asked_since_;  // the time of the first attempt
     bool asked_ = false;
 };
 
