@@ -1,4 +1,4 @@
-// Finds the message of the first violation, then builds its ladder and reads the cause from it.
+// Finds the message that the first violation affects, and derives the cause from its stations.
 #include "reports/diagnosis/diagnosis.h"
 
 #include "broker_core/base/hash.h"
@@ -231,9 +231,8 @@ const Moment* find_phase(const Timeline& timeline, std::string_view name) {
     return found == timeline.moments.end() ? nullptr : &*found;
 }
 
-/// Locates a loss in which no broker dropped a copy. If no broker acknowledged the message, the
-/// loss is at its last request; if it was correctly acknowledged, at the final drain that misses
-/// it.
+/// Sets the event of a loss in which no broker dropped a copy of the message: the message's last
+/// request if no broker acknowledged it, or the final drain if it was correctly acknowledged.
 void locate_silent_loss(const Timeline& timeline, const Failure& failure, Diagnosis& diagnosis) {
     if (failure.violated != "LOST_ACKED" && failure.violated != "READ_THEN_LOST") {
         return;
@@ -251,10 +250,11 @@ void locate_silent_loss(const Timeline& timeline, const Failure& failure, Diagno
     }
 }
 
-/// Sets the fault context and the id of its fault.
+/// Sets Diagnosis::context and Diagnosis::fault to the fault that the failure is attributed to.
 void find_context(const Timeline& timeline, Diagnosis& diagnosis) {
     if (diagnosis.messages.empty()) {
-        // The brokers are not known, so this takes the last effective fault before the failure.
+        // No message shows which brokers are involved, so blame the last effective fault before the
+        // failure.
         const Fault* last = nullptr;
         for (const Fault& fault : timeline.faults) {
             bool const before = fault.effective && fault.event > 0 &&
@@ -296,8 +296,9 @@ void find_context(const Timeline& timeline, Diagnosis& diagnosis) {
     }
 }
 
-/// Locates the failure of a run that never settled at the event where the settle phase gave up. If
-/// a client still sent an unanswered message after the faults had ended, that is the affected one.
+/// For a cluster that never recovered, sets the failure's event to the one in which the settle
+/// phase gave up. A message that a client still sent in vain after the faults had ended becomes the
+/// affected message.
 void locate_standstill(const Timeline& timeline, const Failure& failure, Diagnosis& diagnosis) {
     diagnosis.event = failure.stuck_event;
     diagnosis.time_ns = failure.stuck_ns;
@@ -308,11 +309,13 @@ void locate_standstill(const Timeline& timeline, const Failure& failure, Diagnos
     }
 }
 
-/// Of the judged messages, returns the last one to pass a station up to `event`, preferring
-/// producers of the `present` messages. Returns the first judged message if none passed a station.
+/// Of the messages that the judge's anomalies name (`judged`), returns the last one to pass a
+/// station up to `event`, preferring those that share a producer with a message in `present`.
+/// Returns judged[0] if none passed a station.
 std::uint32_t judged_before(const Timeline& timeline, std::vector<std::uint32_t> judged,
                             const std::vector<std::uint32_t>& present, std::uint64_t event) {
-    judged.resize(std::min(judged.size(), explained_messages_max));  // an excerpt has no others
+    // A shortened timeline (Excerpt) keeps the stations of only this many judged messages.
+    judged.resize(std::min(judged.size(), explained_messages_max));
     std::vector<bool> const is_judged = members_of(timeline, judged);
     auto const producer = [&](std::uint32_t message) {
         return timeline.messages[message].producer;
@@ -330,8 +333,9 @@ std::uint32_t judged_before(const Timeline& timeline, std::vector<std::uint32_t>
     return related.value_or(latest);
 }
 
-/// Moves the affected message to the front, since one event may also handle unaffected messages. If
-/// the rule is about none of the event's messages, a message that the judge names comes first.
+/// Moves the affected message to the front of diagnosis.messages, since the violation's event may
+/// also handle unaffected ones. If the rule concerns no message of that event, a message from the
+/// judge's anomalies comes first.
 void put_affected_first(const Timeline& timeline, const Failure& failure,
                         const std::vector<std::uint32_t>& judged, Diagnosis& diagnosis) {
     std::vector<std::uint32_t>& messages = diagnosis.messages;
@@ -343,7 +347,8 @@ void put_affected_first(const Timeline& timeline, const Failure& failure,
     auto affected =
         std::ranges::find_if(present, [&](std::uint32_t message) { return is_judged[message]; });
     if (affected == present.end()) {
-        constexpr std::size_t ladders_max = 50;  // a ladder takes a pass over the whole timeline
+        // Limited, since building a message's Ladder scans the whole timeline.
+        constexpr std::size_t ladders_max = 50;
         auto const last =
             present.begin() + static_cast<std::ptrdiff_t>(std::min(present.size(), ladders_max));
         affected = std::find_if(present.begin(), last, [&](std::uint32_t message) {
@@ -422,7 +427,8 @@ Diagnosis diagnose(const Timeline& timeline, const Failure& failure, const Judge
     diagnosis.cause = cause_of(timeline, failure, diagnosis);
     find_context(timeline, diagnosis);
     diagnosis.signature = signature_of(diagnosis, failure);
-    // Known findings are keyed by signature, so the refinements below must not change it.
+    // The steps below refine the message and event but keep the signature, because known findings
+    // are looked up by it.
     put_affected_first(timeline, failure, judged, diagnosis);
     if (failure.stuck_event > 0) {
         locate_standstill(timeline, failure, diagnosis);

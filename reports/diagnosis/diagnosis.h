@@ -37,14 +37,14 @@ inline constexpr int signature_version = 3;
 /// is 0 if the first violation was found only at the end of the run.
 struct Failure {
     std::string mutant;
-    std::string violated;  // first rule or anomaly
+    std::string violated;  // id of the first broken rule, or code of the first anomaly
     std::uint64_t event = 0;
     std::int64_t time_ns = 0;
     std::uint32_t node = 0;
     std::string place;   // where a CHECK failed: "file.function"
     std::string detail;  // how the rule was violated; empty if there is only one way
     std::string during;  // kind of the event: "disk", "timer"
-    // The entry that the violation names; index 0: not known.
+    // The partition and index of the log entry that the violation names; index 0: unknown.
     std::uint32_t partition = 0;
     std::uint64_t index = 0;
     std::string stuck_phase;        // for a run that never settled: "settle", "run"
@@ -55,22 +55,27 @@ struct Failure {
 struct Diagnosis {
     std::string cause = "other";
     std::string context = "none";
-    std::string fault;  // id of the fault in the context; empty: none
+    std::string fault;  // id of the fault that `context` describes; empty: none
     std::string signature;
-    std::vector<std::uint32_t> messages;  // affected messages, the one to explain first
-    std::uint64_t event = 0;              // event of the violation or of the loss
+    /// Indexes of the affected messages; the report explains the first.
+    std::vector<std::uint32_t> messages;
+    std::uint64_t event = 0;  // event of the violation or of the loss
     std::int64_t time_ns = 0;
-    std::string why;  // cause_sentence(), if it was asked for
-    /// The rule is not about `messages`: they merely passed through the broker in that event.
+    std::string why;  // the cause in one sentence (cause_sentence()); empty unless requested
+    /// Whether `messages` merely passed through the broker when the rule broke, and are not what
+    /// the rule is about.
     bool bystanders = false;
-    std::string circumstances;  // the text of circumstances()
-    std::string lanes;          // the text of lanes_before_failure()
-    /// "NAME: description" from the post-mortem analysis; empty if it found none.
+    /// What the broker was doing when the rule broke: see circumstances().
+    std::string circumstances;
+    std::string lanes;  // the text of lanes_before_failure()
+    /// The broker's probable mistake as "NAME: description"; empty if the analysis after the run
+    /// found none.
     std::string mechanism;
-    /// No client-visible anomaly names messages[0], so its acknowledgement is suspect only if it
-    /// was sent in `event`.
+    /// Whether clients saw nothing wrong with messages[0]. If so, its acknowledgement is suspect
+    /// only if the broker sent it in `event`.
     bool is_harmless_to_clients = false;
-    /// LOST_ACKED names the first message, although no broker sent success for it.
+    /// Whether the judge reports messages[0] as LOST_ACKED although no broker sent a success for
+    /// it.
     bool is_acked_implicitly = false;
 };
 
@@ -78,18 +83,19 @@ struct Diagnosis {
 /// kind.
 void leave_out_fault(Diagnosis& diagnosis, const Failure& failure);
 
-/// An explanation examines at most this many affected messages, since building each ladder takes a
-/// pass over the whole timeline.
+/// An explanation examines at most this many affected messages, since collecting the stations of
+/// each one scans the whole timeline.
 inline constexpr std::size_t explained_messages_max = 500;
 
-/// Whether the violation may be about this rung's message. If the violation names a log entry, the
-/// rung must append that entry; otherwise it must have the violation's event and broker.
+/// Whether the violation may be about the message that passes a station in `rung`. If the violation
+/// names a log entry, `rung` must be the append of that entry; otherwise it must have the
+/// violation's event and broker.
 bool concerns(const Failure& failure, const Rung& rung);
 /// The messages that the judge's anomalies name, ordered by anomaly code.
 std::vector<std::uint32_t> judged_messages(const Timeline& timeline, const Judgement& judgement);
 
-/// The newest request whose message was never acknowledged. for_each_rung(visit) must visit all
-/// rungs of the run in order.
+/// The newest request whose message was never acknowledged. for_each_rung(visit) must call `visit`
+/// for every Rung of the run, in order.
 template <class ForEachRung>
 std::optional<Rung> newest_unanswered(std::size_t messages, const ForEachRung& for_each_rung) {
     std::vector<bool> answered(messages, false);

@@ -1,4 +1,4 @@
-// Turns ladders into sentences.
+// Describes in sentences which stations a message passed and which it missed.
 #include "reports/diagnosis/explain.h"
 
 #include "broker_core/base/append_text.h"
@@ -249,9 +249,11 @@ std::string storage_text(const Timeline& timeline, const Ladder& ladder, std::ui
         synced = std::max(synced, copy.holders(Step::synced, event));
         written = std::max(written, copy.holders(Step::written, event));
     }
-    synced = std::min(synced, written);  // a disk still holds an entry whose truncation is unsynced
+    // Do not count an entry that is truncated but still on disk because the truncation is unsynced.
+    synced = std::min(synced, written);
     const Partition& partition = timeline.partitions[timeline.messages[ladder.message].partition];
-    // The partition may have got more members than it began with.
+    // Replicas may have been added during the run, so more brokers can hold the message than the
+    // replication factor says.
     bool const has_grown = written > partition.replicas;
     return fmt::format("written on {} and synced on {} {}brokers", written, synced,
                        has_grown ? "" : fmt::format("of {} ", partition.replicas));
@@ -282,7 +284,8 @@ std::string cause_sentence(const Timeline& timeline, const Diagnosis& diagnosis)
     Ladder const ladder = build_ladder(timeline, diagnosis.messages.front());
     const Rung* const first_ack = ladder.first_ack();
     std::string text;
-    // A message that a stuck cluster never answered may have legal duplicates.
+    // Duplicates are not the cause if a stuck cluster never answered the message: they may be
+    // legal.
     if (auto const duplicate = find_duplicate(ladder);
         duplicate && !diagnosis.cause.starts_with("stuck.")) {
         const auto& [first, second] = *duplicate;
@@ -318,15 +321,15 @@ std::string cause_sentence(const Timeline& timeline, const Diagnosis& diagnosis)
 
 namespace {
 
-/// The stations of a message, and how many others passed the same ones.
+/// The stations that one message passed, and how many other messages passed the same stations.
 struct Story {
     Ladder ladder;
     std::vector<std::array<std::uint64_t, 4>> stations;
     std::size_t others = 0;
 };
 
-/// The sorted (copy, step, broker, incarnation) of all rungs, to compare ladders regardless of
-/// time.
+/// The sorted (copy, step, broker, incarnation) of each station that the message passed, for
+/// comparing the paths of messages regardless of time.
 std::vector<std::array<std::uint64_t, 4>> stations_of(const Ladder& ladder) {
     std::vector<std::array<std::uint64_t, 4>> stations;
     auto const add = [&](std::size_t copy, const std::vector<Rung>& rungs) {
@@ -343,8 +346,8 @@ std::vector<std::array<std::uint64_t, 4>> stations_of(const Ladder& ladder) {
     return stations;
 }
 
-/// Groups the messages into at most messages_max stories. `rest` receives the number of messages
-/// that belong to none of them.
+/// Groups messages that passed the same stations, into at most messages_max groups. `rest` receives
+/// the number of messages that belong to no group.
 std::vector<Story> stories_of(const Timeline& timeline, const std::vector<std::uint32_t>& messages,
                               std::size_t& rest) {
     std::size_t const looked_at = std::min(messages.size(), explained_messages_max);

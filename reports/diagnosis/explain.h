@@ -15,8 +15,8 @@ namespace brokersim::reports {
 /// than once, prints the ladder of each copy and the first station at which they diverge.
 std::string ladder_text(const Timeline& timeline, std::uint32_t message);
 
-/// The whole explanation of a failure: its cause, the ladders of at most three messages, and what
-/// happened around them.
+/// The whole explanation of a failure: its cause, the stations of at most three affected messages,
+/// and what happened around them.
 std::string explain_text(const Timeline& timeline, const Diagnosis& diagnosis);
 
 /// One line: attempts, acknowledgements, reads and losses.

@@ -1,4 +1,4 @@
-// Prints and draws a curve of futures.
+// Prints and charts how the failure rate depends on the event after which a run is re-randomised.
 #include "reports/diagnosis/futures.h"
 
 #include "reports/diagnosis/timeline.h"
@@ -36,7 +36,7 @@ std::string decision_of(const FutureCurve& curve) {
 }  // namespace
 
 bool rises(const FuturesAfter& before, const FuturesAfter& after) {
-    // A z-test of two proportions. Chance exceeds this score once in a thousand comparisons.
+    // The threshold for a z-test of two failure rates: chance exceeds it once in a thousand tests.
     constexpr double significant = 3.1;
     if (after.failed * before.runs <= before.failed * after.runs) {
         return false;

@@ -9,8 +9,8 @@
 
 namespace brokersim::reports {
 
-/// The results of the futures that branch off after an event; event 0: the whole run is
-/// re-randomised.
+/// How many continuations of a run failed, when each replayed the run up to `event` and then made
+/// fresh random choices. event 0: the whole run is re-randomised.
 struct FuturesAfter {
     std::uint64_t event = 0;
     std::int64_t time_ns = 0;
@@ -26,21 +26,22 @@ bool rises(const FuturesAfter& before, const FuturesAfter& after);
 struct FutureCurve {
     std::string failure;               // describes the failure that is counted
     std::vector<FuturesAfter> points;  // ascending by event
-    // Indexes of the points before and after the decisive rise. step is 0 if no rise is
-    // significant.
+    // Indexes into `points` of the two points between which the failure rate rises decisively. step
+    // is 0 if no rise is significant.
     std::size_t before = 0;
     std::size_t step = 0;
-    // The full log of the decisive event; if no single event decided, the faults during the rise.
+    // The full log of the event that made the failure likely; if no single event did, the faults
+    // that occurred while the failure rate rose.
     std::string deciding_lines;
-    std::uint64_t unjudged = 0;  // futures that hung or crashed; no point counts them
+    std::uint64_t unjudged = 0;  // continuations that hung or crashed, and are left out of `points`
     bool is_stopped = false;     // a signal interrupted the search, so points are missing
 };
 
-/// A text table with one row and one bar per point.
+/// A text table with a row and a bar for the failure rate at each point of the curve.
 std::string futures_table(const FutureCurve& curve);
 
-/// A sentence that names the decisive event, or says that there is none, and mentions futures that
-/// were not counted.
+/// A sentence that names the event that made the failure likely, or says that there is none. It
+/// also mentions continuations that hung or crashed.
 std::string futures_sentence(const FutureCurve& curve);
 
 /// The curve as one line of JSON.

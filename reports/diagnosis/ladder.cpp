@@ -1,4 +1,4 @@
-// Groups rungs by copy, and derives the cause from them.
+// Groups a message's stations by log entry, and derives the cause of a failure from them.
 #include "reports/diagnosis/ladder.h"
 
 #include <algorithm>
@@ -14,7 +14,7 @@ bool is_of_entry(Step step) {
            step == Step::lost;
 }
 
-/// Whether the leader that made this append had the copy in its log.
+/// Whether the leader already had `copy` in its log when it appended the message again in `append`.
 bool was_in_log(const Copy& copy, const Rung& append) {
     bool has = false;
     for (const Rung& rung : copy.rungs) {
@@ -127,7 +127,8 @@ Cause cause_of_loss(const Timeline& timeline, const Ladder& ladder, std::uint64_
         return Cause::never_written;
     }
     if (!any([&](const Copy& copy) { return copy.brokers(Step::synced, when) >= quorum; })) {
-        // Too few disks had it when it was acknowledged, or none ever did, if the write failed.
+        // No quorum had synced the message when it was acknowledged; after a failed write, no disk
+        // ever did.
         return Cause::acked_unsynced;
     }
     if (!any([&](const Copy& copy) { return copy.brokers(Step::committed, when) >= 1; })) {

@@ -15,9 +15,9 @@ namespace brokersim::reports {
 struct Copy {
     std::uint64_t index = 0;
     std::uint64_t term = 0;
-    std::vector<Rung> rungs;  // rungs of this entry, ascending by event
+    std::vector<Rung> rungs;  // the stations that this entry passed, ascending by event
 
-    /// The first rung at which `node` passed `step` with this copy, or nullptr; node 0: any broker.
+    /// The first record that `node` passed `step` with this copy, or nullptr; node 0: any broker.
     [[nodiscard]] const Rung* first(Step step, std::uint32_t node = 0) const;
     /// The number of brokers that passed `step` at or before `event`.
     [[nodiscard]] std::uint32_t brokers(Step step, std::uint64_t event) const;
@@ -27,8 +27,9 @@ struct Copy {
 
 struct Ladder {
     std::uint32_t message = 0;
-    std::vector<Rung> requests;  // sent, received, admitted, ack_sent, acked
-    std::vector<Copy> copies;    // in the order of their first append
+    /// Stations of requests and answers: sent, received, admitted, ack_sent, acked.
+    std::vector<Rung> requests;
+    std::vector<Copy> copies;  // in the order of their first append
 
     [[nodiscard]] const Rung* first(Step step) const;
     /// The first ack that a broker sent; nullptr if there was none.
@@ -41,8 +42,8 @@ std::optional<std::pair<Rung, Rung>> find_duplicate(const Ladder& ladder);
 
 Ladder build_ladder(const Timeline& timeline, std::uint32_t message);
 
-/// The defect that a ladder shows at the time of the first ack or, without an ack, at the end of
-/// the run.
+/// What went wrong with a message, judged by the stations that it had passed at its first ack or,
+/// without an ack, at the end of the run.
 enum class Cause : std::uint8_t {
     none,                    // no station is missing
     never_written,           // acknowledged, but no broker ever wrote it
@@ -57,7 +58,7 @@ std::string_view name_of(Cause cause);
 
 /// The first station that was missing at the first ack, or, without an ack, at event `until`.
 Cause cause_of_loss(const Timeline& timeline, const Ladder& ladder, std::uint64_t until);
-/// Why one broker that had the entry does not have it on its disk at event `until`.
+/// Why broker `node`, which once had the message's entry, lacks it on disk at event `until`.
 Cause cause_of_absence(const Ladder& ladder, std::uint32_t node, std::uint64_t until);
 /// Why the message is in the log more than once.
 Cause cause_of_copies(const Ladder& ladder);

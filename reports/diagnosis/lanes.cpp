@@ -19,7 +19,7 @@ struct Lane {
     std::uint32_t leads = 0;  // number of partitions that the broker leads
     std::uint32_t paused = 0;
     std::uint32_t cut = 0;
-    // Active faults under which the broker keeps running.
+    // The numbers of active disk, network and clock faults, under which the broker keeps running.
     std::uint32_t disk = 0;
     std::uint32_t network = 0;
     std::uint32_t clock = 0;

@@ -39,13 +39,13 @@ struct Rung {
     std::int64_t time_ns = 0;
     std::uint32_t message = 0;      // index into Timeline::messages
     std::uint32_t node = 0;         // broker from 1; 0: the producer
-    std::uint32_t incarnation = 0;  // which start of that broker
+    std::uint32_t incarnation = 0;  // the broker's process lifetime; rises with each restart
     std::uint32_t partition = 0;    // index into Timeline::partitions
     std::uint64_t index = 0;        // log index of the message's entry; 0: not about an entry
     std::uint64_t term = 0;
     std::int64_t offset = -1;   // ack_sent, acked: the message's offset; -1: the response has none
-    std::uint32_t attempt = 0;  // sent: the number of the attempt, from 1
-    std::uint32_t to_broker = 0;  // sent, acked: the broker that the request went to
+    std::uint32_t attempt = 0;  // for Step::sent: the number of the attempt, from 1
+    std::uint32_t to_broker = 0;  // for Step::sent and Step::acked: the broker that got the request
 };
 
 /// A message of this run, identified by its producer and its sequence number.
@@ -93,11 +93,12 @@ struct Moment {
     Change change = Change::phase;
     std::uint64_t event = 0;
     std::int64_t time_ns = 0;
-    std::uint32_t node = 0;  // from 1; 0: none
+    std::uint32_t node = 0;  // the broker's number, from 1; 0: no broker
     std::uint32_t incarnation = 0;
     std::uint32_t partition = 0;
     std::uint64_t term = 0;
-    std::uint64_t committed = 0;  // this and the next two: log indexes on that broker, if known
+    /// The broker's last committed, synced and appended log indexes, if known.
+    std::uint64_t committed = 0;
     std::uint64_t synced = 0;
     std::uint64_t appended = 0;
     std::uint32_t fault = 0;  // index into Timeline::faults
@@ -107,16 +108,19 @@ struct Moment {
 /// One element of the fault plan, and how it went.
 struct Fault {
     std::string id;
-    std::string kind;                  // "crash.power", "partition", ..
-    std::vector<std::uint32_t> nodes;  // from 1; empty: not on single brokers
-    std::uint64_t event = 0;           // when it began; 0: it never did
+    std::string kind;  // "crash.power", "partition", ..
+    /// The target brokers, from 1; empty if the fault is not aimed at particular brokers.
+    std::vector<std::uint32_t> nodes;
+    std::uint64_t event = 0;  // when it began; 0: it never did
     std::int64_t time_ns = 0;
-    std::int64_t end_ns = -1;  // -1: it never ended
+    std::int64_t end_ns = -1;  // when the fault ended; -1: it never did
     bool effective = false;
     std::string group;     // "process", "disk", "network", "clock", ..
     bool instant = false;  // over as soon as it began: a crash, or a fault without a target
-    std::vector<std::uint32_t> cut_off;  // brokers that a partition keeps from a majority; from 1
-    std::string target;  // "n1,n3": `nodes`, or the brokers that the fault chose later
+    /// Brokers (from 1) that this network partition separates from a majority.
+    std::vector<std::uint32_t> cut_off;
+    /// The brokers that were hit, as "n1,n3": `nodes`, or those that the fault chose later.
+    std::string target;
 };
 
 /// The type of a network message.
@@ -151,7 +155,8 @@ struct Flight {
     std::int64_t time_ns = 0;
     std::uint32_t partition = 0;
     std::uint64_t term = 0;  // the sender's term
-    /// first..last: an append's entries; last: also an append_reply's match index.
+    /// For an append, first and last are the indexes of its entries. For an append_reply, last is
+    /// the follower's match index.
     std::uint64_t first = 0;
     std::uint64_t last = 0;
     bool refused = false;  // a reply that rejects its request
@@ -189,15 +194,17 @@ struct Timeline {
     struct Excerpt {
         std::uint64_t from = 0;
         std::uint64_t to = 0;
-        std::vector<std::uint64_t> omitted_hits;  // by probe: the number of hits that were left out
-        /// So little happened that only heartbeats and probe hits are left out.
+        /// For each probe, how many of its hits the excerpt leaves out.
+        std::vector<std::uint64_t> omitted_hits;
+        /// Whether the run had so little activity that the excerpt omits only heartbeats and probe
+        /// hits.
         bool is_quiet = false;
 
         [[nodiscard]] bool has(std::uint64_t event) const { return event >= from && event <= to; }
     };
 
     std::uint32_t brokers = 0;
-    std::string run;  // RUN in message names of the form RUN/PRODUCER/SEQUENCE
+    std::string run;  // the run's id, which begins message names: RUN/PRODUCER/SEQUENCE
     std::vector<Partition> partitions;
     std::vector<TracedMessage> messages;
     std::vector<Rung> rungs;      // ascending by event

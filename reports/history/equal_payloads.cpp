@@ -22,13 +22,13 @@ namespace {
 
 /// One message of a repeated payload: the positions of its ops, and its acknowledged offset if any.
 struct Sent {
-    std::uint32_t invoked = none;  // position of the op
+    std::uint32_t invoked = none;  // position of the send's invocation in the history
     std::uint32_t completed = none;
     std::uint32_t mop = 0;
     std::int64_t offset = absent;
     bool failed = false;
     bool has_order = true;
-    bool has_siblings = false;  // its send has several messages
+    bool has_siblings = false;  // the message was sent together with others
     bool is_in_batch = false;
     ValueId name = no_value;
     std::uint32_t spare = 0;  // extra copies that its retries can explain
@@ -142,7 +142,7 @@ private:
     void find_spare_copies() {
         Pairing pairing;
         if (groups_.empty() || pair_sends(history_, pairing)) {
-            return;  // the judge reports a malformed history
+            return;  // leave the malformed history for the judge to report
         }
         for (auto& [payload, group] : groups_) {
             for (Sent& sent : group.sent) {
@@ -185,7 +185,8 @@ private:
                              return !group.sent[i].failed && is_acked(group.sent[i]) == acked;
                          });
         }
-        // These messages take the last records, since retention and compaction remove the first.
+        // Messages without an offset take the records at the highest offsets, since retention and
+        // compaction remove the lowest first.
         std::vector<std::int64_t> left;
         for (const auto& [offset, owner] : group.message_at) {
             if (owner == unassigned) {
@@ -211,10 +212,12 @@ private:
         return unplaced.size();
     }
 
-    /// An unassigned record may be the first attempt of any message that was in flight when it was
-    /// appended. Marks those messages as counted, since their order is unknown.
+    /// A record that belongs to no message yet may be the first attempt of any message that was in
+    /// flight when it was appended. The order of such messages is unknown, so this tells the judge
+    /// to check only their number of copies.
     void count_possible_retries(const Group& group) {
-        // the unassigned record was appended before this op; none: take the next ack's position
+        // The position of an op before which the unassigned record was appended; none: use the
+        // position of the next ack.
         std::uint32_t appended_before = 0;
         for (const auto& [offset, owner] : group.message_at) {
             if (owner == unassigned) {
@@ -230,8 +233,9 @@ private:
         }
     }
 
-    /// Marks as counted the batch members that were acknowledged above `offset`: a wrong guess
-    /// about the copy at `offset` would cause a false TORN_BATCH.
+    /// Tells the judge to check only the number of copies of the batch members that were
+    /// acknowledged above `offset`: a wrong guess about the copy at `offset` would cause a false
+    /// TORN_BATCH.
     void count_batches_above(const Group& group, const Placed& placed, std::int64_t offset) {
         for (auto at = placed.upper_bound(offset); at != placed.end(); ++at) {
             if (group.sent[at->second].is_in_batch) {
@@ -285,7 +289,8 @@ private:
     }
 
     void rename_records() {
-        std::map<ValueId, ValueId> sent_elsewhere;  // for records in a wrong partition
+        // Maps a payload to a message that has it, to name records read from a wrong partition.
+        std::map<ValueId, ValueId> sent_elsewhere;
         for (const auto& [payload, group] : groups_) {
             sent_elsewhere.emplace(payload.second, group.sent.front().name);
         }
@@ -362,7 +367,8 @@ std::string changed_payload(const History& history) {
     for (std::size_t i = 0; i < texts.size(); ++i) {
         (sent[i] ? only_sent : only_read).push_back(texts[i]);
     }
-    // Programs drop the zeros before a number and the blanks around it, but do not add them.
+    // A recorder may drop leading zeros and surrounding blanks, but never adds them. So a number
+    // that was read with more padding than it was sent with is not the recorder's doing.
     std::set<std::string_view> const numbers(only_sent.begin(), only_sent.end());
     std::erase_if(only_read, [&](std::string_view text) {
         bool const is_padded = text.find_first_not_of("0123456789 ") == text.npos;

@@ -15,8 +15,9 @@ struct SendAnswer {
     static constexpr std::int64_t failed = INT64_MAX;
 
     std::uint32_t position = History::none;
-    std::int64_t offset = unknown;         // of the first message
-    std::uint32_t sent_before = position;  // the first op that reports this offset or a higher one
+    std::int64_t offset = unknown;  // of the first message
+    // Position of the first op that reports this offset or a higher one; the send began before it.
+    std::uint32_t sent_before = position;
 };
 
 /// Sends of one process with equal messages that overlap in time.
@@ -25,16 +26,16 @@ struct EqualSends {
     std::vector<SendAnswer> answers;
     bool is_interleaved = false;  // the process made other sends to the same partitions in between
 
-    /// Returns the position of the invocation for each answer. From the last invocation backwards,
-    /// each takes the highest offset that was answered after it, and prefers offsets that no client
-    /// had seen before the invocation.
+    /// Returns, for each answer, the position of its invocation. Goes through the invocations from
+    /// last to first, and gives each the highest offset that was answered after it, preferring
+    /// offsets that no client had seen before the invocation.
     [[nodiscard]] std::vector<std::uint32_t> pair_by_offset() const {
         std::multimap<std::uint32_t, std::size_t> deadlines;
         for (std::size_t i = 0; i < answers.size(); ++i) {
             deadlines.emplace(answers[i].sent_before, i);
         }
         std::vector<std::uint32_t> invoked(answers.size());
-        // (not seen earlier, offset, answer)
+        // The candidate answers, as (whether no client had seen the offset earlier, offset, index).
         std::set<std::tuple<bool, std::int64_t, std::size_t>> later;
         std::size_t next = answers.size();
         auto deadline = deadlines.rbegin();

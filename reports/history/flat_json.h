@@ -76,7 +76,7 @@ public:
     [[nodiscard]] bool is_array() const { return type_ == Type::array; }
     [[nodiscard]] bool is_object() const { return type_ == Type::object; }
 
-    // Each of these requires a value of its type.
+    // Each accessor below requires that the value has the accessor's type.
     [[nodiscard]] bool boolean() const { return bits_ != 0; }
     /// Unsigned numbers above INT64_MAX are clamped to it.
     [[nodiscard]] std::int64_t integer() const { return static_cast<std::int64_t>(bits_); }
@@ -126,7 +126,7 @@ private:
     const char* text_ = nullptr;
     /// The boolean or integer, the size of a string or array, or the Bloom filter of an object.
     std::uint64_t bits_ = 0;
-    std::uint32_t span_ = 1;  // this value and all its descendants
+    std::uint32_t span_ = 1;  // number of array elements that this value and its descendants occupy
     Type type_ = Type::null;
 };
 
@@ -150,7 +150,7 @@ private:
     /// Appends a value. Invalidates references to the earlier ones.
     JsonValue& add();
 
-    // Both texts end with NUL bytes, so that the parser may load whole words.
+    // text_ and the unescaped strings end with NUL bytes, so the parser may load whole words.
     std::vector<char> text_;
     std::deque<std::string> unescaped_;
     std::vector<JsonValue> values_;

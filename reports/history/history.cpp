@@ -21,8 +21,8 @@ History::Range append_range(std::vector<T>& pool, std::span<const T> from) {
     return range;
 }
 
-/// The sequence of `fields` minus that of `base`; nullopt if another field differs or the
-/// difference exceeds 32 bits.
+/// How far the producer sequence number in `fields` is ahead of the one in `base`; nullopt if any
+/// other field differs or the difference exceeds 32 bits.
 std::optional<std::int32_t> sequence_ahead(SendFields base, const SendFields& fields) {
     std::int32_t ahead = 0;
     bool const is_far = __builtin_sub_overflow(fields.sequence, base.sequence, &ahead);
@@ -73,7 +73,7 @@ std::uint32_t History::store(const Op& send, const SendFields& fields) {
     if (!ahead) {
         fields_.push_back(fields);
     } else if (*ahead == stored_fields_[latest].sequence_ahead) {
-        return latest;  // most completions have equal fields: one attempt
+        return latest;  // reuse the entry: most completions have the same fields (one attempt)
     } else {
         stored = {stored_fields_[latest].base, *ahead};
     }
@@ -140,7 +140,8 @@ void History::drain(std::int64_t time, const Drain& drain) {
     Op& op = append(OpKind::drain, OpType::ok, time, Names::drain);
     op.key = drain.key;
     op.details = static_cast<std::uint32_t>(drains_.size());
-    // Retention cannot have deleted offsets that the log has not reached.
+    // Clamp the log start to the high watermark: retention cannot have deleted offsets that the log
+    // has not reached.
     drains_.push_back({.start = std::min(drain.start, drain.hw),
                        .hw = drain.hw,
                        .epoch = drain.epoch,
@@ -200,7 +201,8 @@ void History::leo(std::int64_t time, KeyId key, std::uint32_t node, std::int64_t
 
 void History::append_to(Series& series, OpKind kind, std::int64_t time, KeyId key,
                         const Fact& fact) {
-    // `second` may be offset_max, which leaves room for twice this distance.
+    // Limits the delta so that adding it cannot overflow: Fact::second may be offset_max, which
+    // leaves room for twice this distance.
     constexpr std::uint32_t distance_max = 1U << 27U;
     std::uint32_t distance = 0;
     if (series.fact >= facts_.size() ||

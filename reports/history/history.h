@@ -189,7 +189,7 @@ struct Replica {
 /// Invariant: ids in ops come from this history's own `names`.
 class History {
 public:
-    /// A range of one of the pools below.
+    /// A range of elements in one of the history's flat arrays.
     struct Range {
         std::uint32_t first = 0;
         std::uint32_t count = 0;
@@ -197,20 +197,23 @@ public:
     struct Op {
         std::int64_t time;  // virtual ns, or absent
         ProcessId process;
-        KeyId key = no_key;       // set if the op concerns a single key
-        std::uint32_t first = 0;  // range of sends / poll parts / keys / nodes / replica entries
+        KeyId key = no_key;  // set if the op concerns a single key
+        /// With `count`, the range of the op's messages, poll parts, keys, nodes or replica
+        /// entries.
+        std::uint32_t first = 0;
         std::uint32_t count = 0;
-        std::uint32_t details = none;  // index of send fields, drain or fact
+        /// Index of the op's SendFields, drain or Fact, depending on its kind.
+        std::uint32_t details = none;
         OpKind kind;
         OpType type;
         bool seek = false;       // assign, subscribe
-        Disk disk = Disk::kept;  // crash, restart
+        Disk disk = Disk::kept;  // for crash and restart ops: what happened to the disk
     };
     struct StoredPart {
         std::int64_t hw;
         std::int64_t from;
         std::int64_t epoch;
-        KeyId key;  // no_key: an empty mop
+        KeyId key;  // no_key: the poll response has no partitions
         std::uint32_t mop;
         Range records;
         Range corrupt;
@@ -241,7 +244,8 @@ public:
 
     static constexpr std::uint32_t none = std::numeric_limits<std::uint32_t>::max();
 
-    /// Handle for append_to(): the `hw` or `leo` ops that one source records in one history.
+    /// The state that append_to() keeps to delta-encode consecutive `hw` or `leo` ops from one
+    /// source in one history.
     struct Series {
         std::uint32_t fact = none;
     };
@@ -325,10 +329,12 @@ public:
     [[nodiscard]] std::span<const StoredPart> parts(const Op& op) const {
         return std::span{parts_}.subspan(op.first, op.count);
     }
-    [[nodiscard]] std::span<const std::uint32_t> listed(const Op& op) const;  // keys or nodes
+    /// The keys or brokers that the op lists.
+    [[nodiscard]] std::span<const std::uint32_t> listed(const Op& op) const;
     [[nodiscard]] const StoredDrain& drain_of(const Op& op) const { return drains_[op.details]; }
     [[nodiscard]] const Fact& fact_of(const Op& op) const { return facts_[op.details]; }
-    /// The Fact of a `hw` or `leo` op, with its delta applied if the op belongs to a series.
+    /// The broker and offsets that a `hw` or `leo` op reports, decoded if append_to() stored them
+    /// as a delta.
     [[nodiscard]] Fact offsets_of(const Op& op) const { return ahead_of(fact_of(op), op.first); }
     [[nodiscard]] std::span<const ReplicaEntry> entries(const Op& op) const;
     [[nodiscard]] std::span<const Record> records(Range range) const {
@@ -390,7 +396,7 @@ private:
     Op& append(OpKind kind, OpType type, std::int64_t time, ProcessId process);
     void append_send(OpType type, std::int64_t time, ProcessId process,
                      std::span<const SendMop> mops, const SendFields& fields);
-    /// Returns Op::details.
+    /// Stores the fields of a send, and returns the index to put into Op::details.
     std::uint32_t store(const Op& send, const SendFields& fields);
     Op& append_fact(OpKind kind, std::int64_t time, const Fact& fact);
     Range store(std::span<const Record> records);
@@ -408,9 +414,10 @@ private:
     std::vector<StoredDrain> drains_;
     std::vector<Fact> facts_;
     std::vector<ReplicaEntry> entries_;
-    std::vector<TextId> record_keys_;  // parallel to sends_; ends at the last record key
-    std::vector<bool> counted_;        // by value
-    std::vector<ValueId> payloads_;    // by value
+    /// Record key of each message in sends_, up to the last message that has one.
+    std::vector<TextId> record_keys_;
+    std::vector<bool> counted_;      // by value
+    std::vector<ValueId> payloads_;  // by value
     // Indices of stored entries that later ops reuse.
     std::vector<std::uint32_t> latest_fields_;  // two per process: last invocation, last completion
     std::uint32_t empty_part_ = none;           // shared by all polls without a result

@@ -94,7 +94,8 @@ tl::expected<History, ReadError> HistoryReader::read(TextInput& in, FastPath fas
     }
     auto flaw = find_double_send(history_);
     if (flaw && equal_payloads_ != nullptr) {
-        infer_unknowns(history_);  // unknown retries explain further copies
+        // Tell_apart() must know if unrecorded retries can explain extra copies.
+        infer_unknowns(history_);
         *equal_payloads_ = tell_apart(history_);
         flaw = find_double_send(history_);
     }

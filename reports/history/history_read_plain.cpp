@@ -70,7 +70,8 @@ bool HistoryReader::read_plain_op(const PlainOp& op) {
     }
     process_ = op.process.is_text() ? history_.names.process(op.process.text())
                                     : history_.names.process(op.process.number());
-    // If the op is then declined, the general reader interns this process first, so ids agree.
+    // Interning the process is harmless even if the fast path rejects the op below: the general
+    // reader would intern it first too, so both assign the same ids.
     bool const is_client = process_ != Names::sim && process_ != Names::drain;
     if (op.kind == OpKind::send) {
         return is_client && add_plain_send(op);

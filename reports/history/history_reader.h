@@ -34,7 +34,8 @@ std::optional<OpKind> find_kind(const std::array<KindName, N>& kinds, std::strin
 
 class HistoryReader {
 public:
-    enum class Sends : std::uint8_t { as_written, tied };  // loose_sends.h
+    /// Whether to fill in the missing process or partition of sends (`tied`, see loose_sends.h).
+    enum class Sends : std::uint8_t { as_written, tied };
 
     /// equal: receives the counts of repeated payloads; nullptr: a repeated payload is an error.
     explicit HistoryReader(std::string_view file, Sends sends = Sends::as_written,
@@ -66,7 +67,8 @@ private:
         return history_.names.key(json_fields::text(json, "key"));
     }
 
-    /// Reads plain ops (plain_op.h) until the text ends or a line needs the general reader.
+    /// Reads ops on the fast path (plain_op.h) until the text ends or a line needs the general JSON
+    /// reader.
     void read_plain_lines(TextLines& lines);
     struct Scanned {
         std::size_t count;  // number of ops in `scanned_`
@@ -134,7 +136,7 @@ private:
     bool transactional_ = false;
     // State of the op being read.
     FlatJson document_;
-    // The scanner runs ahead, so that the cache misses of new values overlap.
+    // The fast path scans several lines ahead, so that the cache misses of their values overlap.
     std::array<PlainOp, 16> scanned_;
     std::vector<SendMop> mops_;
     std::vector<Record> records_;

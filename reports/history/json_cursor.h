@@ -90,7 +90,7 @@ struct JsonPhrase {
 
 class JsonCursor {
 public:
-    /// A line feed must end the text, and JsonToken::bytes_max bytes from there on be readable.
+    /// The text must end with a line feed, from which JsonToken::bytes_max bytes must be readable.
     explicit JsonCursor(const char* text) : at_{text} {}
 
     void give_up() { at_ = nothing.data(); }

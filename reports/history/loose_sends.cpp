@@ -94,8 +94,8 @@ private:
                                    [&](KeyId key) { return lacks_partition(history_.names, key); });
     }
 
-    /// Marks the op's messages as counted. Completions arrive in order only per producer and
-    /// partition, so any other match is a guess.
+    /// Tells the judge to check only the number of copies of the op's messages, not their order.
+    /// Completions arrive in order only per producer and partition, so any other match is a guess.
     void forget_order(const History::Op& op) {
         for (const SendMop& mop : history_.sends(op)) {
             history_.count_only(mop.value);
@@ -132,8 +132,8 @@ private:
         }
     }
 
-    /// Reports a completion from a callback thread that matches no invocation. It would count as a
-    /// second send of its message, and so excuse a duplicate.
+    /// Reports a completion from a callback thread that matches no invocation. The judge would take
+    /// it for a second send of its message, and so excuse a duplicate.
     [[nodiscard]] std::optional<Malformed> find_stray_callback() const {
         std::set<TopicValue> open;
         for (std::uint32_t position = 0; position < partners_.size(); ++position) {
@@ -214,7 +214,7 @@ private:
     struct Lines {
         std::span<SendMop> first;
         std::span<SendMop> last;
-        std::uint32_t position;  // of the op that holds `last`
+        std::uint32_t position;  // position of the op whose messages are in `last`
         OpType outcome;
     };
     /// How often one value was read from, and sent to, one partition.

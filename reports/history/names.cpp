@@ -88,7 +88,7 @@ TextId Texts::find(std::string_view text) const {
 void Texts::prefetch(std::string_view text) const {
     if (!table_.empty()) {
         __builtin_prefetch(&table_[hash_of(text) & (table_.size() - 1)]);
-        asm volatile("");  // else g++ finds no effect in this function, and drops the calls of it
+        asm volatile("");  // keeps g++ from dropping calls of this function as having no effect
     }
 }
 

@@ -119,7 +119,8 @@ public:
 private:
     enum class Kind : std::uint8_t { number, text, message };
     struct Value {
-        std::int64_t number;  // the number, the sequence, or the TextId
+        /// Depending on `kind`: the integer, the message's sequence number, or a TextId.
+        std::int64_t number;
         std::uint32_t lane;
         Kind kind;
     };
@@ -130,7 +131,7 @@ private:
         std::vector<ValueId> ids;  // by number; no_value if there is none
     };
     struct Process {
-        std::int64_t number;  // or TextId
+        std::int64_t number;  // the process's number, or the TextId of its name
         bool is_number;
     };
 
@@ -147,10 +148,11 @@ private:
     Texts value_texts_;
     std::vector<ValueId> value_of_text_;
     std::vector<Value> values_;
-    std::vector<Lane> lanes_;  // lane 0 holds the integers
+    /// Groups of values that differ only in a number; [0] holds the integers.
+    std::vector<Lane> lanes_;
     std::map<std::pair<RunId, std::uint32_t>, std::uint32_t> lane_ids_;
     std::uint32_t last_lane_ = 0;
-    Texts prefixes_;  // RUN/CLIENT/
+    Texts prefixes_;  // the RUN/CLIENT/ prefixes of message names
     TextId last_prefix_ = Texts::missing;
     std::vector<std::uint32_t> lane_of_prefix_;
     Texts far_;  // interns (lane, number) as bytes, for numbers too sparse for Lane::ids

@@ -51,16 +51,18 @@ struct Message {
     KeyId key;
     ValueId value;
     std::uint32_t send = none;
-    std::uint32_t next = none;       // next message with the same value
-    std::uint32_t sightings = none;  // head of its linked list in Tables::sightings
-    std::uint16_t flags = 0;         // message_flag bits (judge_tables.h)
+    std::uint32_t next = none;  // next message with the same value
+    /// Head of the linked list, in Tables::sightings, of the offsets at which the message was seen.
+    std::uint32_t sightings = none;
+    std::uint16_t flags = 0;  // message_flag bits (judge_tables.h)
 };
 
 /// Sends and messages in the order of their first op.
 struct Pairing {
     std::vector<Send> sends;
     std::vector<Message> messages;
-    std::vector<std::uint32_t> message_of_value;  // by value: head of the `next` list, or none
+    /// For each value, the first message with it (Message::next links the rest), or none.
+    std::vector<std::uint32_t> message_of_value;
 
     /// The index of the message with that key and value, or none.
     [[nodiscard]] std::uint32_t find(KeyId key, ValueId value) const {

@@ -20,8 +20,8 @@ inline constexpr std::int64_t count_max = 1'000'000'000;
 /// The largest broker id.
 inline constexpr std::int64_t node_max = 1'000'000'000;
 
-/// An op whose names have no ids yet, so that a declined line leaves no trace in the history. Texts
-/// are views into the line.
+/// An op as the fast path scans it. Its names are not interned yet, so that a line left to the
+/// general reader leaves no trace in the history. Texts are views into the line.
 struct PlainOp {
     /// A process or a value: a string, or an integer.
     class Name {
@@ -39,13 +39,13 @@ struct PlainOp {
 
     private:
         const char* text_ = nullptr;
-        std::int64_t number_ = 0;  // or the size of the text
+        std::int64_t number_ = 0;  // the integer, or the length of text_ if that is set
     };
     struct Sent {
         std::string_view key;
         Name value;
         std::int64_t offset = absent;
-        std::string_view record_key;  // see is_given()
+        std::string_view record_key;  // optional: test it with is_given()
     };
     struct Read {
         std::int64_t offset;
@@ -54,11 +54,11 @@ struct PlainOp {
     /// The data of one poll response for one key. A response without keys has one part without a
     /// key.
     struct Part {
-        std::string_view key;  // see is_given()
+        std::string_view key;  // optional: test it with is_given()
         std::int64_t hw = absent;
         std::int64_t from = absent;
         std::int64_t epoch = absent;
-        History::Range records;  // of `reads`
+        History::Range records;  // this part's range in `reads`
         std::uint32_t mop = 0;
         bool has_records = false;
     };
@@ -67,8 +67,8 @@ struct PlainOp {
     /// whose copies through the stack are slow.
     static bool is_given(std::string_view text) { return text.data() != nullptr; }
 
-    /// Scans a line of TextLines up to its line feed. Returns false if it declines the line; the
-    /// fields are then undefined.
+    /// Scans a line of TextLines up to its line feed. Returns false if the line needs the general
+    /// reader; the fields are then undefined.
     [[nodiscard]] bool scan(const char* line);
 
     const char* line_feed = nullptr;
@@ -86,7 +86,7 @@ struct PlainOp {
     std::string_view key;
     std::int64_t start = 0;
     std::int64_t hw = 0;
-    History::Range records;  // of `reads`
+    History::Range records;  // the drain's range in `reads`
     std::vector<std::int64_t> control;
     // Fields of `hw` and `leo` ops, which also use `key` and `hw`:
     std::uint32_t node = 0;

@@ -45,7 +45,8 @@ std::vector<bool (*)(std::int64_t)> numberings_of(const Column& column, const st
     bool const all_differ = numbers.size() == count && count > 2;
     constexpr std::size_t error_codes_max = 10;
     if (contains_any(name, "timeout") && !numbers.empty() && numbers.back() > 1) {
-        return {error_codes, offsets};  // the numbers may be durations
+        // In a column named "timeout", numbers above 1 may be durations.
+        return {error_codes, offsets};
     }
     if (names_errors || numbers.empty() || (numbers.back() == 0 && !names_success)) {
         return {error_codes};
@@ -105,8 +106,8 @@ public:
     [[nodiscard]] bool is_empty(std::size_t row) const {
         return empty_cells_.contains(column_.cells[row]);
     }
-    /// Whether the column has one value that tells nothing, such as "sent" in each line of a log.
-    /// "ok" under a heading does tell something.
+    /// Whether every row has the same answer and it proves nothing, such as "sent" in each line of
+    /// a log. A clear word such as "ok" in a named column does count as an answer.
     [[nodiscard]] bool says_nothing() const {
         return answers_.size() == 1 && answer(0) != Answer::aborted &&
                !(has_strong_words_ && !name_.empty());
@@ -221,7 +222,8 @@ Answers read_answers(const Table& table, const Reading& reading,
         std::erase_if(columns, says_nothing);
     }
     Answers answers;
-    std::vector<std::pair<std::size_t, std::string_view>> unknown;  // rows, with their cells
+    // (row, cell) of each unrecognised answer.
+    std::vector<std::pair<std::size_t, std::string_view>> unknown;
     std::set<std::string_view> successes;  // unknown answers that occur beside an offset above 0
     for (std::size_t row = 0; row < table.lines.size(); ++row) {
         std::int64_t const offset = offsets.empty() ? 0 : offsets[row];
@@ -237,7 +239,8 @@ Answers read_answers(const Table& table, const Reading& reading,
                 answers.question = question_about(table, reading, column, row);
             }
         }
-        // A failure with an offset may be the payload's own status: the broker stored the record.
+        // A "failed" beside a valid offset may be a status field of the payload rather than the
+        // broker's answer, so the outcome of that send counts as unknown.
         bool const contradicts =
             answer == Answer::failed && offset > 0 && reading.origin == Reading::Origin::names;
         answers.by_row.push_back(contradicts ? Answer::open : answer);
@@ -253,7 +256,8 @@ Answers read_answers(const Table& table, const Reading& reading,
     bool const knows_success = std::ranges::count(answers.by_row, Answer::stored) > 0;
     answers.is_by_offsets = successes.size() + (knows_success ? 1 : 0) > 1;
     for (auto const& [row, cell] : unknown) {
-        // A duplicate may succeed without an offset, and Go clients report 0 for a failure.
+        // An offset alone does not prove the outcome: a deduplicated send may succeed without one,
+        // and Go clients report offset 0 for a failure.
         bool const has_offset = offsets[row] != absent;
         bool const is_success =
             successes.contains(cell) || (has_offset && successes.empty() && !knows_success);

@@ -17,13 +17,14 @@ struct Answers {
     std::vector<Answer> by_row;
     /// The question to ask about an unrecognised answer; empty if all answers are recognised.
     std::string question;
-    /// Several different answers count as successes only because offsets accompany them. One of
-    /// them may really mean an abort.
+    /// Whether several different answer words count as successes only because their rows have
+    /// offsets. One of the words may really mean an aborted transaction.
     bool is_by_offsets = false;
 };
 
-/// offsets: one per row; empty if the list has none. If the list has no answer column, a message
-/// counts as stored unless its offset is missing.
+/// Decides for each row of the sent list whether the broker stored its message. Without an answer
+/// column, a message counts as stored unless its offset is missing. offsets: one per row; empty if
+/// the list has none.
 [[nodiscard]] Answers read_answers(const Table& table, const Reading& reading,
                                    std::span<const std::int64_t> offsets);
 

@@ -48,7 +48,7 @@ constexpr std::string_view error_parts =
     "illegal transport queuefull purge brokersdown unauthorized loadinprogress inconsistent "
     "interrupted lost fehler zeituberschreitung abgelehnt erreur echec echou fallo rechaz ошибк";
 
-/// Classifies a phrase, or a word that no vocabulary has as a whole.
+/// Classifies an answer that is in no word list as a whole, by looking at its single words.
 Word word_of_phrase(const std::vector<std::string>& words) {
     std::string joined;
     std::size_t successes = 0;
@@ -148,7 +148,8 @@ std::optional<PartitionCell> partition_cell(std::string_view cell) {
 }
 
 Word word_of(std::string_view cell) {
-    constexpr std::size_t answer_bytes_max = 1000;  // the rest is a stack trace
+    // Anything beyond this length is taken for a stack trace.
+    constexpr std::size_t answer_bytes_max = 1000;
     std::string const text = folded(unquoted(cell).substr(0, answer_bytes_max));
     if (auto const number = plain_number(text)) {
         return *number < 0 ? Word::failed : Word::number;

@@ -1,4 +1,4 @@
-// Judges every plausible pair of readings, and asks the user to choose if their verdicts differ.
+// Judges the two lists in every plausible interpretation, and asks the user if verdicts differ.
 #include "reports/import/check_lists.h"
 
 #include "files/alike.h"
@@ -91,7 +91,7 @@ tl::expected<ListVerdict, Question> check_texts(const ListCheck& check, std::str
     if (!pairs) {
         return tl::unexpected{Question{pairs.error()}};
     }
-    // The first pair that gives each result.
+    // For each distinct result, the first interpretation of the two lists that gives it.
     std::map<std::string_view, std::pair<const ReadingPair*, Outcome>> results;
     constexpr std::string_view misfits = "misfit";
     constexpr std::string_view unknown_answers = "a question about its answers";
@@ -108,7 +108,7 @@ tl::expected<ListVerdict, Question> check_texts(const ListCheck& check, std::str
                                             : "a question";
         results.try_emplace(result, &pair, std::move(outcome));
     }
-    // Discard readings with unintelligible cells if another reading makes sense of the lists.
+    // Discard interpretations that leave cells unexplained if another one makes sense of the lists.
     if (knows_answers) {
         results.erase(unknown_answers);
     }

@@ -142,7 +142,8 @@ private:
             return one.is_numeric() && !one.has_times();
         };
         auto const at = profiles_.begin() + static_cast<std::ptrdiff_t>(column);
-        // Beside partitions and offsets, a text may be a topic or a key.
+        // If other numeric columns can be the partition and offset, a text column may be a topic or
+        // a key, so it does not rule out a numeric payload.
         bool const has_positions = std::ranges::count_if(profiles_, is_position) > 2;
         return std::ranges::all_of(
                    profiles_,
@@ -157,7 +158,9 @@ private:
 
     [[nodiscard]] bool holds_answers(std::size_t column) const {
         const Profile& profile = profiles_[column];
-        if (side_ == Side::received) {  // only to detect swapped lists, or a column that both have
+        // A consumer gets no answers: look for them only to detect swapped lists, or a column that
+        // both lists have.
+        if (side_ == Side::received) {
             return profile.has_answers() && (named_[column] || !profile.has(Word::unknown));
         }
         return named_[column] || profile.has(Word::aborted) ||
@@ -214,7 +217,8 @@ private:
                                                                            : Role::offset;
             found.skips_text = !is_answer;
         } else if (numeric.size() > 1) {
-            // Keys and sizes are numbers too, but none has a smaller range than the partitions.
+            // Take the numeric column with the smallest range for the partitions: keys and sizes
+            // vary at least as much.
             auto const first = std::min_element(
                 numeric.begin(), numeric.end() - 1,
                 [&](auto a, auto b) { return profiles_[a].range() < profiles_[b].range(); });

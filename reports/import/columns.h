@@ -32,7 +32,8 @@ struct Reading {
     Origin origin = Origin::cells;  // where the roles come from
     std::vector<std::string> success_words = {};
     bool skips_text = false;  // a column was ignored, or given a role, on weak evidence
-    /// In a list without an answer column: a column with few distinct values, which may be one.
+    /// In a list without a recognised answer column: the index of a column that has so few distinct
+    /// values that it may hold the broker's answers.
     std::optional<std::size_t> possible_answers = {};
 
     [[nodiscard]] std::optional<std::size_t> column_of(Role role) const;
@@ -44,7 +45,7 @@ struct Reading {
     [[nodiscard]] std::string options(Side side) const;
 };
 
-/// One reading for each column that may hold the messages.
+/// The possible interpretations of a table: one for each column that may hold the payloads.
 [[nodiscard]] OrMisfit<std::vector<Reading>> readings_of(const Table& table, const Format& format,
                                                          const ColumnsOption& option, Side side);
 

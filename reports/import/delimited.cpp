@@ -65,7 +65,7 @@ private:
 
     csv_parser parser_{};
     Table table_;
-    std::size_t cells_ = 0;  // of the current row
+    std::size_t cells_ = 0;  // number of cells read in the current row
     bool is_in_row_ = false;
 };
 
@@ -149,7 +149,8 @@ OrMisfit<Table> read_split(std::string_view text, const Layout& layout) {
         !has_digit(table.columns[0].cells[0])) {
         split_line(table.columns[0].cells[0], layout.argument, columns_max, cells);
         if (cells.size() > 1 && count_heading_names(cells) > 0) {
-            table.columns[0].cells[0] = "value";  // each whole row is a payload
+            // Rename the heading, so that each whole row is read as one payload.
+            table.columns[0].cells[0] = "value";
         }
     }
     return take_heading(std::move(table));

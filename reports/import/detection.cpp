@@ -1,4 +1,4 @@
-// Compares readings by the hashes of their messages, so that only one table exists at a time.
+// Compares interpretations of the lists by message hashes, to keep only one table in memory.
 #include "reports/import/detection.h"
 
 #include "files/escape.h"
@@ -15,7 +15,7 @@ namespace {
 
 struct Fingerprint {
     std::size_t hash;
-    std::size_t size;  // without quotes
+    std::size_t size;  // length of the message without its quotes
 
     friend bool operator==(const Fingerprint&, const Fingerprint&) = default;
 };
@@ -29,9 +29,11 @@ struct Candidate {
     /// The payload column is numeric and not last, so it may really hold offsets.
     bool may_be_offsets = false;
 
-    std::vector<std::string> last_messages = {};  // without quotes and escapes
+    // The list's last messages, without quotes and escapes.
+    std::vector<std::string> last_messages = {};
 
-    /// Whether the other reading's messages are substrings of these, rather than another column.
+    /// Whether the messages of `other` are substrings of this candidate's messages, rather than a
+    /// different column of the list.
     [[nodiscard]] bool contains(const Candidate& other) const {
         constexpr std::size_t compared_bytes = 100;
         for (std::size_t i = 0; i < std::min(last_messages.size(), other.last_messages.size());
@@ -43,8 +45,8 @@ struct Candidate {
         }
         return true;
     }
-    /// Whether the reading takes a word that most lines share for the message, and ignores the rest
-    /// of the line.
+    /// Whether this interpretation takes a word that most lines share as the payload, and ignores
+    /// the rest of each line.
     [[nodiscard]] bool is_fragment() const {
         return reading.skips_text && (distinct < 2 || 4 * distinct <= messages);
     }
@@ -107,7 +109,8 @@ std::string for_each_candidate(const Source& source, Side side,
             latest = {readings.error().line, in_words(readings.error(), format, side)};
         }
         for (Reading& reading : std::move(readings).value_or(std::vector<Reading>{})) {
-            // A lone line with more cells is a row of messages.
+            // If a list is a single line with more cells than this, each cell is probably a
+            // message.
             constexpr std::size_t cells_max = 5;
             bool const is_one_line = table->lines.size() == 1 && reading.skips_text &&
                                      reading.origin == Reading::Origin::cells &&
@@ -129,7 +132,7 @@ std::string for_each_candidate(const Source& source, Side side,
                            : "";
 }
 
-/// How well a reading of the sent list matches a reading of the received list.
+/// How well an interpretation of the sent list matches an interpretation of the received list.
 struct Fit {
     const Candidate* sent;
     const Candidate* received;
@@ -137,7 +140,7 @@ struct Fit {
     std::size_t bytes = 0;
     std::size_t foreign = 0;
     int named_lists = 0;
-    bool has_offsets = false;  // in the second list
+    bool has_offsets = false;  // whether the received list has offsets
     bool has_named_positions = false;
 
     [[nodiscard]] bool beats(const Fit& other) const {
@@ -145,8 +148,8 @@ struct Fit {
             (other.has_named_positions && !has_offsets)) {
             return has_named_positions;
         }
-        // A consumer never receives a failed send, so matches on whole lines do not prove that the
-        // lines of failed sends are payloads too.
+        // The line of a failed send may have another form, and never reaches a consumer. So
+        // matching whole lines is no evidence against an interpretation that finds failed sends.
         bool const hides_failures =
             other.sent->lacks_offsets && !sent->reading.has(Role::offset) && bytes > other.bytes;
         return !hides_failures && (bytes == other.bytes || received->contains(*other.received)) &&
@@ -177,8 +180,9 @@ Fit fit_of(const Candidate& sent, const Candidate& received) {
     return fit;
 }
 
-/// Picks a reading when the other list cannot confirm one. Prefers readings that distinguish many
-/// messages, then those with named columns, then those with answers.
+/// Picks an interpretation of a list when comparing the sent and received lists does not decide.
+/// Prefers those that distinguish many messages, then those with named columns, then those with
+/// answers.
 const Reading& likeliest(const std::deque<Candidate>& candidates) {
     std::size_t const most =
         std::ranges::max_element(candidates, {}, &Candidate::distinct)->distinct;
@@ -191,9 +195,9 @@ const Reading& likeliest(const std::deque<Candidate>& candidates) {
         ->reading;
 }
 
-/// Adds the pair, and resolves answer columns that both lists name. A consumer never sees a
-/// producer's answers, so such a column may be part of the payload, and both variants are added. If
-/// the lists have identical columns, it certainly is.
+/// Adds `pair` to `pairs`. A column that looks like the broker's answer but is in both lists may be
+/// part of the payload, since a consumer never sees answers: the pair is then added both with and
+/// without that answer column, or only without it if the lists have identical columns.
 void add_pairs_of(ReadingPair pair, std::vector<ReadingPair>& pairs) {
     ReadingPair without = pair;
     for (ColumnRole& column : without.sent.columns) {
@@ -227,8 +231,9 @@ tl::expected<std::vector<ReadingPair>, std::string> detect(const Source& sent,
                 if (fit.common > 0 &&
                     !(one.is_fragment() && other.is_fragment() && fit.named_lists == 0)) {
                     fits.push_back(fit);
-                    // Do not count offsets: they match numbered messages even if the log has lost
-                    // most of those messages.
+                    // Ignore the matches of a column that may hold offsets: offsets equal the
+                    // payloads of numbered messages even if the log has lost most of those
+                    // messages.
                     most = std::max(most, one.may_be_offsets ? 0 : fit.common);
                 }
             }

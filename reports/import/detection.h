@@ -27,7 +27,8 @@ struct ReadingPair {
     Reading received;
 };
 
-/// Returns the remaining pairs, simplest format first, or the reason why no pair fits.
+/// Returns the plausible pairs of interpretations of the sent and received lists, simplest format
+/// first, or the reason why no pair fits.
 [[nodiscard]] tl::expected<std::vector<ReadingPair>, std::string> detect(const Source& sent,
                                                                          const Source& received);
 

@@ -16,7 +16,8 @@ namespace brokersim::reports::lists {
 /// The first lines of a list, split at one separator.
 struct Sample {
     static constexpr std::size_t rows_max = 200;
-    static constexpr std::size_t cells_max = 12;  // more need a heading, or an option
+    // A list with more columns needs a heading or an option.
+    static constexpr std::size_t cells_max = 12;
 
     std::string separator;
     bool has_quotes;                                       // anywhere in the list
@@ -54,7 +55,8 @@ struct FormatRow {
     std::string_view argument;
     std::string_view summary;
     OrMisfit<Table> (*read)(std::string_view, const Layout&);
-    /// records: if this format fits, no later one is tried. cells: the argument is a separator.
+    /// With Kind::records, detection tries no later format once this one fits. With Kind::cells,
+    /// the format's argument is a separator.
     Kind kind;
     /// The layouts that detection tries; nullptr: the format has one layout.
     Layouts (*layouts)(const Sample&, const FormatOption&) = nullptr;
@@ -63,7 +65,8 @@ struct FormatRow {
 namespace {
 
 Layouts csv_layouts(const Sample& sample, const FormatOption& option) {
-    // Without quotes, `lines` already covers one column, and `words` covers space-separated cells.
+    // Skip CSV for unquoted text that another format reads equally well: `lines` reads a single
+    // column, and `words` reads space-separated cells.
     bool const is_likely = sample.usual_cells() > 1 ? sample.has_quotes || sample.separator != " "
                                                     : sample.has_quotes && option.name.empty() &&
                                                           is_in(", \t", sample.separator);

@@ -25,13 +25,13 @@ struct Format {
     [[nodiscard]] OrMisfit<Table> read(std::string_view text) const;
 };
 
-/// The user's choice of a format. Detection chooses the parts that stay open.
+/// The format that the user specified. Detection chooses whatever is left unspecified.
 struct FormatOption {
     std::string name = {};      // empty: any
-    std::string argument = {};  // empty: any
+    std::string argument = {};  // the separator or other argument of the format; empty: any
     bool is_counted = false;
     bool is_quoted = false;
-    std::size_t columns = 0;  // 0: any number
+    std::size_t columns = 0;  // the number of columns; 0: any
     std::size_t value_column = 0;
 };
 [[nodiscard]] tl::expected<FormatOption, std::string> parse_format(std::string_view text);

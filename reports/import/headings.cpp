@@ -109,7 +109,8 @@ std::optional<Role> role_of_name(std::string_view name) {
         if (known == name_words.end() && !is_in(name_fillers, word)) {
             return std::nullopt;
         }
-        // The last word decides, except in "error message" and "partition id".
+        // The last word of a column's name decides its role, except in names such as "error
+        // message" and "partition id".
         auto const next = static_cast<Role>(known - name_words.begin());
         bool const is_qualified = next == Role::value && role > Role::value;
         role = known == name_words.end() || is_qualified ? role : next;

@@ -1,4 +1,4 @@
-// Compares the messages that only one of the lists has.
+// Finds input mistakes by examining messages that are in only one of the sent and received lists.
 #include "reports/import/input_warnings.h"
 
 #include "files/alike.h"

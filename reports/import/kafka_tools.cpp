@@ -97,7 +97,8 @@ public:
     }
 
 private:
-    static constexpr std::string_view letters = "stkhpoSKT";  // p and later letters are numeric
+    // The supported % fields of `kcat -f`; those from p on are numeric.
+    static constexpr std::string_view letters = "stkhpoSKT";
     static constexpr std::array<std::string_view, letters.size()> names{
         "value", "topic", "key", "headers", "partition", "offset", "size", "keysize", "timestamp"};
 

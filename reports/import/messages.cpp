@@ -58,7 +58,8 @@ OrMisfit<List> list_of(const Table& table, const Reading& reading, Side side, Li
     auto const values = reading.column_of(Role::value);
     auto const topics = reading.column_of(Role::topic);
     auto const partitions = reading.column_of(Role::partition);
-    // Output of SQL's GROUP BY with a count. Adding one extra copy is enough to prevent a pass.
+    // Recognise the output of SQL's GROUP BY with a count column. A count above 1 adds just one
+    // extra copy, which is enough to report the duplicate.
     bool const has_counts = side == Side::received && table.columns.size() == 2 &&
                             is_in("count cnt times", table.columns[1 - *values].name);
     list.messages.reserve(table.lines.size());
@@ -142,7 +143,7 @@ bool has_clashes(const List& list, const std::vector<std::uint32_t>& times_sent)
 /// number with different positions.
 std::ptrdiff_t agreement(const Lists& lists) {
     std::vector<const Message*> sent(lists.names.value_count());
-    Message const repeated;  // sentinel without a position
+    Message const repeated;  // stands for a message that was not sent exactly once
     for (const Message& message : lists.sent.messages) {
         sent[message.value] = sent[message.value] == nullptr ? &message : &repeated;
     }
@@ -161,7 +162,8 @@ std::ptrdiff_t agreement(const Lists& lists) {
 void drop_positions(List& list) {
     list.ignores_positions = list.has_offsets;
     list.has_offsets = list.has_partitions = false;
-    // Under a heading, a missing offset still means a failed send. In a guessed column it only may.
+    // A missing offset still means a failed send if the column was named. If the column's role was
+    // only guessed, the outcome of that send becomes unknown.
     bool const was_answer =
         list.reading.origin == Reading::Origin::cells && !list.reading.has(Role::answer);
     for (Message& message : list.messages) {
@@ -193,7 +195,8 @@ std::optional<std::string> check_positions(Lists& lists) {
                            std::pair{&lists.received, Side::received}};
     for (auto const& [list, side] : sides) {
         bool const is_guessed = list->reading.origin == Reading::Origin::cells;
-        // Any column of a few numbers looks like partitions, so the other list must confirm them.
+        // Any column of small numbers looks like partitions, so keep guessed positions only if the
+        // sent and received lists agree on them.
         if (is_guessed && (list->has_offsets || list->has_partitions) &&
             agreement(lists) < (list->has_offsets ? 0 : 1)) {
             const List& other = side == Side::sent ? lists.received : lists.sent;

@@ -31,7 +31,7 @@ struct Lists {
     Texts topics;
     List sent;
     List received;
-    Answers answers;  // by_row is empty: its values have moved into the messages
+    Answers answers;  // its by_row is empty, because each Message holds its own answer
     std::string warning;
 };
 

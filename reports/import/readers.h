@@ -13,12 +13,12 @@ struct Layout {
     std::size_t after = 0;      // number of columns after it
 };
 
-// delimited.cpp
+// Readers that delimited.cpp defines.
 OrMisfit<Table> read_lines(std::string_view text, const Layout& layout);
 OrMisfit<Table> read_csv(std::string_view text, const Layout& layout);
-/// Cells without quoting. The column at `before` may contain the separator.
+/// Reads unquoted cells. The column at index layout.before may contain the separator.
 OrMisfit<Table> read_split(std::string_view text, const Layout& layout);
-/// Cells without quoting. The last column may contain the separator, and rows may end early.
+/// Reads unquoted cells. The last column may contain the separator, and rows may end early.
 OrMisfit<Table> read_words(std::string_view text, const Layout& layout);
 /// The output of psql and mysql, and tables of Markdown.
 OrMisfit<Table> read_framed(std::string_view text, const Layout& layout);
@@ -29,8 +29,7 @@ OrMisfit<std::string> expand_counts(std::string_view text);
 void split_line(std::string_view line, std::string_view separator, std::size_t most,
                 std::vector<std::string_view>& cells);
 
-// kafka_tools.cpp
-/// The output of `kcat -f ARGUMENT`.
+// Reads the output of `kcat -f ARGUMENT`. kafka_tools.cpp defines this group of readers.
 OrMisfit<Table> read_kcat(std::string_view text, const Layout& layout);
 OrMisfit<Table> read_kcat_json(std::string_view text, const Layout& layout);
 /// The output of kafka-console-consumer. layout.before: the number of unlabelled columns (headers,
@@ -38,7 +37,7 @@ OrMisfit<Table> read_kcat_json(std::string_view text, const Layout& layout);
 OrMisfit<Table> read_console(std::string_view text, const Layout& layout);
 OrMisfit<Table> read_verifiable(std::string_view text, const Layout& layout);
 
-// records.cpp
+// Readers that records.cpp defines.
 OrMisfit<Table> read_json(std::string_view text, const Layout& layout);
 OrMisfit<Table> read_python(std::string_view text, const Layout& layout);
 /// NAME=VALUE pairs among other words. If layout.argument names a pair, its value runs to the end

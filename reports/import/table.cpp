@@ -82,7 +82,8 @@ void Lines::skip_through(const char* place) {
 }
 
 void Table::expect_lines_of(std::string_view text) {
-    constexpr std::ptrdiff_t rows_max = 1 << 22;  // most lines may be blank
+    // Caps the reservation, as most lines may be blank.
+    constexpr std::ptrdiff_t rows_max = 1 << 22;
     lines.reserve(static_cast<std::size_t>(std::min(std::ranges::count(text, '\n') + 1, rows_max)));
 }
 

@@ -107,8 +107,9 @@ private:
     /// Adds all sends and reads of one payload in one topic.
     void add_message(std::span<const Message> sends, std::span<const Message> reads,
                      std::vector<Finding>& again) {
-        // A single unnamed numeric column that the other list does not confirm may hold record
-        // keys, so a repeated number does not prove a redelivery.
+        // If the received list's only numeric column is unnamed and the sent list has no offsets,
+        // the column may hold record keys instead of offsets. A repeated number then does not prove
+        // a redelivery.
         bool const may_have_keys = reads.size() > sends.size() && reads.size() > 1 &&
                                    !lists_.sent.has_offsets && !lists_.received.has_partitions &&
                                    lists_.received.reading.origin == Reading::Origin::cells &&
@@ -200,7 +201,8 @@ std::size_t count_distinct(const Lists& lists) {
     return static_cast<std::size_t>(std::ranges::count(is_read, true));
 }
 
-/// Whether whole lines were compared although they begin with a number and a separator.
+/// Whether each whole line was taken as a payload although it begins with a number and a separator,
+/// which may be a partition or an offset.
 bool may_hide_positions(const Lists& lists) {
     std::string const line = lists.names.value_text(lists.sent.messages.front().value);
     std::size_t const end = line.find_first_of(" \t,;|");
@@ -230,7 +232,7 @@ std::optional<Question> question_before(const Lists& lists, const Assumptions& k
     return std::nullopt;
 }
 
-/// A question about an assumption on which this verdict would rest.
+/// The question to ask the user if the verdict depends on an unconfirmed assumption.
 std::optional<Question> question_after(const Lists& lists, const Judgement& judgement,
                                        std::ptrdiff_t aborted) {
     const Reading& sent = lists.sent.reading;

@@ -18,23 +18,27 @@ struct Assumptions {
     bool is_complete = false;    // the consumer read everything that was written
     bool is_idempotent = false;  // the producer was idempotent
     bool is_compacted = false;   // the topic is compacted
-    bool is_as_written = false;  // no program altered the lists, so similar messages are different
+    /// The user vouches that no program altered the lists, so messages that look alike are really
+    /// different.
+    bool is_as_written = false;
     bool is_read_committed = false;  // the consumer must not get aborted messages
 };
 
 /// The judgement of two lists, with what the report says about them.
 struct ListVerdict {
     Judgement judgement;
-    List sent;      // without its messages
-    List received;  // without its messages
+    List sent;      // the sent list's properties; its messages are removed
+    List received;  // the received list's properties; its messages are removed
     std::size_t sent_count = 0;
     std::size_t received_count = 0;
     std::size_t distinct = 0;     // different messages that were received
     std::size_t redelivered = 0;  // lines that repeat a record at its offset
     std::size_t open = 0;         // missing messages with Answer::open
     bool names_topics = false;
-    bool may_hide_positions = false;  // whole lines were compared, and they begin with numbers
-    std::string question = {};        // about an unknown answer, if every row has that same answer
+    /// Whole lines were taken as payloads, but begin with numbers that may be partitions or
+    /// offsets.
+    bool may_hide_positions = false;
+    std::string question = {};  // about an unknown answer, if every row has that same answer
     std::string warning = {};
 };
 

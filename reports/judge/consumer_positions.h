@@ -23,7 +23,8 @@ public:
     /// call.
     Position& of(ProcessId process, KeyId key) {
         std::vector<Position>& list = of_process_[process];
-        // Keys have dense ids, so a consumer of all of them has each at the index of its id.
+        // Fast path: key ids are dense, so if the consumer reads all keys, the id is the list
+        // index.
         if (key < list.size() && list[key].key == key) {
             return list[key];
         }

@@ -103,7 +103,8 @@ std::string caveats(const History& history, const Judgement& judgement) {
 /// A warning about the first two names that are equal after folded(); empty if there are none.
 std::string similar(std::string_view what, std::uint32_t count,
                     const std::function<std::string(std::uint32_t)>& name) {
-    constexpr std::uint32_t most = 10'000;  // more names than this are generated, not typed
+    // Compare only this many names: more come from a program, so have no typos.
+    constexpr std::uint32_t most = 10'000;
     std::map<std::string, std::string> spellings;
     for (std::uint32_t id = 0; id < std::min(count, most); ++id) {
         auto const [known, is_new] = spellings.emplace(folded(name(id)), name(id));
@@ -115,8 +116,9 @@ std::string similar(std::string_view what, std::uint32_t count,
     return "";
 }
 
-/// A key whose acks count as unknown because they follow its drain: all of its acks or, without
-/// real-time order, any of them. no_key if there is no such key.
+/// Finds a key that was drained too early, so that its later acks count as unknown: all its acks
+/// follow the drain or, in a history without real-time order, at least one does. Returns no_key if
+/// there is none.
 KeyId key_drained_early(const History& history) {
     struct Seen {
         bool drain = false;

@@ -1,5 +1,5 @@
-// Exposed: the high watermarks that were shown for one key during a walk over the history (rules 17
-// and 18).
+// Exposed: the high watermarks that brokers reported for one partition (rules 17 and 18).
+// They are collected during one walk over the history.
 #pragma once
 
 #include "reports/history/history.h"

@@ -16,7 +16,8 @@ constexpr std::array rules{lost_acked,       duplicate,           aborted_read,
                            realtime_reorder, producer_reorder,    poll_nonmonotonic_and_skip,
                            offset_gap,       read_then_lost,      read_above_hw,
                            broker_rules,     torn_batch,          acked_after_deletion};
-static_assert(rules.size() == anomaly_count - 5);  // 12 and 13 share a function, as 17 to 21 do
+// Rules 12 and 13 share one function, and so do rules 17 to 21.
+static_assert(rules.size() == anomaly_count - 5);
 
 constexpr std::array notes{duplicate_allowed, recovered,      lost_excused, unseen,
                            removed,           rewind_allowed, gap_allowed};

@@ -48,7 +48,8 @@ public:
     }
 
 private:
-    /// The sighting flag that counts as "read" for a key: drained if it has a drain, else polled.
+    /// The flag that marks a record of this key as read: `drained` if the key has a drain, else
+    /// `polled`.
     [[nodiscard]] std::uint8_t read_flag(KeyId key) const {
         return tables_.keys[key].drained() ? sighting::drained : sighting::polled;
     }

@@ -17,7 +17,7 @@ namespace {
 struct Numbered {
     std::int64_t epoch;
     std::int64_t sequence;
-    std::uint32_t place;  // index in its op
+    std::uint32_t place;  // index of the message within its send
     std::uint32_t message;
 
     friend auto operator<=>(const Numbered&, const Numbered&) = default;

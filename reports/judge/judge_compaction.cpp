@@ -21,8 +21,8 @@ struct Reach {
     }
 };
 
-/// The records that may have replaced older ones with their record key. Any other replacement was
-/// in turn replaced by one of these.
+/// The surviving candidates for having replaced an older record with the same record key. No other
+/// record matters, since one of these has in turn replaced it.
 struct Replacements {
     Reach drained;
     Reach open;       // acked after the drain, so they may lie beyond its end
@@ -35,8 +35,8 @@ struct Replacements {
     }
 };
 
-/// The drained records of one repeated payload. Their messages, and so their record keys, are a
-/// guess (J15).
+/// The drained records of a payload that several messages share. Which message each record belongs
+/// to, and so its record key, can only be guessed (J15).
 struct GuessedRecords {
     std::uint64_t count = 0;
     std::int64_t last = absent;
@@ -131,7 +131,9 @@ private:
         RecordKey key = record_key_of(message);
         std::int64_t place = place_of(message);
         std::uint32_t invoked = tables_.send_of(message)->invoked;
-        if (is_guess(message)) {  // trust the send or the record, not both
+        // The message's record is only a guess, so use what is known about the send or about the
+        // record, but do not combine the two.
+        if (is_guess(message)) {
             if (tables_.is_acked(message) && tables_.key_of(message).start == 0) {
                 place = absent;
             } else {
@@ -141,7 +143,9 @@ private:
         }
         if (has(message, message_flag::void_ack) && has(message, message_flag::visible) &&
             tables_.history.payload_of(message.value) != message.value) {
-            key.second = History::no_record_key;  // an equal payload may have taken its offset
+            // Another message with the same payload may hold its offset, so its record key is
+            // uncertain.
+            key.second = History::no_record_key;
         }
         bool const has_key = key.second != History::no_record_key;
         if (has(message, message_flag::in_drain)) {
@@ -155,7 +159,8 @@ private:
             if (must_stay(message)) {
                 require_record(key, {place, invoked});
             }
-            // Only the last record of the key had to stay.
+            // Compaction need keep only the last record of a record key, so only that one can be
+            // lost.
             auto const [last, is_first] = lost_.try_emplace(key, &message);
             if (!is_first) {
                 auto const order = [this](const Message& of) {
@@ -186,28 +191,30 @@ private:
                    (earliest.position == none || !tables_.history.config.realtime ||
                     reach.position > earliest.position);
         };
-        // Two known offsets outweigh the order of the sends.
+        // If both offsets are known, they decide which record is later, whatever the order of the
+        // sends.
         return (earliest.offset != absent && others.drained.offset > earliest.offset) ||
                is_later(others.drained) || is_later(others.open) ||
                (!deletes && is_later(others.deletions));
     }
 
-    /// Notes that one of the guessed records must have this record key and be later than
-    /// `earliest`.
+    /// Notes that the drain must contain a record with this record key after `earliest`, among the
+    /// records whose message can only be guessed.
     void require_record(RecordKey key, Reach earliest) {
         bool const has_order = earliest.position != none && tables_.history.config.realtime;
         required_[key].widen({earliest.offset, has_order ? earliest.position : 0});
     }
 
-    /// Matches guessed records to the record keys that need one. A guessed record can be the last
-    /// record of any one record key that was sent with its payload.
+    /// Assigns the drained records whose message is unknown to the record keys that need a
+    /// surviving record. Each can serve any one record key that was sent with its payload.
     void share_guessed_records() {
         Matching matching;
         for (auto& [payload, records] : guessed_) {
             records.supply = matching.add_supply(records.count);
         }
         for (const auto& [key, earliest] : required_) {
-            if (!lost_.contains(key)) {  // the guess already gave this key a record
+            // A record key absent from lost_ already has a record assigned.
+            if (!lost_.contains(key)) {
                 matching.add_demand(supplies_for(key, earliest));
             }
         }
@@ -249,7 +256,8 @@ private:
         return tables_.history.is_counted(message.value);
     }
 
-    /// Whether every record of the message is a guess: it is counted and has no acked offset.
+    /// Whether the message's records can only be guessed: other messages share its payload, and no
+    /// ack names its offset.
     [[nodiscard]] bool is_guess(const Message& message) const {
         return is_counted(message) && message.acked == absent;
     }

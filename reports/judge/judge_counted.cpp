@@ -1,5 +1,6 @@
-// READ_BEFORE_SEND for counted messages (J15). Their records are a guess, so a read is early only
-// if consumers have read more copies of the payload than the sends up to then explain.
+// Checks READ_BEFORE_SEND for messages that share a payload (J15), by counting their copies.
+// Their records can only be guessed, so a read is early only if consumers have read more copies of
+// the payload than the sends up to then explain.
 #include "reports/judge/judge_tables.h"
 
 #include <algorithm>
@@ -33,7 +34,8 @@ public:
 private:
     /// The copies of one payload in one partition, without those at acknowledged offsets.
     struct Copies {
-        std::map<std::uint32_t, std::uint64_t> later_sends;  // allowed copies, by invocation
+        // Number of copies that each send can explain, by the position of its invocation.
+        std::map<std::uint32_t, std::uint64_t> later_sends;
         std::uint64_t explained = 0;
         std::set<std::int64_t> read;
         Message* last_sent = nullptr;  // the latest message assigned to these copies
@@ -92,7 +94,8 @@ private:
             copies.last_sent = &message;
         }
         if (copies.read.insert(offset).second && copies.read.size() > copies.explained) {
-            mark_if_sent_after(*copies.last_sent, position);  // else DUPLICATE reports the copy
+            // If the message was sent before this read, DUPLICATE reports the extra copy instead.
+            mark_if_sent_after(*copies.last_sent, position);
         }
     }
 

@@ -162,7 +162,7 @@ void ack_offset_mismatch(const Tables& tables, Findings& findings) {
             tables.send_of(message)->copies_max == 1 ||
             (key.drained() ? message.acked >= key.start && !tables.history.config.compacted
                            : tables.overtaken(key, message.acked));
-        // Usually the only sighting is the acked one itself.
+        // Fast path: most messages were seen only at their acknowledged offset.
         const Sighting& newest = tables.sightings[message.sightings];
         bool const plain = newest.next_of_message == none;
         if (!must_show || plain) {
@@ -221,7 +221,7 @@ void judge_batch(const Tables& tables, const Send& send, Findings& findings) {
     std::span const members{&tables.pairing.messages[send.first_message], send.message_count};
     auto const elsewhere = [&](const Message& member) { return member.key != members[0].key; };
     if (std::any_of(members.begin(), members.end(), elsewhere)) {
-        return;  // a completion replaced the list by one that is not a batch
+        return;  // not a batch: the completion lists messages of several keys
     }
     if (std::ranges::any_of(members, [&](const Message& member) {
             return tables.history.is_counted(member.value);

@@ -76,7 +76,8 @@ private:
             held.shown = std::max(held.shown, fact.first);
         } else if (op.kind == OpKind::drain) {
             const History::StoredDrain& drain = history_.drain_of(op);
-            if (drain.source != DrainSource::oracle) {  // the oracle's watermark is no broker's
+            // Skip a drain that the simulator read from the disks: no broker showed its watermark.
+            if (drain.source != DrainSource::oracle) {
                 hw_regression(op.key, {position, position, drain.epoch, drain.hw});
             }
         } else if (op.kind == OpKind::crash &&

@@ -7,7 +7,7 @@ namespace brokersim::reports {
 
 namespace {
 
-/// Calls `visit(id, key, slot)` for every slot, in the order of keys and offsets.
+/// Calls `visit(id, key, slot)` for the table slot of every offset, ordered by key and offset.
 template <class Visit>
 void each_slot(const Tables& tables, Visit visit) {
     for (KeyId id = 0; id < tables.keys.size(); ++id) {
@@ -23,7 +23,8 @@ void each_slot(const Tables& tables, Visit visit) {
 /// Rule 7: some reader listed the offset as corrupt; reported once.
 void corrupt_record(const Tables& tables, Findings& findings) {
     for (const KeyTable& key : tables.keys) {
-        findings.look(Code::corrupt_record, key.slot_count);  // every reader checks the checksum
+        // Every offset counts as checked, since every reader verifies checksums.
+        findings.look(Code::corrupt_record, key.slot_count);
     }
     for (std::uint32_t const slot : tables.corrupt) {
         auto const owner = std::upper_bound(

@@ -8,7 +8,7 @@ namespace brokersim::reports {
 
 namespace {
 
-/// The floor of rule 10, by key: the largest offset known so far.
+/// The largest offset known so far in each key. Rule 10 requires later sends to get a higher one.
 class Floors {
 public:
     explicit Floors(std::size_t keys) : floors_(keys, -1) {}
@@ -32,7 +32,8 @@ bool shows_void(const Tables& tables, const CompletedPoll& poll, KeyId key, cons
 void raise_by_poll(const Tables& tables, const CompletedPoll& poll, Floors& floors) {
     const History& history = tables.history;
     for (const History::StoredPart& part : history.parts(history.ops()[poll.op])) {
-        // A response before a budget_exceeded on its key does not raise the floor, void or not.
+        // Ignore a response if the fault budget of its key was exceeded afterwards: the log may
+        // have legally lost these offsets and reused them.
         if (part.key == no_key || tables.keys[part.key].budget_after(poll.op)) {
             continue;
         }
@@ -255,7 +256,8 @@ private:
 
     [[gnu::noinline]] void skip(std::uint32_t since, const CompletedPoll& poll, KeyId id,
                                 std::int64_t previous, const Record& record) {
-        // After an exceeded budget, the position may come from a log that was legally lost.
+        // Report no skip after the fault budget was exceeded: the consumer's position may come from
+        // a log that was legally lost.
         const KeyTable& key = tables_.keys[id];
         if (key.budget_after(since)) {
             return;
@@ -263,7 +265,8 @@ private:
         if (shows_void(tables_, poll, id, record)) {
             return;
         }
-        // Between two polls, a client may reset a position that retention has removed.
+        // Report no skip if retention may have removed the consumer's position: the client may then
+        // reset it between two polls.
         const Config& config = tables_.history.config;
         if (since != poll.op && config.unknown.rebalances == Choice::yes && config.retention &&
             (!key.drained() || previous + 1 < key.start)) {

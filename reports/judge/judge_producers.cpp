@@ -20,7 +20,7 @@ struct Pair {
 struct Entry {
     std::int64_t epoch;
     std::int64_t sequence;
-    std::uint32_t place;  // index in its op
+    std::uint32_t place;  // index of the message within its send
     std::uint32_t send;   // ascends with time, for sends with the same sequence number
     std::uint32_t message;
 

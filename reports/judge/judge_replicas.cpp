@@ -12,7 +12,7 @@ struct Dump {
     std::uint32_t node;
     std::int64_t start;
     std::int64_t hw;
-    std::vector<ReplicaEntry> entries;  // ascending
+    std::vector<ReplicaEntry> entries;  // in ascending order of offset
 };
 
 /// The offsets, in the committed range of both dumps, at which their entries differ or one has

@@ -426,7 +426,8 @@ void Tables::see_ack(std::uint32_t index) {
 bool Tables::is_ordinary(const Message& message) const {
     const KeyTable& key = key_of(message);
     int const expected = message_flag::visible | (key.drained() ? message_flag::in_drain : 0);
-    // An ack that is not void is a sighting, so the only sighting is at the acknowledged offset.
+    // A valid ack counts as a sighting of the message, so if there is only one sighting, it is at
+    // the acknowledged offset.
     return (message.flags & ~message_flag::excused) == expected && is_acked(message) &&
            message.acked != absent && sightings[message.sightings].next_of_message == none &&
            key.deleted == none && !history.is_counted(message.value);
@@ -457,7 +458,8 @@ void Tables::classify(Message& message) {
         return;
     }
     bool const known = message.acked != absent;
-    bool const deleted = !drained && key.deleted != none;  // so all records are below the start
+    // In a deleted topic, all records count as below the log start.
+    bool const deleted = !drained && key.deleted != none;
     if (deleted || (drained && known && message.acked < key.start)) {
         message.flags |= message_flag::below_start;
     }

@@ -16,7 +16,8 @@
 
 namespace brokersim::reports {
 
-/// One distinct (offset, value) of a key; the first one of a slot also has the flags of the slot.
+/// One distinct (offset, value) that was read or acked in a key. Each offset has a table slot,
+/// whose first Sighting also holds the flags of the offset.
 struct Sighting {
     std::uint32_t message = none;
     std::uint32_t next_in_slot = none;
@@ -26,7 +27,8 @@ struct Sighting {
 };
 
 namespace sighting {
-inline constexpr std::uint8_t polled = 1;  // by a non-void poll observation
+/// A poll returned it, and not from a log that was legally lost (J7).
+inline constexpr std::uint8_t polled = 1;
 inline constexpr std::uint8_t drained = 2;
 inline constexpr std::uint8_t acked = 4;  // an ack that is not void names the offset (J9)
 inline constexpr std::uint8_t observed = polled | drained;  // read by a client (J8)
@@ -37,14 +39,14 @@ inline constexpr std::uint8_t slot_drain_corrupt = 4;  // the drain listed it as
 
 namespace message_flag {
 inline constexpr std::uint8_t excused = 1;  // its loss would be legal (J6)
-/// the ack is void: no read confirms an excused message (J9)
+/// The message's ack is disregarded, since its loss is legal and no read confirms its offset (J9).
 inline constexpr std::uint8_t void_ack = 2;
-inline constexpr std::uint8_t visible = 4;       // J8
+inline constexpr std::uint8_t visible = 4;       // the message was read at some offset (J8)
 inline constexpr std::uint8_t in_drain = 8;      // the drain has the value
 inline constexpr std::uint8_t below_start = 16;  // acked or read below the drain's log start
 inline constexpr std::uint8_t missing = 32;      // ACKED, and readers should have seen it (J12)
 inline constexpr std::uint8_t read_early = 64;   // a poll returned it before its invocation
-inline constexpr std::uint8_t foreign = 128;     // J8
+inline constexpr std::uint8_t foreign = 128;  // read, although failed or not sent to this key (J8)
 /// compaction may have removed it from the drain (J14)
 inline constexpr std::uint16_t removed = 256;
 }  // namespace message_flag
@@ -53,7 +55,7 @@ inline constexpr std::uint16_t removed = 256;
 struct Extent {
     std::int64_t first = offset_max;
     std::int64_t last = -number_max;
-    std::uint64_t count = 0;  // with repetitions
+    std::uint64_t count = 0;  // how often ops name an offset, including repetitions
 
     void widen(std::int64_t offset) {
         first = std::min(first, offset);
@@ -107,7 +109,8 @@ public:
     const History& history;
     Pairing pairing;
     std::vector<KeyTable> keys;
-    std::vector<Sighting> sightings;  // the first one of each slot, then the further ones
+    /// The first Sighting of each offset, indexed by slot, followed by all further ones.
+    std::vector<Sighting> sightings;
     std::vector<CompletedPoll> polls;
     std::vector<std::uint32_t> assigns;  // positions of assign and subscribe ops
     std::vector<std::uint32_t> corrupt;  // slots listed as corrupt, each once
@@ -122,7 +125,8 @@ public:
     /// message must visit `pairing.messages`.
     std::vector<std::reference_wrapper<Message>> unusual;
     std::uint64_t ordinary = 0;
-    std::uint64_t ordinary_drained = 0;  // ordinary messages of drained keys
+    /// How many of the `ordinary` messages are in keys that were drained.
+    std::uint64_t ordinary_drained = 0;
 
     [[nodiscard]] const KeyTable& key_of(const Message& message) const { return keys[message.key]; }
     [[nodiscard]] const Send* send_of(const Message& message) const {
@@ -245,18 +249,19 @@ private:
     /// Whether the message was acked without an offset and never read, in a log whose start has
     /// moved.
     [[nodiscard]] bool is_unplaced(const Message& message) const;
-    /// Marks unplaced messages as missing (J12) or below the log start, where the offsets of
-    /// neighbouring sequence numbers decide it (judge_brackets.cpp).
+    /// For messages that were acked without an offset and never read, decides from the offsets of
+    /// neighbouring sequence numbers whether they are missing (J12) or below the log start
+    /// (judge_brackets.cpp).
     void place_unseen();
-    // judge_unknown.cpp
+    // Defined in judge_unknown.cpp.
     void find_last_sent();
     void find_passed();
     /// Whether a consumer got a record below the offset and then, next, one above it; or, if
     /// rebalances are known, one poll covered it. Requires that the key has no drain.
     [[nodiscard]] bool was_passed(const KeyTable& key, std::int64_t offset) const;
-    // judge_compaction.cpp
+    // Flags messages that compaction may have removed (judge_compaction.cpp).
     void mark_removed();
-    // judge_counted.cpp
+    // Decides READ_BEFORE_SEND for messages that share a payload (judge_counted.cpp).
     void recount_early_reads();
 
     [[nodiscard]] bool is_void_after_budget(const KeyTable& key, const Message& message,

@@ -22,8 +22,9 @@ private:
 
     struct Supply {
         std::uint64_t free = 0;
-        std::set<DemandId> movable;  // the demands that it meets and that have another choice
-        bool is_visited = false;     // stays set after a failed search: the supply is a dead end
+        /// The demands that this supply meets and that could use another supply instead.
+        std::set<DemandId> movable;
+        bool is_visited = false;  // stays set after a failed search: the supply is a dead end
     };
 
     /// An edge of the search for an augmenting path: the demand would move to the supply.

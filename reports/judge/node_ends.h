@@ -40,8 +40,8 @@ public:
             if (node.end > offset) {
                 return true;
             }
-            // Falls are in descending order of `from`, so the first one after `since` has the
-            // highest end.
+            // The recorded truncations are in descending order of their previous log end, so the
+            // first one after `since` has the highest end.
             auto const fall = since == none
                                   ? node.falls.begin()
                                   : std::upper_bound(node.falls.begin(), node.falls.end(), since,
@@ -61,7 +61,7 @@ private:
     struct Node {
         std::uint32_t node;
         std::int64_t end = absent;
-        std::vector<Fall> falls;  // Invariant: positions ascend, `from` descends.
+        std::vector<Fall> falls;  // past truncations; positions ascend, `from` descends
     };
 
     Node& node_of(std::uint32_t node) {

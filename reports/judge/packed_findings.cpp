@@ -15,8 +15,8 @@ namespace {
 // The tag tells the sign and the length: more bytes mean a smaller negative or a larger positive.
 constexpr int end_tag = 0;
 constexpr int null_tag = 1;
-constexpr int minus_one_tag = 10;  // negative: this tag minus the length
-constexpr int zero_tag = 11;       // zero or positive: this tag plus the length
+constexpr int minus_one_tag = 10;  // a negative number's tag is this minus its length in bytes
+constexpr int zero_tag = 11;       // any other number's tag is this plus its length in bytes
 constexpr int text_tag = 20;
 
 // A text ends with a zero byte. Within it, a zero byte is followed by a byte above every tag.

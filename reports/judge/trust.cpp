@@ -146,7 +146,8 @@ private:
         trust_.corrupt = static_cast<std::int64_t>(judgement_.count(Code::corrupt_record));
     }
 
-    /// The number of records up to the sampled end; a drain samples its own end.
+    /// Counts the records up to each log's sampled end offset; for a drained key, the drain gives
+    /// that end.
     void sample_ends() {
         __extension__ using Wide = __int128;
         Wide sampled = 0;
@@ -166,8 +167,8 @@ private:
         }
     }
 
-    /// Whether two messages can have the same bare id. They cannot if all belong to one run and the
-    /// bare ids distinguish their clients.
+    /// Whether two messages can have the same id once the run is stripped from it (the "bare id").
+    /// They cannot if all belong to one run and the bare ids distinguish their clients.
     [[nodiscard]] bool may_share_bare_ids() const {
         std::optional<MessageName> first;
         for (ValueId value = 0; value < history_.names.value_count(); ++value) {
@@ -199,8 +200,8 @@ private:
         for (const Read& read : reads_) {
             received[read.value] = true;
         }
-        // With one client, ids are the bare sequence numbers; with several, they include the
-        // client. Messages of different runs may share one; any other value is its own id.
+        // A bare id is a message's sequence number, plus its client if there are several clients.
+        // Messages of different runs may share a bare id; any other value is its own id.
         bool const may_share = may_share_bare_ids();
         Names bare;
         RunId const any_run = bare.run("");

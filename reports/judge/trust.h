@@ -21,7 +21,8 @@ struct ForeignRun {
     std::int64_t records = 0;
 };
 
-/// The counts that the incident's test script would print; it compared bare ids as sets.
+/// The counts that a naive test script would print, which compares the sets of sent and received
+/// ids and ignores which run they belong to.
 struct BareIds {
     std::int64_t sent = 0;        // distinct ids acknowledged
     std::int64_t received = 0;    // distinct ids read

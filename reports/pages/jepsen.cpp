@@ -1,5 +1,4 @@
-// Writes the ops in one pass; a table of processes gives each Jepsen process one operation at a
-// time.
+// Converts a history to Jepsen's EDN, in which each process has one open operation at a time.
 #include "reports/pages/jepsen.h"
 
 #include "files/escape.h"
@@ -224,7 +223,7 @@ private:
             case OpKind::end:
             case OpKind::ignored:
             case OpKind::failed_drain:
-                break;  // the format cannot express this
+                break;  // Jepsen's format has no operation for these
         }
     }
 
@@ -317,7 +316,8 @@ private:
 
     void drain(const History::Op& op) {
         const History::StoredDrain& drain = history_.drain_of(op);
-        std::uint32_t const process = processes_.take(Names::drain);  // never reused
+        // Never given back, so each drain has its own Jepsen process.
+        std::uint32_t const process = processes_.take(Names::drain);
         std::string const client =
             drain.source == DrainSource::oracle ? R"("oracle")" : R"("drain")";
         std::string const key = fmt::format("[{}]", numbers_[op.key]);
@@ -345,7 +345,7 @@ private:
         return fmt::format("[{}]", fmt::join(history_.listed(op), " "));
     }
 
-    /// An EDN map with those of key, node, epoch and reason that the op has.
+    /// An EDN map of the op's key, node, epoch and reason, as far as the op has them.
     [[nodiscard]] std::string fact_text(const History::Op& op) const {
         const History::Fact& fact = history_.fact_of(op);
         std::string out;
@@ -370,9 +370,10 @@ private:
     const History& history_;
     Pairing pairing_;
     Processes processes_;
-    std::vector<std::uint32_t> open_polls_;       // by client: Jepsen's process, or none
-    std::vector<std::uint32_t> send_of_op_;       // index into pairing_.sends, by op position
-    std::vector<std::uint32_t> process_of_send_;  // by send; none until its invocation is written
+    std::vector<std::uint32_t> open_polls_;  // by client: Jepsen's process, or none
+    std::vector<std::uint32_t> send_of_op_;  // index into pairing_.sends, by op position
+    // Each send's Jepsen process; none until its invocation is written.
+    std::vector<std::uint32_t> process_of_send_;
     std::vector<KeyId> by_name_;
     std::vector<std::uint32_t> numbers_;  // by key
     std::string text_;

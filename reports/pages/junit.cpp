@@ -23,7 +23,8 @@ struct Case {
 struct Suite {
     std::uint64_t held = 0;
     std::vector<const Case*> cases;
-    /// Seeds whose case is in another suite, counted by the case's signature.
+    /// For each signature, the number of this suite's failed seeds that are reported under a test
+    /// case of another suite.
     std::map<std::string, std::uint64_t> elsewhere;
 };
 

@@ -190,8 +190,8 @@ private:
         std::uint32_t const producer = timeline_.messages[message].producer;
         std::uint32_t const pid = first_producer_pid + producer;
         std::int64_t const begin = rungs.front()->time_ns;
-        // The timeline does not say when a producer gave up, so such a message ends at its last
-        // station.
+        // A message that was never acknowledged ends at its last station, because the timeline does
+        // not say when its producer gave up.
         auto const acked = std::ranges::find(rungs, Step::acked, &Rung::step);
         bool const is_acked = acked != rungs.end();
         std::int64_t const end =

@@ -14,11 +14,11 @@ namespace {
 
 // Sizes of the drawing, in its own units.
 constexpr std::int64_t width = 1'140;
-constexpr std::int64_t gutter = 110;  // for names
+constexpr std::int64_t gutter = 110;  // width of the left margin, which holds the names
 constexpr std::int64_t lane = 30;     // height of a broker's lane
 constexpr std::int64_t bar = 12;      // height of a fault's bar
-constexpr std::int64_t top = 34;      // for phases and rules
-constexpr std::int64_t graph = 110;   // height of a commit chart
+constexpr std::int64_t top = 34;  // height of the top margin, which labels phases and broken rules
+constexpr std::int64_t graph = 110;  // height of a commit chart
 constexpr std::size_t faults_shown = 40;
 constexpr std::size_t points_shown = 400;  // per line of a commit chart
 

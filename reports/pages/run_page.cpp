@@ -167,7 +167,7 @@ std::string commands(const RunPage& page) {
         html_command(fmt::format("repeat the run; the same run has the trace hash {:016x}",
                                  page.repro.trace_hash),
                      fmt::format("{} replay {} --log short", program_call(), page.subject));
-    if (page.repro.verdict == "fail") {  // otherwise there is nothing to explain or to shrink
+    if (page.repro.verdict == "fail") {  // only a failed run can be explained or shrunk
         out +=
             html_command(page.diagnosis.messages.empty() ? "describe what happened"
                                                          : "describe what happened to the message",

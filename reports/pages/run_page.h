@@ -19,7 +19,8 @@ struct RunPage {
     std::string figures;   // the full text report
     std::string subject;   // bundle, or scenario and seed, as typed on a command line
     std::string headline;  // client_headline(), or why the run proves nothing; may be empty
-    const FutureCurve* futures = nullptr;  // nullptr: not asked for
+    /// The failure rates of re-randomised continuations of the run; nullptr if not requested.
+    const FutureCurve* futures = nullptr;
     std::string suspects;              // the functions that `locate` ranked; empty: not asked for
     bool is_harmless = false;          // the judge found no anomaly
     std::vector<std::string> excuses;  // why losses or an outage do not count as findings

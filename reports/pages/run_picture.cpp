@@ -149,7 +149,8 @@ private:
     /// its partition only in its text.
     [[nodiscard]] int partition_of(const Moment& violation) const {
         int found = violation.partition == 0 ? -1 : static_cast<int>(violation.partition);
-        std::size_t longest = 0;  // "orders/1" is also in "orders/12"
+        // The longest label that matches wins, since "orders/12" contains "orders/1".
+        std::size_t longest = 0;
         for (std::uint32_t i = 0; violation.partition == 0 && i < timeline_.partitions.size();
              ++i) {
             const std::string& label = timeline_.partitions[i].label;
@@ -256,7 +257,7 @@ private:
             .add("fault", moments, [](Of one) { return one.fault; })
             .json();
     }
-    /// The texts of the moments, keyed by the index of the moment.
+    /// A JSON object with the text of each state change, keyed by its index in Timeline::moments.
     [[nodiscard]] std::string texts_json() const {
         std::string texts;
         for (std::size_t i = 0; i < timeline_.moments.size(); ++i) {

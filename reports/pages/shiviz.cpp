@@ -41,7 +41,8 @@ public:
         send_before(rung.event);
         Clock& clock = clocks_[host];
         std::uint32_t const broker = rung.node == 0 ? rung.to_broker : rung.node;
-        // The n-th request to arrive was sent n-th or later, so merging the oldest clock is safe.
+        // It is not known which retry arrived, so merge the clock of the oldest one in flight. That
+        // is safe: the n-th request to arrive was sent n-th or later.
         std::list<Clock>& requests = requests_[{rung.message, broker}];
         std::list<Clock>& responses = responses_[{rung.message, broker}];
         if (rung.step == Step::received) {

@@ -34,7 +34,8 @@ std::string not_seen_text(const Summary& summary, const std::string& known) {
         summary.seeds, known, seeds_for_fixed);
 }
 
-/// A caveat about Summary::looks_fixed; empty if each of those findings names its scenario.
+/// Warns that a known finding may wrongly look fixed if its entry names no scenario; empty if all
+/// entries in Summary::looks_fixed name one.
 std::string fixed_in_any_text(const Summary& summary) {
     return summary.fixed_in_any
                ? "without a \"scenario\" in its entry, seeds that could not show a finding count, "
@@ -388,7 +389,8 @@ std::string closing_text(const Summary& summary, std::string_view folder) {
         broker::append_text(text, "\n{} more findings are in summary.md\n", shown - blocks_max);
     }
     text += unobserved_text(summary);
-    constexpr std::uint64_t seeds_for_checks = 50;  // fewer seeds need not reach every check
+    // Report unused checks only from this many seeds on, since fewer seeds may miss some by chance.
+    constexpr std::uint64_t seeds_for_checks = 50;
     std::vector<std::string> const never = never_made(summary.checks);
     if (summary.seeds >= seeds_for_checks && !never.empty()) {
         broker::append_text(text, "checks never made: {}\n", fmt::join(never, " "));

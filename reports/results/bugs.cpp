@@ -17,7 +17,7 @@ bool has_one(const std::vector<std::string>& names, const std::set<std::string>&
 
 struct Bug {
     std::string name;                                   // its most frequent first symptom
-    std::map<std::string, std::size_t> first_symptoms;  // the number of failures for each
+    std::map<std::string, std::size_t> first_symptoms;  // failures per first symptom
     std::vector<const SeedResult*> failures;
     /// The first symptoms of at least a fifth of the failures. Rare symptoms are left out so that
     /// they do not pull in further bugs. Cached, because every comparison of two bugs reads them.
@@ -47,7 +47,7 @@ struct Bug {
     }
 };
 
-/// Whether the runs of the large bug alone suggest that it causes the failures of the small one.
+/// Whether the failures of `large`, taken alone, suggest that it also causes those of `small`.
 bool is_variant(const Bug& large, const Bug& small) {
     std::size_t const many = large.failures.size();
     std::size_t const few = small.failures.size();
@@ -80,7 +80,7 @@ double likeness(const Bug& large, const Bug& small) {
     if (is_mutual || (is_rare && to_large > 0 && 2 * large.showing(of_small, true) >= few)) {
         return 1 + share(to_large);
     }
-    of_large.erase("stuck");  // follows from any bug that stops a broker
+    of_large.erase("stuck");  // "stuck" is no evidence, since any bug that stops a broker causes it
     double const leading = share(small.showing(of_large, false));
     if (leading >= 0.75 && 4 * to_small >= many) {
         return 1;

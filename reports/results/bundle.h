@@ -36,7 +36,7 @@ struct Repro {
 
     std::string scenario_name;
     std::string scenario_path;  // "" if it was not read from a file
-    std::string scenario_json;  // resolved, complete
+    std::string scenario_json;  // the complete scenario, with everything that it inherits resolved
     std::string scenario_hash;
     std::uint64_t seed = 0;
     std::string source;  // hash of the sources

@@ -20,15 +20,18 @@ struct CampaignScenario {
     std::string mutant;   // the planted bug; empty: none
     std::string expects;  // "holds", "violates X", "voids"
     std::uint64_t weight = 1;
-    std::uint64_t seeds_first = 1;  // number of seeds in its first chunk
+    std::uint64_t seeds_first = 1;  // number of seeds in the scenario's first chunk
     bool drawn = false;             // takes part in the weighted draw of further chunks
     /// Probes that some seed must reach, once `sometimes_after` seeds have run.
     std::vector<std::string> sometimes;
     std::uint64_t sometimes_after = 0;
-    std::uint64_t chunks_reserved = 0;  // further chunks for a scenario that is not drawn
-    std::vector<std::uint64_t> listed_seeds = {};  // seeds that its file lists; they run first
-    /// The number of its first chunk, unless the opening chunks of the preceding scenario end
-    /// later.
+    /// Chunks set aside after the first one, for a scenario that takes no part in the weighted
+    /// draw.
+    std::uint64_t chunks_reserved = 0;
+    /// Seeds listed in the scenario file; they run first.
+    std::vector<std::uint64_t> listed_seeds = {};
+    /// The campaign-wide number of this scenario's first chunk. The scenario starts later if the
+    /// initial chunks of the preceding scenario reach past this number.
     std::uint64_t first_chunk = 0;
 
     /// Whether the scenario must not pass: it plants a bug, must violate a property, or must be
@@ -44,7 +47,7 @@ struct CampaignScenario {
 struct Manifest {
     std::uint64_t campaign_seed = 0;
     std::uint64_t seeds = 0;  // total number of seeds; 0: as many as the time allows
-    std::uint32_t shard = 0;  // from 0
+    std::uint32_t shard = 0;  // index of this shard, from 0
     std::uint32_t shards = 1;
     std::string source;
     std::string commit;
@@ -55,7 +58,7 @@ struct Manifest {
     std::string note;  // why the campaign is not sharded although a job scheduler gave it an index
     std::uint64_t not_built = 0;  // scenarios left out, because their planted bugs are not built
     std::vector<CampaignScenario> scenarios;
-    // Options on which the verdict depends, if they were given; --resume repeats them.
+    // The command-line options that affect the verdict, if given; --resume reuses them.
     std::string known;
     std::optional<std::int64_t> timeout_ns;
     std::optional<std::uint64_t> memory_mib;

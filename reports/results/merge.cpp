@@ -86,7 +86,8 @@ void Merge::add_trouble(const Trouble& trouble) {
 
 void Merge::add_recheck(const Recheck& recheck) {
     auto const [at, is_new] = rechecks_.emplace(recheck.chunk, recheck);
-    // A recheck that differs always wins, whatever the order in which files are read.
+    // Of several determinism checks of one chunk, keep one that found a difference, whatever the
+    // order in which files are read.
     bool const tells_more =
         !recheck.equal && (at->second.equal || recheck.detail < at->second.detail);
     if (!is_new && tells_more) {
@@ -102,7 +103,8 @@ void Merge::add_chunk(const ChunkResult& chunk) {
     ++duplicates_;
     ChunkResult& first = at->second;
     if (first.cut_off > 0 || chunk.cut_off > 0) {
-        // The result with more failures counts, and then the more complete one.
+        // Of two results for one chunk, keep the one with more failures or, on a tie, the more
+        // complete one.
         if (std::tie(first.failed, chunk.cut_off, chunk.fold, first.events) <
             std::tie(chunk.failed, first.cut_off, first.fold, chunk.events)) {
             first = chunk;

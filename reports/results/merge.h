@@ -37,8 +37,9 @@ struct SignatureRow {
     std::string symptom;   // first_symptom() of bugs.h
     bool planted = false;  // found only in scenarios that plant a bug and expect it
     std::uint64_t seeds = 0;
-    std::vector<SeedResult> shortest;  // at most four seeds, by events, then by seed
-    bool shares_signature = false;     // another row has the same signature and a different symptom
+    /// The shortest runs, at most four, sorted by event count, then seed.
+    std::vector<SeedResult> shortest;
+    bool shares_signature = false;  // another row has the same signature and a different symptom
 };
 /// The row's signature, plus its symptom if another row shares the signature: "R7/x/none, R7.y".
 std::string title_of(const SignatureRow& row);
@@ -69,8 +70,8 @@ public:
     [[nodiscard]] const std::map<std::string, std::string>& endings() const { return endings_; }
     /// The chunks that any line mentions, whether or not they have a "chunk" line.
     [[nodiscard]] std::set<std::uint64_t> begun_chunks() const;
-    /// Chunks without a planted bug that count more failures than they have "seed" lines for: a
-    /// finding is lost.
+    /// Chunks without a planted bug that count more failures than they have "seed" lines, which
+    /// means that the record of a finding is missing.
     [[nodiscard]] std::vector<const ChunkResult*> chunks_without_finding() const;
     [[nodiscard]] std::uint64_t duplicates() const { return duplicates_; }
     /// The results as sorted canonical lines without wall-clock times, so that equal results give
@@ -78,7 +79,7 @@ public:
     [[nodiscard]] std::string lines() const;
 
 private:
-    using SeedKey = std::pair<std::uint64_t, std::string>;  // k, scenario hash
+    using SeedKey = std::pair<std::uint64_t, std::string>;  // (SeedResult::k, scenario hash)
 
     /// Returns false if the line is damaged.
     bool add_line(const ResultLine& line);

@@ -195,8 +195,8 @@ std::string weakness_of(std::string_view kind, const FaultSums& sums) {
         return fmt::format("{} took effect in {} of {} seeds", kind, sums.seeds_effective,
                            sums.seeds_due);
     }
-    // A kind of fault that finds no target, or that the limits always refuse, is never due, so also
-    // compare with the seeds that planned it.
+    // Also compare with the number of seeds that planned this kind of fault: the test above misses
+    // a kind that never finds a target, or that the limits always refuse.
     if (sums.seeds >= enough_seeds && sums.seeds_effective * 20 < sums.seeds) {
         return fmt::format("{} was planned in {} seeds and took effect in {}", kind, sums.seeds,
                            sums.seeds_effective);

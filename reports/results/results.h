@@ -27,7 +27,7 @@ namespace brokersim::reports {
 struct FaultTally {
     std::uint64_t scheduled = 0;
     std::uint64_t fired = 0;
-    std::uint64_t due = 0;  // fired and had a target, so that an effect was expected
+    std::uint64_t due = 0;  // faults that fired and had a target, and so should have taken effect
     std::uint64_t effective = 0;
     friend bool operator==(const FaultTally&, const FaultTally&) = default;
 };
@@ -59,9 +59,11 @@ struct SeedResult {
     CheckCounts checks;
     /// Indexes of the reached probes in CampaignScenario::sometimes.
     std::vector<std::uint32_t> sometimes;
-    std::vector<std::string> symptoms;   // RunResult::symptom_names()
-    std::vector<std::string> resembles;  // RunResult::resemblances()
-    bool listed = false;  // the scenario lists this seed, so another scenario may use it too
+    std::vector<std::string> symptoms;  // RunResult::symptom_names()
+    /// Symptoms that the failure resembles: RunResult::resemblances().
+    std::vector<std::string> resembles;
+    /// The seed comes from the scenario's own list, so another scenario may run the same seed.
+    bool listed = false;
 };
 /// Whether the run was cut off by its time limit; another run of the same seed might finish.
 [[nodiscard]] inline bool is_cut_off(const SeedResult& seed) {
@@ -104,7 +106,7 @@ struct ChunkResult {
     std::uint64_t asked = 0;
     std::uint64_t never_sent = 0;
     std::map<std::string, FaultSums> faults;
-    std::vector<std::uint32_t> probes;  // reached by some seed, ascending
+    std::vector<std::uint32_t> probes;  // the probes that some seed reached, ascending
     CheckCounts checks;
     /// Indexes of the reached probes in CampaignScenario::sometimes.
     std::vector<std::uint32_t> sometimes;
@@ -128,7 +130,7 @@ struct Trouble {
     std::string scenario;
     std::uint64_t seed = 0;
     std::string what;
-    std::optional<std::uint64_t> chunk = {};  // older files do not name it
+    std::optional<std::uint64_t> chunk = {};  // the seed's chunk; missing in older result files
 };
 std::string to_json(const Trouble& trouble);
 
@@ -159,9 +161,9 @@ struct ResultLine {
     Recheck recheck;
     Trouble trouble;
     PinResult pin;
-    std::string source;         // of a start line
-    std::string campaign_seed;  // of a start line
-    std::string reason;         // of an end line
+    std::string source;         // set only in a "start" line
+    std::string campaign_seed;  // set only in a "start" line
+    std::string reason;         // why the writer stopped; set only in an "end" line
 };
 ResultLine parse_result_line(std::string_view line);
 

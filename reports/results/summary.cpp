@@ -21,7 +21,7 @@ namespace {
 SummaryFinding judged(SignatureRow row, const std::vector<KnownFinding>& known,
                       std::string_view today) {
     SummaryFinding finding;
-    const KnownFinding* at = nullptr;  // of several entries, the one that expires last
+    const KnownFinding* at = nullptr;  // the matching known finding that expires last
     for (const KnownFinding& one : known) {
         if (one.signature == row.signature && (at == nullptr || one.until > at->until)) {
             at = &one;
@@ -382,8 +382,8 @@ std::string repro_command(const Manifest& manifest, const SeedResult& seed) {
             path = one.path;
         }
     }
-    // The reader may have checked out another commit by then, so switch to this one. With local
-    // changes no commit reproduces the run.
+    // Make the command switch to the campaign's commit, since the user may have another one checked
+    // out. Skip that if the campaign had local changes: then no commit reproduces the run.
     std::string const sources =
         manifest.commit.empty() || manifest.dirty || program_call() != call_in_checkout
             ? ""

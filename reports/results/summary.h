@@ -28,7 +28,7 @@ std::string_view name_of(SummaryFinding::State state);
 /// must be void. If a canary passes, a green campaign proves nothing.
 struct Canary {
     std::string scenario;
-    std::string mutant;  // empty: it plants none
+    std::string mutant;  // the planted bug; empty: none
     std::uint64_t seeds = 0;
     std::uint64_t found = 0;
     [[nodiscard]] bool is_found() const { return found > 0; }
@@ -39,7 +39,7 @@ struct Canary {
 struct Hole {
     std::uint64_t first = 0;
     std::uint64_t last = 0;
-    std::uint32_t shard = 0;  // from 0
+    std::uint32_t shard = 0;  // index of the shard, from 0
 };
 
 /// A known finding looks fixed once its scenario has run this many seeds without it: with 95 %
@@ -57,7 +57,8 @@ struct Summary {
     Manifest manifest;
     /// Paths of the original scenario files, by hash; set by the caller.
     std::map<std::string, std::string> scenario_files;
-    std::uint64_t seeds = 0;  // this and the counts below cover only scenarios that must pass
+    /// Number of seeds run; like the counts below, it covers only scenarios that must pass.
+    std::uint64_t seeds = 0;
     std::uint64_t passed = 0;
     std::uint64_t failed = 0;
     std::uint64_t voided = 0;
@@ -68,24 +69,28 @@ struct Summary {
     std::int64_t virtual_ns = 0;
     std::int64_t wall_ns = 0;  // sum over all workers
     std::int64_t acked = 0;
-    std::uint64_t asked = 0;               // messages that the scenarios ask for
-    std::uint64_t never_sent = 0;          // requested messages that the runs had no time to send
-    std::vector<SummaryFinding> findings;  // without planted bugs; new ones first, by bug
-    std::vector<SignatureRow> planted;     // from scenarios with a planted bug
+    std::uint64_t asked = 0;       // messages that the scenarios ask for
+    std::uint64_t never_sent = 0;  // requested messages that the runs had no time to send
+    /// Findings of scenarios without a planted bug: new ones first, grouped by bug.
+    std::vector<SummaryFinding> findings;
+    std::vector<SignatureRow> planted;  // from scenarios with a planted bug
     std::vector<Canary> canaries;
     std::vector<std::string> looks_fixed;  // known findings that their scenario no longer shows
-    /// An entry of looks_fixed names no scenario, so all seeds were counted for it.
+    /// Whether an entry of looks_fixed names no scenario, so that the seeds of all scenarios
+    /// counted as evidence of its fix.
     bool fixed_in_any = false;
     /// Known findings that did not occur, in too few seeds to look fixed.
     std::vector<std::string> not_seen;
     std::map<std::string, FaultSums> faults;
-    std::vector<std::string> weak_faults;  // kinds that rarely took effect
+    std::vector<std::string> weak_faults;  // kinds of fault that rarely took effect
     std::string not_simulated;             // text, set by the caller
     std::vector<std::string> probes_missed;
     CheckCounts checks;
-    std::vector<std::string> never_reached;  // entries of `sometimes` that no seed reached
+    /// Probes that a scenario requires (`sometimes`) but no seed reached.
+    std::vector<std::string> never_reached;
     std::uint64_t rechecked = 0;
-    std::vector<std::string> differences;  // between the two runs of a chunk
+    /// How chunks differed when they were rerun to check determinism.
+    std::vector<std::string> differences;
     std::vector<Hole> holes;
     std::vector<Trouble> troubles;
     std::vector<PinResult> bad_pins;
@@ -97,8 +102,9 @@ struct Summary {
     std::uint64_t torn = 0;
     std::uint64_t duplicates = 0;
 
-    [[nodiscard]] std::uint64_t red() const;   // the number of signatures that are new or expired
-    [[nodiscard]] std::uint64_t bugs() const;  // the number of probable bugs behind them
+    [[nodiscard]] std::uint64_t red() const;  // the number of signatures that are new or expired
+    /// The number of probable bugs behind the signatures that red() counts.
+    [[nodiscard]] std::uint64_t bugs() const;
     [[nodiscard]] bool canaries_found() const;
     [[nodiscard]] bool has_planted_bugs() const;
     [[nodiscard]] bool has_seeds_of(const CampaignScenario& scenario) const;
@@ -109,15 +115,16 @@ struct Summary {
     [[nodiscard]] bool is_incomplete() const {
         return !holes.empty() || !refused.empty() || !stopped.empty();
     }
-    /// Whether more than 1 % of the seeds proved nothing, a kind of fault hardly ever took effect,
-    /// an entry of `sometimes` was never reached, or no swarm ran.
+    /// Whether the campaign is too weak to trust: more than 1 % of the seeds proved nothing, a kind
+    /// of fault hardly ever took effect, a required probe (`sometimes`) was never reached, or no
+    /// swarm ran.
     [[nodiscard]] bool proves_too_little() const;
 };
 
 inline constexpr std::string_view never_searched_text =
     "no swarm ran, so the campaign did not search for new bugs";
 
-/// A reason other than its findings why a campaign is red. All reports list these.
+/// A reason, other than a finding, why a campaign fails. Every report lists these problems.
 struct Problem {
     std::string name;  // "canary NAME", "pin PATH", "determinism", "completeness" or "proof"
     std::string text;
