@@ -187,11 +187,6 @@ std::string pin_text(const PinResult& pin) {
     return fmt::format("pinned failure {}: {}", pin.path, pin.text);
 }
 
-std::string hole_text(const Manifest& manifest, const Hole& hole) {
-    return fmt::format("chunks {}..{} of shard {}/{}", hole.first, hole.last, hole.shard + 1,
-                       manifest.shards);
-}
-
 std::string summary_markdown(const Summary& summary) {
     std::vector<std::string> sections;
     std::string head = "# brokersim campaign\n\n";

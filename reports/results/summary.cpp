@@ -403,4 +403,9 @@ std::string bundle_path(const SeedResult& seed) {
                        seed.seed);
 }
 
+std::string hole_text(const Manifest& manifest, const Hole& hole) {
+    return fmt::format("chunks {}..{} of shard {}/{}", hole.first, hole.last, hole.shard + 1,
+                       manifest.shards);
+}
+
 }  // namespace brokersim::reports
