@@ -76,11 +76,14 @@ target_compile_definitions(test_controls PRIVATE
 
 # Failures to diagnose need a planted bug.
 if(BROKERSIM_PLANTS)
-    get_property(planted GLOBAL PROPERTY "objects of write-skipped-promise-kept")
+    get_property(bug GLOBAL PROPERTY "planted bug M59a")
+    list(POP_FRONT bug bug_name unit)
     brokersim_test(test_excerpt SIM_HEADERS
-        SOURCES run/excerpt_test.cpp ${planted}
+        SOURCES run/excerpt_test.cpp $<TARGET_OBJECTS:${unit}>
+                ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp
         LINK brokersim::command)
-    target_compile_definitions(test_excerpt PRIVATE BROKERSIM_LIBRARY_DIR="scenarios/library")
+    target_compile_definitions(test_excerpt PRIVATE
+        BROKERSIM_LIBRARY_DIR="scenarios/library" BROKERSIM_MUTANT="${bug_name}")
 endif()
 
 if(TARGET brokersim_live)
