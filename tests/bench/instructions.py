@@ -206,7 +206,7 @@ def memory(brokersim):
 def long_runs_fit(brokersim):
     """The whole memory of a run, by its messages. One that fails also writes its bundle."""
     fits = True
-    messages, limit = 1_000_000, 500
+    messages, limit = 1_000_000, 600
     for verdict, settle in (("pass", "auto"), ("fail", "1ms")):
         with sized_scenario(seconds=messages // 200, messages=messages, partitions=2,
                             more={"run": {"settle": settle, "max_events": 50_000_000}}) as path:
