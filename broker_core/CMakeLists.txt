@@ -1,6 +1,6 @@
 # Dependencies run one way: base <- env <- wal; base <- raft; base <- partition; base <- protocol;
-# partition, protocol <- groups; all of these <- broker. posix has real files behind the same
-# interface.
+# partition, protocol <- groups; all of these <- broker <- server. posix has real files and sockets
+# behind the interfaces of env.
 add_subdirectory(base)
 add_subdirectory(env)
 add_subdirectory(wal)
@@ -9,4 +9,5 @@ add_subdirectory(partition)
 add_subdirectory(protocol)
 add_subdirectory(groups)
 add_subdirectory(broker)
+add_subdirectory(server)
 add_subdirectory(posix)

@@ -65,6 +65,9 @@ struct NodeConfig {
     /// nullptr: compressed records are not validated, and look-ups by time find their whole batch.
     partition::Decompressor decompressor = nullptr;
     PartitionId first_fresh = none_fresh;  // of a disk that replaced a lost one: present_disk.h
+    /// The partitions that the manifest on the disk lists (server/manifest.h). Only those serve.
+    /// Outlives the node. nullptr: the host keeps no manifest, and all serve.
+    const std::set<PartitionId>* listed = nullptr;
 };
 
 /// The states of a graceful stop, in order; shutdown.cpp describes each.
@@ -97,6 +100,12 @@ public:
     Result<void> boot_each(const std::function<Result<void>(const wal::RecoveryReport&)>& on_read);
 
     void step(Instant now, const Event& event);
+
+    /// A step without an event, in which the replicas of newly listed partitions begin to serve.
+    void serve_listed(Instant now, std::span<const PartitionId> partitions);
+
+    /// A step without an event, in which the node stops at once, as after an error of its disk.
+    void halt(Instant now);
     /// When to send DeadlineReached; Time::never() if no deadline is pending.
     [[nodiscard]] Time next_deadline() const;
 
@@ -138,6 +147,7 @@ private:
     void on_request(Instant now, const RequestReceived& event);
     void on_disk_done(Time now, const DiskDone& done);
     void on_deadline(Time now);
+    void begin_step();
     void finish_step(Instant now);
     /// Ends the step of every replica that took part, and delivers its output.
     void finish_replicas(Instant now);

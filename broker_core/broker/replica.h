@@ -23,6 +23,7 @@
 #include <cstdint>
 #include <deque>
 #include <optional>
+#include <set>
 #include <vector>
 
 namespace broker {
@@ -37,6 +38,7 @@ struct ReplicaEnv {
     const Topics& topics;
     std::uint64_t seed = 0;
     PresentDisk present_disk;
+    const std::set<PartitionId>* listed = nullptr;  // see NodeConfig
 };
 
 /// An acks=all batch that waits for its commit. Identified by (index, term), never by index alone.
@@ -56,6 +58,10 @@ public:
     /// again. Errors: damaged, foreign, io_error: the node must not start.
     Result<wal::RecoveryReport> boot();
     [[nodiscard]] bool serving() const { return raft_.has_value(); }
+    /// Whether the log is recovered and durable, but the manifest does not list the partition yet.
+    [[nodiscard]] bool awaits_listing() const { return !raft_ && wal_.open(); }
+    /// Begins to serve if the log is recovered and the manifest lists the partition.
+    void maybe_serve(Time now);
     /// The disk reported an error: no further message or acknowledgement may leave.
     [[nodiscard]] bool failed() const { return wal_.failed(); }
 

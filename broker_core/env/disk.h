@@ -61,6 +61,16 @@ struct UnwrittenEnd {
     std::uint64_t size_bytes = 0;
 };
 
+/// How much space a disk holds back for essential files (Disk::mark_essential).
+struct ReserveSize {
+    std::uint64_t bytes = 0;
+    /// In addition, this many times the largest write so far: a start copies the last write of each
+    /// log.
+    std::uint64_t writes = 0;
+    /// In addition, at most this much for entries that wait, once free space runs low.
+    std::uint64_t entry_bytes = 0;
+};
+
 /// The storage of one node: a single flat directory. Names: [a-z0-9.-]{1,64}.
 class Disk {
 public:
@@ -136,6 +146,9 @@ public:
     /// limited, and a removed file keeps its space while it is open. By default the file stays open
     /// until the incarnation ends.
     virtual void close(FileHandle file) { (void)file; }
+    /// Asks the disk to hold back this much space from now on. By default it does nothing.
+    virtual void keep_reserve(const ReserveSize& size) { (void)size; }
+
     /// Tells that the broker needs this file to start or to free space. A disk that keeps space in
     /// reserve spends it on such files. By default it does nothing.
     virtual void mark_essential(FileHandle file) { (void)file; }

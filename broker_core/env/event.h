@@ -15,6 +15,9 @@ namespace broker {
 struct DatagramReceived {
     BrokerId from;
     ByteSpan bytes;
+    /// The link that carried it. The first datagrams of a link introduce its sender
+    /// (server/peer_screen.h). Links and client connections have different ids.
+    ConnectionId link = {};
 };
 
 /// A complete request frame from a client arrived, without its length prefix. A connection exists
@@ -24,7 +27,7 @@ struct RequestReceived {
     ByteSpan frame;
 };
 
-/// The client closed the connection, or it broke: nothing sent on it arrives any more.
+/// A client or peer closed the connection, or it broke: nothing sent on it arrives any more.
 struct ConnectionClosed {
     ConnectionId connection;
 };

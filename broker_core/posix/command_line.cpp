@@ -4,6 +4,7 @@
 #include "broker_core/posix/amount.h"
 #include "broker_core/posix/topic_flag.h"
 #include "broker_core/posix/topic_names.h"
+#include "broker_core/server/forced_leaders.h"
 
 #include <CLI/CLI.hpp>
 
@@ -182,7 +183,7 @@ void add_data(CLI::App& app, Words& words, DaemonConfig& config) {
                  "broker copies its partitions from the others and votes again")
         ->excludes("--new-cluster")
         ->group(group);
-    app.add_flag("--accept-loss", config.accept_loss,
+    app.add_flag("--accept-loss", config.repairs.accept_loss,
                  "where a partition has no other replica: go on with the records before a damage")
         ->group(group);
     app.add_option(
@@ -275,11 +276,12 @@ void add_diagnosis(CLI::App& app, DaemonConfig& config) {
         ->group("Diagnosis");
 }
 
-std::vector<ForcedLeader> forced_leaders_of(const Words& words, const DaemonConfig& config) {
+std::vector<server::ForcedLeader> forced_leaders_of(const Words& words,
+                                                    const DaemonConfig& config) {
     Topics const topics{config.topics, static_cast<std::uint32_t>(config.brokers.size())};
-    std::vector<ForcedLeader> orders;
+    std::vector<server::ForcedLeader> orders;
     for (const std::string& text : words.forced_leaders) {
-        std::optional<ForcedLeader> const order = parse_forced_leader(text, topics);
+        std::optional<server::ForcedLeader> const order = server::parse_forced_leader(text, topics);
         if (!order) {
             refuse("--force-leader",
                    text +
@@ -302,7 +304,7 @@ void interpret(const Words& words, DaemonConfig& config) {
         refuse("--advertise", "must be given once for each --broker, in the same order");
     }
     if (!words.listen.empty()) {
-        config.doors.listen = address_of("--listen", words.listen);
+        config.listening.listen = address_of("--listen", words.listen);
     }
     if (!words.listen_brokers.empty()) {
         if (words.listen.empty() || words.listen == words.listen_brokers) {
@@ -311,7 +313,7 @@ void interpret(const Words& words, DaemonConfig& config) {
         if (config.advertised.empty()) {
             refuse("--listen-brokers", "needs --advertise: clients cannot use the --broker list");
         }
-        config.doors.brokers = address_of("--listen-brokers", words.listen_brokers);
+        config.listening.brokers = address_of("--listen-brokers", words.listen_brokers);
     }
     auto const brokers = static_cast<std::uint32_t>(config.brokers.size());
     for (const std::string& topic : words.topics) {
@@ -325,10 +327,10 @@ void interpret(const Words& words, DaemonConfig& config) {
             wrong_topic_name(config.topics, config.directory)) {
         refuse("--topic", *wrong);
     }
-    config.forced_leaders = forced_leaders_of(words, config);
-    config.new_disk = words.new_cluster ? NewDisk::forms
-                      : words.new_disk  ? NewDisk::replaces
-                                        : NewDisk::refuse;
+    config.repairs.forced_leaders = forced_leaders_of(words, config);
+    config.new_disk = words.new_cluster ? server::NewDisk::forms
+                      : words.new_disk  ? server::NewDisk::replaces
+                                        : server::NewDisk::refuse;
 }
 
 void check_sizes(const DaemonConfig& config) {

@@ -1,10 +1,9 @@
 // A broker process: its settings, and the function that runs it.
 #pragma once
 
-#include "broker_core/posix/disk_label.h"
-#include "broker_core/posix/forced_leaders.h"
 #include "broker_core/posix/machine_tuning.h"
 #include "broker_core/posix/socket_network.h"
+#include "broker_core/server/config.h"
 
 #include <cstdint>
 #include <optional>
@@ -18,17 +17,16 @@ struct DaemonConfig {
     std::uint32_t id = 1;             // of this broker
     std::vector<Address> brokers;     // where brokers reach each other, by id - 1
     std::vector<Address> advertised;  // where clients reach them; empty: at the same addresses
-    Doors doors;
+    ListenAddresses listening;
     std::vector<TopicConfig> topics;
     std::string directory;  // created if it does not exist
-    NewDisk new_disk = NewDisk::refuse;
-    bool accept_loss = false;  // see accept_loss.h
-    std::vector<ForcedLeader> forced_leaders;
+    server::NewDisk new_disk = server::NewDisk::refuse;
+    server::RepairFlags repairs;
     Tuning tuning;
     /// The size of a log file; nothing: fitted to the number of partitions.
     std::optional<std::uint64_t> segment_bytes;
-    /// For the newest records and for requests in work, of all partitions together. More helps only
-    /// readers that are far behind, and costs writers time: fresh memory is slow.
+    /// For the newest records and for in-flight requests, of all partitions together. More helps
+    /// only readers that are far behind, and costs writers time: fresh memory is slow.
     std::uint64_t memory_bytes = 128ULL << 20U;
     std::string watch_file;  // see watch_file.h; empty: none
 };

@@ -1,14 +1,13 @@
-// The event loop of a broker process: connects sockets and files to one node.
+// The event loop of a broker process: connects sockets, files and signals to one server.
 #pragma once
 
-#include "broker_core/posix/cluster_layout.h"
-#include "broker_core/posix/daemon.h"
-#include "broker_core/posix/directory_tokens.h"
-#include "broker_core/posix/held_partitions.h"
-#include "broker_core/posix/inherited_topics.h"
-#include "broker_core/posix/sole_replicas.h"
+#include "broker_core/posix/posix_disk.h"
+#include "broker_core/posix/socket_network.h"
 #include "broker_core/posix/stop_signals.h"
 #include "broker_core/posix/watch_file.h"
+#include "broker_core/server/config.h"
+
+#include <vector>
 
 namespace broker::posix {
 
@@ -16,26 +15,18 @@ inline constexpr int exit_clean = 0;
 inline constexpr int exit_failed = 1;
 inline constexpr int exit_machine = 75;  // EX_TEMPFAIL of sysexits.h
 
-/// What a data directory says about its partitions, besides their logs.
-struct PartitionLists {
-    HeldPartitions held;
-    SoleReplicas sole;
-    InheritedTopics inherited;
-};
-
-/// What the process has opened and checked before its node exists.
-struct Prepared {
+/// What the process has opened before its server starts.
+struct Devices {
     PosixDisk& disk;
     SocketNetwork& network;
     const StopSignals& signals;
-    ClusterLayout layout;
-    PartitionLists lists;
-    DirectoryTokens tokens;
-    WatchFile* watch;  // nullptr: none
+    Log& log;
+    const std::vector<Address>& peers;  // where the brokers reach each other, by id - 1
+    WatchFile* watch;                   // nullptr: none
 };
 
-/// Boots the node and steps it until it is over. Returns the exit code of the process. Throws
+/// Starts the server and steps it until it is over. Returns the exit code of the process. Throws
 /// PageLost.
-int run_event_loop(const DaemonConfig& config, const NodeConfig& node, Prepared prepared);
+int run_event_loop(const server::ServerConfig& config, const Devices& devices);
 
 }  // namespace broker::posix

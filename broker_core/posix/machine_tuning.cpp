@@ -2,6 +2,7 @@
 #include "broker_core/posix/machine_tuning.h"
 
 #include "broker_core/posix/daemon.h"
+#include "broker_core/server/server.h"
 
 #include <algorithm>
 
@@ -21,7 +22,7 @@ std::uint64_t fitted_segment(const DaemonConfig& config) {
     return std::max(std::clamp(share, 4 * mib, 64 * mib), (message / mib + 1) * mib);
 }
 
-/// Of the memory, what requests in work may take. Each is there twice: in the group that is
+/// Memory budget for in-flight requests. Each is in memory twice: in the group that is
 /// written, and in the disk's operation.
 std::uint64_t for_requests(std::uint64_t memory) {
     return std::min(64 * mib, memory / 4);
@@ -31,11 +32,7 @@ std::uint64_t for_requests(std::uint64_t memory) {
 
 std::uint64_t partitions_formed(const DaemonConfig& config) {
     Topics const topics{config.topics, static_cast<std::uint32_t>(config.brokers.size())};
-    auto const held = std::count_if(
-        topics.partitions().begin(), topics.partitions().end(), [&](const PartitionInfo& info) {
-            return std::binary_search(info.hosts.begin(), info.hosts.end(), BrokerId{config.id});
-        });
-    return std::max<std::uint64_t>(static_cast<std::uint64_t>(held), 1);
+    return server::partitions_formed(topics, BrokerId{config.id});
 }
 
 Tuning machine_tuning() {

@@ -16,6 +16,7 @@
 #pragma once
 
 #include "broker_core/env/disk.h"
+#include "broker_core/env/disk_queue.h"
 #include "broker_core/posix/disk_failures.h"
 #include "broker_core/posix/open_files.h"
 #include "broker_core/posix/posix_page_file.h"
@@ -30,7 +31,7 @@
 
 namespace broker::posix {
 
-class PosixDisk final : public Disk {
+class PosixDisk final : public Disk, public DiskQueue {
 public:
     /// directory: must exist. It is kept open and locked for the lifetime of the object. Errors:
     /// not_found (no such directory), busy (another process uses it), io_error.
@@ -61,16 +62,21 @@ public:
     void remove(OpId op, std::string_view name) override;
     void sync_dir(OpId op) override;
 
-    /// From now on, holds so much space for essential files and for new names. By default only the
-    /// space that an earlier start has left.
-    void keep_reserve(ReserveSize size = {}) { reserve_.open(directory_descriptor_, size); }
+    /// New names count as essential, too. A size of 0 keeps the space that an earlier start has
+    /// left.
+    void keep_reserve(const ReserveSize& size) override {
+        reserve_.open(directory_descriptor_, size);
+    }
     /// All but a lack of space, which the logs handle.
     [[nodiscard]] DiskFailures& failures() { return failures_; }
     [[nodiscard]] std::size_t open_files() const { return files_.count(); }
-    /// The number of operations submitted but not completed.
-    [[nodiscard]] std::size_t pending() const { return overtaken_.size() + pending_.size(); }
-    /// The data of all pending writes.
-    [[nodiscard]] std::size_t pending_bytes() const { return pending_bytes_; }
+    // DiskQueue
+    [[nodiscard]] std::size_t pending() const override {
+        return overtaken_.size() + pending_.size();
+    }
+    [[nodiscard]] bool is_backed_up() const override { return pending_bytes_ >= backlog_bytes_max; }
+    DiskDone wait() override { return complete(); }
+
     [[nodiscard]] bool is_removal(std::size_t place) const {
         return place < overtaken_.size() ||
                pending_[place - overtaken_.size()].kind == Kind::remove;
@@ -105,6 +111,7 @@ private:
         std::uint64_t length = 0;  // read: the maximum number of bytes
         std::optional<int> error;  // remove: its result, if it was performed before its turn
     };
+    static constexpr std::size_t backlog_bytes_max = std::size_t{8} << 20U;
     static constexpr const char* private_page_file = "+pages";
 
     PosixDisk(std::string directory, int descriptor)
@@ -146,8 +153,8 @@ private:
     // The oldest pending operations, all removals. Thousands may wait while others overtake them.
     std::deque<Op> overtaken_;
     std::multiset<std::string> overtaken_names_;
-    std::deque<Op> pending_;  // the later ones
-    std::size_t pending_bytes_ = 0;
+    std::deque<Op> pending_;         // the later ones
+    std::size_t pending_bytes_ = 0;  // the data of all pending writes
     std::optional<std::vector<std::string>> listed_;
 };
 

@@ -89,7 +89,7 @@ SocketNetwork::SocketNetwork(BrokerId self, const std::vector<Address>& brokers)
 
 Result<std::unique_ptr<SocketNetwork>> SocketNetwork::open(BrokerId self,
                                                            const std::vector<Address>& brokers,
-                                                           const Doors& doors) {
+                                                           const ListenAddresses& listening) {
     CHECK(self.value() >= 1);
     CHECK(self.value() <= brokers.size());
     std::unique_ptr<SocketNetwork> network{new SocketNetwork{self, brokers}};
@@ -101,13 +101,13 @@ Result<std::unique_ptr<SocketNetwork>> SocketNetwork::open(BrokerId self,
         if (!listener) {
             return tl::unexpected{listener.error()};
         }
-        network->doors_.push_back(Door{port, std::move(*listener)});
+        network->ports_.push_back(OpenPort{port, std::move(*listener)});
         return {};
     };
-    Result<void> claimed = claim(doors.brokers ? Port::clients : Port::shared,
-                                 doors.listen.value_or(brokers[self.value() - 1]));
-    if (claimed && doors.brokers) {
-        claimed = claim(Port::brokers, *doors.brokers);
+    Result<void> claimed = claim(listening.brokers ? Port::clients : Port::shared,
+                                 listening.listen.value_or(brokers[self.value() - 1]));
+    if (claimed && listening.brokers) {
+        claimed = claim(Port::brokers, *listening.brokers);
     }
     if (!claimed) {
         return tl::unexpected{claimed.error()};
@@ -126,12 +126,12 @@ SocketNetwork::~SocketNetwork() {
 
 Result<void> SocketNetwork::admit(Admits whom) {
     admits_ = whom;
-    for (Door& door : doors_) {
+    for (OpenPort& open : ports_) {
         if (whom == Admits::none) {
-            door.listener.close();
-        } else if (door.listener.descriptor() < 0 &&
-                   (whom == Admits::everyone || door.port != Port::clients)) {
-            if (Result<void> const listens = door.listener.listen(); !listens) {
+            open.listener.close();
+        } else if (open.listener.descriptor() < 0 &&
+                   (whom == Admits::everyone || open.port != Port::clients)) {
+            if (Result<void> const listens = open.listener.listen(); !listens) {
                 return listens;
             }
         }
@@ -156,8 +156,8 @@ void SocketNetwork::limit_connections(std::size_t most) {
 }
 
 bool SocketNetwork::on_loopback() const {
-    return std::all_of(doors_.begin(), doors_.end(),
-                       [](const Door& door) { return door.listener.on_loopback(); });
+    return std::all_of(ports_.begin(), ports_.end(),
+                       [](const OpenPort& open) { return open.listener.on_loopback(); });
 }
 
 std::vector<BrokerId> SocketNetwork::not_found() const {
@@ -334,8 +334,8 @@ void SocketNetwork::wait(Duration patience, int wakes) {
     asked.push_back(pollfd{poller_.descriptor(), POLLIN, 0});
     asked.push_back(pollfd{wakes, POLLIN, 0});
     bool const accepts = Clock::now() >= accept_not_before_;
-    for (const Door& door : doors_) {
-        asked.push_back(pollfd{accepts ? door.listener.descriptor() : -1, POLLIN, 0});
+    for (const OpenPort& open : ports_) {
+        asked.push_back(pollfd{accepts ? open.listener.descriptor() : -1, POLLIN, 0});
     }
     std::int64_t const ns = patience.nanoseconds();
     timespec const limit{ns / 1'000'000'000, ns % 1'000'000'000};
@@ -374,19 +374,19 @@ void SocketNetwork::receive_from_connections() {
 
 void SocketNetwork::accept_all() {
     short_of_descriptors_ = connections_.size() >= connections_max_;
-    for (const Door& door : doors_) {
-        while (door.listener.descriptor() >= 0) {
+    for (const OpenPort& open : ports_) {
+        while (open.listener.descriptor() >= 0) {
             // Only the greeting tells a broker from a client, so a few more are accepted.
             bool const is_full =
-                door.port != Port::brokers &&
+                open.port != Port::brokers &&
                 connections_.size() >= connections_max_ + connections_of_broker * links_.size();
-            int const accepted = is_full ? -1 : door.listener.accept();
+            int const accepted = is_full ? -1 : open.listener.accept();
             if (accepted >= 0) {
                 enable_keepalive(accepted);
                 ++last_connection_;
                 Connection& connection = connections_[last_connection_];
                 connection.stream.descriptor = accepted;
-                connection.port = door.port;
+                connection.port = open.port;
                 changed_.push_back(last_connection_);
                 continue;
             }
@@ -461,7 +461,7 @@ std::optional<Event> SocketNetwork::next_of(std::map<std::uint64_t, Connection>:
     if (known && frame && *frame) {
         given_ = protocol::frame_length_size_bytes + (*frame)->size();
         if (connection.peer != BrokerId{}) {
-            return DatagramReceived{connection.peer, **frame};
+            return DatagramReceived{connection.peer, **frame, id};
         }
         return RequestReceived{id, **frame};
     }
@@ -469,10 +469,9 @@ std::optional<Event> SocketNetwork::next_of(std::map<std::uint64_t, Connection>:
         return std::nullopt;
     }
     // Closed, not admitted, or neither a broker nor a Kafka client.
-    bool const client = connection.peer == BrokerId{};
     stream.close();
     connections_.erase(at);
-    return client ? std::optional<Event>{ConnectionClosed{id}} : std::nullopt;
+    return ConnectionClosed{id};
 }
 
 }  // namespace broker::posix

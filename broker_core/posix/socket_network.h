@@ -33,7 +33,7 @@
 namespace broker::posix {
 
 /// Where a broker accepts connections.
-struct Doors {
+struct ListenAddresses {
     std::optional<Address> listen;   // missing: its address in the list of brokers
     std::optional<Address> brokers;  // of other brokers only; missing: the same port
 };
@@ -48,7 +48,7 @@ public:
     /// without an address), io_error.
     static Result<std::unique_ptr<SocketNetwork>> open(BrokerId self,
                                                        const std::vector<Address>& brokers,
-                                                       const Doors& doors = {});
+                                                       const ListenAddresses& listening = {});
     ~SocketNetwork() override;
 
     // Network
@@ -116,7 +116,7 @@ private:
         Clock::time_point not_before;                 // of the next attempt to connect
         std::optional<Clock::time_point> down_since;  // until a connection is established
     };
-    struct Door {
+    struct OpenPort {
         Port port;
         Listener listener;
     };
@@ -136,7 +136,7 @@ private:
     std::optional<Event> next_of(std::map<std::uint64_t, Connection>::iterator at);
 
     BrokerId self_;
-    std::vector<Door> doors_;
+    std::vector<OpenPort> ports_;
     Admits admits_ = Admits::none;
     Clock::time_point accept_not_before_;
     bool short_of_descriptors_ = false;

@@ -6,18 +6,11 @@
 // only leaves the broker without a reserve.
 #pragma once
 
+#include "broker_core/env/disk.h"
+
 #include <cstdint>
 
 namespace broker::posix {
-
-struct ReserveSize {
-    std::uint64_t bytes = 0;
-    /// In addition, space for so many of the largest write so far: a start copies the last one of
-    /// each log.
-    std::uint64_t writes = 0;
-    /// In addition, at most so much for entries that wait, once free space runs low.
-    std::uint64_t entry_bytes = 0;
-};
 
 class SpaceReserve {
 public:

@@ -35,7 +35,7 @@ int StopSignals::take() const {
     return came ? static_cast<int>(info.ssi_signo) : 0;
 }
 
-StopAtOnce::StopAtOnce(const StopSignals& signals, const Log& log)
+StopAtOnce::StopAtOnce(const StopSignals& signals, Log& log)
     : over_{::eventfd(0, EFD_CLOEXEC)}, watch_{[this, &signals, &log] {
           pollfd asked[] = {{signals.descriptor(), POLLIN, 0}, {over_, POLLIN, 0}};
           while (::poll(asked, 2, -1) < 0) {

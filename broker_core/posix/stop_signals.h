@@ -1,7 +1,7 @@
 // SIGTERM, SIGINT and SIGHUP: requests to stop.
 #pragma once
 
-#include "broker_core/posix/log.h"
+#include "broker_core/env/log.h"
 
 #include <thread>
 
@@ -29,7 +29,7 @@ private:
 /// broker reads its log: that blocks the event loop, and no client or peer waits for it yet.
 class StopAtOnce {
 public:
-    StopAtOnce(const StopSignals& signals, const Log& log);
+    StopAtOnce(const StopSignals& signals, Log& log);
     StopAtOnce(const StopAtOnce&) = delete;
     StopAtOnce& operator=(const StopAtOnce&) = delete;
     ~StopAtOnce();

@@ -3,15 +3,19 @@
 
 #include "broker_core/broker/topic_name.h"
 #include "broker_core/groups/offset_table.h"
-#include "broker_core/posix/disk_label.h"
+#include "broker_core/server/data_directory.h"
 
+#include <fstream>
 #include <set>
+#include <sstream>
 
 namespace broker::posix {
 
 std::optional<std::string> wrong_topic_name(const std::vector<TopicConfig>& topics,
                                             const std::string& directory) {
-    std::vector<std::string> const held = labelled_topics(directory);
+    std::ostringstream manifest;
+    manifest << std::ifstream{directory + "/" + server::manifest_name}.rdbuf();
+    std::vector<std::string> const held = server::recorded_topics(manifest.str());
     std::set<std::string> names;
     for (std::size_t i = 0; i < topics.size(); ++i) {
         const std::string& name = topics[i].name;

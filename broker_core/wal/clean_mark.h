@@ -7,8 +7,6 @@
 #pragma once
 
 #include "broker_core/base/bytes.h"
-#include "broker_core/env/disk.h"
-#include "broker_core/wal/fresh_file.h"
 #include "broker_core/wal/hard_state.h"
 
 #include <cstdint>
@@ -35,30 +33,5 @@ std::optional<CleanMark> decode_clean_mark(ByteSpan bytes);
 
 /// "p3.clean"
 std::string clean_mark_name(PartitionId partition);
-
-/// Writes the mark: temporary name, sync, rename, sync of the directory.
-class CleanMarkFile {
-public:
-    CleanMarkFile(PartitionId partition, Disk& disk, OpIds& ops)
-        : disk_{disk}, ops_{ops}, file_{clean_mark_name(partition), disk, ops} {}
-
-    /// Call once per incarnation.
-    void begin(const CleanMark& mark);
-    /// Returns whether the operation belongs to this file.
-    bool on_disk_done(const DiskDone& done);
-    [[nodiscard]] bool begun() const { return begun_; }
-    [[nodiscard]] bool durable() const { return durable_; }
-    [[nodiscard]] bool failed() const { return failed_ || file_.failed(); }
-    [[nodiscard]] FreshFile& file() { return file_; }
-
-private:
-    Disk& disk_;
-    OpIds& ops_;
-    FreshFile file_;
-    OpId directory_sync_;
-    bool begun_ = false;
-    bool durable_ = false;
-    bool failed_ = false;
-};
 
 }  // namespace broker::wal

@@ -49,6 +49,7 @@
 #include "broker_core/base/tuning.h"
 #include "broker_core/env/disk.h"
 #include "broker_core/wal/clean_mark.h"
+#include "broker_core/wal/file_replacement.h"
 #include "broker_core/wal/fresh_file.h"
 #include "broker_core/wal/hard_state.h"
 #include "broker_core/wal/index_files.h"
@@ -423,7 +424,7 @@ private:
     std::vector<std::string> obsolete_files_;
     std::vector<OpId> boot_removals_;
     std::uint64_t boot_end_number_ = 0;  // number of the recovered log's end in the hard state
-    CleanMarkFile clean_mark_;
+    FileReplacement clean_mark_;
     LogReader reader_;
     FramePositions places_;
     bool indexing_ = false;

@@ -48,7 +48,7 @@ function(brokersim_planted_unit source result)
     set_target_properties(${unit} PROPERTIES UNITY_BUILD OFF)
     # Removed code often leaves something unused.
     target_compile_options(${unit} PRIVATE -w ${brokersim_reports_code})
-    target_link_libraries(${unit} PRIVATE broker::node)
+    target_link_libraries(${unit} PRIVATE broker::server)
     target_precompile_headers(${unit} REUSE_FROM broker_base)
 
     brokersim_planted_program(${unit}_brokersim ${unit} brokersim_main)

@@ -387,8 +387,8 @@ class TestWarnings:
             assert cluster.processes[1].wait(30) == 1
             assert "has held orders/1, and its file p1.state is missing" in cluster.said(1)
 
-            (cluster.folder / "1" / "held-partitions").unlink()
-            cluster.start(1)
+            cluster.start(1, "--accept-loss")
+            cluster.hear(1, "orders/1 has no files, and begins anew")
             cluster.hear(1, "accepts clients", times=2)
 
     def test_other_topics(self):

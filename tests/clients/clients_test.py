@@ -263,18 +263,17 @@ class TestMovedAndDamaged:
         cluster.start(1, "--accept-loss")
         cluster.hear(1, "the damage took the entries that removed its other replicas")
 
-    def test_emptied_lists(self, cleanup):
-        """A copy that stopped early leaves empty files, which must not read as empty lists."""
+    def test_emptied_manifest(self, cleanup):
+        """A copy that stopped early leaves empty files, which must not read as a new disk."""
         cluster = self.cluster(cleanup, "orders:1:1")
         self.produce(cluster, 0, 30)
         move(cluster, 1, 2, 3)
         self.damage(cluster, 15)
 
-        for name in ("moved-partitions", "held-partitions"):
-            (cluster.folder / "1" / name).write_bytes(b"")
-            cluster.start(1, "--accept-loss")
-            assert cluster.processes[1].wait(30) == 75
-            assert f"its file {name} is unreadable" in cluster.said(1)
+        (cluster.folder / "1" / "label").write_bytes(b"")
+        cluster.start(1, "--accept-loss")
+        assert cluster.processes[1].wait(30) == 75
+        assert "its label is unreadable" in cluster.said(1)
 
 
 class TestOneBroker:

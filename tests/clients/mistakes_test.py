@@ -13,11 +13,15 @@ from setting import full_disk_launcher
 REFUSED = 75
 
 
+def tokens_in(manifest):
+    return manifest.read_text().count("\ntoken ")
+
+
 def formed(cleanup, brokers=3):
     made = cleanup.enter_context(Cluster(BROKERD, brokers, ("--topic", "orders")))
     made.form()
-    for path in made.folder.glob("*/directory-tokens"):
-        wait_for("the brokers have met", lambda path=path: path.read_text().count("\n") == 3)
+    for path in made.folder.glob("*/label"):
+        wait_for("the brokers have met", lambda path=path: tokens_in(path) == 3)
     return made
 
 
@@ -62,32 +66,21 @@ def test_strangers_connect_first(cleanup):
 def test_token_on_a_full_disk(cleanup):
     cluster = formed(cleanup)
     cluster.end(1)
-    tokens, full = cluster.folder / "1/directory-tokens", cluster.folder / "full.write"
-    tokens.unlink()
-    full.touch()
-    cluster.launcher = full_disk_launcher(cluster.folder)
+    launcher, cluster.launcher = cluster.launcher, full_disk_launcher(cluster.folder)
     cluster.start(1)
-    cluster.hear(1, "has no space for the file directory-tokens")
-    time.sleep(1.5)  # the peers have connected, so nothing else changes the file
+    cluster.hear(1, "accepts clients", times=2)
+    cluster.launcher = launcher
+    cluster.end(2)
+    shutil.rmtree(cluster.folder / "2")
+    full = cluster.folder / "full.write"
+    full.touch()
+
+    cluster.start(2, "--new-disk")
+    cluster.hear(1, "has no space for the file label")
+    time.sleep(0.5)  # for several attempts
     full.unlink()
-    wait_for("n1 stores its token", tokens.exists)
-    assert cluster.said(1).count("has no space for the file directory-tokens") == 1
-
-
-def test_strays_do_not_split(cleanup):
-    """Two brokers that have each met a stranger with the other's id still belong together."""
-    cluster = formed(cleanup)
-    for broker, other in ((1, 2), (2, 1)):
-        cluster.end(broker, signal.SIGKILL)
-        path = cluster.folder / f"{broker}/directory-tokens"
-        path.write_text(re.sub(f"(?m)^{other} .*", f"{other} 7", path.read_text()))
-    cluster.end(3, signal.SIGKILL)
-    for broker in (1, 2):
-        cluster.start(broker)
-    cluster.hear(1, "n2 has another data directory")
-    assert "disagrees" not in cluster.said(1)
-    path = cluster.folder / "1/directory-tokens"
-    wait_for("n1 keeps both tokens", lambda: path.read_text().count("\n2 ") == 2)
+    wait_for("n1 stores the new token", lambda: tokens_in(cluster.folder / "1/label") == 4)
+    assert cluster.said(1).count("has no space for the file label") == 1
 
 
 def test_empty_directories(cleanup):

@@ -163,11 +163,11 @@ class TestTwoReplicas:
         self.cluster.end(2, signal.SIGKILL)
         self.data = self.cluster.folder / "2"
 
-    def test_list_is_missing_too(self):
-        for file in (*self.data.glob("p0*"), self.data / "held-partitions"):
+    def test_manifest_is_missing_too(self):
+        for file in (*self.data.glob("p0*"), self.data / "label"):
             file.unlink()
 
-        self.cluster.start(2)
+        self.cluster.start(2, "--new-cluster")
 
         self.cluster.hear(2, "has held orders/0, and its file p0.state is missing")
         assert self.cluster.processes.pop(2).wait() == 1

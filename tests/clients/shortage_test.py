@@ -58,7 +58,7 @@ class TestLostDisks:
         self.restart(cluster, 3)
 
         cluster.hear(3, "b/0 has caught up")
-        assert (cluster.folder / "3" / "inherited-topics").read_text() == "2\n"
+        assert "\ninherited-topics 2\n" in (cluster.folder / "3" / "label").read_text()
 
     def test_lost_label(self):
         """--new-disk must not give the logs of one disk the identity of another."""

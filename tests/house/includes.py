@@ -5,7 +5,7 @@ import re
 from sources import ROOT, files
 
 CORE = "broker_core/"
-LOGIC = {"base", "env", "wal", "raft", "partition", "protocol", "groups", "broker"}
+LOGIC = {"base", "env", "wal", "raft", "partition", "protocol", "groups", "broker", "server"}
 # Folder of the including file -> folders it may include from, itself aside.
 ALLOWED = {
     "broker_core/base": set(),
@@ -15,8 +15,10 @@ ALLOWED = {
     "broker_core/partition": {"broker_core/base"},
     "broker_core/protocol": {"broker_core/base"},
     "broker_core/groups": {"broker_core/base", "broker_core/partition", "broker_core/protocol"},
-    "broker_core/broker": {CORE + name for name in LOGIC - {"broker"}},
-    "broker_core/posix": {CORE + name for name in LOGIC},
+    "broker_core/broker": {CORE + name for name in LOGIC - {"broker", "server"}},
+    "broker_core/server": {CORE + name for name in LOGIC - {"server"}},
+    # No seed runs this folder, so it must not touch logs or votes.
+    "broker_core/posix": {CORE + name for name in LOGIC - {"wal", "raft"}},
     "faults": {"broker_core/base"},
     "files": set(),
     }

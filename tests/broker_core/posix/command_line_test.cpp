@@ -139,8 +139,8 @@ TEST_CASE("brokerd: flags set the tuning and the addresses", "[posix]") {
     std::uint64_t const records = 4 * tuning.broker.hot_buffer_bytes;
     CHECK(2 * tuning.broker.admission_bytes + records < 120ULL << 20U);
     CHECK(2 * tuning.broker.admission_bytes + records > 110ULL << 20U);
-    CHECK(parsed.config->doors.listen->host == "::");
-    CHECK(parsed.config->doors.brokers->port == 9093);
+    CHECK(parsed.config->listening.listen->host == "::");
+    CHECK(parsed.config->listening.brokers->port == 9093);
     CHECK(parsed.config->advertised.front().host == "broker.example");
 }
 
