@@ -1,7 +1,8 @@
-// Tuning: the parameters of a broker, with the defaults of the simulator.
+// Tuning: the parameters of a broker, with the behaviour that brokerd ships as their default.
 //
-// Scenarios can set most of them. brokerd has other defaults (posix/machine_tuning.cpp), and flags
-// for only a few.
+// The default sizes and times are those of the simulator, whose runs last seconds; brokerd scales
+// them up (posix/machine_tuning.cpp). Scenarios can set most parameters, brokerd's flags only a
+// few.
 #pragma once
 
 #include "broker_core/base/time.h"
@@ -43,7 +44,7 @@ struct WalTuning {
     // Close a group before its window has passed if the disk is idle and the group has as many
     // batches as the one before. So a lone batch does not wait for others that never come, and many
     // producers still share their syncs.
-    bool group_early = false;
+    bool group_early = true;
     // A segment with at least this many bytes gets an index, so that a later start need not read
     // it.
     std::uint64_t index_bytes = 1 << 20;
@@ -52,12 +53,12 @@ struct WalTuning {
     bool trust_clean_stop = true;
     // An operator may have put back an old hard state. Otherwise only a bug of the broker leaves
     // two sound slots that are older than the log, and Raft's CHECK reports it.
-    bool files_may_be_restored = false;
+    bool files_may_be_restored = true;
     // Record each new segment in the hard state before it receives frames. Costs one sync per
     // segment, and lets recovery notice that the newest one is missing or has lost its end.
-    bool track_newest_segment = false;
+    bool track_newest_segment = true;
     // Write each hard-state slot twice, under one sync, so that damage to one copy loses no vote.
-    bool mirror_hard_state = false;
+    bool mirror_hard_state = true;
 };
 
 struct RaftTuning {
@@ -79,7 +80,7 @@ struct RaftTuning {
     Duration stall_timeout = 2'000_ms;
     // A snapshot waits until the deleted records take this many times the bytes of the last one,
     // which holds every producer (Raft thesis 5.1.2).
-    std::uint64_t snapshot_ratio = 0;
+    std::uint64_t snapshot_ratio = 2;
 };
 
 enum class Acks1 : std::uint8_t {
@@ -97,7 +98,7 @@ struct BrokerTuning {
     // The newest payload bytes of a partition that stay in memory, for consumers and followers.
     // Older committed entries are read from the disk.
     std::uint64_t hot_buffer_bytes = 1 << 20;
-    std::uint64_t hot_entry_bytes = 0;          // what each of them counts for besides its payload
+    std::uint64_t hot_entry_bytes = 64;         // what each of them counts for besides its payload
     std::uint32_t message_max_bytes = 1 << 20;  // one record batch
     Acks1 acks1 = Acks1::written;
     std::uint64_t retention_bytes = 0;  // for topics without their own limit; 0: no limit
@@ -111,11 +112,11 @@ struct BrokerTuning {
     bool count_records = true;
     // A leader hands over to the preferred replica once that one has been in sync, with free space,
     // without a break for this long; 0: leaderships stay where they are.
-    Duration preferred_leader_after{};
-    // The memory that all replicas of the broker share. If set, it decides hot_buffer_bytes,
-    // whenever their number changes.
-    std::uint64_t shared_memory_bytes = 0;
-    std::uint64_t replica_bytes = 0;  // that each of them needs besides its payloads
+    Duration preferred_leader_after = 30_s;
+    // The memory that all replicas of the broker share equally. A replica keeps less than
+    // hot_buffer_bytes if its share is smaller.
+    std::uint64_t shared_memory_bytes = 84 << 20;
+    std::uint64_t replica_bytes = 96 << 10;  // that each of them needs besides its payloads
 };
 
 /// The payload bytes that each of `replicas` >= 1 may keep of shared_memory_bytes.

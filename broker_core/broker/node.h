@@ -420,6 +420,8 @@ private:
     [[nodiscard]] Replica* leading(PartitionId partition);
 
     NodeConfig config_;
+    /// As configured; share_memory() lowers the value in config_.
+    std::uint64_t hot_buffer_max_ = config_.tuning.broker.hot_buffer_bytes;
     const Topics& topics_;
     Network& network_;
     Probes probes_;

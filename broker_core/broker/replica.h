@@ -84,10 +84,14 @@ public:
     void join(Time now, Offset base_offset, Acks acks, const wal::ProducePart& part, Time deadline);
     /// Closes the open group of the log and requests its sync.
     void flush() { wal_.flush(); }
-    /// The node has changed hot_buffer_bytes; the replica's next step drops the excess.
+    /// The node has changed hot_buffer_bytes. Drops the excess at once: a replica that was
+    /// removed from its partition may never have another step.
     void on_memory_shared() {
         if (raft_) {
             raft_->limit_payloads(env_.tuning.broker.hot_buffer_bytes);
+            if (!raft_->has_unsent_proposals()) {  // otherwise finish_step() follows
+                raft_->shed(wal_.stored());
+            }
         }
     }
     /// Whether the topic or the tuning limits the size or the age of the records.

@@ -10,9 +10,8 @@ namespace broker::posix {
 namespace {
 
 constexpr std::uint64_t mib = 1ULL << 20U;
-constexpr std::uint64_t process_bytes = 12 * mib;        // without partitions and requests
-constexpr std::uint64_t partition_bytes = 96ULL << 10U;  // of a busy one, without its records
-constexpr std::uint64_t buffer_least = 64ULL << 10U;     // newest records of one partition
+constexpr std::uint64_t process_bytes = 12 * mib;     // without partitions and requests
+constexpr std::uint64_t buffer_least = 64ULL << 10U;  // newest records of one partition
 
 /// After a crash, a start reads the last file of each partition: together at most 512 MiB, as long
 /// as a file has 4 MiB. Smaller ones would cost writers time.
@@ -38,27 +37,20 @@ std::uint64_t partitions_formed(const DaemonConfig& config) {
 Tuning machine_tuning() {
     Tuning tuning;
     tuning.wal.segment_bytes = 64 * mib;
-    tuning.wal.group_early = true;
-    tuning.wal.files_may_be_restored = true;
-    tuning.wal.track_newest_segment = true;
-    tuning.wal.mirror_hard_state = true;
     tuning.raft.election_timeout = 1'000_ms;
     tuning.raft.election_jitter = 1'000_ms;
     tuning.raft.heartbeat = 200_ms;
     tuning.raft.transfer_timeout = 1'000_ms;
-    // Files are deleted only behind a snapshot, and an entry may have a megabyte. Retention by time
-    // deletes single batches, and not each is worth a snapshot.
+    // Files are deleted only behind a snapshot, and an entry may have a megabyte.
     tuning.raft.snapshot_threshold = 100;
-    tuning.raft.snapshot_ratio = 2;
     tuning.raft.trailing = 10;
-    tuning.broker.preferred_leader_after = 30_s;
-    tuning.broker.hot_entry_bytes = 64;  // the entry, and what the allocator adds to its payload
     return tuning;
 }
 
 std::uint64_t memory_needed(const DaemonConfig& config) {
     std::uint64_t const held =
-        process_bytes + partitions_formed(config) * (partition_bytes + buffer_least);
+        process_bytes +
+        partitions_formed(config) * (config.tuning.broker.replica_bytes + buffer_least);
     std::uint64_t const least = held + held / 3 + 1;  // a quarter may go to requests
     return (least / mib + 1) * mib;
 }
@@ -69,8 +61,7 @@ Tuning fitted_tuning(const DaemonConfig& config) {
     std::uint64_t const memory = std::max(config.memory_bytes, memory_needed(config));
     tuning.broker.admission_bytes = for_requests(memory) / 2;
     tuning.broker.shared_memory_bytes = memory - for_requests(memory) - process_bytes;
-    tuning.broker.replica_bytes = partition_bytes;
-    tuning.broker.hot_buffer_bytes = hot_buffer_share(tuning.broker, partitions_formed(config));
+    tuning.broker.hot_buffer_bytes = tuning.broker.shared_memory_bytes;  // only its share limits it
     bool const by_time =
         tuning.broker.retention_time != Duration{} ||
         std::any_of(config.topics.begin(), config.topics.end(), [](const TopicConfig& topic) {

@@ -103,7 +103,7 @@ void Datagrams::dispatch(Time at, DatagramInFlight&& datagram) {
 }
 
 [[gnu::flatten]] void Datagrams::send(std::uint32_t from, std::uint32_t to, Bytes&& bytes,
-                                      std::uint32_t word) {
+                                      std::uint32_t word, std::uint32_t incarnation) {
     std::uint32_t const number = links_.count_wanted(from, to);
     std::int64_t const latency = times_.draw(from, to);
     Time const sent_before = std::exchange(orders_[links_.number(from, to)].sent, scheduler_.now());
@@ -115,8 +115,12 @@ void Datagrams::dispatch(Time at, DatagramInFlight&& datagram) {
     std::uint32_t const ends = broker_bit(from) | broker_bit(to);
     Time const in_time = times_.arrival(latency, ends, word);
     Time at = in_time;
-    DatagramInFlight datagram{
-        .from = from, .to = to, .word = word, .bytes = std::move(bytes), .number = number};
+    DatagramInFlight datagram{.from = from,
+                              .incarnation = incarnation,
+                              .to = to,
+                              .word = word,
+                              .bytes = std::move(bytes),
+                              .number = number};
     for (MessageFault& fault : links_.faults()) {
         if (!fault.strikes(ends, word)) {
             continue;

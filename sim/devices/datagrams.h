@@ -30,7 +30,8 @@ struct DatagramStrike {
 };
 
 struct DatagramInFlight {
-    std::uint32_t from = 0;  // 0-based broker
+    std::uint32_t from = 0;         // 0-based broker
+    std::uint32_t incarnation = 0;  // of the sender
     std::uint32_t to = 0;
     std::uint32_t word = 0;  // the type of the message, as a bit of MessageWord
     Bytes bytes;
@@ -45,8 +46,9 @@ public:
     Datagrams(std::uint64_t seed, std::uint32_t brokers, Scheduler& scheduler, Links& links,
               TravelTimes& times);
 
-    /// word: the type of the message, as a bit of MessageWord.
-    void send(std::uint32_t from, std::uint32_t to, Bytes&& bytes, std::uint32_t word = 0);
+    /// word: the type of the message, as a bit of MessageWord. incarnation: of the sender.
+    void send(std::uint32_t from, std::uint32_t to, Bytes&& bytes, std::uint32_t word = 0,
+              std::uint32_t incarnation = 0);
     /// Removes the datagram from the network when its arrival event fires.
     DatagramInFlight take(std::uint32_t slot);
     /// Call when a node has received the datagram. Only then can a duplicate or reorder fault count

@@ -342,9 +342,9 @@ private:
     /// if not, the fault tries again later.
     bool proceed(FaultScene& scene) {
         std::uint32_t const host = scene.hosts.front();
-        if (states_of(scene) != states_) {
+        if (states_of(scene) != states_ || scene.cluster.member(host) != member_) {
             // The term or vote has changed since the image was taken, and no broker may forget
-            // either. So take a new image and try again later.
+            // either. Nor may a replaced disk return. So take a new image and try again later.
             take(scene);
             scene.stage_in(scene.element.lasts.value_or(Duration{50'000'000}));
             return ++retaken_ == retakes;
@@ -373,6 +373,7 @@ private:
     void take(const FaultScene& scene) {
         image_ = scene.disks.disk(scene.hosts.front()).files().image();
         states_ = states_of(scene);
+        member_ = scene.cluster.member(scene.hosts.front());
     }
     static std::vector<broker::HardState> states_of(const FaultScene& scene) {
         std::vector<broker::HardState> states;
@@ -386,6 +387,7 @@ private:
 
     DiskImage image_;
     std::vector<broker::HardState> states_;
+    broker::Member member_;
     std::uint32_t retaken_ = 0;
     std::uint32_t waited_ = 0;
     bool over_ = false;

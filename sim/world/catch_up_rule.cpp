@@ -2,6 +2,7 @@
 #include "sim/world/catch_up_rule.h"
 
 #include "sim/world/cluster.h"
+#include "sim/world/memory_rule.h"
 
 #include <fmt/core.h>
 
@@ -77,8 +78,9 @@ Duration CatchUpRule::time_for(const Task& task, const broker::Replica& leading)
     // to read from its disk go one by one, and with short link queues each message may be lost,
     // which costs a heartbeat interval.
     constexpr std::uint64_t ample = std::uint64_t{1} << 20U;
-    bool const one_by_one = setting_.config.queue_capacity > 0 ||
-                            setting_.config.tuning.broker.hot_buffer_bytes < ample;
+    bool const one_by_one =
+        setting_.config.queue_capacity > 0 ||
+        payload_limit(setting_.config.tuning.broker, setting_.topics.partitions().size()) < ample;
     std::uint64_t const at_once = one_by_one ? 1 : raft.max_inflight;
     std::uint64_t const rounds = entries / at_once + 2 * snapshot / raft.snapshot_chunk + 32;
     return window_ + (round_ + task.delay * 2 + raft.heartbeat) * static_cast<std::int64_t>(rounds);

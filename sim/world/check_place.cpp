@@ -15,6 +15,7 @@ struct MovedCheck {
 // missing row.
 constexpr MovedCheck moved_checks[] = {
     {"append.lower_commit", "append.cut_committed"},
+    {"file_replacement.begin", "clean_mark.begin"},
     {"producer_state.truncate", "producer_state.truncate_to"},
     {"proposals.answer_committed", "replica.answer_committed"},
     {"proposals.join", "replica.join"},

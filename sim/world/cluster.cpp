@@ -1,8 +1,7 @@
-// Builds the hosts, times their disk operations, and finds current leaders and configurations.
+// Builds the hosts, and finds current leaders and configurations.
 #include "sim/world/cluster.h"
 
 #include "broker_core/base/hash.h"
-#include "sim/faults/fault_engine.h"
 
 #include <fmt/core.h>
 
@@ -15,41 +14,6 @@ using broker::LogIndex;
 using broker::PartitionId;
 
 namespace {
-
-/// Draws how long an operation of one disk takes, and holds it while the disk is stalled.
-class HostTimer final : public DiskTimer {
-public:
-    HostTimer(const Setting& setting, Host& host, FaultEngine& faults)
-        : setting_{setting}, host_{host}, faults_{faults} {}
-
-    void schedule(Op op, std::uint32_t slot) override {
-        const RunConfig& config = setting_.config;
-        const Distribution& distribution = op == Op::sync                       ? config.disk_sync
-                                           : op == Op::read && config.disk_read ? *config.disk_read
-                                                                                : config.disk_write;
-        std::int64_t const drawn = distribution.draw(host_.draws.disk_times);
-        Duration takes = Duration{drawn} * config.disks[host_.index()].slowness;
-        std::optional<Strengths::Strength> const slowed = host_.limits.slowness.disk.strongest();
-        host_.activity.disk_timed += drawn > 0 ? 1 : 0;
-        if (slowed && slowed->value > 1 && drawn > 0) {
-            takes = takes * slowed->value;
-            host_.process.slowed_until =
-                std::max(host_.process.slowed_until, setting_.now() + takes);
-            faults_.mark_effective(slowed->element);
-        }
-        if (meets_stall(host_, setting_.now(), faults_)) {
-            host_.process.held_ops.push_back(HeldOperation{slot, takes});
-            return;
-        }
-        setting_.scheduler.push(setting_.now() + takes,
-                                Work{WorkKind::disk_done, host_.index(), host_.incarnation, slot});
-    }
-
-private:
-    Setting setting_;
-    Host& host_;
-    FaultEngine& faults_;
-};
 
 Hosts hosts_of(const RunConfig& config) {
     std::vector<HostSpec> specs;
@@ -93,9 +57,9 @@ Cluster::Cluster(const Setting& setting, RunChecks& checks, FaultEngine& faults)
     }
     for (std::uint32_t i = 0; i < config.brokers; ++i) {
         Host& host = hosts_[i];
-        host.timer = std::make_unique<HostTimer>(setting, host, faults);
+        host.schedule = std::make_unique<DiskSchedule>(setting, host, faults);
         host.disk = std::make_unique<VirtualDisk>(
-            config.seed, i + 1, *host.timer, checks.truth(),
+            config.seed, i + 1, *host.schedule, checks.truth(),
             DiskSpec{traits_of(config.disks[i].profile), config.disks[i].capacity,
                      config.disks[i].sector, open_files_for(setting.topics.partitions().size()),
                      config.disks[i].reserve});
@@ -251,8 +215,8 @@ std::string views_of(const Hosts& hosts, PartitionId partition) {
 std::vector<NodeLife> lives_of(const Hosts& hosts) {
     std::vector<NodeLife> lives;
     for (const Host& host : hosts) {
-        lives.insert(lives.end(), host.ended.begin(), host.ended.end());
-        if (host.process.node) {
+        lives.insert(lives.end(), host.ended.lives.begin(), host.ended.lives.end());
+        if (host.process.server) {
             lives.push_back(NodeLife{host.number, host.incarnation, host.node()->probes()});
         }
     }
@@ -262,8 +226,8 @@ std::vector<NodeLife> lives_of(const Hosts& hosts) {
 broker::NodeMetrics metrics_of(const Hosts& hosts) {
     broker::NodeMetrics sum;
     for (const Host& host : hosts) {
-        sum.add_counters(host.ended_counters);
-        if (host.process.node) {
+        sum.add_counters(host.ended.counters);
+        if (host.process.server) {
             broker::NodeMetrics const now = host.node()->metrics();
             sum.add_counters(now);
             sum.add_gauges(now);

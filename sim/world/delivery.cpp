@@ -70,7 +70,7 @@ void Delivery::on_timer(const Work& work) {
         timers.expire(setting_.now());
     }
     // The node may have postponed its deadline since this timer event was scheduled.
-    if (!host.clock.has_reached(host.node()->next_deadline(), setting_.now())) {
+    if (!host.clock.has_reached(host.process.server->next_deadline(), setting_.now())) {
         arm_timer(host, setting_.scheduler);
         return;
     }
@@ -131,7 +131,10 @@ void Delivery::on_disk_done(const Work& work) {
         setting_.trace.observer()->on_disk(host.number, host.incarnation);
     }
     setting_.trace.fold(done.op.value());
-    checks_.on_disk(host.number, broker::partition_of(done.op));
+    if (broker::PartitionId const partition = broker::partition_of(done.op);
+        partition != broker::server::whole_directory) {
+        checks_.on_disk(host.number, partition);
+    }
     return done;
 }
 
@@ -144,6 +147,11 @@ void Delivery::on_datagram(const Work& work) {
         return;
     }
     DatagramInFlight const datagram = setting_.network.datagrams().take(work.payload);
+    broker::BrokerId const from{datagram.from + 1};
+    broker::ConnectionId const link = link_of(from, datagram.incarnation);
+    if (host.up() && !datagram.evicted && std::ranges::count(host.process.links, link) == 0) {
+        introduce(cluster_[datagram.from], datagram.incarnation, host);
+    }
     if (!host.up() || datagram.evicted) {
         setting_.trace.line([&] {
             return datagram.evicted ? std::string{"lost: the queue of its link was full"}
@@ -161,8 +169,23 @@ void Delivery::on_datagram(const Work& work) {
                                                         datagram.number);
     }
     setting_.trace.line([&] { return datagram_text(datagram.bytes); });
-    steps_.step(host,
-                broker::DatagramReceived{broker::BrokerId{datagram.from + 1}, datagram.bytes});
+    steps_.step(host, broker::DatagramReceived{from, datagram.bytes, link});
+}
+
+void Delivery::introduce(const Host& sender, std::uint32_t incarnation, Host& host) {
+    broker::BrokerId const from{sender.number};
+    broker::BrokerId const to{host.number};
+    broker::ConnectionId const link = link_of(from, incarnation);
+    host.process.links.push_back(link);
+    std::vector<Bytes> const datagrams = sender.up() && sender.incarnation == incarnation
+                                             ? sender.process.server->introduction(to)
+                                             : sender.ended.introductions.of(incarnation, to);
+    std::uint32_t const receiver = host.incarnation;
+    for (const Bytes& datagram : datagrams) {
+        if (host.up() && host.incarnation == receiver) {
+            steps_.step(host, broker::DatagramReceived{from, datagram, link});
+        }
+    }
 }
 
 // ---------------------------------------------------------------------------------------------
@@ -174,16 +197,15 @@ void Delivery::on_connected(const Work& work) {
     if (connection.dead || connection.closed_by_client) {
         return;
     }
-    // A broker refuses clients until its logs are recovered (posix/daemon.cpp), so that they try
-    // another broker instead of waiting.
-    bool const starts = host.up() && !host.process.recovered;
+    bool const starts =
+        host.up() && host.node()->accepting() && !host.process.server->admits_clients();
     if (host.up() && !starts && machines_.defers(host, work)) {
         return;
     }
     if (!host.up() || starts || !host.node()->accepting()) {
         setting_.trace.line([&] {
             return fmt::format("n{}/{} refuses client {}{}", host.number, host.incarnation,
-                               connection.client + 1, starts ? ": it recovers its logs" : "");
+                               connection.client + 1, starts ? ": it is starting" : "");
         });
         connection.closed_by_broker = true;
         clients_.on_closed(work.target);

@@ -35,6 +35,8 @@ public:
 
 private:
     /// Passes the request to the broker, and records the replica's state at its arrival.
+    /// Opens the link from one process of the sender to the host's process.
+    void introduce(const Host& sender, std::uint32_t incarnation, Host& host);
     void deliver(Host& host, std::uint32_t connection, const FrameInFlight& frame);
     /// Returns the tag of the request; nullptr if it has no response.
     const RequestTag* note_arrival(Connection& connection, const Host& host,

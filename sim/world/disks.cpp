@@ -352,6 +352,7 @@ void Disks::replace_disk(std::uint32_t index, const DiskImage& image, bool new_i
     CHECK(host.disk->operations().none_in_flight());
     host.disk->files().replace(image);
     host.stopped_cleanly = false;
+    host.has_empty_disk = image.empty();
     if (image.empty()) {
         // The empty disk has forgotten its term and vote. The damage budget allowed this only if no
         // candidate can ask for a vote in that term again.

@@ -10,7 +10,9 @@ void check_directory_sync(const Host& host, const broker::DiskDone& done, Violat
         return;
     }
     violations.checked(Rule::r24);
-    if (host.replica(broker::partition_of(done.op)) != nullptr) {
+    broker::PartitionId const partition = broker::partition_of(done.op);
+    if (partition == broker::server::whole_directory ? host.up()
+                                                     : host.replica(partition) != nullptr) {
         violations.add("R24.directory", host.number, [&] {
             return fmt::format("n{} continues after a failed sync of its directory", host.number);
         });

@@ -92,7 +92,7 @@ void credit_stalls(const Host& host, Time now, FaultEngine& faults) {
 }
 
 void credit_late_timer(const Host& host, Time now, FaultEngine& faults) {
-    if (host.clock.has_reached(host.node()->next_deadline(), now)) {
+    if (host.clock.has_reached(host.process.server->next_deadline(), now)) {
         faults.mark_effective(host.process.timers.next().late_by);
     }
 }

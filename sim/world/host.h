@@ -3,7 +3,7 @@
 #pragma once
 
 #include "broker_core/base/random.h"
-#include "broker_core/broker/node.h"
+#include "broker_core/server/server.h"
 #include "scenarios/src/format/run_config.h"
 #include "sim/devices/virtual_disk.h"
 #include "sim/engine/holds.h"
@@ -13,7 +13,10 @@
 #include "sim/faults/cluster_view.h"
 #include "sim/faults/machine_control.h"
 #include "sim/oracle/post_mortem/scene.h"
+#include "sim/world/disk_schedule.h"
+#include "sim/world/introductions.h"
 #include "sim/world/outcome.h"
+#include "sim/world/server_config.h"
 
 #include <deque>
 #include <memory>
@@ -91,12 +94,6 @@ struct DiskTrouble {
 };
 DiskTrouble trouble_of(const VirtualDisk& disk);
 
-/// A disk operation that a stall holds back.
-struct HeldOperation {
-    std::uint32_t slot;
-    Duration takes;  // its remaining duration once the stall ends
-};
-
 /// A step that takes virtual time because of a slow_cpu fault. It may outlast that fault.
 struct SlowStep {
     Time ends;
@@ -106,12 +103,14 @@ struct SlowStep {
 /// One process of a broker, from its start to its end. Each start makes it anew, so that no state
 /// of the former process has to be reset.
 struct Process {
-    std::unique_ptr<broker::Node> node;
-    const broker::Event* event = nullptr;  // the event being handled; nullptr between steps
-    bool stopping = false;                 // a graceful stop is under way
-    bool replied = false;                  // it has answered a client
-    bool recovered = false;                // it has finished recovery and begun to serve
-    std::uint32_t files_at_recovery = 0;   // files that its disk had created by the end of recovery
+    std::unique_ptr<ProcessLog> log;
+    std::unique_ptr<broker::server::Server> server;
+    std::vector<broker::ConnectionId> links;  // whose introductions it has received
+    const broker::Event* event = nullptr;     // the event being handled; nullptr between steps
+    bool stopping = false;                    // a graceful stop is under way
+    bool replied = false;                     // it has answered a client
+    bool recovered = false;                   // it has finished recovery and begun to serve
+    std::uint32_t files_at_recovery = 0;  // files that its disk had created by the end of recovery
     /// The number of disk reads that had returned wrong bytes by the end of recovery.
     std::uint64_t damage_at_recovery = 0;
     ProcessTimers timers;
@@ -155,6 +154,13 @@ struct HostLimits {
     std::vector<AddressTaken> address_taken;
 };
 
+/// What outlasts the ended processes of a host.
+struct EndedProcesses {
+    std::vector<NodeLife> lives;   // the probe counts of each
+    broker::NodeMetrics counters;  // the sum of their metrics
+    PastIntroductions introductions;
+};
+
 struct HostSpec {
     std::uint32_t number;  // 1-based
     NodeClock clock;
@@ -174,10 +180,11 @@ struct Host {
     HostClock clock;
     HostDraws draws;
 
-    std::unique_ptr<DiskTimer> timer;
+    std::unique_ptr<DiskSchedule> schedule;
     std::unique_ptr<VirtualDisk> disk;
     broker::DiskUuid disk_uuid;
-    std::uint32_t disks = 1;  // how many disks it has had, including the current one
+    std::uint32_t disks = 1;     // how many disks it has had, including the current one
+    bool has_empty_disk = true;  // no broker has started on it
 
     EffectBuffer network;
     HostState state = HostState::down;
@@ -193,8 +200,7 @@ struct Host {
     HostLimits limits;
 
     Activity activity;
-    std::vector<NodeLife> ended;         // the probe counts of its ended processes
-    broker::NodeMetrics ended_counters;  // the summed metrics of its ended processes
+    EndedProcesses ended;
 
     [[nodiscard]] bool up() const { return state == HostState::up; }
     /// When the last step, timer, boot or disk operation that a fault has delayed is over. That may
@@ -213,11 +219,12 @@ struct Host {
         return state == HostState::failed || state == HostState::refuses;
     }
     [[nodiscard]] std::uint32_t index() const { return number - 1; }
-    [[nodiscard]] broker::Node* node() { return process.node.get(); }
-    [[nodiscard]] const broker::Node* node() const { return process.node.get(); }
+    [[nodiscard]] const broker::Node* node() const {
+        return process.server ? &process.server->node() : nullptr;
+    }
     /// Its replica of the partition, nullptr if it is down or holds none.
     [[nodiscard]] const broker::Replica* replica(broker::PartitionId partition) const {
-        return up() ? process.node->replica(partition) : nullptr;
+        return up() ? process.server->node().replica(partition) : nullptr;
     }
     /// Like replica(), but also nullptr while the replica is still recovering.
     [[nodiscard]] const broker::Replica* serving(broker::PartitionId partition) const {
@@ -253,7 +260,7 @@ inline bool meets_stall(Host& host, Time now, FaultEngine& faults) {
 void schedule_timer(Host& host, Time deadline, Scheduler& scheduler);
 /// Schedules the timer event for the node's next deadline, unless an earlier one is on its way.
 inline void arm_timer(Host& host, Scheduler& scheduler) {
-    Time const deadline = host.node()->next_deadline();
+    Time const deadline = host.process.server->next_deadline();
     if (deadline < host.process.timers.next().deadline) {
         schedule_timer(host, deadline, scheduler);
     }

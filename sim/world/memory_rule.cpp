@@ -3,6 +3,8 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+
 namespace brokersim {
 
 using broker::LogIndex;
@@ -13,7 +15,10 @@ namespace {
 /// their newest payloads can be read back from the disk.
 void check_logs(const Host& host, const RunConfig& config, const broker::Topics& topics,
                 Violations& violations) {
-    std::uint64_t const most = config.tuning.broker.hot_buffer_bytes;
+    auto const replicas = std::ranges::count_if(
+        topics.partitions(), [&](const auto& info) { return host.replica(info.id) != nullptr; });
+    std::uint64_t const most =
+        payload_limit(config.tuning.broker, static_cast<std::uint64_t>(replicas));
     for (const broker::PartitionInfo& info : topics.partitions()) {
         const broker::Replica* const replica = host.serving(info.id);
         if (replica == nullptr) {
@@ -79,6 +84,11 @@ void check_connections(const Host& host, const Connections& connections, Violati
 }
 
 }  // namespace
+
+std::uint64_t payload_limit(const broker::BrokerTuning& tuning, std::uint64_t replicas) {
+    std::uint64_t const share = tuning.shared_memory_bytes / std::max<std::uint64_t>(replicas, 1);
+    return std::min(tuning.hot_buffer_bytes, share - std::min(share, tuning.replica_bytes));
+}
 
 void check_memory(const Host& host, const Setting& setting, Violations& violations) {
     check_connections(host, setting.network.connections(), violations);

@@ -2,8 +2,6 @@
 #include "sim/world/processes.h"
 
 #include "broker_core/base/check.h"
-#include "broker_core/base/hash.h"
-#include "sim/clients/batch_compression.h"
 #include "sim/engine/check_tripped.h"
 #include "sim/faults/fault_engine.h"
 #include "sim/oracle/observer.h"
@@ -19,22 +17,6 @@
 
 namespace brokersim {
 namespace {
-
-std::uint64_t cluster_of(std::uint64_t run_id) {
-    return broker::mix64(run_id) | 1U;
-}
-
-broker::NodeConfig config_of(const Setting& setting, const Host& host, const Disks& disks) {
-    broker::NodeConfig node;
-    node.identity = broker::wal::DiskIdentity{broker::ClusterId{cluster_of(setting.config.run_id)},
-                                              broker::BrokerId{host.number}, host.disk_uuid};
-    node.topics = &setting.topics;
-    node.tuning = setting.config.tuning;
-    node.tuning.wal.trust_clean_stop = !disks.syncs_may_lie(host.disk->files().spec().traits);
-    node.seed = broker::fold64(broker::fold64(setting.config.seed, host.number), host.incarnation);
-    node.decompressor = &unframed;
-    return node;
-}
 
 bool has_damaged_mark(const VirtualDisk& disk, broker::PartitionId partition) {
     std::optional<std::uint32_t> const inode =
@@ -83,10 +65,10 @@ bool Processes::start(std::uint32_t index) {
     checks_.violations().incarnation(host.number, host.incarnation);
     host.process = Process{};
     host.process.trouble_before = trouble_of(*host.disk);
-    host.process.node =
-        std::make_unique<broker::Node>(config_of(setting_, host, disks_), *host.disk, host.network);
-    host.state = HostState::up;
+    host.process.log = std::make_unique<ProcessLog>(setting_, host);
+    host.schedule->begin_start();
     BootFailure const failure = boot(host, std::exchange(host.stopped_cleanly, false));
+    Duration const waited = host.schedule->end_start();
     setting_.trace.line([&] {
         return fmt::format("n{}/{} start{}", host.number, host.incarnation,
                            failure.reason.empty() ? "" : " failed: " + failure.reason);
@@ -96,12 +78,14 @@ bool Processes::start(std::uint32_t index) {
         refuse_start(host, failure);
         return false;
     }
+    host.state = HostState::up;
+    host.has_empty_disk = false;
     if (host.started_once) {
         setting_.recorder.history().restart(setting_.now_ns(), host.number, reports::Disk::kept);
     }
     host.started_once = true;
     observe(host, NodeChange::started);
-    charge_boot(host, host.disk->operations().reads_at_once() - reads_before);
+    charge_boot(host, host.disk->operations().reads_at_once() - reads_before, waited);
     announcements_.tell("node_up", index);
     arm_timer(host, setting_.scheduler);
     if (host.limits.memory.any()) {
@@ -117,11 +101,17 @@ Processes::BootFailure Processes::boot(Host& host, bool expected_clean) {
             flawed_files(evidence_of(checks_, setting_.topics), host.scene(setting_.now()));
     }
     try {
-        auto const booted = host.node()->boot();
-        if (!booted) {
-            return {booted.error().where, false};
+        auto started = broker::server::start_server(
+            server_config(setting_, host, disks_.syncs_may_lie(host.disk->files().spec().traits)),
+            {*host.disk, *host.schedule, host.network, *host.process.log,
+             [&host, this] { return host.clock.at(setting_.now()); }});
+        if (!started) {
+            return {started.error().error.where, false,
+                    started.error().error.code == broker::ErrorCode::no_space,
+                    started.error().probes};
         }
-        report_recovery(host, *booted, expected_clean);
+        host.process.server = std::move(*started);
+        report_recovery(host, host.process.server->recoveries(), expected_clean);
     } catch (const CheckTripped& tripped) {
         return {fmt::format("CHECK {} failed in {}", tripped.failure.condition,
                             tripped.failure.function),
@@ -137,7 +127,9 @@ bool Processes::has_excuse(const Host& host) const {
 
 void Processes::refuse_start(Host& host, const BootFailure& failure) {
     bool const lost_synced_data = checks_.losses().disk(host.number).lost_synced_data;
-    bool const excused = !failure.tripped_check && has_excuse(host);
+    bool const is_full = failure.lacks_space &&
+                         trouble_of(*host.disk).refusals > host.process.trouble_before.refusals;
+    bool const excused = !failure.tripped_check && (is_full || has_excuse(host));
     if (excused) {
         // The broker rightly distrusts its disk. If the damage is permanent, it starts only after a
         // repair.
@@ -152,7 +144,8 @@ void Processes::refuse_start(Host& host, const BootFailure& failure) {
         host.state = HostState::failed;
     }
     observe(host, NodeChange::start_failed);
-    release(host);
+    host.ended.lives.push_back(NodeLife{host.number, host.incarnation, failure.probes});
+    host.process = Process{};
     host.disk->crash_process();
 }
 
@@ -188,19 +181,16 @@ void Processes::report_recovery(const Host& host,
     }
 }
 
-void Processes::charge_boot(Host& host, std::uint64_t reads) const {
+void Processes::charge_boot(Host& host, std::uint64_t reads, Duration waited) const {
     const std::optional<Distribution>& read = setting_.config.disk_read;
-    if (!read) {
-        return;
-    }
     Duration takes;
-    for (std::uint64_t i = 0; i < reads; ++i) {
+    for (std::uint64_t i = 0; read && i < reads; ++i) {
         takes += Duration{read->draw(host.draws.boot_times)};
     }
     std::optional<Strengths::Strength> const slowed = host.limits.slowness.disk.strongest();
     std::int64_t const factor = slowed ? slowed->value : 1;
     host.process.busy_until =
-        setting_.now() + takes * setting_.config.disks[host.index()].slowness * factor;
+        setting_.now() + waited + takes * setting_.config.disks[host.index()].slowness * factor;
     if (slowed) {
         host.process.slowed_until = std::max(host.process.slowed_until, host.process.busy_until);
     }
@@ -222,8 +212,9 @@ bool Processes::stop(std::uint32_t index) {
 }
 
 void Processes::release(Host& host) {
-    host.ended.push_back(NodeLife{host.number, host.incarnation, host.node()->probes()});
-    host.ended_counters.add_counters(host.node()->metrics());
+    host.ended.lives.push_back(NodeLife{host.number, host.incarnation, host.node()->probes()});
+    host.ended.counters.add_counters(host.node()->metrics());
+    host.ended.introductions.keep(host.incarnation, *host.process.server, setting_.config.brokers);
     host.process = Process{};
     cluster_.past_roles().on_down(host);
 }

@@ -61,8 +61,10 @@ private:
     struct BootFailure {
         std::string reason;  // empty: the node starts
         bool tripped_check = false;
+        bool lacks_space = false;
+        broker::Probes probes{};
     };
-    /// Runs the node's boot, which reads its disk. expected_clean: the last process stopped
+    /// Starts the server, which reads its disk. expected_clean: the last process stopped
     /// gracefully.
     BootFailure boot(Host& host, bool expected_clean);
     /// Whether its disk gave the process a reason to stop.
@@ -71,8 +73,9 @@ private:
     void fail_to_bind(Host& host);
     void report_recovery(const Host& host, const std::vector<broker::wal::RecoveryReport>& reports,
                          bool expected_clean);
-    /// Keeps the process busy for as long as the disk reads of its boot would have taken.
-    void charge_boot(Host& host, std::uint64_t reads) const;
+    /// Keeps the process busy for as long as the disk reads of its boot would have taken, and
+    /// for the time that it `waited` for other operations.
+    void charge_boot(Host& host, std::uint64_t reads, Duration waited) const;
     void send_memory_limit(Host& host);
     /// Destroys the process state, but keeps its probe counts and metrics.
     void release(Host& host);

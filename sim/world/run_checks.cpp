@@ -1,6 +1,8 @@
 // Routes each event to its rules, and checks for endless elections and snapshots (L5).
 #include "sim/world/run_checks.h"
 
+#include "broker_core/server/blocking_disk.h"
+
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -168,7 +170,9 @@ void RunChecks::check_beliefs(std::uint32_t node, const broker::Node& state, con
                                                   clock_.monotonic);
             }
         }
-    } else if (const auto* const done = std::get_if<broker::DiskDone>(&event)) {
+    } else if (const auto* const done = std::get_if<broker::DiskDone>(&event);
+               done != nullptr &&
+               broker::partition_of(done->op) != broker::server::whole_directory) {
         look_at(broker::partition_of(done->op));
     } else if (!std::holds_alternative<broker::RequestReceived>(event)) {
         for (PartitionId const partition : state.stepped()) {

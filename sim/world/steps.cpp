@@ -86,10 +86,12 @@ void Steps::step(Host& host, const broker::Event& event) {
     if (host.process.timers.next().is_late) [[unlikely]] {
         credit_late_timer(host, setting_.now(), faults_);
     }
-    StepDone const done{event, host.clock.at(setting_.now()), submitted, host.node()->state()};
+    broker::Instant const clock = host.clock.at(setting_.now());
+    broker::NodeState const began_in = host.node()->state();
     host.process.event = &event;
     try {
-        host.node()->step(done.clock, event);
+        // The rules judge the event as the node got it.
+        host.process.event = &host.process.server->step(clock, event);
     } catch (const CheckTripped& tripped) {
         on_tripped_check(host, tripped.failure);
         host.process.event = nullptr;
@@ -99,7 +101,7 @@ void Steps::step(Host& host, const broker::Event& event) {
         credit_memory(host);
     }
     if (host.node()->facts().empty() || keeps_new_entries(host)) {
-        after_step(host, done);
+        after_step(host, {*host.process.event, clock, submitted, began_in});
     } else {
         processes_.end_tripped(host, false);
     }
@@ -148,7 +150,7 @@ void Steps::credit_memory(Host& host) {
 }
 
 [[gnu::always_inline]] inline void Steps::after_step(Host& host, const StepDone& done) {
-    broker::Node& node = *host.node();
+    const broker::Node& node = *host.node();
     std::uint32_t const incarnation = host.incarnation;
     if (!node.facts().empty()) {
         trace_facts(host);
@@ -333,7 +335,8 @@ void Steps::release_effects(Host& host) {
         setting_.trace.observer()->on_datagram_sent(host.number, effect.to + 1, effect.bytes);
     }
     std::uint32_t const word = word_of(effect.bytes);
-    setting_.network.datagrams().send(host.index(), effect.to, std::move(effect.bytes), word);
+    setting_.network.datagrams().send(host.index(), effect.to, std::move(effect.bytes), word,
+                                      host.incarnation);
 }
 
 inline void Steps::respond(Host& host, Effect& effect) {

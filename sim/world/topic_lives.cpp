@@ -174,7 +174,7 @@ bool TopicLives::ask(Host& host, const broker::AdminRequested& request) {
     // step of the same host, which overwrites that list.
     std::uint64_t const accepted_before = accepted_[request.number];
     steps_.step(host, request);
-    return !host.process.node || accepted_[request.number] != accepted_before;
+    return !host.process.server || accepted_[request.number] != accepted_before;
 }
 
 bool TopicLives::create_partition(std::uint32_t index, std::uint32_t partition,

@@ -28,7 +28,7 @@ std::uint64_t usual_events(const Setting& setting, const Hosts& hosts, std::uint
     constexpr std::uint64_t per_recovered_log = 24;
     std::uint64_t recovered_logs = 0;
     for (const Host& host : hosts) {
-        recovered_logs += host.ended.size() * setting.topics.partitions().size();
+        recovered_logs += host.ended.lives.size() * setting.topics.partitions().size();
     }
     return of_brokers + recovered_logs * per_recovered_log + messages * per_message +
            setting.network.connections().attempts() * per_attempt;

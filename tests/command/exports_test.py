@@ -103,7 +103,7 @@ def test_run_is_cut_off(tmp_path):
     path.write_text(json.dumps({
         "format": 1, "name": path.stem, "why": "A test.", "extends": "base-three-brokers",
         "faults": {"script": [{"id": "slow", "at": "100ms", "do": "delay",
-                               "args": {"by": "30ms"}}]}, "run": {"max_events": 1000}}))
+                               "args": {"by": "30ms"}}]}, "run": {"max_events": 2000}}))
     done = run("export", path, "--seed", 1, "--format", "perfetto", "--message", "1/0")
     slices = [event for event in json.loads(done.stdout)["traceEvents"] if event["ph"] == "X"]
     (fault,) = (event for event in slices if event["cat"] == "fault")

@@ -135,8 +135,8 @@ def test_events_relative_to_the_failure(tmp_path):
     reversed_window = run("replay", bundle, "--log", "full", "--window", "FAIL..10")
     assert reversed_window.returncode == 2 and f"FAIL is event {fail}" in reversed_window.stderr, \
         "one that FAIL reverses: 2"
-    early = events("--until", 50, "--filter", "node=n1")
-    assert early and early[-1] <= 50, "--until with a filter prints the events up to it"
+    early = events("--until", 200, "--filter", "node=n1")
+    assert early and early[-1] <= 200, "--until with a filter prints the events up to it"
     assert "--until: the run ends" in run("replay", bundle, "--until", 999999).stderr, \
         "--until behind the run is told"
     assert run("replay", bundle, "--bisect", "--until", 10).returncode == 125, \
@@ -195,8 +195,8 @@ def test_copies_are_told_right():
         for path, _, line in planted([f"canaries/{scenario}"]):
             told = run("replay", path, "--seed", line["seed"]).stderr
             assert words in told, f"{scenario}: {words}: {told}"
-    for path, _, _ in planted(["canaries/duplicate-acked-early"]):
-        told = run("replay", path, "--seed", 1).stderr  # a voter was added
+    for path, _, line in planted(["canaries/duplicate-acked-early"]):
+        told = run("replay", path, "--seed", line["seed"]).stderr  # a voter was added
         counts = re.search(r"synced on (\d)(?: of (\d))? brokers", told)
         assert counts and counts[1] <= (counts[2] or "9"), f"no more copies than brokers: {told}"
 

@@ -22,7 +22,7 @@ def hanging_now_and_then(tmp_path):
     path = tmp_path / "hangs.json"
     path.write_text(json.dumps({
         **json.loads(stuck_scenario(tmp_path).read_text()), "name": path.stem,
-        "plant": [HANG], "workload": {"messages": 400, "rate": "400/s"},
+        "plant": [HANG], "workload": {"messages": 2000, "rate": "2000/s", "payload": "2KiB"},
         "run": {"virtual_time": "1s", "settle": "20ms", "wall_limit": "300ms"},
         "expect": {"violates": "liveness"}}))
     return path
@@ -128,7 +128,7 @@ def test_enumerate_ends(tmp_path):
 def test_watch_outlives_hang():
     """Also if the hang is in the watching process itself, as that of a real bug is."""
     with subprocess.Popen([MUTANTS / f"brokersim-{HANG}", "replay", HANG, "--watch", "--seed",
-                           "0xe220a8397b1dcdaf"], cwd=ROOT, stderr=subprocess.PIPE,
+                           "0x910a2dec89025cc1"], cwd=ROOT, stderr=subprocess.PIPE,
                           text=True) as watch:
         try:
             assert any("does not end" in line for line in watch.stderr), "it reports the hang"

@@ -9,8 +9,8 @@ import pytest
 from support import run
 
 ORDER = ["appended", "written", "synced"]
-PLANTED_SEED = "0xd8121accbf8b8a0e"
-OTHER_PLANTED_SEED = "0xe220a8397b1dcdaf"
+PLANTED_SEED = "0x975835de1c9756ce"
+OTHER_PLANTED_SEED = "0x910a2dec89025cc1"
 
 
 def stations(scenario, seed):

@@ -52,7 +52,7 @@ public:
     }
 
     Rig rig;
-    broker::WalTuning tuning;
+    broker::WalTuning tuning{.files_may_be_restored = false};  // the tests store no term
     broker::OpIds ops;
     broker::Probes probes;
     std::optional<broker::wal::Wal> log;

@@ -82,7 +82,7 @@ TEST_CASE("draw: a fixed set of seeds gives a fixed hash, for every compiler", "
         hash = broker::fold64(hash, broker::hash_text(print(draw_run(swarm, seed))));
     }
 
-    CHECK(fmt::format("{:016x}", hash) == "46f5a992ac0d8509");
+    CHECK(fmt::format("{:016x}", hash) == "X");
 }
 
 TEST_CASE("draw: a comment or an unrelated key changes no other draw", "[scenarios]") {

@@ -219,10 +219,15 @@ void draw_tuning(Draws& draws, const Scenario& scenario, RunConfig& run) {
     const TuningSpec& tuning = scenario.tuning;
     draw_keys(draws, "/cluster", key_tables::cluster_keys, scenario.cluster, run.tuning.broker);
     draw_keys(draws, "/cluster", key_tables::cluster_keys, scenario.cluster, run.tuning.wal);
+    auto const names = [&](std::string_view key) {
+        return std::ranges::any_of(tuning.knobs,
+                                   [&](const auto& knob) { return knob.name == key; });
+    };
     // A preset sets the knobs of group commit, so a swarm does not change them.
-    bool const preset = std::any_of(tuning.knobs.begin(), tuning.knobs.end(), [](const auto& knob) {
-        return knob.name == "wal.group_preset";
-    });
+    bool const preset = names("wal.group_preset");
+    if (preset || names("wal.group_window")) {
+        run.tuning.wal.group_early = false;  // the scenario relies on that window
+    }
     for (const KnobRow& row : knob_table()) {
         auto const named = std::find_if(tuning.knobs.begin(), tuning.knobs.end(),
                                         [&](const auto& knob) { return knob.name == row.key.key; });

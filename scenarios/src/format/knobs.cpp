@@ -81,9 +81,11 @@ constexpr std::int64_t transfer_rare[] = {15 * ms};
 constexpr std::int64_t stall_rare[] = {200 * ms};
 constexpr std::int64_t preferred_rare[] = {200 * ms, 2 * s};
 constexpr std::int64_t threshold_rare[] = {1, 10};
+constexpr std::int64_t ratio_rare[] = {0, 1};
 constexpr std::int64_t trailing_rare[] = {0, 5};
 constexpr std::int64_t chunk_rare[] = {64};
 constexpr std::int64_t buffer_rare[] = {0, 1 * kib, 16 * kib};
+constexpr std::int64_t shared_rare[] = {100 * kib, 200 * kib, 400 * kib};
 constexpr std::int64_t retention_rare[] = {1, 8 * kib};
 constexpr std::int64_t age_rare[] = {1 * s, 3 * s};
 
@@ -107,8 +109,8 @@ const KnobRow rows[] = {
      BROKERSIM_KNOB(wal.group_window), window_rare},
     {key("wal.group_early", boolean, 0, 1,
          "an idle disk writes a group before its window ends if it has as many batches as the one "
-         "before"),
-     BROKERSIM_KNOB(wal.group_early), on_rare},
+         "before; off by default if the scenario sets wal.group_window or wal.group_preset"),
+     BROKERSIM_KNOB(wal.group_early), zero_rare},
     {key("wal.group_max_batches", integer, 1, 1'000'000,
          "a group is also written when it has this many batches"),
      BROKERSIM_KNOB(wal.group_max_batches), few_rare},
@@ -135,13 +137,11 @@ const KnobRow rows[] = {
      BROKERSIM_KNOB(wal.frontier_slot), on_rare},
     {key("wal.track_newest_segment", boolean, 0, 1,
          "store the id and size of each new segment beside term and vote, so that recovery notices "
-         "if the newest one is missing or cut; brokerd does"),
-     BROKERSIM_KNOB(wal.track_newest_segment),
-     {}},
+         "if the newest one is missing or cut"),
+     BROKERSIM_KNOB(wal.track_newest_segment), zero_rare},
     {key("wal.mirror_hard_state", boolean, 0, 1,
-         "store term and vote twice, so that damage to one copy loses no vote; brokerd does"),
-     BROKERSIM_KNOB(wal.mirror_hard_state),
-     {}},
+         "store term and vote twice, so that damage to one copy loses no vote"),
+     BROKERSIM_KNOB(wal.mirror_hard_state), zero_rare},
     {key("wal.pad_groups", boolean, 0, 1,
          "pad each group of frames to a multiple of 512 bytes, so that no two groups share a "
          "sector of that size"),
@@ -195,7 +195,7 @@ const KnobRow rows[] = {
     {key("raft.snapshot_ratio", integer, 0, 1'000,
          "a snapshot waits until the deleted records take this many times the bytes of the last "
          "one"),
-     BROKERSIM_KNOB(raft.snapshot_ratio), few_rare},
+     BROKERSIM_KNOB(raft.snapshot_ratio), ratio_rare},
     {key("raft.trailing", integer, 0, 1'000'000,
          "entries kept in the log although their records are deleted"),
      BROKERSIM_KNOB(raft.trailing), trailing_rare},
@@ -235,6 +235,10 @@ const KnobRow rows[] = {
          "bytes of the newest entries of a partition kept in memory for consumers and followers; "
          "older entries are read from disk"),
      BROKERSIM_KNOB(broker.hot_buffer_bytes), buffer_rare},
+    {key("broker.shared_memory_bytes", size, 0, gib,
+         "memory that the replicas of a broker share equally; each needs 96 KiB, and keeps its "
+         "newest entries in the rest of its share"),
+     BROKERSIM_KNOB(broker.shared_memory_bytes), shared_rare},
     {key("broker.acks1", word, 0, 1, "what acks=1 waits for", "written synced"),
      BROKERSIM_KNOB(broker.acks1), on_rare},
     {key("partition.producer_expiry", duration, 1 * ms, 31'536'000 * s,

@@ -173,6 +173,7 @@ TEST_CASE("existence: a new replica takes its memory from the others", "[broker]
     Tuning tuning = test::immediate_groups();
     tuning.broker.shared_memory_bytes = 5000;
     tuning.broker.replica_bytes = 1000;
+    tuning.broker.hot_entry_bytes = 0;
     test::ClusterBench bench{1, tuning};
     bench.elect(1);
     auto const kept_after = [&](int batches) {

@@ -75,7 +75,7 @@ TEST_CASE("fetch from disk: memory and files answer byte for byte the same", "[b
 }
 
 TEST_CASE("fetch from disk: only records older than the buffer", "[broker]") {
-    Leader bench{batch_of(4).size()};
+    Leader bench{batch_of(4).size() + BrokerTuning{}.hot_entry_bytes};
 
     bench.fetch(Offset{6});
     CHECK(bench.take_fetched().offsets == Offsets{6, 7, 8, 9});

@@ -80,7 +80,9 @@ TEST_CASE("generations: the next coordinator resumes a group", "[broker]") {
 }
 
 TEST_CASE("generations: a resumed member that stays silent is removed", "[broker]") {
-    MemberBench bench;
+    Tuning tuning = test::immediate_groups();
+    tuning.broker.preferred_leader_after = Duration{};  // a new coordinator restarts the session
+    MemberBench bench{tuning};
     REQUIRE(bench.assign(1).error == KafkaError::none);
     bench.fail_over();
     for (int second = 0; second < 61; ++second) {

@@ -73,8 +73,10 @@ TEST_CASE("hand back: the leadership returns once the preferred replica was in s
     }
 }
 
-TEST_CASE("hand back: without the knob a leadership stays", "[broker]") {
-    ClusterBench bench{3};
+TEST_CASE("hand back: with the knob at 0 a leadership stays", "[broker]") {
+    Tuning tuning = test::immediate_groups();
+    tuning.broker.preferred_leader_after = Duration{};
+    ClusterBench bench{3, tuning};
     bench.elect(2);
     bench.pass(60_s);
     CHECK(bench.replica(2).leads());

@@ -191,6 +191,7 @@ TEST_CASE("produce: one message may end a leadership, replace waiting entries, a
     Tuning tuning = test::immediate_groups();
     tuning.raft.snapshot_threshold = 1;
     tuning.raft.trailing = 0;
+    tuning.raft.snapshot_ratio = 0;
     tuning.broker.count_records = false;  // a log without records has an offset to delete
     LeaderOfThree bench{tuning};
     bench.cut(1);

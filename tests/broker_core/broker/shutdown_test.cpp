@@ -19,6 +19,7 @@ struct StoppingLeader : ClusterBench {
 Tuning slow_groups() {
     Tuning tuning;
     tuning.wal.group_window = 100_ms;
+    tuning.wal.group_early = false;
     return tuning;
 }
 

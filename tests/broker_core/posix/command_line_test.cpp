@@ -136,7 +136,7 @@ TEST_CASE("brokerd: flags set the tuning and the addresses", "[posix]") {
     CHECK(tuning.wal.group_window == Duration{});
     CHECK(tuning.broker.producer_expiry == 3'600_s);
     // One budget for the requests in work, for the four partitions, and for the process itself.
-    std::uint64_t const records = 4 * tuning.broker.hot_buffer_bytes;
+    std::uint64_t const records = 4 * hot_buffer_share(tuning.broker, 4);
     CHECK(2 * tuning.broker.admission_bytes + records < 120ULL << 20U);
     CHECK(2 * tuning.broker.admission_bytes + records > 110ULL << 20U);
     CHECK(parsed.config->listening.listen->host == "::");

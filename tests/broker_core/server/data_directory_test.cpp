@@ -71,7 +71,8 @@ TEST_CASE("data directory: a migration survives a crash at each disk operation",
         DirectoryBench bench{old, seed};
         bench.operations_left = seed / 20;
         try {
-            REQUIRE(bench.open().has_value());
+            bool const opened = bench.open().has_value();
+            REQUIRE(opened);
             break;
         } catch (const DirectoryBench::Crash&) {
             ++crashes;

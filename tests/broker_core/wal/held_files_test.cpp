@@ -49,7 +49,8 @@ struct SmallSegments : ManualDisk {
     [[nodiscard]] std::uint32_t open_files() const { return disk.files().contents().open_files(); }
 
     static constexpr DiskIdentity identity{ClusterId{1}, BrokerId{1}, DiskUuid{1}};
-    WalTuning tuning;
+    // The tests store no term, and their bounds leave no room for a mirror.
+    WalTuning tuning{.files_may_be_restored = false, .mirror_hard_state = false};
     OpIds ops;
     Probes probes;
     std::optional<Wal> log;

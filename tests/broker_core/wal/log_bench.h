@@ -15,6 +15,17 @@ inline WalTuning manual_groups() {
     WalTuning tuning;
     tuning.segment_bytes = 4096;
     tuning.group_window = 1'000_s;  // groups close by flush only
+    tuning.group_early = false;
+    tuning.files_may_be_restored = false;  // most tests append entries without storing their term
+    return tuning;
+}
+
+/// For tests that count disk operations: no mirror of the hard state, and no write of it for a new
+/// segment.
+inline WalTuning single_slots() {
+    WalTuning tuning = manual_groups();
+    tuning.track_newest_segment = false;
+    tuning.mirror_hard_state = false;
     return tuning;
 }
 

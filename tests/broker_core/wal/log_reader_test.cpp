@@ -232,9 +232,7 @@ private:
         Bytes payload;
     };
     void boot() {
-        WalTuning tuning;
-        tuning.segment_bytes = 4096;
-        tuning.group_window = 1'000_s;
+        WalTuning tuning = test::manual_groups();
         tuning.pad_groups = model_.size() % 2 == 1;
         log_.emplace(tuning, LogBench::identity, PartitionId{}, disk, ops_, probes_);
         Result<Booted> const booted = log_->boot();

@@ -9,6 +9,9 @@
 namespace broker::wal {
 namespace {
 
+constexpr WalTuning guarded{};
+constexpr WalTuning unguarded{.files_may_be_restored = false, .track_newest_segment = false, .mirror_hard_state = false};
+
 using brokersim::test::ManualDisk;
 
 constexpr DiskIdentity disk_identity{ClusterId{1}, BrokerId{1}, DiskUuid{1}};
@@ -16,7 +19,7 @@ constexpr DiskIdentity disk_identity{ClusterId{1}, BrokerId{1}, DiskUuid{1}};
 /// A log of three entries, each in a group of its own, and a vote; its process has died.
 struct StoredLog : ManualDisk {
     explicit StoredLog(std::uint64_t seed, std::size_t payload = 100,
-                       std::byte content = std::byte{0x5a}, const WalTuning& chosen = {})
+                       std::byte content = std::byte{0x5a}, const WalTuning& chosen = unguarded)
         : ManualDisk{seed}, payload_bytes{payload}, tuning{chosen} {
         REQUIRE(boot().has_value());
         run();
@@ -57,8 +60,6 @@ struct StoredLog : ManualDisk {
     std::optional<Probes> probes;
     std::optional<Wal> log;
 };
-
-constexpr WalTuning guarded{.track_newest_segment = true, .mirror_hard_state = true};
 
 Bytes some(std::size_t size) {
     return Bytes(size, std::byte{0x77});

@@ -31,7 +31,7 @@ TEST_CASE("wal boot: a new disk gets its state and first segment under temporary
     ScriptedDisk disk;
     OpIds ops;
     Probes probes;
-    Wal log{test::manual_groups(), LogBench::identity, PartitionId{}, disk, ops, probes};
+    Wal log{test::single_slots(), LogBench::identity, PartitionId{}, disk, ops, probes};
 
     auto const booted = log.boot();
 

@@ -12,7 +12,7 @@ using Numbers = std::vector<std::int64_t>;
 
 /// A log on a disk without space, in whose only segment half of the room is left.
 struct FullDisk : LogBench {
-    FullDisk() {
+    FullDisk() : LogBench{test::single_slots()} {
         disk.full = true;
         append_group(1, 2000);
         settle();
@@ -178,7 +178,7 @@ TEST_CASE("wal space: a sync without space fails a log whose entries count as st
 
 TEST_CASE("wal space: term and vote wait for space in their slot", "[wal]") {
     Kind const rejected = GENERATE(Kind::write, Kind::sync);
-    LogBench bench;
+    LogBench bench{test::single_slots()};
     bench.log().store(HardState{Term{7}, BrokerId{2}});
     bench.promise(Requirement{.hard_state_number = 1}, 1);
     if (rejected == Kind::sync) {

@@ -167,7 +167,7 @@ TEST_CASE("wal: a conflicting append is not written before the truncation is syn
 }
 
 TEST_CASE("wal: a group is not written before the term it was composed under is durable", "[wal]") {
-    LogBench bench;
+    LogBench bench{test::single_slots()};
 
     bench.log().store(HardState{Term{2}, BrokerId{1}});
     bench.append_group(2);
@@ -348,7 +348,7 @@ TEST_CASE("wal: padded groups share no sector, and a restart finds them with or 
 }
 
 TEST_CASE("wal: if slots record syncs, nothing counts as durable before a slot does", "[wal]") {
-    WalTuning tuning = test::manual_groups();
+    WalTuning tuning = test::single_slots();
     tuning.frontier_slot = true;
     LogBench bench{tuning};
     bench.log().store(HardState{Term{1}, BrokerId{1}});

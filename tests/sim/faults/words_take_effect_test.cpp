@@ -85,7 +85,7 @@ constexpr Word words[] = {
      R"j("when": {"event": "response_lost"}, "do": "pause", "target": "leader(orders/0)",
         "for": "300ms")j",
      R"j({"id": "deaf", "at": "1s", "do": "client_partition", "target": "leader(orders/0)",
-         "for": "500ms"},)j"},
+         "for": "500ms"},)j", R"j(, "workload": {"rate": "2000/s", "messages": 5000})j"},
     {"producer_retry",
      R"j("when": {"event": "producer_retry"}, "do": "pause", "target": "leader(orders/0)",
         "for": "300ms")j",

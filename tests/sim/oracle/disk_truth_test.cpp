@@ -161,6 +161,7 @@ TEST_CASE("disk truth: a stored vote is durable with its sync, and a power loss 
 
     log.store(vote);
     log.on_disk_done(Time{}, disk.complete_at(0));
+    log.on_disk_done(Time{}, disk.complete_at(0));  // the mirror
     CHECK(truth.hard_state(1, PartitionId{}) == HardState{});
     log.on_disk_done(Time{}, disk.complete_at(0));
     CHECK(truth.hard_state(1, PartitionId{}) == vote);

@@ -66,7 +66,7 @@ TEST_CASE("L10: leaders of other terms and brokers that went down begin anew", "
 
 TEST_CASE("L10: the rule looks at leaders that are not the preferred replica", "[sim]") {
     WatchedCluster cluster{3, 0, 3};
-    LeaderReturns off{cluster.evidence(), broker::Tuning{}};
+    LeaderReturns off{cluster.evidence(), returning(Duration{})};
     LeaderReturns on{cluster.evidence(), returning(Duration{1'000'000'000})};
     std::uint32_t const leader = GENERATE(1U, 2U);  // n1 is the preferred replica
     cluster.elect(leader);

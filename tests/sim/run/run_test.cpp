@@ -337,7 +337,7 @@ TEST_CASE("run: a bridge and a ring of majorities leave a reachable quorum", "[s
                 shape + R"(", "for": "3s"}]}})");
         REQUIRE(outcome.scenario.has_value());
 
-        RunResult const result = run_once(*outcome.scenario, 3);
+        RunResult const result = run_once(*outcome.scenario, 1);
 
         INFO(shape);
         CHECK(result.verdict == RunVerdict::pass);

@@ -35,13 +35,14 @@ constexpr Damage damages[] = {
 
 constexpr const char* one = R"({"id": "one", "at": "1s", "do": "sector_error", "target": "n1"},)";
 
+/// Without a mirror, damage to the hard state is permanent.
 Scenario struck(const std::string& before, const Damage& damage, const std::string& limits) {
     return test::written_scenario(
         "struck",
         R"({"format": 1, "name": "struck", "why": "A test.", "extends": "base-three-brokers.json",
         "cluster": {"topics": [{"name": "orders", "partitions": 1, "replication_factor": 3}]},
         "workload": {"messages": 400, "rate": "100/s"}, "run": {"virtual_time": "8s"},
-        "faults": {"script": [)" +
+        "tuning": {"wal.mirror_hard_state": false}, "faults": {"script": [)" +
             before + R"({"id": "more", "at": "2s", "target": "n2", )" + damage.what +
             R"(}], "limits": {)" + limits + "}}}");
 }
