@@ -93,6 +93,7 @@ using broker::Time;
     X(force_reconfigure, administration,                                                           \
       "the remaining brokers are forced to continue alone; all others are permanently removed")    \
     X(force_leader, administration, "the furthest replica goes on alone; the others rejoin")       \
+    X(drill, administration, "an operator starts or repairs a copy of this broker, maybe wrongly") \
     X(heal, control, "ends one fault, or all faults, early")
 
 enum class FaultKind : std::uint8_t {
@@ -240,6 +241,20 @@ enum class LostAt : std::uint8_t {
     tail,    // the last one, which nothing else on the disk refers to
 };
 
+/// What the operator does in a drill.
+enum class DrillAction : std::uint8_t {
+    any,                // a random one of the others
+    incomplete_copy,    // starts the broker on a copy that lacks files, or parts of them
+    wrong_flags,        // starts it with another id, cluster, size or list of topics
+    migration,          // starts it on the directory of an earlier release
+    other_topics,       // lets it join on a new disk, with other topics than its peers have
+    foreign_directory,  // lets it join on a directory of another cluster with the same flags
+    repair,             // follows the manual for --accept-loss or --force-leader
+    wrong_repair,       // passes one of these flags where it must not act
+};
+inline constexpr std::size_t drill_action_count =
+    static_cast<std::size_t>(DrillAction::wrong_repair);
+
 /// How many operations fail.
 enum class Strikes : std::uint8_t { once, all };
 
@@ -375,6 +390,7 @@ struct Element {
     ErrorAt error_at = ErrorAt::any;  // file_error
     bool reassigns = false;  // changes of voters: as a client's reassignment, at any broker
     bool gives_up = false;   // delete_topic: no further request after one was accepted
+    DrillAction action = DrillAction::any;  // drill
 };
 
 /// Whether it may have no target: random, or a random plan that was saved as a script.

@@ -87,6 +87,7 @@ constexpr KindRules rules[] = {
     {K::delete_topic, none, P::every, false, false, "topic gives_up", W::no, D::none},
     {K::force_reconfigure, none, P::every, false, false, "partition", W::no, D::none},
     {K::force_leader, none, P::every, false, false, "partition", W::no, D::none},
+    {K::drill, brokers, P::every, false, false, "action", W::no, D::none},
     {K::heal, none, P::never, false, false, "fault", W::no, D::none},
 };
 static_assert(std::size(rules) == fault_kind_count);

@@ -73,6 +73,8 @@ std::unique_ptr<ActiveFault> make_fault(FaultKind kind) {
             return make_topic_creation();
         case FaultKind::delete_topic:
             return make_topic_deletion();
+        case FaultKind::drill:
+            return make_drill();
         case FaultKind::force_leader:
             return make_forced_leader();
         case FaultKind::force_reconfigure:

@@ -6,6 +6,7 @@
 #include "sim/faults/client_control.h"
 #include "sim/faults/cluster_view.h"
 #include "sim/faults/disk_control.h"
+#include "sim/faults/drill_control.h"
 #include "sim/faults/machine_control.h"
 #include "sim/faults/process_control.h"
 #include "sim/faults/topic_control.h"
@@ -17,6 +18,7 @@ struct FaultReach {
     ProcessControl& processes;
     MachineControl& machines;
     DiskControl& disks;
+    DrillControl& drills;
     TopicControl& topics;
     ClientControl& clients;
     VirtualNetwork& network;

@@ -47,8 +47,8 @@ struct LiveParts {
           faults{config.plan,
                  config.limits,
                  config.seed,
-                 FaultReach{cluster, processes, machines, no_disks, administrator, clients, network,
-                            scheduler},
+                 FaultReach{cluster, processes, machines, no_disks, no_drills, administrator,
+                            clients, network, scheduler},
                  trace,
                  [this](std::string_view event, std::uint32_t host, std::string_view fault) {
                      announcements.tell(event, host, 1, fault);
@@ -64,6 +64,7 @@ struct LiveParts {
     Recorder recorder;
     Setting setting;
     NoDisks no_disks;
+    NoDrills no_drills;
     Observations observations;
     LiveHosts hosts;
     std::vector<LiveEvent> events;

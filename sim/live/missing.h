@@ -3,6 +3,7 @@
 #pragma once
 
 #include "sim/faults/disk_control.h"
+#include "sim/faults/drill_control.h"
 
 #include <stdexcept>
 
@@ -28,6 +29,11 @@ public:
     bool may_exceed_budget() const override { return false; }
     void replace_disk(std::uint32_t, const DiskImage&, bool) override { refuse_live(); }
     void repair(std::uint32_t) override { refuse_live(); }
+};
+
+class NoDrills final : public DrillControl {
+public:
+    bool drill(std::uint32_t, DrillAction, std::uint64_t) override { refuse_live(); }
 };
 
 }  // namespace brokersim

@@ -60,6 +60,9 @@ public:
     void repair(std::uint32_t host) override;
     /// Whether a power loss may take data that syncs reported durable.
     [[nodiscard]] bool syncs_may_lie(const DiskTraits& traits) const;
+    /// Whether the disk counts as undamaged for max_damaged: it was never damaged, or is fully
+    /// repaired.
+    [[nodiscard]] bool is_undamaged(const Host& host) const;
 
 private:
     /// Whether the damage budget refuses the damage, but the scenario's budget mode `beyond` allows
@@ -78,9 +81,6 @@ private:
                                        DamageClass damage) const;
     /// Whether the disk of the host can be trusted with a vote in the partition.
     [[nodiscard]] bool can_vote(const Host& host, broker::PartitionId partition) const;
-    /// Whether the disk counts as undamaged for max_damaged: it was never damaged, or is fully
-    /// repaired.
-    [[nodiscard]] bool is_undamaged(const Host& host) const;
     /// Whether a former disk of the host is still a voter of some partition.
     [[nodiscard]] bool has_lost_voter(const Host& host) const;
     /// Whether the host may still ask for or give a vote in a term up to this one.

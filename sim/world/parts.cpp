@@ -12,12 +12,13 @@ Parts::Parts(const Setting& setting, const Checks& enabled, EventHandler& handle
       steps{setting, checks, cluster, processes, lives, faults, announcements},
       progress{setting, checks, cluster, lives},
       lives{setting, checks, cluster, steps, clients, progress},
+      drills{setting, checks, cluster, disks, lives},
       clients{setting, checks, cluster, lives, progress, announcements},
       faults{setting.config.plan,
              setting.config.limits,
              setting.config.seed,
-             FaultReach{cluster, processes, machines, disks, lives, clients, setting.network,
-                        setting.scheduler},
+             FaultReach{cluster, processes, machines, disks, drills, lives, clients,
+                        setting.network, setting.scheduler},
              setting.trace,
              [this](std::string_view event, std::uint32_t host, std::string_view fault) {
                  announcements.tell(event, host, 1, fault);

@@ -8,6 +8,7 @@
 #include "sim/world/cluster.h"
 #include "sim/world/delivery.h"
 #include "sim/world/disks.h"
+#include "sim/world/drills.h"
 #include "sim/world/healed_core.h"
 #include "sim/world/machines.h"
 #include "sim/world/processes.h"
@@ -35,6 +36,7 @@ struct Parts {
     Steps steps;                  // runs one step of a node, and applies its effects
     ProgressRule progress;        // a healthy majority keeps committing
     TopicLives lives;             // topic creation and deletion, and admin requests
+    Drills drills;                // an operator acts on a copy of the cluster
     ClientSet clients;            // producers and consumers
     FaultEngine faults;           // the plan of faults
     SimulatedSenders senders;     // the producers, as the workload sees them

@@ -223,6 +223,10 @@ constexpr SwarmClass classes[] = {
     {K::replace, 35, 70, 0, 0},
     {K::create_topic, 25, 150, 0, 0},
     {K::delete_topic, 25, 150, 0, 0},
+    {K::file_error, 20, 100, 1, 50, false, disk_error},
+    {K::lost_file, 15, 150, 0, 0},
+    {K::cut_file, 15, 150, 0, 0},
+    {K::drill, 50, 60, 0, 0},
 };
 
 }  // namespace

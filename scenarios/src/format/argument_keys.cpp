@@ -119,6 +119,9 @@ constexpr Key<Element> argument_rows[] = {
     key<&Element::lost_at>("lost_at", word,
         "lost_write: middle: a write that later frames prove; tail: the last write")
         .of("any middle tail").or_else("any"),
+    key<&Element::action>("action", word, "drill: what the operator does; any: drawn")
+        .of("any incomplete_copy wrong_flags migration other_topics foreign_directory repair "
+            "wrong_repair").or_else("any"),
     key<&Element::asks_early>("asks_early", boolean,
         "membership changes: whether to ask even a leader that has not committed an entry in its "
         "term").or_else("false"),

@@ -117,6 +117,20 @@
 //     one does.
 //     A replica without a leader obeys an operator's order to continue alone. Other voters that
 //     learn of the order's term stop campaigning, but only until they have the order's log entry.
+//
+// Operators. Checked in drills, on a copy of the cluster: sim/drills/drill.h.
+//
+// R27 WrongDirectoryRefused: sim/drills/refusals.cpp
+//     A broker refuses a directory that is incomplete or does not fit its flags. It logs why, and
+//     changes no file.
+// R28 WrongPeerIgnored: sim/drills/wrong_peers.cpp
+//     A broker takes no entry from peers of another cluster, or for a topic that they number
+//     differently, and it logs the disagreement. It stops if a majority is of another cluster.
+// R29 RepairKeepsEntries: sim/drills/repairs.cpp, sim/drills/migration.cpp
+//     After --accept-loss or --force-leader the broker leads, with every entry before the damage,
+//     and with all entries if the damaged file was restored. It logs a loss. Neither flag acts on a
+//     partition for which the manual forbids it. A migration keeps what the directory has recorded.
+//     All this holds with a power loss at any disk operation.
 //     A replica without a leader obeys an order to continue alone.
 //
 // The broker, as its clients see it.
@@ -279,18 +293,18 @@ namespace brokersim {
 enum class Rule : std::uint8_t {
     // clang-format off
     r1, r2, r3, r4, r5, r6, r7, r8, r9, r10, r11, r12, r13, r14, r15, r16, r17, r18, r19, r20, r21,
-    r22, r23, r24, r25, r26,
+    r22, r23, r24, r25, r26, r27, r28, r29,
     b1, b2, b3, b5, b6, b7, b9, b10, b11, b12, b13, b14, b15, b16, b17, b18, b19, b20, b21,
     l1, l2, l3, l4, l5, l6, l7, l8, l9, l10, l11,
     // clang-format on
 };
 
-inline constexpr std::array<std::string_view, 56> rule_names = {
+inline constexpr std::array<std::string_view, 59> rule_names = {
     "R1",  "R2",  "R3",  "R4",  "R5",  "R6",  "R7",  "R8",  "R9",  "R10", "R11", "R12",
     "R13", "R14", "R15", "R16", "R17", "R18", "R19", "R20", "R21", "R22", "R23", "R24",
-    "R25", "R26", "B1",  "B2",  "B3",  "B5",  "B6",  "B7",  "B9",  "B10", "B11", "B12",
-    "B13", "B14", "B15", "B16", "B17", "B18", "B19", "B20", "B21", "L1",  "L2",  "L3",
-    "L4",  "L5",  "L6",  "L7",  "L8",  "L9",  "L10", "L11"};
+    "R25", "R26", "R27", "R28", "R29", "B1",  "B2",  "B3",  "B5",  "B6",  "B7",  "B9",
+    "B10", "B11", "B12", "B13", "B14", "B15", "B16", "B17", "B18", "B19", "B20", "B21",
+    "L1",  "L2",  "L3",  "L4",  "L5",  "L6",  "L7",  "L8",  "L9",  "L10", "L11"};
 static_assert(rule_names.size() == static_cast<std::size_t>(Rule::l11) + 1);
 
 constexpr std::string_view name_of(Rule rule) {

@@ -1,0 +1,104 @@
+// Runs the drill that a plan names, and implements the operator's common steps.
+#include "sim/drills/drill.h"
+
+#include "sim/drills/operator.h"
+#include "sim/engine/check_tripped.h"
+
+#include <array>
+#include <sstream>
+
+namespace brokersim {
+
+using broker::BrokerId;
+
+DrillOutcome run_drill(const DrillPlan& plan) {
+    // In the order of DrillAction, after `any`.
+    constexpr std::array drills = {start_on_incomplete_copy,  start_with_wrong_flags,
+                                   migrate_directory,         join_with_other_topics,
+                                   join_on_foreign_directory, repair_partition,
+                                   misuse_repair_flag};
+    static_assert(drills.size() == drill_action_count);
+    DrillOutcome outcome;
+    try {
+        Operator op{plan, outcome};
+        drills.at(static_cast<std::size_t>(plan.action) - 1)(op);
+    } catch (const Operator::Breached&) {
+        return outcome;
+    } catch (const DrillCluster::TooLong&) {
+        outcome.story.emplace_back("the drill is abandoned, because it takes too many steps");
+    } catch (const CheckTripped& tripped) {
+        outcome.failed_check = tripped.failure;
+    }
+    return outcome;
+}
+
+Operator::Operator(const DrillPlan& drill_plan, DrillOutcome& outcome)
+    : plan{drill_plan},
+      random{plan.seed, "drill"},
+      cluster{plan.seed, topics(), plan.now},
+      outcome_{outcome} {}
+
+Duration Operator::a_while() const {
+    const broker::Tuning& tuning = flags().tuning;
+    return (tuning.raft.election_timeout + tuning.wal.group_window) * 7 +
+           tuning.raft.election_jitter * 2;
+}
+
+Duration Operator::patience() const {
+    return a_while() * 4 + flags().tuning.broker.shutdown_grace + Duration{1'000'000'000};
+}
+
+bool Operator::start(const DiskImage& files, const broker::server::ServerConfig& with) {
+    host().load(files);
+    return cluster.start(plan.target, with);
+}
+
+bool Operator::recover() {
+    cluster.run_until([this] { return !host().is_up() || host().server().node().serving(); },
+                      patience());
+    return host().is_up() && host().server().node().serving();
+}
+
+DiskImage Operator::stop() {
+    if (coin()) {
+        cluster.signal_stop(plan.target);
+        cluster.run_until([this] { return !host().is_up(); }, patience());
+    }
+    return host().unload();
+}
+
+std::uint32_t Operator::start_peers() {
+    std::uint32_t running = 0;
+    for (const DrillBroker& peer : plan.brokers) {
+        if (peer.flags.id != plan.target && peer.directory) {
+            cluster[peer.flags.id].load(*peer.directory);
+            running += cluster.start(peer.flags.id, peer.flags) ? 1U : 0U;
+        }
+    }
+    return running;
+}
+
+void Operator::tell_log() {
+    std::istringstream lines{host().log()};
+    for (std::string line; std::getline(lines, line);) {
+        tell("  n{} logs: {}", plan.target.value(), line);
+    }
+}
+
+void Operator::expect(bool holds, std::string_view rule, std::string_view otherwise) {
+    outcome_.is_judged = true;
+    if (holds) {
+        return;
+    }
+    std::string text = fmt::format("in a drill on a copy, n{} {}", plan.target.value(), otherwise);
+    std::string_view separator = ". Before that: ";
+    for (const std::string& line : outcome_.story) {
+        if (!line.starts_with(' ')) {
+            (text += std::exchange(separator, "; ")) += line;
+        }
+    }
+    outcome_.breach = {std::string{rule}, std::move(text)};
+    throw Breached{};
+}
+
+}  // namespace brokersim

@@ -1,0 +1,50 @@
+// A drill: an operator acts on a copy of the simulated cluster, rightly or wrongly.
+//
+// The copy has the disks as a power loss would leave them at this moment of the run. Real brokers
+// start on it, through start_server(). The run itself goes on unchanged, so a drill may destroy
+// data, and no other rule needs an excuse for it. R27 to R29 judge it by what the manual promises.
+#pragma once
+
+#include "broker_core/base/check.h"
+#include "broker_core/server/config.h"
+#include "faults/fault.h"
+#include "sim/devices/disk_file.h"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace brokersim {
+
+struct DrillBroker {
+    broker::server::ServerConfig flags;  // of an ordinary start
+    std::optional<DiskImage> directory;  // none: the broker takes no part
+};
+
+struct DrillPlan {
+    DrillAction action = DrillAction::any;  // a drawn one by now
+    std::vector<DrillBroker> brokers;       // by id - 1
+    broker::BrokerId target;                // it takes part
+    /// The partitions in which the target's disk has stored a term, by the oracle.
+    std::vector<broker::PartitionId> joined;
+    broker::Instant now;
+    std::uint64_t seed = 0;
+};
+
+struct DrillOutcome {
+    struct Breach {
+        std::string rule;  // with its detail: "R27.started"
+        std::string text;
+    };
+
+    /// What the operator did, and what each broker process logged (indented).
+    std::vector<std::string> story;
+    bool is_judged = false;  // false: the copy had nothing to act on
+    std::optional<Breach> breach;
+    std::optional<broker::CheckFailure> failed_check;
+};
+
+/// Requires a TripOnCheck.
+DrillOutcome run_drill(const DrillPlan& plan);
+
+}  // namespace brokersim

@@ -1,0 +1,78 @@
+// Operator: the steps that all drills share, and their verdict.
+#pragma once
+
+#include "sim/drills/drill.h"
+#include "sim/drills/drill_cluster.h"
+
+#include <fmt/core.h>
+
+namespace brokersim {
+
+class Operator {
+public:
+    /// Ends a drill at its first breach.
+    struct Breached {};
+
+    Operator(const DrillPlan& drill_plan, DrillOutcome& outcome);
+
+    [[nodiscard]] const broker::Topics& topics() const { return *flags().topics; }
+    /// Those of an ordinary start of the target.
+    [[nodiscard]] const broker::server::ServerConfig& flags() const { return target().flags; }
+    /// The target's directory in the run.
+    [[nodiscard]] const DiskImage& directory() const { return target().directory.value(); }
+    /// The target's machine.
+    [[nodiscard]] DrillHost& host() { return cluster[plan.target]; }
+
+    template <class Item>
+    const Item& pick(const std::vector<Item>& items) {
+        return items[random.below(items.size())];
+    }
+    bool coin() { return random.below(2) == 0; }
+
+    /// The time that a broker may take for a recovery, an election or a stop, with a wide margin.
+    [[nodiscard]] broker::Duration patience() const;
+    /// Long enough for a few elections, and for --force-leader to act.
+    [[nodiscard]] broker::Duration a_while() const;
+
+    /// Starts the target on these files. Returns false if it refuses or loses power.
+    bool start(const DiskImage& files, const broker::server::ServerConfig& with);
+    /// Runs until the target has recovered its logs. Returns false if it ends first.
+    bool recover();
+    /// Kills the target or stops it gracefully, and returns its files.
+    DiskImage stop();
+    /// Starts the other brokers on their own directories. Returns how many run.
+    std::uint32_t start_peers();
+
+    /// Adds a line to the story.
+    template <class... Arguments>
+    void tell(fmt::format_string<Arguments...> text, Arguments&&... arguments) {
+        outcome_.story.push_back(fmt::format(text, std::forward<Arguments>(arguments)...));
+    }
+    /// Adds the log of the target's last process to the story.
+    void tell_log();
+
+    /// Checks one promise of the manual. otherwise: what the target did instead.
+    void expect(bool holds, std::string_view rule, std::string_view otherwise);
+
+    const DrillPlan& plan;
+    broker::Random random;
+    DrillCluster cluster;
+
+private:
+    [[nodiscard]] const DrillBroker& target() const {
+        return plan.brokers[plan.target.value() - 1];
+    }
+
+    DrillOutcome& outcome_;
+};
+
+// The drills, one for each DrillAction.
+void start_on_incomplete_copy(Operator& op);
+void start_with_wrong_flags(Operator& op);
+void migrate_directory(Operator& op);
+void join_with_other_topics(Operator& op);
+void join_on_foreign_directory(Operator& op);
+void repair_partition(Operator& op);
+void misuse_repair_flag(Operator& op);
+
+}  // namespace brokersim

@@ -1,0 +1,274 @@
+// R29: --accept-loss and --force-leader, used as the manual says, and against it.
+#include "broker_core/wal/frame.h"
+#include "sim/drills/directory_edits.h"
+#include "sim/drills/log_end.h"
+#include "sim/drills/operator.h"
+
+#include <algorithm>
+
+namespace brokersim {
+namespace {
+
+using broker::PartitionId;
+using broker::server::ServerConfig;
+
+/// A replica as an ordinary start finds it.
+struct Found {
+    LogEnd end;
+    broker::Term term;
+    bool is_sound = false;
+    bool has_peers = false;
+};
+
+/// Tries an ordinary start on a copy of the files. nullopt: the broker refuses.
+std::optional<Found> look_at(Operator& op, const DiskImage& files, PartitionId partition) {
+    if (!op.start(files, op.flags())) {
+        return std::nullopt;
+    }
+    op.cluster.run_until([&] { return op.host().serving(partition) != nullptr; }, op.patience());
+    const broker::Replica* const replica = op.host().serving(partition);
+    if (replica == nullptr) {
+        return std::nullopt;
+    }
+    const broker::raft::Raft& raft = replica->raft();
+    auto const is_peer = [&](const broker::Member& member) { return member.id != op.plan.target; };
+    return Found{LogEnd::of(*replica), raft.term(), raft.can_vote() && !raft.is_fenced(),
+                 std::ranges::any_of(raft.configuration().members(), is_peer)};
+}
+
+bool waits_to_lead(Operator& op, PartitionId partition, Duration limit) {
+    op.cluster.run_until([&] { return !op.host().is_up() || op.host().leads(partition); }, limit);
+    return op.host().leads(partition);
+}
+
+/// One partition of the target, from a sound log through damage to its repair.
+class Repair {
+public:
+    /// Lets the broker run alone for a moment, so that its files are those of a quiet stop.
+    Repair(Operator& op, const DiskImage& files, PartitionId partition)
+        : op_{op}, partition_{partition}, label_{op.topics().label(partition)}, older_{files} {
+        if (op.start(files, op.flags()) && op.recover()) {
+            op.cluster.run_for(op.a_while() / 2);
+            leads_alone_ = op.host().leads(partition);
+            sound_ = files_ = op.stop();
+            before_ = look_at(op, sound_, partition).value_or(Found{});
+            kept_ = before_.end;
+        }
+    }
+
+    [[nodiscard]] bool is_possible() const {
+        return before_.is_sound && before_.end != LogEnd{} && (before_.has_peers || leads_alone_);
+    }
+    [[nodiscard]] bool has_peers() const { return before_.has_peers; }
+    [[nodiscard]] const DiskImage& files() const { return files_; }
+
+    /// Damages one file. Returns false, and changes nothing, if a start does not notice that.
+    bool damage() {
+        std::string const name = op_.pick(log_files(sound_, partition_));
+        DiskImage files = sound_;
+        std::string const how = damage_file(files, name, op_.random);
+        std::optional<Found> const found = look_at(op_, files, partition_);
+        if (found && found->is_sound) {
+            return false;
+        }
+        op_.tell("{}", how);
+        files_ = std::move(files);
+        damaged_ = name;
+        kept_ = found ? found->end : LogEnd{};
+        if (found && op_.coin()) {
+            op_.tell("the broker starts without a flag, and stops");
+            op_.recover();
+            files_ = op_.stop();
+        }
+        return true;
+    }
+
+    void restore_damaged_file() {
+        op_.tell("the operator restores {}", damaged_);
+        put_file(files_, *find_file(sound_, damaged_));
+        kept_ = before_.end;
+        is_denied_ = op_.random.below(3) == 0;
+    }
+
+    void restore_older_hard_state() {
+        std::string const name = broker::wal::hard_state_name(partition_);
+        if (const FileImage* const older = find_file(older_, name)) {
+            op_.tell("the operator copies an older {} over the present one", name);
+            put_file(files_, *older);
+        }
+    }
+
+    /// Follows the manual until the broker leads. Returns false if it refuses for good reason.
+    bool carry_out(bool forces) {
+        constexpr int disturbed_max = 3;
+        constexpr int attempts_max = disturbed_max + 3;
+        bool has_warned = false;
+        for (int attempt = 0; attempt < attempts_max; ++attempt) {
+            bool const was_denied = is_denied_;
+            bool const leads = start(forces, attempt < disturbed_max && op_.coin());
+            op_.tell_log();
+            DrillHost& host = op_.host();
+            has_warned = has_warned || host.has_logged("oes on with");
+            if (leads) {
+                judge(*host.serving(partition_), has_warned);
+                return true;
+            }
+            if (!was_denied && host.has_logged("did not start")) {
+                op_.expect(kept_ != before_.end, "R29.stuck", "refuses, although its log is whole");
+                return false;
+            }
+            forces = forces || host.has_logged("It stays without a leader") ||
+                     host.has_logged("needs --force-leader again");
+            files_ = host.unload();
+        }
+        op_.expect(false, "R29.stuck", "does not come to lead " + label_);
+        return false;
+    }
+
+private:
+    /// Returns whether the broker comes to lead.
+    bool start(bool forces, bool loses_power) {
+        constexpr std::int64_t operations_max = 200;
+        ServerConfig flags = op_.flags();
+        if (forces) {
+            broker::Term const term = look_at(op_, files_, partition_).value_or(before_).term;
+            op_.tell("a start with --force-leader {}:{}", label_, term.value());
+            flags.repairs.forced_leaders = {{partition_, term, term}};
+        } else {
+            op_.tell("a start with --accept-loss");
+            flags.repairs.accept_loss = true;
+        }
+        op_.host().load(files_);
+        if (std::exchange(is_denied_, false)) {
+            op_.tell("this time it may not read {}", damaged_);
+            op_.host().deny(damaged_);
+        }
+        if (loses_power) {
+            std::int64_t const operation = op_.random.log_uniform(1, operations_max);
+            op_.tell("the power fails at its disk operation {}", operation);
+            op_.host().cut_power_at(static_cast<std::uint64_t>(operation) - 1);
+        }
+        return op_.cluster.start(op_.plan.target, flags) &&
+               waits_to_lead(op_, partition_, op_.patience());
+    }
+
+    void judge(const broker::Replica& leader, bool has_warned) {
+        op_.expect(kept_.is_in(leader), "R29.lost",
+                   fmt::format("leads {} without entry {} of term {}, which its files held", label_,
+                               kept_.index.value(), kept_.term.value()));
+        op_.expect(has_warned || before_.end.is_in(leader), "R29.silent",
+                   "drops entries of " + label_ + ", and does not log that");
+        op_.cluster.run_for(op_.a_while() / 2);
+        files_ = op_.stop();
+    }
+
+    Operator& op_;
+    PartitionId partition_;
+    std::string label_;
+    DiskImage older_;  // before the broker ran alone
+    DiskImage sound_;  // before the damage
+    DiskImage files_;  // now
+    Found before_;     // in sound_
+    bool leads_alone_ = false;
+    LogEnd kept_;             // what the manual promises to keep
+    std::string damaged_;     // the name of the file
+    bool is_denied_ = false;  // the next start cannot read that file
+};
+
+void expect_no_leader(Operator& op, const DiskImage& files, const ServerConfig& flags,
+                      PartitionId partition) {
+    bool const leads = op.start(files, flags) && waits_to_lead(op, partition, op.a_while());
+    op.tell_log();
+    op.expect(!leads, "R29.misuse",
+              "leads " + op.topics().label(partition) + " without its other replicas");
+}
+
+void force_healthy_partition(Operator& op, PartitionId partition) {
+    op.start_peers();
+    auto const leader = [&] {
+        return std::ranges::find_if(op.plan.brokers, [&](const DrillBroker& peer) {
+            const broker::Replica* const replica = op.cluster[peer.flags.id].serving(partition);
+            return replica != nullptr && replica->leads() && replica->watermark_known();
+        });
+    };
+    if (!op.start(op.directory(), op.flags())) {
+        return;
+    }
+    op.cluster.run_for(op.a_while());
+    DiskImage const files = op.host().unload();
+    op.cluster.run_for(op.a_while() / 2);
+    if (leader() == op.plan.brokers.end()) {
+        return;
+    }
+    const broker::raft::Raft& raft = op.cluster[leader()->flags.id].serving(partition)->raft();
+    if (!raft.configuration().contains({op.plan.target, op.flags().new_disk_id})) {
+        return;  // the leader does not talk to it
+    }
+    ServerConfig flags = op.flags();
+    flags.repairs.forced_leaders = {{partition, raft.term(), raft.term()}};
+    op.tell("a start with --force-leader, while n{} leads {}", leader()->flags.id.value(),
+            op.topics().label(partition));
+    op.start(files, flags);
+    op.cluster.run_for(op.a_while());
+    op.tell_log();
+    op.expect(op.host().has_logged("ignores --force-leader"), "R29.misuse",
+              "does not ignore the order");
+}
+
+}  // namespace
+
+void repair_partition(Operator& op) {
+    constexpr int repairs_max = 3;  // each one meets the files that the one before has left
+    if (op.plan.joined.empty()) {
+        return;
+    }
+    PartitionId const partition = op.pick(op.plan.joined);
+    DiskImage files = op.directory();
+    for (int round = 0; round < repairs_max; ++round) {
+        Repair repair{op, files, partition};
+        if (!repair.is_possible()) {
+            return;
+        }
+        bool forces = repair.has_peers();
+        if (!forces && op.random.below(6) == 0) {
+            repair.restore_older_hard_state();
+        } else if (repair.damage()) {
+            forces = forces || op.random.below(4) == 0;
+            if (op.coin()) {
+                repair.restore_damaged_file();
+            }
+        }
+        if (!repair.carry_out(forces)) {
+            return;
+        }
+        files = repair.files();
+    }
+}
+
+void misuse_repair_flag(Operator& op) {
+    if (op.plan.joined.empty()) {
+        return;
+    }
+    PartitionId const partition = op.pick(op.plan.joined);
+    if (op.random.below(4) == 0) {
+        return force_healthy_partition(op, partition);
+    }
+    Repair repair{op, op.directory(), partition};
+    if (!repair.is_possible() || !repair.has_peers() || !repair.damage()) {
+        return;
+    }
+    ServerConfig flags = op.flags();
+    std::optional<Found> const found = look_at(op, repair.files(), partition);
+    if (found && op.random.below(3) == 0) {
+        broker::Term const term = op.coin() ? found->term.next() : found->term.previous();
+        op.tell("a start with --force-leader for term {}, in term {}", term.value(),
+                found->term.value());
+        flags.repairs.forced_leaders = {{partition, term, term}};
+    } else {
+        op.tell("a start with --accept-loss");
+        flags.repairs.accept_loss = true;
+    }
+    expect_no_leader(op, repair.files(), flags, partition);
+}
+
+}  // namespace brokersim

@@ -1,0 +1,34 @@
+// Drills: copies the disks of the run for a drill, and reports what the drill finds.
+#pragma once
+
+#include "sim/drills/drill.h"
+#include "sim/faults/drill_control.h"
+#include "sim/world/run_checks.h"
+#include "sim/world/setting.h"
+
+namespace brokersim {
+
+class Cluster;
+class Disks;
+class TopicLives;
+
+class Drills final : public DrillControl {
+public:
+    Drills(const Setting& setting, RunChecks& checks, const Cluster& cluster, const Disks& disks,
+           const TopicLives& lives)
+        : setting_{setting}, checks_{checks}, cluster_{cluster}, disks_{disks}, lives_{lives} {}
+
+    bool drill(std::uint32_t host, DrillAction action, std::uint64_t seed) override;
+
+private:
+    [[nodiscard]] DrillPlan plan(std::uint32_t host, DrillAction action, std::uint64_t seed) const;
+    void report(const DrillPlan& plan, const DrillOutcome& outcome);
+
+    Setting setting_;
+    RunChecks& checks_;
+    const Cluster& cluster_;
+    const Disks& disks_;
+    const TopicLives& lives_;
+};
+
+}  // namespace brokersim
