@@ -12,18 +12,9 @@ namespace broker::server {
 
 namespace {
 
-/// Whether `longer` has every entry of `prefix`, and more. Both have the same base.
-bool extends(const wal::Reading& longer, const wal::Reading& prefix) {
-    const wal::RecoveredLog& log = longer.log;
-    std::uint64_t const shared = prefix.log.heads.size() + prefix.log.entries.size();
-    if (log.heads.size() + log.entries.size() <= shared) {
-        return false;
-    }
-    auto const term_at = [&](std::uint64_t at) {
-        return at < log.heads.size() ? log.heads.at(at).term
-                                     : log.entries[at - log.heads.size()].term;
-    };
-    return shared == 0 || term_at(shared - 1) == last_term_of(prefix.log, prefix.base);
+/// The key by which voters compare logs (Raft paper 5.4.1).
+std::pair<Term, LogIndex> end_of(const wal::Reading& reading) {
+    return {last_term_of(reading.log, reading.base), last_index_of(reading.log, reading.base)};
 }
 
 /// The log that the segments up to `last_segment` hold.
@@ -156,18 +147,20 @@ private:
 
     /// A start that finds damage continues the sound part in a new segment, which hides the files
     /// behind the damage. Any segment with a floor may be that one: a forced leader writes on in
-    /// such a segment. Returns the most advanced log that extends `found`.
+    /// such a segment. Returns the most up-to-date log, if it is ahead of `found`.
+    ///
+    /// It need not begin with all of `found`: without its successor, a segment also yields the
+    /// frames that the successor had discarded. The segments that `found` continues are no
+    /// candidates, since it may have truncated their entries.
     [[nodiscard]] std::optional<HiddenLog> find_hidden_log(const wal::Reading& found) const {
         std::optional<HiddenLog> best;
         for (SegmentId const segment : segments_from(found.last_original)) {
-            Result<wal::Reading> const read = read_up_to(segment);
-            if (!read || !extends(*read, found)) {
+            if (std::ranges::count(found.log.segments, segment, &wal::LinkedSegment::id) > 0) {
                 continue;
             }
-            std::pair const end{last_term_of(read->log, read->base),
-                                last_index_of(read->log, read->base)};
-            if (!best || end > best->end) {
-                best = HiddenLog{segment, end, read->slot, !read->log.report.damaged};
+            Result<wal::Reading> const read = read_up_to(segment);
+            if (read && end_of(*read) > (best ? best->end : end_of(found))) {
+                best = HiddenLog{segment, end_of(*read), read->slot, !read->log.report.damaged};
             }
         }
         return best;

@@ -76,9 +76,7 @@ public:
         damaged_ = name;
         kept_ = found ? found->end : LogEnd{};
         if (found && op_.coin()) {
-            op_.tell("the broker starts without a flag, and stops");
-            op_.recover();
-            files_ = op_.stop();
+            start_without_flag();
         }
         return true;
     }
@@ -119,6 +117,9 @@ public:
             }
             forces = forces || host.has_logged("It stays without a leader") ||
                      host.has_logged("needs --force-leader again");
+            if (!host.has_logged("did not start")) {
+                logged_term_.reset();
+            }
             files_ = host.unload();
         }
         op_.expect(false, "R29.stuck", "does not come to lead " + label_);
@@ -126,12 +127,24 @@ public:
     }
 
 private:
+    void start_without_flag() {
+        op_.tell("the broker starts without a flag, and stops");
+        if (std::optional<Found> const found = look_at(op_, files_, partition_)) {
+            logged_term_ = found->term;
+            op_.recover();
+            files_ = op_.stop();
+        }
+    }
+
     /// Returns whether the broker comes to lead.
     bool start(bool forces, bool loses_power) {
         constexpr std::int64_t operations_max = 200;
         ServerConfig flags = op_.flags();
         if (forces) {
-            broker::Term const term = look_at(op_, files_, partition_).value_or(before_).term;
+            if (!logged_term_) {
+                start_without_flag();
+            }
+            broker::Term const term = logged_term_.value_or(before_.term);
             op_.tell("a start with --force-leader {}:{}", label_, term.value());
             flags.repairs.forced_leaders = {{partition_, term, term}};
         } else {
@@ -139,7 +152,7 @@ private:
             flags.repairs.accept_loss = true;
         }
         op_.host().load(files_);
-        if (std::exchange(is_denied_, false)) {
+        if (std::exchange(is_denied_, false) && find_file(files_, damaged_) != nullptr) {
             op_.tell("this time it may not read {}", damaged_);
             op_.host().deny(damaged_);
         }
@@ -170,9 +183,10 @@ private:
     DiskImage files_;  // now
     Found before_;     // in sound_
     bool leads_alone_ = false;
-    LogEnd kept_;             // what the manual promises to keep
-    std::string damaged_;     // the name of the file
-    bool is_denied_ = false;  // the next start cannot read that file
+    LogEnd kept_;                              // what the manual promises to keep
+    std::optional<broker::Term> logged_term_;  // what the operator has read in the log
+    std::string damaged_;                      // the name of the file
+    bool is_denied_ = false;                   // the next start cannot read that file
 };
 
 void expect_no_leader(Operator& op, const DiskImage& files, const ServerConfig& flags,
