@@ -73,7 +73,8 @@ public:
     /// Counts a synchronous read, as during a boot.
     void count_read_at_once() { ++reads_at_once_; }
 
-    [[nodiscard]] bool none_in_flight() const { return free_slots_.size() == slots_.size(); }
+    [[nodiscard]] std::size_t in_flight() const { return slots_.size() - free_slots_.size(); }
+    [[nodiscard]] bool none_in_flight() const { return in_flight() == 0; }
     [[nodiscard]] bool write_in_flight() const { return writes_in_flight_ > 0; }
     [[nodiscard]] bool sync_in_flight() const { return syncs_in_flight_ > 0; }
     [[nodiscard]] std::uint32_t syncs_in_flight() const { return syncs_in_flight_; }

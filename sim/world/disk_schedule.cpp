@@ -46,6 +46,10 @@ void DiskSchedule::release(const HeldOperation& operation) {
         Work{WorkKind::disk_done, host_.index(), host_.incarnation, operation.slot});
 }
 
+std::size_t DiskSchedule::pending() const {
+    return host_.disk->operations().in_flight();
+}
+
 broker::DiskDone DiskSchedule::wait() {
     CHECK(start_ && !start_->pending.empty());
     auto const first = std::ranges::min_element(start_->pending, {}, &HeldOperation::takes);

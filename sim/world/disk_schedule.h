@@ -31,9 +31,11 @@ public:
     // DiskTimer
     void schedule(Op op, std::uint32_t slot) override;
 
-    // broker::DiskQueue; only between begin_start() and end_start()
-    [[nodiscard]] std::size_t pending() const override { return start_->pending.size(); }
+    // broker::DiskQueue
+    [[nodiscard]] std::size_t pending() const override;
+    /// Never: the rules could not watch the steps inside a start. Drills run that case.
     [[nodiscard]] bool is_backed_up() const override { return false; }
+    /// Only between begin_start() and end_start().
     broker::DiskDone wait() override;
 
     void begin_start() { start_.emplace(); }

@@ -10,6 +10,7 @@
 #include "sim/world/announcements.h"
 #include "sim/world/check_place.h"
 #include "sim/world/cluster.h"
+#include "sim/world/manifest_rule.h"
 #include "sim/world/processes.h"
 #include "sim/world/topic_lives.h"
 
@@ -192,6 +193,8 @@ void Steps::credit_memory(Host& host) {
         for (const broker::Fact& fact : node.facts()) {
             if (fact.kind == broker::FactKind::deleted) {
                 checks_.on_removed(host.number, incarnation, fact.partition);
+            } else if (fact.kind == broker::FactKind::serving && checks_.enabled()) {
+                check_listed(host, setting_.topics, fact.partition, checks_.violations());
             }
         }
     }

@@ -87,6 +87,7 @@ constexpr std::array faults_of_the_world = {
     FaultRow{"FM-08", "a topic is created or deleted while clients use it"},
     FaultRow{"FM-09", "records are deleted, by request or by age"},
     FaultRow{"FM-10", "the remaining brokers are forced to continue alone"},
+    FaultRow{"FM-11", "an operator starts or repairs a broker, rightly or wrongly"},
 };
 
 }  // namespace

@@ -122,7 +122,8 @@
 //
 // R27 WrongDirectoryRefused: sim/drills/refusals.cpp
 //     A broker refuses a directory that is incomplete or does not fit its flags. It logs why, and
-//     changes no file.
+//     changes no file. sim/world/manifest_rule.h, in every run: a replica serves only after the
+//     durable manifest lists it.
 // R28 WrongPeerIgnored: sim/drills/wrong_peers.cpp
 //     A broker takes no entry from peers of another cluster, or for a topic that they number
 //     differently, and it logs the disagreement. It stops if a majority is of another cluster.
