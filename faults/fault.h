@@ -249,8 +249,9 @@ enum class DrillAction : std::uint8_t {
     migration,          // starts it on the directory of an earlier release
     other_topics,       // lets it join on a new disk, with other topics than its peers have
     foreign_directory,  // lets it join on a directory of another cluster with the same flags
-    repair,             // follows the manual for --accept-loss or --force-leader
-    wrong_repair,       // passes one of these flags where it must not act
+    added_topic,   // appends a topic, one broker after the other, while this one loses its disk
+    repair,        // follows the manual for --accept-loss or --force-leader
+    wrong_repair,  // passes one of these flags where it must not act
 };
 inline constexpr std::size_t drill_action_count =
     static_cast<std::size_t>(DrillAction::wrong_repair);
@@ -391,6 +392,7 @@ struct Element {
     bool reassigns = false;  // changes of voters: as a client's reassignment, at any broker
     bool gives_up = false;   // delete_topic: no further request after one was accepted
     DrillAction action = DrillAction::any;  // drill
+    bool destroys = false;  // partition, flap: datagrams in flight on the cut links are lost
 };
 
 /// Whether it may have no target: random, or a random plan that was saved as a script.

@@ -238,6 +238,7 @@ public:
     [[nodiscard]] bool is_electable() const;
     /// The configuration as of the entry `index`, which must be in the log or be its start.
     [[nodiscard]] const Configuration& configuration_at(LogIndex index) const;
+    [[nodiscard]] const Member& self() const { return config_.self; }
     [[nodiscard]] bool is_voter() const { return configuration().is_voter(config_.self); }
     /// Whether this node may vote and campaign: not while its log lacks entries due to damage.
     [[nodiscard]] bool can_vote() const;

@@ -234,6 +234,18 @@ DatagramInFlight Datagrams::take(std::uint32_t slot) {
     return datagram;
 }
 
+void Datagrams::destroy(std::uint32_t from, std::uint32_t to, std::uint32_t element,
+                        std::uint32_t only) {
+    for (std::uint32_t slot = 0; slot < in_flight().size(); ++slot) {
+        const DatagramInFlight& datagram = in_flight()[slot];
+        if (!datagram.bytes.empty() && !datagram.evicted && datagram.from == from &&
+            datagram.to == to && (only == 0 || (only & datagram.word) != 0)) {
+            in_flight_.at(slot).evicted = true;
+            links_.mark_effective(element);
+        }
+    }
+}
+
 void Datagrams::release(const MessageFault& clog) {
     broker::Random random{seed_, "network.release", clog.stream};
     // The datagrams arrive either in their original order, or each with its own latency.

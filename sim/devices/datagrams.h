@@ -37,7 +37,7 @@ struct DatagramInFlight {
     Bytes bytes;
     std::vector<DatagramStrike> strikes;
     std::uint32_t number = 0;    // sequence number on its link, from 1
-    bool evicted = false;        // dropped from a full queue: it never arrives
+    bool evicted = false;        // by a full queue or a cut: it never arrives
     bool may_be_copied = false;  // a duplicate fault was active when it was sent
 };
 
@@ -62,6 +62,8 @@ public:
     void count_lost() { ++lost_; }
     /// The number of datagrams that never reached a node, excluding drops from full queues.
     [[nodiscard]] std::uint64_t lost() const { return lost_; }
+    /// Loses the datagrams in flight that the fault `element` has just cut off.
+    void destroy(std::uint32_t from, std::uint32_t to, std::uint32_t element, std::uint32_t only);
     /// A clog ended: the datagrams that it held back continue, unless another clog holds them.
     void release(const MessageFault& clog);
 

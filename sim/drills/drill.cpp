@@ -15,8 +15,8 @@ DrillOutcome run_drill(const DrillPlan& plan) {
     // In the order of DrillAction, after `any`.
     constexpr std::array drills = {start_on_incomplete_copy,  start_with_wrong_flags,
                                    migrate_directory,         join_with_other_topics,
-                                   join_on_foreign_directory, repair_partition,
-                                   misuse_repair_flag};
+                                   join_on_foreign_directory, append_topic,
+                                   repair_partition,          misuse_repair_flag};
     static_assert(drills.size() == drill_action_count);
     DrillOutcome outcome;
     try {
@@ -37,6 +37,16 @@ Operator::Operator(const DrillPlan& drill_plan, DrillOutcome& outcome)
       random{plan.seed, "drill"},
       cluster{plan.seed, topics(), plan.now},
       outcome_{outcome} {}
+
+broker::Topics Operator::other_topics(std::vector<broker::TopicConfig> list,
+                                      std::uint32_t added_brokers) const {
+    std::vector<broker::DiskUuid> disks;
+    for (BrokerId id{1}; id.value() <= topics().brokers(); ++id) {
+        disks.push_back(topics().formed_with(id).disk);
+    }
+    disks.resize(disks.size() + added_brokers, broker::DiskUuid{1});
+    return {std::move(list), topics().brokers() + added_brokers, std::move(disks), true};
+}
 
 Duration Operator::a_while() const {
     const broker::Tuning& tuning = flags().tuning;

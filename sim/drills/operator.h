@@ -16,6 +16,9 @@ public:
     Operator(const DrillPlan& drill_plan, DrillOutcome& outcome);
 
     [[nodiscard]] const broker::Topics& topics() const { return *flags().topics; }
+    /// The same cluster with another list of topics, and perhaps further brokers.
+    [[nodiscard]] broker::Topics other_topics(std::vector<broker::TopicConfig> list,
+                                              std::uint32_t added_brokers = 0) const;
     /// Those of an ordinary start of the target.
     [[nodiscard]] const broker::server::ServerConfig& flags() const { return target().flags; }
     /// The target's directory in the run.
@@ -72,6 +75,7 @@ void start_with_wrong_flags(Operator& op);
 void migrate_directory(Operator& op);
 void join_with_other_topics(Operator& op);
 void join_on_foreign_directory(Operator& op);
+void append_topic(Operator& op);
 void repair_partition(Operator& op);
 void misuse_repair_flag(Operator& op);
 

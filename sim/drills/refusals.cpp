@@ -115,7 +115,8 @@ void start_with_wrong_flags(Operator& op) {
     DiskImage files = op.directory();
     ServerConfig flags = op.flags();
     std::vector<TopicConfig> list = op.topics().topics();
-    std::uint32_t brokers = op.topics().brokers();
+    std::uint32_t const brokers = op.topics().brokers();
+    std::uint32_t added_brokers = 0;
     std::uint64_t const way = op.random.below(7);
     if (way == 0) {
         op.tell("the directory is empty, and no flag says why");
@@ -128,7 +129,7 @@ void start_with_wrong_flags(Operator& op) {
         op.tell("the flags are those of n{}", flags.id.value());
     } else if (way == 3) {
         op.tell("the flags name one more broker");
-        ++brokers;
+        added_brokers = 1;
     } else if (way == 4 && !op.plan.joined.empty() &&
                !log_files(files, op.plan.joined.front()).empty()) {
         op.tell("the operator removes the manifest, keeps the logs, and passes --new-disk");
@@ -137,7 +138,7 @@ void start_with_wrong_flags(Operator& op) {
     } else {
         change_topics(op, list);
     }
-    broker::Topics const topics{list, brokers, {}, true};
+    broker::Topics const topics = op.other_topics(list, added_brokers);
     flags.topics = &topics;
     expect_refusal(op, files, flags);
 }

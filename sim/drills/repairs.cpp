@@ -145,8 +145,11 @@ private:
                 start_without_flag();
             }
             broker::Term const term = logged_term_.value_or(before_.term);
-            op_.tell("a start with --force-leader {}:{}", label_, term.value());
-            flags.repairs.forced_leaders = {{partition_, term, term}};
+            // Another replica may be far ahead, after a forced election of its own.
+            highest_term_ = term + (op_.coin() ? 0 : op_.random.below(3'000'000));
+            op_.tell("a start with --force-leader {}:{}:{}", label_, term.value(),
+                     highest_term_.value());
+            flags.repairs.forced_leaders = {{partition_, term, highest_term_}};
         } else {
             op_.tell("a start with --accept-loss");
             flags.repairs.accept_loss = true;
@@ -171,6 +174,9 @@ private:
                                kept_.index.value(), kept_.term.value()));
         op_.expect(has_warned || before_.end.is_in(leader), "R29.silent",
                    "drops entries of " + label_ + ", and does not log that");
+        op_.expect(
+            !op_.host().has_logged("as its only replica") || leader.raft().term() > highest_term_,
+            "R29.term", "leads in a term that another replica has reached");
         op_.cluster.run_for(op_.a_while() / 2);
         files_ = op_.stop();
     }
@@ -185,6 +191,7 @@ private:
     bool leads_alone_ = false;
     LogEnd kept_;                              // what the manual promises to keep
     std::optional<broker::Term> logged_term_;  // what the operator has read in the log
+    broker::Term highest_term_;                // of all replicas, by the last --force-leader
     std::string damaged_;                      // the name of the file
     bool is_denied_ = false;                   // the next start cannot read that file
 };

@@ -55,7 +55,7 @@ void join_with_other_topics(Operator& op) {
         op.tell("it has a new disk, and another name for {}", list[disputed].name);
         list[disputed].name = "drill";
     }
-    broker::Topics const topics{list, op.topics().brokers(), {}, true};
+    broker::Topics const topics = op.other_topics(list);
     ServerConfig flags = op.flags();
     flags.topics = &topics;
     flags.new_disk = NewDisk::replaces;
@@ -71,7 +71,6 @@ void join_with_other_topics(Operator& op) {
     }
     op.expect(op.host().has_logged("disagrees with"), "R28.silent",
               "does not log that its topics differ");
-    op.host().unload();  // the process refers to `topics`
 }
 
 void join_on_foreign_directory(Operator& op) {

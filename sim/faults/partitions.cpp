@@ -342,6 +342,9 @@ bool Cut::make(FaultScene& scene) {
     }
     for (const auto& [from, to] : pairs_) {
         scene.network.links().block(from, to, scene.index, scene.element.only);
+        if (scene.element.destroys) {
+            scene.network.datagrams().destroy(from, to, scene.index, scene.element.only);
+        }
     }
     made_ = true;
     wanted_before_ = wanted(scene);

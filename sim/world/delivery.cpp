@@ -154,7 +154,7 @@ void Delivery::on_datagram(const Work& work) {
     }
     if (!host.up() || datagram.evicted) {
         setting_.trace.line([&] {
-            return datagram.evicted ? std::string{"lost: the queue of its link was full"}
+            return datagram.evicted ? std::string{"lost: its link was cut, or its queue was full"}
                                     : fmt::format("lost: n{} is down", host.number);
         });
         setting_.network.datagrams().count_lost();

@@ -18,6 +18,7 @@ Rule rule_of(DrillAction action) {
             return Rule::r27;
         case DrillAction::other_topics:
         case DrillAction::foreign_directory:
+        case DrillAction::added_topic:
             return Rule::r28;
         case DrillAction::any:
         case DrillAction::migration:

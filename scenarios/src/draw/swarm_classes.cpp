@@ -83,6 +83,7 @@ void partition(Random& random, const FaultPhase& phase, Element& element) {
     // Half of the network partitions block both directions, a quarter each only one.
     std::uint64_t const way = random.below(4);
     element.direction = way < 2 ? Direction::both : static_cast<Direction>(way - 1);
+    element.destroys = coin(random);
 }
 
 void reset(Random& random, const FaultPhase&, Element& element) {

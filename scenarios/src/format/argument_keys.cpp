@@ -120,8 +120,11 @@ constexpr Key<Element> argument_rows[] = {
         "lost_write: middle: a write that later frames prove; tail: the last write")
         .of("any middle tail").or_else("any"),
     key<&Element::action>("action", word, "drill: what the operator does; any: drawn")
-        .of("any incomplete_copy wrong_flags migration other_topics foreign_directory repair "
-            "wrong_repair").or_else("any"),
+        .of("any incomplete_copy wrong_flags migration other_topics foreign_directory added_topic "
+            "repair wrong_repair").or_else("any"),
+    key<&Element::destroys>("destroys", boolean,
+        "partition, flap: whether the datagrams between brokers that are in flight on a cut link "
+        "are lost, too").or_else("false").omitted(Omit::if_default),
     key<&Element::asks_early>("asks_early", boolean,
         "membership changes: whether to ask even a leader that has not committed an entry in its "
         "term").or_else("false"),

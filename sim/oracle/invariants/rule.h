@@ -127,6 +127,8 @@
 // R28 WrongPeerIgnored: sim/drills/wrong_peers.cpp
 //     A broker takes no entry from peers of another cluster, or for a topic that they number
 //     differently, and it logs the disagreement. It stops if a majority is of another cluster.
+//     sim/drills/added_topic.cpp: a broker on a new disk is the founding member only of topics that
+//     no former disk of it has held, and an appended topic gets a leader.
 // R29 RepairKeepsEntries: sim/drills/repairs.cpp, sim/drills/migration.cpp
 //     After --accept-loss or --force-leader the broker leads, with every entry before the damage,
 //     and with all entries if the damaged file was restored. It logs a loss. Neither flag acts on a
