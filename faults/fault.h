@@ -241,6 +241,13 @@ enum class LostAt : std::uint8_t {
     tail,    // the last one, which nothing else on the disk refers to
 };
 
+/// Which brokerd a process of a live run executes.
+enum class BrokerVersion : std::uint8_t {
+    current,
+    previous,  // live --previous-brokerd
+    same,      // of a fault: the one that the broker had
+};
+
 /// What the operator does in a drill.
 enum class DrillAction : std::uint8_t {
     any,                // a random one of the others
@@ -393,6 +400,7 @@ struct Element {
     bool gives_up = false;   // delete_topic: no further request after one was accepted
     DrillAction action = DrillAction::any;  // drill
     bool destroys = false;  // partition, flap: datagrams in flight on the cut links are lost
+    BrokerVersion version = BrokerVersion::same;  // of the targets, from their next start on
 };
 
 /// Whether it may have no target: random, or a random plan that was saved as a script.

@@ -17,12 +17,12 @@ using D = Downs;
 
 // kind, target, placement, for, topology, args, waits, downs
 constexpr KindRules rules[] = {
-    {K::crash, brokers, P::every, true, false, "kind shape retract", W::mostly, D::all},
-    {K::shutdown, brokers, P::every, true, false, "grace", W::mostly, D::all},
-    {K::restart, brokers, P::never, false, false, "", W::no, D::none},
+    {K::crash, brokers, P::every, true, false, "kind shape retract version", W::mostly, D::all},
+    {K::shutdown, brokers, P::every, true, false, "grace version", W::mostly, D::all},
+    {K::restart, brokers, P::never, false, false, "version", W::no, D::none},
     {K::all_down, none, P::every, true, false, "kind by", W::no, D::all},
     {K::start_order, none, P::every, true, false, "kind by", W::no, D::all},
-    {K::rolling_restart, brokers, P::every, false, false, "kind by graceful waits", W::no,
+    {K::rolling_restart, brokers, P::every, false, false, "kind by graceful waits version", W::no,
      D::one_by_one},
     {K::crash_loop, brokers, P::every, false, false, "kind times", W::no, D::all},
     {K::pause, brokers, P::every, true, false, "", W::always, D::none},

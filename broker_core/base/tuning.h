@@ -59,6 +59,8 @@ struct WalTuning {
     bool track_newest_segment = true;
     // Write each hard-state slot twice, under one sync, so that damage to one copy loses no vote.
     bool mirror_hard_state = true;
+
+    friend bool operator==(const WalTuning&, const WalTuning&) = default;
 };
 
 struct RaftTuning {
@@ -81,6 +83,8 @@ struct RaftTuning {
     // A snapshot waits until the deleted records take this many times the bytes of the last one,
     // which holds every producer (Raft thesis 5.1.2).
     std::uint64_t snapshot_ratio = 2;
+
+    friend bool operator==(const RaftTuning&, const RaftTuning&) = default;
 };
 
 enum class Acks1 : std::uint8_t {
@@ -117,6 +121,8 @@ struct BrokerTuning {
     // hot_buffer_bytes if its share is smaller.
     std::uint64_t shared_memory_bytes = 84 << 20;
     std::uint64_t replica_bytes = 96 << 10;  // that each of them needs besides its payloads
+
+    friend bool operator==(const BrokerTuning&, const BrokerTuning&) = default;
 };
 
 /// The payload bytes that each of `replicas` >= 1 may keep of shared_memory_bytes.
@@ -129,6 +135,8 @@ struct Tuning {
     WalTuning wal;
     RaftTuning raft;
     BrokerTuning broker;
+
+    friend bool operator==(const Tuning&, const Tuning&) = default;
 };
 
 }  // namespace broker

@@ -80,6 +80,12 @@ struct LiveWords {
                             "HOST:PORT[,..] of any Kafka-compatible cluster without authentication")
                 ->group(group);
         live_app
+            .add_option(
+                "--previous-brokerd", command.previous_brokerd,
+                "executable of the brokers that the scenario starts in the version \"previous\"")
+            ->check(CLI::ExistingFile)
+            ->excludes(cluster);
+        live_app
             .add_option("--topic", command.topic,
                         "an empty topic to write to (default: makes its own, and deletes them)")
             ->needs(cluster)

@@ -321,6 +321,11 @@ void FaultEngine::fire(std::uint32_t element) {
     // it.
     state.active = true;
     active_.add(element);
+    if (scene.element.version != BrokerVersion::same) {
+        for (std::uint32_t const host : scene.hosts) {
+            reach_.processes.install(host, scene.element.version);
+        }
+    }
     bool const acted = state.fault->begin(scene);
     settle(scene);
     if (!acted) {

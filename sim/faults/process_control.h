@@ -20,6 +20,8 @@ public:
     virtual bool stop(std::uint32_t host) = 0;
     virtual bool crash(std::uint32_t host, CrashKind kind,
                        CrashShape shape = CrashShape::drawn) = 0;
+    /// Chooses the executable of the host's later processes.
+    virtual void install(std::uint32_t host, BrokerVersion version) = 0;
     /// Crashes the host inside its next step that sends a message or uses the disk: the last
     /// effects of that step never happen. The fault `element` then counts as effective.
     virtual bool crash_in_step(std::uint32_t host, CrashKind kind, CrashShape shape,

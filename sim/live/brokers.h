@@ -2,6 +2,7 @@
 #pragma once
 
 #include "broker_core/base/probes.h"
+#include "faults/fault.h"
 
 #include <cstdint>
 #include <functional>
@@ -33,6 +34,9 @@ public:
     virtual void kill(std::uint32_t broker) = 0;
     virtual void pause(std::uint32_t broker) = 0;
     virtual void resume(std::uint32_t broker) = 0;
+
+    /// Chooses the executable of the broker's later processes. By default there is only one.
+    virtual void install(std::uint32_t /*broker*/, BrokerVersion /*version*/) {}
 
     /// Sets a callback that the functions above call in a loop while they wait for a command. It
     /// must sleep briefly itself, and may throw LiveError. If it is empty, they only wait.

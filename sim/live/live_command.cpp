@@ -35,7 +35,7 @@ namespace {
 /// Where the brokers of all rounds come from.
 struct Source {
     LivePlace place = LivePlace::local;
-    std::string executable;              // the brokerd to start, for LivePlace::local
+    Executables executables;             // for LivePlace::local
     std::vector<BrokerAddress> brokers;  // the existing cluster's brokers, for LivePlace::cluster
     BrokerCommands commands;
     std::uint32_t topic_partitions = 0;  // the partition count of --topic
@@ -162,7 +162,7 @@ private:
             return stage;
         }
         stage.proxies = std::make_unique<Proxies>(setting, std::move(on_arrival));
-        auto brokers = std::make_unique<LocalBrokers>(setting, *stage.proxies, source_.executable,
+        auto brokers = std::make_unique<LocalBrokers>(setting, *stage.proxies, source_.executables,
                                                       folder, adapted.flags);
         stage.watch_addresses = brokers->direct_addresses();
         stage.ports = brokers->direct_ports();
@@ -408,11 +408,17 @@ std::vector<Scenario> load_all(const LiveCommand& command) {
 ExitCode play_scenario(const LiveCommand& command, Scenario scenario, Source& source,
                        const StopSignal& signal, broker::Probes& probes) {
     if (source.place == LivePlace::local) {
-        source.executable =
-            command.brokerd.empty() ? brokerd_executable(scenario.plant) : command.brokerd;
+        source.executables = {
+            command.brokerd.empty() ? brokerd_executable(scenario.plant) : command.brokerd,
+            command.previous_brokerd};
     }
     Rounds rounds{command, scenario, source, signal};
     Adapted const first = rounds.first();
+    if (needs_previous_version(first.config) && command.previous_brokerd.empty()) {
+        throw LiveError{
+            ExitCode::usage,
+            scenario.name + " starts the previous version: name it with --previous-brokerd"};
+    }
     for (const Obstacle& obstacle : first.obstacles) {
         say(fmt::format("  cannot be played: {}; --without {} leaves it out\n", obstacle.text,
                         obstacle.word));

@@ -17,6 +17,7 @@ struct LiveCommand {
     std::uint64_t jobs = 1;            // rounds played in parallel
     std::vector<std::string> without;  // values of --without: what to leave out (playable.h)
     std::string brokerd;               // executable; empty: the one beside this program
+    std::string previous_brokerd;      // executable for BrokerVersion::previous
     std::string out = "runs/live";
     bool keep = false;  // keep the files of all rounds, and the brokers' data
     bool json = false;

@@ -38,6 +38,9 @@ public:
     bool start(std::uint32_t host) override;
     bool stop(std::uint32_t host) override;
     bool crash(std::uint32_t host, CrashKind kind, CrashShape shape) override;
+    void install(std::uint32_t host, BrokerVersion version) override {
+        brokers_.install(host, version);
+    }
     bool crash_in_step(std::uint32_t host, CrashKind kind, CrashShape shape,
                        std::uint32_t element) override;
     void spare(std::uint32_t host, std::uint32_t element) override;

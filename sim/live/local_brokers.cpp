@@ -30,14 +30,16 @@ std::string last_log_line(const std::string& path) {
 
 }  // namespace
 
-LocalBrokers::LocalBrokers(const Setting& setting, Proxies& proxies, std::string executable,
+LocalBrokers::LocalBrokers(const Setting& setting, Proxies& proxies, Executables executables,
                            std::string folder, std::vector<std::string> more)
-    : folder_{std::move(folder)}, locals_(setting.config.brokers) {
+    : executables_{std::move(executables)},
+      folder_{std::move(folder)},
+      locals_(setting.config.brokers) {
     choose_ports(proxies);
     for (std::uint32_t i = 0; i < locals_.size(); ++i) {
         Local& local = locals_[i];
         std::vector<std::string>& words = local.command;
-        words = {executable,
+        words = {executables_.of(setting.config.version),
                  "--id",
                  std::to_string(i + 1),
                  "--data",
@@ -107,6 +109,10 @@ void LocalBrokers::resume(std::uint32_t broker) {
     locals_[broker].process->signal(SIGCONT);
 }
 
+void LocalBrokers::install(std::uint32_t broker, BrokerVersion version) {
+    locals_[broker].command.front() = executables_.of(version);
+}
+
 BrokerState LocalBrokers::look(std::uint32_t broker) {
     BrokerProcess& process = *locals_[broker].process;
     // Check for the exit first, so that the probe counts of an ended process are final.
@@ -141,16 +147,6 @@ std::vector<std::uint16_t> LocalBrokers::direct_ports() const {
         ports.push_back(local.port_for_clients);
     }
     return ports;
-}
-
-void LocalBrokers::remove_data() const {
-    std::error_code ignored;
-    for (std::uint32_t i = 0; i < locals_.size(); ++i) {
-        std::filesystem::remove_all(path_of(i, ""), ignored);
-        for (std::uint32_t start = 1; start <= locals_[i].starts; ++start) {
-            std::filesystem::remove(path_of(i, fmt::format(".{}.probes", start)), ignored);
-        }
-    }
 }
 
 }  // namespace brokersim

@@ -15,10 +15,20 @@
 
 namespace brokersim {
 
+/// The paths of brokerd.
+struct Executables {
+    std::string current;
+    std::string previous;  // empty: none was given
+
+    [[nodiscard]] const std::string& of(BrokerVersion version) const {
+        return version == BrokerVersion::previous ? previous : current;
+    }
+};
+
 class LocalBrokers final : public Brokers {
 public:
     /// folder: gets a log and a data folder for each broker. more: further flags for every brokerd.
-    LocalBrokers(const Setting& setting, Proxies& proxies, std::string executable,
+    LocalBrokers(const Setting& setting, Proxies& proxies, Executables executables,
                  std::string folder, std::vector<std::string> more);
 
     // Brokers
@@ -27,14 +37,13 @@ public:
     void kill(std::uint32_t broker) override;
     void pause(std::uint32_t broker) override;
     void resume(std::uint32_t broker) override;
+    void install(std::uint32_t broker, BrokerVersion version) override;
     BrokerState look(std::uint32_t broker) override;
     [[nodiscard]] std::string addresses() const override;
 
     /// The brokers' own client addresses, which bypass the proxies and so all network faults.
     [[nodiscard]] std::string direct_addresses() const;
     [[nodiscard]] std::vector<std::uint16_t> direct_ports() const;
-    /// Removes the brokers' data folders and probe files.
-    void remove_data() const;
 
 private:
     struct Local {
@@ -49,6 +58,7 @@ private:
     void choose_ports(Proxies& proxies);
     [[nodiscard]] std::string path_of(std::uint32_t broker, const std::string& what) const;
 
+    Executables executables_;
     std::string folder_;
     /// Bound sockets that keep the brokers' ports reserved across restarts.
     std::vector<broker::posix::Listener> reservations_;

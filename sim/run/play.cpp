@@ -127,6 +127,11 @@ RunResult play(const Scenario& scenario, std::uint64_t seed, const RunOptions& o
     std::size_t const partitions = outcome.partitions;
     std::string unstored = why_unstored(scenario, outcome, history, result.judgement);
     collect_outcome(options, std::move(outcome), result);
+    if (needs_previous_version(config)) {
+        add_void(
+            result, VoidReason::fault_refused,
+            "a simulation has only the current broker; `live --previous-brokerd` plays versions");
+    }
     collect_faults(world.faults().elements(), result);
     collect_violated(result);
     collect_probes(scenario, config.tuning.raft.commit_before_own_sync, result);

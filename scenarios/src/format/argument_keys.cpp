@@ -125,6 +125,10 @@ constexpr Key<Element> argument_rows[] = {
     key<&Element::destroys>("destroys", boolean,
         "partition, flap: whether the datagrams between brokers that are in flight on a cut link "
         "are lost, too").or_else("false").omitted(Omit::if_default),
+    key<&Element::version>("version", word,
+        "crash, shutdown, restart, rolling_restart: the brokerd that the targets run from their "
+        "next start on; only `live` plays it")
+        .of("current previous same").or_else("same").omitted(Omit::if_default),
     key<&Element::asks_early>("asks_early", boolean,
         "membership changes: whether to ask even a leader that has not committed an entry in its "
         "term").or_else("false"),

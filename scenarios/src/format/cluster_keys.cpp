@@ -49,6 +49,10 @@ constexpr Key<ClusterSpec> cluster_rows[] = {
     key<&ClusterSpec::strict_unknown_producer, &BrokerTuning::strict_unknown_producer>(
         "strict_unknown_producer", boolean,
         "reject an unknown producer whose first sequence number is not 0").or_else("true"),
+    key<&ClusterSpec::version, &RunConfig::version>("version", word,
+        "the brokerd that all brokers run at first; only `live` plays previous, with "
+        "--previous-brokerd")
+        .of("current previous").or_else("current").omitted(Omit::if_default),
     key<ClusterSpec>("image", text, "no effect; a path that format 1 keeps")
         .read_by(read_image).written_by(write_image),
     objects<&ClusterSpec::topics, topic_keys, as_list>("topics", "topics and their partitions"),

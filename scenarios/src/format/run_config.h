@@ -8,6 +8,7 @@
 #include "faults/fault.h"
 #include "scenarios/src/format/scenario.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -85,6 +86,7 @@ struct RunConfig {
     std::vector<broker::TopicConfig> topics;
     bool movable = false;  // every broker may become a replica of every partition
     broker::Tuning tuning;
+    BrokerVersion version = BrokerVersion::current;  // of every broker at first
 
     // Drawn for each message or operation.
     Distribution latency;
@@ -139,5 +141,11 @@ std::vector<Element> draw_other_faults(const Scenario& scenario, std::uint64_t s
 
 /// Whether retention or a fault may delete records, and so advance a log start offset.
 bool deletes_records(const RunConfig& config);
+
+/// Whether some broker is to run the previous version.
+inline bool needs_previous_version(const RunConfig& config) {
+    return config.version == BrokerVersion::previous ||
+           std::ranges::count(config.plan, BrokerVersion::previous, &Element::version) > 0;
+}
 
 }  // namespace brokersim

@@ -49,6 +49,7 @@ struct ClusterSpec {
     Distribution brokers = Distribution::fixed(3);
     Distribution durability = Distribution::fixed(0);  // a broker::Durability
     Distribution strict_unknown_producer = Distribution::fixed(1);
+    Distribution version = Distribution::fixed(0);  // a BrokerVersion
     std::vector<TopicSpec> topics = {TopicSpec{}};
     // Drawn per message.
     Distribution latency = Distribution::uniform(200'000, 1'000'000);

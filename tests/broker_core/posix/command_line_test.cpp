@@ -44,6 +44,28 @@ Parsed parse(std::vector<std::string> more) {
 
 }  // namespace
 
+TEST_CASE("brokerd: it scales the simulator's sizes and times, and changes nothing else",
+          "[posix]") {
+    Parsed const parsed = parse({"--id", "1", "--topic", "orders"});
+    REQUIRE(parsed.config);
+    Tuning const simulated;
+
+    Tuning shipped = fitted_tuning(*parsed.config);
+    shipped.wal.segment_bytes = simulated.wal.segment_bytes;
+    shipped.raft.election_timeout = simulated.raft.election_timeout;
+    shipped.raft.election_jitter = simulated.raft.election_jitter;
+    shipped.raft.heartbeat = simulated.raft.heartbeat;
+    shipped.raft.transfer_timeout = simulated.raft.transfer_timeout;
+    shipped.raft.snapshot_threshold = simulated.raft.snapshot_threshold;
+    shipped.raft.trailing = simulated.raft.trailing;
+    shipped.broker.admission_bytes = simulated.broker.admission_bytes;
+    shipped.broker.hot_buffer_bytes = simulated.broker.hot_buffer_bytes;
+
+    CHECK(shipped.wal == simulated.wal);
+    CHECK(shipped.raft == simulated.raft);
+    CHECK(shipped.broker == simulated.broker);
+}
+
 TEST_CASE("brokerd: a wrong value is refused with its flag and what is allowed", "[posix]") {
     struct Row {
         std::vector<std::string> words;
