@@ -254,8 +254,8 @@ enum class DrillAction : std::uint8_t {
     incomplete_copy,    // starts the broker on a copy that lacks files, or parts of them
     wrong_flags,        // starts it with another id, cluster, size or list of topics
     migration,          // starts it on the directory of an earlier release
-    other_topics,       // lets it join on a new disk, with other topics than its peers have
-    foreign_directory,  // lets it join on a directory of another cluster with the same flags
+    other_flags,        // lets it join on a new disk, with flags that contradict its peers'
+    foreign_directory,  // lets it join on a directory of another cluster of the same name
     added_topic,   // appends a topic, one broker after the other, while this one loses its disk
     repair,        // follows the manual for --accept-loss or --force-leader
     wrong_repair,  // passes one of these flags where it must not act

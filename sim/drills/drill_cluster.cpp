@@ -44,8 +44,9 @@ void DrillCluster::introduce(BrokerId from, BrokerId to) {
 void DrillCluster::deliver_from(BrokerId from) {
     DrillHost& sender = (*this)[from];
     for (DrillHost::Datagram& datagram : sender.outbox) {
-        if (DrillHost& receiver = (*this)[datagram.peer]; receiver.is_up()) {
-            receiver.inbox.push_back({from, std::move(datagram.bytes), sender.link()});
+        if (datagram.peer.value() <= hosts_.size() && (*this)[datagram.peer].is_up()) {
+            (*this)[datagram.peer].inbox.push_back(
+                {from, std::move(datagram.bytes), sender.link()});
         }
     }
     sender.outbox.clear();

@@ -73,7 +73,7 @@ private:
 void start_on_incomplete_copy(Operator& op);
 void start_with_wrong_flags(Operator& op);
 void migrate_directory(Operator& op);
-void join_with_other_topics(Operator& op);
+void join_with_other_flags(Operator& op);
 void join_on_foreign_directory(Operator& op);
 void append_topic(Operator& op);
 void repair_partition(Operator& op);

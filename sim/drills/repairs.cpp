@@ -88,12 +88,19 @@ public:
         is_denied_ = op_.random.below(3) == 0;
     }
 
-    void restore_older_hard_state() {
+    /// Cuts the hard state after its first slot, or puts an older one in its place.
+    void spoil_hard_state() {
         std::string const name = broker::wal::hard_state_name(partition_);
-        if (const FileImage* const older = find_file(older_, name)) {
+        const FileImage* const older = find_file(older_, name);
+        if (older != nullptr && op_.coin()) {
             op_.tell("the operator copies an older {} over the present one", name);
-            put_file(files_, *older);
+            return put_file(files_, *older);
         }
+        FileImage cut = *find_file(files_, name);
+        cut.size = broker::wal::hard_state_slot_stride;
+        cut.written.truncate(cut.size);
+        op_.tell("{} is cut at byte {}", name, cut.size);
+        put_file(files_, std::move(cut));
     }
 
     /// Follows the manual until the broker leads. Returns false if it refuses for good reason.
@@ -204,6 +211,15 @@ void expect_no_leader(Operator& op, const DiskImage& files, const ServerConfig& 
               "leads " + op.topics().label(partition) + " without its other replicas");
 }
 
+void force_empty_replica(Operator& op, PartitionId partition) {
+    ServerConfig flags = op.flags();
+    flags.new_disk = broker::server::NewDisk::replaces;
+    flags.new_disk_id = broker::DiskUuid{op.random.next() | 1U};
+    flags.repairs = {.accept_loss = op.coin(), .forced_leaders = {{partition, {}, {}}}};
+    op.tell("a start on a new disk, with --force-leader for term 0");
+    expect_no_leader(op, {}, flags, partition);
+}
+
 void force_healthy_partition(Operator& op, PartitionId partition) {
     op.start_peers();
     auto const leader = [&] {
@@ -251,8 +267,8 @@ void repair_partition(Operator& op) {
             return;
         }
         bool forces = repair.has_peers();
-        if (!forces && op.random.below(6) == 0) {
-            repair.restore_older_hard_state();
+        if (!forces && op.random.below(5) == 0) {
+            repair.spoil_hard_state();
         } else if (repair.damage()) {
             forces = forces || op.random.below(4) == 0;
             if (op.coin()) {
@@ -271,8 +287,12 @@ void misuse_repair_flag(Operator& op) {
         return;
     }
     PartitionId const partition = op.pick(op.plan.joined);
-    if (op.random.below(4) == 0) {
+    std::uint64_t const way = op.random.below(6);
+    if (way == 0) {
         return force_healthy_partition(op, partition);
+    }
+    if (way == 1) {
+        return force_empty_replica(op, partition);
     }
     Repair repair{op, op.directory(), partition};
     if (!repair.is_possible() || !repair.has_peers() || !repair.damage()) {

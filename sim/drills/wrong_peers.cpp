@@ -11,11 +11,51 @@ using broker::PartitionId;
 using broker::server::NewDisk;
 using broker::server::ServerConfig;
 
-/// Forms another cluster with the same flags. Returns the directory of its broker with the
+/// Flags that contradict those of the cluster.
+struct Disagreement {
+    broker::Topics topics;
+    broker::ClusterId cluster;
+    std::size_t agreed_topics = 0;  // from the first one on
+
+    [[nodiscard]] ServerConfig apply(ServerConfig flags) const {
+        flags.topics = &topics;
+        flags.cluster = cluster;
+        return flags;
+    }
+};
+
+Disagreement other_topic_list(Operator& op) {
+    std::vector<broker::TopicConfig> list = op.topics().topics();
+    std::size_t const disputed = op.random.below(list.size());
+    if (disputed + 1 < list.size() && op.coin()) {
+        op.tell("its flags list {} after the next topic", list[disputed].name);
+        std::swap(list[disputed], list[disputed + 1]);
+    } else {
+        op.tell("its flags have another name for {}", list[disputed].name);
+        list[disputed].name = "drill";
+    }
+    return {op.other_topics(list), op.flags().cluster, disputed};
+}
+
+Disagreement draw_disagreement(Operator& op) {
+    std::uint64_t const way = op.random.below(4);
+    if (way == 0) {
+        op.tell("its flags name another cluster");
+        return {op.topics(), op.flags().cluster.next()};
+    }
+    if (way == 1) {
+        op.tell("its flags name one more broker");
+        return {op.other_topics(op.topics().topics(), 1), op.flags().cluster};
+    }
+    return other_topic_list(op);
+}
+
+/// Forms another cluster of the same name and size. Returns the directory of its broker with the
 /// target's id.
-DiskImage form_twin_cluster(Operator& op) {
+DiskImage form_twin_cluster(Operator& op, const broker::Topics& topics) {
     for (const DrillBroker& twin : op.plan.brokers) {
         ServerConfig flags = twin.flags;
+        flags.topics = &topics;
         flags.new_disk = NewDisk::forms;
         op.cluster[flags.id].load({});
         op.cluster.start(flags.id, flags);
@@ -29,9 +69,10 @@ DiskImage form_twin_cluster(Operator& op) {
 }
 
 /// The term and log of each replica that the target cannot change without its peers.
-std::map<PartitionId, std::pair<broker::Term, LogEnd>> shared_replicas(Operator& op) {
+std::map<PartitionId, std::pair<broker::Term, LogEnd>> shared_replicas(
+    Operator& op, const broker::Topics& topics) {
     std::map<PartitionId, std::pair<broker::Term, LogEnd>> states;
-    for (const broker::PartitionInfo& info : op.topics().partitions()) {
+    for (const broker::PartitionInfo& info : topics.partitions()) {
         const broker::Replica* const replica = op.host().serving(info.id);
         if (replica != nullptr && info.replicas != std::vector{op.plan.target}) {
             states[info.id] = {replica->raft().term(), LogEnd::of(*replica)};
@@ -42,22 +83,14 @@ std::map<PartitionId, std::pair<broker::Term, LogEnd>> shared_replicas(Operator&
 
 }  // namespace
 
-void join_with_other_topics(Operator& op) {
+void join_with_other_flags(Operator& op) {
     if (op.start_peers() == 0) {
         return;
     }
-    std::vector<broker::TopicConfig> list = op.topics().topics();
-    std::size_t const disputed = op.random.below(list.size());
-    if (disputed + 1 < list.size() && op.coin()) {
-        op.tell("it has a new disk, and lists {} after the next topic", list[disputed].name);
-        std::swap(list[disputed], list[disputed + 1]);
-    } else {
-        op.tell("it has a new disk, and another name for {}", list[disputed].name);
-        list[disputed].name = "drill";
-    }
-    broker::Topics const topics = op.other_topics(list);
-    ServerConfig flags = op.flags();
-    flags.topics = &topics;
+    op.tell("it has a new disk");
+    Disagreement const wrong = draw_disagreement(op);
+    const broker::Topics& topics = wrong.topics;
+    ServerConfig flags = wrong.apply(op.flags());
     flags.new_disk = NewDisk::replaces;
     flags.new_disk_id = broker::DiskUuid{op.random.next() | 1U};
     op.start({}, flags);
@@ -65,12 +98,13 @@ void join_with_other_topics(Operator& op) {
     op.tell_log();
     for (const broker::PartitionInfo& info : topics.partitions()) {
         const broker::Replica* const replica = op.host().serving(info.id);
-        op.expect(info.topic < disputed || replica == nullptr || LogEnd::of(*replica) == LogEnd{},
-                  "R28.topics",
-                  fmt::format("stores the entries of another topic as {}", topics.label(info.id)));
+        op.expect(info.topic < wrong.agreed_topics || replica == nullptr ||
+                      LogEnd::of(*replica) == LogEnd{},
+                  "R28.flags",
+                  fmt::format("takes entries for {} from them", topics.label(info.id)));
     }
     op.expect(op.host().has_logged("disagrees with"), "R28.silent",
-              "does not log that its topics differ");
+              "does not log that its flags differ");
 }
 
 void join_on_foreign_directory(Operator& op) {
@@ -78,23 +112,29 @@ void join_on_foreign_directory(Operator& op) {
     if (brokers == 1) {
         return;
     }
-    DiskImage const foreign = form_twin_cluster(op);
+    op.tell("it starts on the directory of another cluster of the same name");
+    Disagreement const twin =
+        op.coin() ? other_topic_list(op) : Disagreement{op.topics(), op.flags().cluster, SIZE_MAX};
+    DiskImage const foreign = form_twin_cluster(op, twin.topics);
     // Only peers that have met the right directory can tell the difference.
     std::uint32_t const peers = op.start_peers();
     if (peers == 0 || !op.start(op.directory(), op.flags()) || !op.recover()) {
         return;
     }
     op.cluster.run_for(op.flags().tuning.raft.heartbeat);
-    op.tell("it starts on the directory of another cluster that has the same flags");
-    if (!op.start(foreign, op.flags()) || !op.recover()) {
+    if (!op.start(foreign, twin.apply(op.flags())) || !op.recover()) {
         return;
     }
-    auto const before = shared_replicas(op);
-    op.cluster.run_until([&] { return !op.host().is_up() || shared_replicas(op) != before; },
-                         op.a_while());
+    auto const before = shared_replicas(op, twin.topics);
+    op.cluster.run_until(
+        [&] { return !op.host().is_up() || shared_replicas(op, twin.topics) != before; },
+        op.a_while());
     op.tell_log();
-    op.expect(!op.host().is_up() || shared_replicas(op) == before, "R28.foreign",
+    op.expect(!op.host().is_up() || shared_replicas(op, twin.topics) == before, "R28.foreign",
               "takes terms or entries from that cluster");
+    if (twin.agreed_topics == 0) {
+        return;  // the brokers share nothing, and so need not compare their directories
+    }
     op.expect(op.host().has_logged("belong to different clusters"), "R28.silent",
               "does not log that its directory is foreign");
     op.expect(op.host().is_up() == (peers <= brokers / 2), "R28.stop",

@@ -16,7 +16,7 @@ Rule rule_of(DrillAction action) {
         case DrillAction::incomplete_copy:
         case DrillAction::wrong_flags:
             return Rule::r27;
-        case DrillAction::other_topics:
+        case DrillAction::other_flags:
         case DrillAction::foreign_directory:
         case DrillAction::added_topic:
             return Rule::r28;

@@ -120,7 +120,7 @@ constexpr Key<Element> argument_rows[] = {
         "lost_write: middle: a write that later frames prove; tail: the last write")
         .of("any middle tail").or_else("any"),
     key<&Element::action>("action", word, "drill: what the operator does; any: drawn")
-        .of("any incomplete_copy wrong_flags migration other_topics foreign_directory added_topic "
+        .of("any incomplete_copy wrong_flags migration other_flags foreign_directory added_topic "
             "repair wrong_repair").or_else("any"),
     key<&Element::destroys>("destroys", boolean,
         "partition, flap: whether the datagrams between brokers that are in flight on a cut link "
