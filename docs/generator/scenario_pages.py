@@ -51,8 +51,7 @@ DIFFERENCES = """## Where brokerd differs
 
 The simulator's default applies if a scenario does not set the knob. The values of `brokerd` are
 those for one partition and no optional flag: it derives the sizes of its segments and buffers from
-`--memory` and the number of partitions. This table omits settings that have no knob;
-[machine_tuning.cpp](../../broker_core/posix/machine_tuning.cpp) has all of them."""
+`--memory` and the number of partitions. All other defaults are the same."""
 
 FAULTS = """# Faults
 

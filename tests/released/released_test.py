@@ -212,10 +212,10 @@ class TestScripts(Released):
 class TestDataFolders(Released):
     """Folders of brokerd that was stopped, killed, and restarted with elections in between."""
 
-    def read_back(self, name):
+    def read_back(self, samples, name):
         if not shutil.which("kcat"):
             missing("kcat")
-        with tarfile.open(self.there / f"brokerd-{name}.tar.xz") as archive:
+        with tarfile.open(samples / f"brokerd-{name}.tar.xz") as archive:
             archive.extractall(self.there)
         with socket.socket() as free:
             free.bind(("127.0.0.1", 0))
@@ -237,10 +237,11 @@ class TestDataFolders(Released):
             assert broker.wait(timeout=30) == 0, log.read_text()
         return sorted(read.stdout.splitlines(), key=lambda line: int(line.split()[0]))
 
-    @pytest.mark.parametrize("name", ["clean", "killed", "restarted"])
-    def test_messages_and_offsets(self, name):
-        recorded = (self.there / f"brokerd-{name}.read").read_text().splitlines()
-        assert self.read_back(name) == recorded
+    @pytest.mark.parametrize("version, name", [("d0b4304", "clean"), ("d0b4304", "killed"),
+                                               ("d0b4304", "restarted"), ("manifest-2", "clean")])
+    def test_messages_and_offsets(self, version, name):
+        recorded = (HERE / version / f"brokerd-{name}.read").read_text().splitlines()
+        assert self.read_back(HERE / version, name) == recorded
 
 
 class TestFormats(Released):
