@@ -20,6 +20,11 @@ std::optional<Term> parse_term(std::string_view text) {
     return Term{term};
 }
 
+/// A broker on a new disk is not the same member in all partitions (broker/present_disk.h).
+AdminRequested order_alone(const Node& node, PartitionId partition, Term highest_term) {
+    return {0, partition, ForceMembers{{node.replica(partition)->raft().self()}, highest_term}};
+}
+
 }  // namespace
 
 std::optional<ForcedLeader> parse_forced_leader(const std::string& text, const Topics& topics) {
@@ -45,11 +50,9 @@ bool is_sole_member(const raft::Configuration& members, BrokerId self) {
            std::ranges::all_of(members.learners, is_self);
 }
 
-ForcedLeaders::ForcedLeaders(const ServerConfig& config, std::vector<AcceptedLoss> losses,
-                             Member self, Log& log)
+ForcedLeaders::ForcedLeaders(const ServerConfig& config, std::vector<AcceptedLoss> losses, Log& log)
     : topics_{*config.topics},
       log_{log},
-      self_{self},
       patience_{config.tuning.raft.election_timeout * 5},
       orders_{config.repairs.forced_leaders},
       losses_{std::move(losses)} {}
@@ -82,7 +85,7 @@ AdminRequested ForcedLeaders::take_due(const Node& node) {
             "{} goes on with this broker as its only replica: records that only others hold are "
             "lost",
             topics_.label(order.partition));
-        return {0, order.partition, ForceMembers{{self_}, order.highest_term}};
+        return order_alone(node, order.partition, order.highest_term);
     }
     AcceptedLoss const loss = losses_.back();
     losses_.pop_back();
@@ -94,7 +97,7 @@ AdminRequested ForcedLeaders::take_due(const Node& node) {
         log_.say("{}. It goes on with the records before the damage, below offset {}",
                  damage_text(loss), end);
     }
-    return {0, loss.partition, ForceMembers{{self_}}};
+    return order_alone(node, loss.partition, Term{});
 }
 
 bool ForcedLeaders::applies(const AcceptedLoss& loss, const Node& node) const {
@@ -102,7 +105,7 @@ bool ForcedLeaders::applies(const AcceptedLoss& loss, const Node& node) const {
     if (replica == nullptr || (replica->raft().can_vote() && !replica->raft().is_fenced())) {
         return false;
     }
-    if (is_sole_member(replica->raft().configuration(), self_.id)) {
+    if (is_sole_member(replica->raft().configuration(), replica->raft().self().id)) {
         return true;
     }
     if (replica->raft().is_fenced()) {

@@ -28,8 +28,7 @@ std::optional<ForcedLeader> parse_forced_leader(const std::string& text, const T
 class ForcedLeaders {
 public:
     /// The references must outlive this object.
-    ForcedLeaders(const ServerConfig& config, std::vector<AcceptedLoss> losses, Member self,
-                  Log& log);
+    ForcedLeaders(const ServerConfig& config, std::vector<AcceptedLoss> losses, Log& log);
 
     [[nodiscard]] bool empty() const { return orders_.empty() && losses_.empty(); }
 
@@ -52,7 +51,6 @@ private:
 
     const Topics& topics_;
     Log& log_;
-    Member self_;
     Duration patience_;  // for an ordinary election, before --force-leader acts
     std::vector<ForcedLeader> orders_;
     std::vector<AcceptedLoss> losses_;

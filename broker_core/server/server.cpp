@@ -31,8 +31,7 @@ Server::Server(const ServerConfig& config, const Machine& machine, Manifest mani
       manifest_{std::move(manifest), machine.disk, machine.log},
       peers_{config, manifest_, machine.log},
       node_{node_config(config, manifest_), machine.disk, machine.network},
-      forced_{config, std::move(losses), Member{config.id, manifest_.current().identity.disk},
-              machine.log},
+      forced_{config, std::move(losses), machine.log},
       admission_{config},
       health_{config, machine.log} {}
 

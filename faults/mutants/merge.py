@@ -75,8 +75,6 @@ def source_of(root: pathlib.Path, patch: pathlib.Path) -> pathlib.Path:
 
 def patched_pieces(source: pathlib.Path, original: list[Piece], patch: pathlib.Path) -> list[Piece]:
     """No fuzz: a patch that fits only approximately is stale."""
-    if "\n# tier: impossible\n" in patch.read_text():
-        raise Unfit("a bug of the tier impossible is not built")
     done = subprocess.run(["patch", "--fuzz=0", "--force", "--silent", "--reject-file=-",
                            "--output=-", f"--input={patch}", source],
                           capture_output=True, text=True, check=False)

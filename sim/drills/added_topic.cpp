@@ -64,12 +64,38 @@ public:
         const broker::Replica* const replica = op_.host().serving(added_);
         op_.expect(replica != nullptr && (!is_founder || replica->raft().is_voter()),
                    "R28.appended", "does not vote on the added topic");
+        if (op_.coin()) {
+            lose_majority();
+        }
         op_.tell("it restarts without that topic");
         op_.expect(!op_.start(op_.host().unload(), op_.flags()), "R27.started",
                    "starts, although it must refuse");
     }
 
 private:
+    /// The target must be able to go on alone, whichever member it is in the added topic.
+    void lose_majority() {
+        for (const DrillBroker& peer : op_.plan.brokers) {
+            if (peer.flags.id != op_.plan.target) {
+                op_.cluster[peer.flags.id].unload();
+            }
+        }
+        op_.cluster.run_for(op_.a_while() / 2);
+        const broker::raft::Raft& raft = op_.host().serving(added_)->raft();
+        if (raft.term() == broker::Term{}) {
+            return;
+        }
+        ServerConfig flags = op_.flags();
+        flags.topics = &longer_;
+        flags.repairs.forced_leaders = {{added_, raft.term(), raft.term()}};
+        op_.tell("all other brokers are lost, and it starts with --force-leader for that topic");
+        op_.start(op_.host().unload(), flags);
+        bool const leads =
+            op_.cluster.run_until([this] { return op_.host().leads(added_); }, op_.patience());
+        op_.tell_log();
+        op_.expect(leads, "R29.stuck", "does not come to lead " + longer_.label(added_));
+    }
+
     void pass_time() {
         op_.cluster.run_for(op_.a_while() / 2);
         for (PartitionId const partition : held_) {

@@ -47,6 +47,29 @@ broker::Topics Operator::other_topics(std::vector<broker::TopicConfig> list,
     return {std::move(list), topics().brokers() + added_brokers, std::move(disks), true};
 }
 
+std::size_t Operator::mistype_topics(std::vector<broker::TopicConfig>& list) {
+    std::size_t const kept = random.below(list.size());
+    auto const topic = list.begin() + static_cast<std::ptrdiff_t>(kept);
+    std::uint64_t const way = random.below(5);
+    if (way == 0 && list.size() > 1) {
+        tell("its flags lack the topic {}", topic->name);
+        list.erase(topic);
+    } else if (way == 1 && kept + 1 < list.size()) {
+        tell("its flags list {} after the next topic", topic->name);
+        std::iter_swap(topic, topic + 1);
+    } else if (way == 2) {
+        tell("its flags give {} another partition", topic->name);
+        ++topic->partitions;
+    } else if (way == 3 && topic->replication_factor > 1) {
+        tell("its flags give {} fewer replicas", topic->name);
+        --topic->replication_factor;
+    } else {
+        tell("its flags have another name for {}", topic->name);
+        topic->name = "drill";
+    }
+    return kept;
+}
+
 Duration Operator::a_while() const {
     const broker::Tuning& tuning = flags().tuning;
     return (tuning.raft.election_timeout + tuning.wal.group_window) * 7 +

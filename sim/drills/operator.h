@@ -32,6 +32,10 @@ public:
     }
     bool coin() { return random.below(2) == 0; }
 
+    /// Changes the list so that some partition id means something else, or nothing. Returns how
+    /// many topics, from the first on, stay the same.
+    std::size_t mistype_topics(std::vector<broker::TopicConfig>& list);
+
     /// The time that a broker may take for a recovery, an election or a stop, with a wide margin.
     [[nodiscard]] broker::Duration patience() const;
     /// Long enough for a few elections, and for --force-leader to act.

@@ -14,12 +14,23 @@ using broker::TopicConfig;
 using broker::server::manifest_name;
 using broker::server::ServerConfig;
 
-void expect_refusal(Operator& op, const DiskImage& files, const ServerConfig& flags) {
-    bool const started = op.start(files, flags);
+void expect_refusal(Operator& op, const DiskImage& files, const ServerConfig& flags,
+                    const std::string& unreadable = "") {
+    op.host().load(files);
+    if (!unreadable.empty()) {
+        op.tell("the broker may not read {}", unreadable);
+        op.host().deny(unreadable);
+    }
+    bool const started = op.cluster.start(op.plan.target, flags);
     op.tell_log();
     op.expect(!started, "R27.started", "starts, although it must refuse");
     op.expect(op.host().has_logged("did not start"), "R27.silent", "refuses, and logs no reason");
     op.expect(op.host().unload() == files, "R27.changed", "refuses, but changes its files");
+}
+
+bool has_logs(const DiskImage& files) {
+    return std::ranges::any_of(
+        files, [](const FileImage& file) { return broker::owner_of(file.name).has_value(); });
 }
 
 /// Removes the hard state of a partition, and perhaps its log.
@@ -41,45 +52,31 @@ bool is_founding_replica(const Operator& op, PartitionId partition) {
            std::ranges::count(replicas, op.plan.target) > 0;
 }
 
-void copy_second_release(Operator& op, DiskImage& files, PartitionId partition) {
+/// Returns the name of a file that the broker is not to read; empty: none.
+std::string copy_second_release(Operator& op, DiskImage& files, PartitionId partition) {
     if (!op.start(files, op.flags()) || !op.recover()) {
-        return lose_partition(op, files, partition);
+        lose_partition(op, files, partition);
+        return "";
     }
     broker::server::Manifest const manifest = op.host().server().manifest();
     files = op.stop();
     std::vector<std::string> const lists = write_second_release(files, manifest);
     op.tell("the directory is of the second release");
     if (op.coin()) {
-        const std::string& emptied = op.pick(lists);
-        op.tell("the copy leaves {} empty", emptied);
-        return put_text(files, emptied, "");
+        const std::string& list = op.pick(lists);
+        if (op.coin()) {
+            return list;
+        }
+        op.tell("the copy leaves {} empty", list);
+        put_text(files, list, "");
+        return "";
     }
     if (is_founding_replica(op, partition) && op.coin()) {
         op.tell("the copy lacks held-partitions");
         remove_file(files, "held-partitions");
     }
     lose_partition(op, files, partition);
-}
-
-/// Changes the list in a way that gives some partition id another meaning, or none.
-void change_topics(Operator& op, std::vector<TopicConfig>& topics) {
-    auto const topic = topics.begin() + static_cast<std::ptrdiff_t>(op.random.below(topics.size()));
-    std::uint64_t const way = op.random.below(4);
-    if (way == 0 && topics.size() > 1) {
-        op.tell("the flags lack the topic {}", topic->name);
-        topics.erase(topic);
-    } else if (way == 1) {
-        op.tell("the flags give {} another partition", topic->name);
-        ++topic->partitions;
-    } else if (way == 2 && topic->replication_factor > 1) {
-        op.tell("the flags give {} fewer replicas", topic->name);
-        --topic->replication_factor;
-    } else {
-        op.tell("the flags name a new topic before {}", topic->name);
-        TopicConfig added = *topic;
-        added.name = "drill";
-        topics.insert(topic, added);
-    }
+    return "";
 }
 
 }  // namespace
@@ -96,19 +93,27 @@ void start_on_incomplete_copy(Operator& op) {
     }
     PartitionId const partition = op.pick(joined);
     ServerConfig flags = op.flags();
-    std::uint64_t const way = op.random.below(4);
+    std::string unreadable;
+    std::uint64_t const way = op.random.below(6);
     if (way == 0) {
         op.tell("{}", damage_file(files, manifest_name, op.random));
     } else if (way == 1) {
-        copy_second_release(op, files, partition);
+        unreadable = manifest_name;
+    } else if (way == 2) {
+        unreadable = copy_second_release(op, files, partition);
     } else {
         lose_partition(op, files, partition);
+    }
+    if (way == 3 && is_founding_replica(op, partition) && has_logs(files)) {
+        op.tell("the manifest is lost too, and the operator passes --new-cluster");
+        remove_file(files, manifest_name);
+        flags.new_disk = broker::server::NewDisk::forms;
     }
     if (op.topics().partition(partition).replicas.size() > 1 && op.coin()) {
         op.tell("the operator adds --accept-loss");
         flags.repairs.accept_loss = true;
     }
-    expect_refusal(op, files, flags);
+    expect_refusal(op, files, flags, unreadable);
 }
 
 void start_with_wrong_flags(Operator& op) {
@@ -122,21 +127,20 @@ void start_with_wrong_flags(Operator& op) {
         op.tell("the directory is empty, and no flag says why");
         files.clear();
     } else if (way == 1) {
-        op.tell("the flags name another cluster");
+        op.tell("its flags name another cluster");
         ++flags.cluster;
     } else if (way == 2 && brokers > 1) {
         flags.id = broker::BrokerId{flags.id.value() % brokers + 1};
-        op.tell("the flags are those of n{}", flags.id.value());
+        op.tell("its flags are those of n{}", flags.id.value());
     } else if (way == 3) {
-        op.tell("the flags name one more broker");
+        op.tell("its flags name one more broker");
         added_brokers = 1;
-    } else if (way == 4 && !op.plan.joined.empty() &&
-               !log_files(files, op.plan.joined.front()).empty()) {
+    } else if (way == 4 && has_logs(files)) {
         op.tell("the operator removes the manifest, keeps the logs, and passes --new-disk");
         remove_file(files, manifest_name);
         flags.new_disk = broker::server::NewDisk::replaces;
     } else {
-        change_topics(op, list);
+        op.mistype_topics(list);
     }
     broker::Topics const topics = op.other_topics(list, added_brokers);
     flags.topics = &topics;

@@ -26,15 +26,8 @@ struct Disagreement {
 
 Disagreement other_topic_list(Operator& op) {
     std::vector<broker::TopicConfig> list = op.topics().topics();
-    std::size_t const disputed = op.random.below(list.size());
-    if (disputed + 1 < list.size() && op.coin()) {
-        op.tell("its flags list {} after the next topic", list[disputed].name);
-        std::swap(list[disputed], list[disputed + 1]);
-    } else {
-        op.tell("its flags have another name for {}", list[disputed].name);
-        list[disputed].name = "drill";
-    }
-    return {op.other_topics(list), op.flags().cluster, disputed};
+    std::size_t const agreed = op.mistype_topics(list);
+    return {op.other_topics(list), op.flags().cluster, agreed};
 }
 
 Disagreement draw_disagreement(Operator& op) {
@@ -103,7 +96,9 @@ void join_with_other_flags(Operator& op) {
                   "R28.flags",
                   fmt::format("takes entries for {} from them", topics.label(info.id)));
     }
-    op.expect(op.host().has_logged("disagrees with"), "R28.silent",
+    bool const is_only_shorter =
+        wrong.agreed_topics > 0 && wrong.agreed_topics == topics.topics().size();
+    op.expect(is_only_shorter || op.host().has_logged("disagrees with"), "R28.silent",
               "does not log that its flags differ");
 }
 

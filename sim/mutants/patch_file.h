@@ -20,7 +20,7 @@ namespace brokersim {
 
 /// How reliably a bug must be found. smoke: within its budget in every campaign, at every change.
 /// directed: the same, but nightly. nightly: in four of five campaigns of the swarm. impossible:
-/// the broker's types rule the bug out; nothing is built or run.
+/// the broker's design rules the bug out; it is not measured.
 enum class Tier : std::uint8_t { smoke, nightly, directed, impossible };
 std::string_view name_of(Tier tier);
 
