@@ -33,8 +33,6 @@ public:
     [[nodiscard]] MemoryPages& page_file() { return page_file_; }
     /// By name, the inode of each file that the machine sees.
     [[nodiscard]] const Directory::Names& names() const { return directory_.seen(); }
-    /// The same for the names that survive any power loss.
-    [[nodiscard]] const Directory::Names& durable_names() const { return directory_.durable(); }
     [[nodiscard]] std::optional<std::uint32_t> inode_named(std::string_view name) const {
         return directory_.find(name);
     }

@@ -21,7 +21,7 @@ def formed(cleanup, brokers=3):
     made = cleanup.enter_context(Cluster(BROKERD, brokers, ("--topic", "orders")))
     made.form()
     for path in made.folder.glob("*/label"):
-        wait_for("the brokers have met", lambda path=path: tokens_in(path) == 3)
+        wait_for("the brokers have met", lambda path=path: tokens_in(path) == brokers)
     return made
 
 

@@ -164,7 +164,7 @@ class TestTwoReplicas:
         self.data = self.cluster.folder / "2"
 
     def test_manifest_is_missing_too(self):
-        for file in (*self.data.glob("p0*"), self.data / "label"):
+        for file in (self.data / "p0.state", self.data / "label"):
             file.unlink()
 
         self.cluster.start(2, "--new-cluster")

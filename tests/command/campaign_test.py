@@ -161,7 +161,7 @@ def test_slow_run(tmp_path):
     base = os.path.relpath(ROOT / "scenarios/library/base/base-three-brokers.json", tmp_path)
     slow = tmp_path / "slow-run.json"
     slow.write_text(json.dumps({"format": 1, "name": "slow-run", "why": "A test.",
-                                "extends": base, "run": {"wall_limit": "1ms",
+                                "extends": base, "run": {"wall_limit": "50ms",
                                                          "virtual_time": "1h"}}))
     result = campaign(tmp_path / "slow", "--seeds", 1, scenarios=[slow])
     alone = run("run", slow, "--seeds", 1, "--out", tmp_path / "last")

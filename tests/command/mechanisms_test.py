@@ -61,7 +61,6 @@ PLANTED_BUGS = {
     "produce_at_follower": "leader-known-means-leader",
     "role_survives_restart": "restart-as-leader",
     "hard_state_misread": "hard-state-slot-unchecked",
-    "damaged_header_accepted": "frame-header-unprotected",
     "damage_read_back": "read-back-unchecked",
     "damage_accepted": "payload-checksum-ignored",
     "damage_taken_for_end": "first-bad-frame-ends-log",
@@ -131,7 +130,7 @@ def scenario_of(tmp_path, bug, mechanism):
     header = Path(ROOT, "faults/mutants", f"{bug}.patch").read_text()
     library = Path(ROOT, "scenarios/library")
     if mechanism not in IN_SWARM:
-        return library / re.search(r"# scenario: (\S+)", header).group(1), 12
+        return library / re.search(r"# scenario: (\S+)", header).group(1), 100
     path = tmp_path / f"{bug}.json"
     path.write_text(json.dumps({
         "format": 1, "name": bug, "why": "A test.", "plant": [bug],

@@ -72,7 +72,6 @@ namespace brokersim {
     /* Recovery */                                                                                 \
     X(role_survives_restart, "a node does not restart as a follower")                              \
     X(hard_state_misread, "recovery reads a term or a vote that the node has not stored last")     \
-    X(damaged_header_accepted, "recovery accepts an entry of a term that no node has reached")     \
     X(damage_read_back, "a running broker reads damaged bytes, and takes them for entries")        \
     X(damage_accepted, "recovery takes torn or damaged bytes for entries")                         \
     X(damage_taken_for_end, "recovery ends the log at damaged bytes, and reports no damage")       \

@@ -18,20 +18,30 @@ Term latest_term(const Evidence& evidence, PartitionId partition) {
     return latest;
 }
 
-/// A broker that recovers has built a log that is not the one it wrote.
-Mechanisms misread_log(const Evidence& evidence, const Scene& scene, const Breach& breach) {
-    bool has_truncation = false;
+/// Why a log ends in a later term than its hard state has, if one does.
+Mechanisms log_ahead_of_term(const Evidence& evidence, const Scene& scene) {
     for (const broker::PartitionInfo& info : evidence.topics.partitions()) {
         const FoldedLog& log = evidence.truth.written_log(scene.number, info.id);
         const Link* const last = log.at(log.last_index());
         // A single broker may just have failed to store the term of its own entry.
         bool const may_be_damage = scene.read_wrong_bytes || evidence.topics.brokers() > 1;
         if (may_be_damage && last != nullptr && last->term > latest_term(evidence, info.id)) {
-            return {Mechanism::damaged_header_accepted, Mechanism::damage_accepted};
+            return {Mechanism::damage_accepted};
         }
         if (last != nullptr && last->term > evidence.truth.hard_state(scene.number, info.id).term) {
             return {Mechanism::entries_before_term};
         }
+    }
+    return {};
+}
+
+/// A broker that recovers has built a log that is not the one it wrote.
+Mechanisms misread_log(const Evidence& evidence, const Scene& scene, const Breach& breach) {
+    if (Mechanisms const found = log_ahead_of_term(evidence, scene); !found.empty()) {
+        return found;
+    }
+    bool has_truncation = false;
+    for (const broker::PartitionInfo& info : evidence.topics.partitions()) {
         for (const Segment& segment : evidence.truth.files(scene.number, info.id).segments) {
             has_truncation = has_truncation ||
                              std::ranges::any_of(segment.frames(),
@@ -79,6 +89,9 @@ Mechanisms missed_damage(const Evidence& /*evidence*/, const Scene& scene) {
 Mechanisms wrong_recovery(const Evidence& evidence, const Scene& scene, const Breach& breach) {
     if (breach.id == "R24.damage") {
         return scene.inherited.mistakes;
+    }
+    if (breach.id == "R24.start") {
+        return log_ahead_of_term(evidence, scene);
     }
     if (breach.id == "R9.vote") {  // a start copies what it has read to a new file
         return {Mechanism::hard_state_misread};

@@ -10,7 +10,8 @@ namespace broker::wal {
 namespace {
 
 constexpr WalTuning guarded{};
-constexpr WalTuning unguarded{.files_may_be_restored = false, .track_newest_segment = false, .mirror_hard_state = false};
+constexpr WalTuning unguarded{
+    .files_may_be_restored = false, .track_newest_segment = false, .mirror_hard_state = false};
 
 using brokersim::test::ManualDisk;
 

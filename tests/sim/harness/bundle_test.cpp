@@ -35,14 +35,15 @@ TEST_CASE("bundle: that of a long run has its page and last events, and no older
     files::path const root =
         files::temp_directory_path() / ("brokersim-bundles-" + std::to_string(getpid()));
     auto const bundle_with = [&](int seconds) {
-        Scenario const unsettled =
-            test::written_scenario("unsettled", fmt::format(R"({{
+        Scenario const unsettled = test::written_scenario(
+            "unsettled", fmt::format(R"({{
             "format": 1, "name": "unsettled", "why": "A test.",
             "cluster": {{"brokers": 3, "topics": [{{"name": "orders", "partitions": 2}}]}},
             "workload": {{"messages": {}, "rate": "200/s"}},
+            "faults": {{"script": [{{"id": "end", "at": "{}ms", "do": "crash", "target": "all"}}]}},
             "run": {{"virtual_time": "{}s", "settle": "1ms"}},
             "expect": {{"holds": ["safety", "liveness"]}}}})",
-                                                            200 * seconds, seconds));
+                                     200 * seconds, 1000 * seconds - 100, seconds));
         return files::path{write_bundle(root.string(), BundleOf{unsettled, "", 1}).value()};
     };
     files::path const folder = bundle_with(1);
