@@ -6,8 +6,6 @@ ctest sets the variables BROKERSIM_BUILD, BROKERSIM and BROKERD. The default is 
 import os
 from pathlib import Path
 
-import pytest
-
 ROOT = Path(__file__).resolve().parents[1]
 
 
@@ -24,6 +22,8 @@ MUTANTS = Path(BROKERSIM).with_name("mutants")
 
 def missing(tool):
     """Skips the running test. Fails it in CI, where every tool must be installed."""
+    import pytest  # the benchmarks use this module without it
+
     reason = f"{tool} is not installed; ./dev test --all installs it"
     if os.environ.get("CI"):
         pytest.fail(reason)

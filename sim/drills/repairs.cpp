@@ -5,6 +5,7 @@
 #include "sim/drills/operator.h"
 
 #include <algorithm>
+#include <functional>
 
 namespace brokersim {
 namespace {
@@ -18,6 +19,7 @@ struct Found {
     broker::Term term;
     bool is_sound = false;
     bool has_peers = false;
+    bool needs_votes = false;  // of a peer, to be elected
 };
 
 /// Tries an ordinary start on a copy of the files. nullopt: the broker refuses.
@@ -33,7 +35,8 @@ std::optional<Found> look_at(Operator& op, const DiskImage& files, PartitionId p
     const broker::raft::Raft& raft = replica->raft();
     auto const is_peer = [&](const broker::Member& member) { return member.id != op.plan.target; };
     return Found{LogEnd::of(*replica), raft.term(), raft.can_vote() && !raft.is_fenced(),
-                 std::ranges::any_of(raft.configuration().members(), is_peer)};
+                 std::ranges::any_of(raft.configuration().members(), is_peer),
+                 !raft.configuration().is_quorum(std::not_fn(is_peer))};
 }
 
 bool waits_to_lead(Operator& op, PartitionId partition, Duration limit) {
@@ -53,6 +56,10 @@ public:
             sound_ = files_ = op.stop();
             before_ = look_at(op, sound_, partition).value_or(Found{});
             kept_ = before_.end;
+        }
+        if (before_.needs_votes && op.coin()) {
+            // Another replica is far ahead, after a forced election of its own.
+            peers_term_ = before_.term + op.random.below(3'000'000);
         }
     }
 
@@ -152,11 +159,9 @@ private:
                 start_without_flag();
             }
             broker::Term const term = logged_term_.value_or(before_.term);
-            // Another replica may be far ahead, after a forced election of its own.
-            highest_term_ = term + (op_.coin() ? 0 : op_.random.below(3'000'000));
-            op_.tell("a start with --force-leader {}:{}:{}", label_, term.value(),
-                     highest_term_.value());
-            flags.repairs.forced_leaders = {{partition_, term, highest_term_}};
+            broker::Term const highest = std::max(term, peers_term_);
+            op_.tell("a start with --force-leader {}:{}:{}", label_, term.value(), highest.value());
+            flags.repairs.forced_leaders = {{partition_, term, highest}};
         } else {
             op_.tell("a start with --accept-loss");
             flags.repairs.accept_loss = true;
@@ -181,9 +186,8 @@ private:
                                kept_.index.value(), kept_.term.value()));
         op_.expect(has_warned || before_.end.is_in(leader), "R29.silent",
                    "drops entries of " + label_ + ", and does not log that");
-        op_.expect(
-            !op_.host().has_logged("as its only replica") || leader.raft().term() > highest_term_,
-            "R29.term", "leads in a term that another replica has reached");
+        op_.expect(leader.raft().term() > peers_term_, "R29.term",
+                   "leads in a term that another replica has reached");
         op_.cluster.run_for(op_.a_while() / 2);
         files_ = op_.stop();
     }
@@ -198,7 +202,7 @@ private:
     bool leads_alone_ = false;
     LogEnd kept_;                              // what the manual promises to keep
     std::optional<broker::Term> logged_term_;  // what the operator has read in the log
-    broker::Term highest_term_;                // of all replicas, by the last --force-leader
+    broker::Term peers_term_;                  // the highest one of the other replicas
     std::string damaged_;                      // the name of the file
     bool is_denied_ = false;                   // the next start cannot read that file
 };
