@@ -17,6 +17,18 @@ std::pair<Term, LogIndex> end_of(const wal::Reading& reading) {
     return {last_term_of(reading.log, reading.base), last_index_of(reading.log, reading.base)};
 }
 
+/// Whether `log` has every entry of `prefix`. Both have the same base.
+bool begins_with(const wal::RecoveredLog& log, const wal::Reading& prefix) {
+    std::uint64_t const shared = prefix.log.heads.size() + prefix.log.entries.size();
+    if (shared == 0 || shared > log.heads.size() + log.entries.size()) {
+        return shared == 0;
+    }
+    std::uint64_t const last = shared - 1;
+    Term const term = last < log.heads.size() ? log.heads.at(last).term
+                                              : log.entries[last - log.heads.size()].term;
+    return term == end_of(prefix).first;
+}
+
 /// The log that the segments up to `last_segment` hold.
 struct HiddenLog {
     SegmentId last_segment;
@@ -150,16 +162,18 @@ private:
     /// such a segment. Returns the most up-to-date log, if it is ahead of `found`.
     ///
     /// It need not begin with all of `found`: without its successor, a segment also yields the
-    /// frames that the successor had discarded. The segments that `found` continues are no
-    /// candidates, since it may have truncated their entries.
+    /// frames that the successor had discarded. But a segment that `found` continues must, since
+    /// `found` may have truncated its entries.
     [[nodiscard]] std::optional<HiddenLog> find_hidden_log(const wal::Reading& found) const {
         std::optional<HiddenLog> best;
         for (SegmentId const segment : segments_from(found.last_original)) {
-            if (std::ranges::count(found.log.segments, segment, &wal::LinkedSegment::id) > 0) {
+            Result<wal::Reading> const read = read_up_to(segment);
+            if (!read || end_of(*read) <= (best ? best->end : end_of(found))) {
                 continue;
             }
-            Result<wal::Reading> const read = read_up_to(segment);
-            if (read && end_of(*read) > (best ? best->end : end_of(found))) {
+            bool const is_continued =
+                std::ranges::count(found.log.segments, segment, &wal::LinkedSegment::id) > 0;
+            if (!is_continued || begins_with(read->log, found)) {
                 best = HiddenLog{segment, end_of(*read), read->slot, !read->log.report.damaged};
             }
         }
