@@ -248,7 +248,7 @@ enum class BrokerVersion : std::uint8_t {
     same,      // of a fault: the one that the broker had
 };
 
-/// What the operator does in a drill.
+/// The operator's action in a drill.
 enum class DrillAction : std::uint8_t {
     any,                // a random one of the others
     incomplete_copy,    // starts the broker on a copy that lacks files, or parts of them

@@ -15,7 +15,7 @@ inline constexpr int exit_clean = 0;
 inline constexpr int exit_failed = 1;
 inline constexpr int exit_machine = 75;  // EX_TEMPFAIL of sysexits.h
 
-/// What the process has opened before its server starts.
+/// The devices that the process opens before its server starts.
 struct Devices {
     PosixDisk& disk;
     SocketNetwork& network;

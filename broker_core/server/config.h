@@ -9,7 +9,7 @@
 
 namespace broker::server {
 
-/// What a data directory without a manifest means. A voter is a broker on a particular disk
+/// How a start treats a directory without a manifest. A voter is a broker on a particular disk
 /// (KIP-853), so an empty directory must never pass for one that was lost.
 enum class NewDisk : std::uint8_t {
     refuse,    // an error

@@ -1,6 +1,6 @@
 // ManifestStore: the manifest of a running broker, which it rewrites after each change.
 //
-// At most one write is in flight, and it takes all changes so far. So many partitions that finish
+// At most one write is in flight, and it takes all changes so far. Thus partitions that finish
 // their recovery together share two syncs.
 #pragma once
 

@@ -23,7 +23,7 @@
 
 namespace broker::server {
 
-/// What a host gives to a broker process. All of it must outlive the server.
+/// The host's devices for one broker process. They must outlive the server.
 struct Machine {
     Disk& disk;
     DiskQueue& queue;  // of that disk
@@ -64,7 +64,7 @@ public:
 
     [[nodiscard]] const Node& node() const { return node_; }
     [[nodiscard]] const Manifest& manifest() const { return manifest_.current(); }
-    /// What the boot found in each log.
+    /// The recovery report of each log.
     [[nodiscard]] const std::vector<wal::RecoveryReport>& recoveries() const { return recoveries_; }
 
 private:

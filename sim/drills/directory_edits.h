@@ -1,4 +1,4 @@
-// What an operator, or a copy that fails, does to the files of a stopped broker.
+// Edits of a stopped broker's files, by an operator or by a failed copy.
 #pragma once
 
 #include "broker_core/base/ids.h"

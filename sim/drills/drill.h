@@ -37,7 +37,7 @@ struct DrillOutcome {
         std::string text;
     };
 
-    /// What the operator did, and what each broker process logged (indented).
+    /// The operator's steps, and the target's log lines (indented).
     std::vector<std::string> story;
     bool is_judged = false;  // false: the copy had nothing to act on
     std::optional<Breach> breach;

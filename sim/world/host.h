@@ -154,7 +154,7 @@ struct HostLimits {
     std::vector<AddressTaken> address_taken;
 };
 
-/// What outlasts the ended processes of a host.
+/// The records that a host keeps of its ended processes.
 struct EndedProcesses {
     std::vector<NodeLife> lives;   // the probe counts of each
     broker::NodeMetrics counters;  // the sum of their metrics

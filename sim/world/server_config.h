@@ -1,4 +1,4 @@
-// What the simulator gives to a broker process in place of brokerd's flags, random device and log.
+// The simulator's replacements for brokerd's flags, random device and log.
 #pragma once
 
 #include "broker_core/env/log.h"
