@@ -2,43 +2,39 @@
 #include "broker_core/broker/connections.h"
 
 #include "broker_core/base/check.h"
-#include "broker_core/protocol/frame.h"
 #include "broker_core/protocol/produce.h"
 
 #include <algorithm>
 
 namespace broker {
 
-std::uint64_t Connections::open_slot(ConnectionId connection, std::int32_t correlation_id,
-                                     std::int16_t api_version) {
-    Connection& entry = connections_[connection];
+std::uint64_t Connections::open_slot(const ClientRequest& request) {
+    Connection& entry = connections_[request.connection];
     Slot& slot = entry.slots.emplace_back();
-    slot.correlation_id = correlation_id;
-    slot.api_version = api_version;
+    slot.correlation_id = request.header.correlation_id;
+    slot.api_version = request.header.api_version;
     ++unanswered_;
-    update_reading(connection, entry);
+    update_reading(request.connection, entry);
     return entry.first + entry.slots.size() - 1;
 }
 
-std::uint64_t Connections::open_fetch_slot(ConnectionId connection, std::int32_t correlation_id,
-                                           std::int16_t api_version) {
-    std::uint64_t const slot = open_slot(connection, correlation_id, api_version);
-    Connection& entry = connections_[connection];
+std::uint64_t Connections::open_fetch_slot(const ClientRequest& request) {
+    std::uint64_t const slot = open_slot(request);
+    Connection& entry = connections_[request.connection];
     entry.slots.back().is_fetch = true;
     entry.slots.back().starved = entry.starved;
     ++entry.fetches;
-    update_reading(connection, entry);
+    update_reading(request.connection, entry);
     return slot;
 }
 
-void Connections::open_deferred_slot(ConnectionId connection, std::int32_t correlation_id,
-                                     std::int16_t api_version, ByteSpan request) {
-    std::uint64_t const slot = open_slot(connection, correlation_id, api_version);
-    Connection& entry = connections_[connection];
+void Connections::open_deferred_slot(const ClientRequest& request) {
+    std::uint64_t const slot = open_slot(request);
+    Connection& entry = connections_[request.connection];
     entry.slots.back().is_deferred = true;
-    append(entry.slots.back().frame, request);
+    append(entry.slots.back().frame, request.body);
     if (slot == entry.first) {
-        due_.push_back({connection, slot});
+        due_.push_back({request.connection, slot});
     }
 }
 

@@ -8,6 +8,7 @@
 #include "broker_core/broker/topics.h"
 #include "broker_core/env/network.h"
 #include "broker_core/protocol/error_code.h"
+#include "broker_core/protocol/frame.h"
 #include "broker_core/wal/promise.h"
 
 #include <cstdint>
@@ -17,6 +18,21 @@
 #include <vector>
 
 namespace broker {
+
+/// A request as it arrived. It refers to the bytes of its event.
+struct ClientRequest {
+    ConnectionId connection;
+    protocol::RequestHeader header;
+    ByteSpan body;
+    ByteSpan frame;  // header and body
+};
+
+template <class Response>
+Bytes frame_of(const protocol::RequestHeader& header, const Response& response) {
+    Bytes frame;
+    protocol::append_response(frame, header.correlation_id, response, header.api_version);
+    return frame;
+}
 
 /// The offsets of a stored batch; -1: unknown, or not stored.
 struct BatchOffsets {
@@ -56,15 +72,12 @@ public:
         : topics_{topics}, network_{network}, pipelined_max_{pipelined_max}, probes_{probes} {}
 
     /// Allocates the next response slot of a connection. The first slot creates the connection.
-    std::uint64_t open_slot(ConnectionId connection, std::int32_t correlation_id,
-                            std::int16_t api_version);
+    std::uint64_t open_slot(const ClientRequest& request);
     /// The same for a fetch. Each may hold a megabyte, so a connection with a few is not read.
-    std::uint64_t open_fetch_slot(ConnectionId connection, std::int32_t correlation_id,
-                                  std::int16_t api_version);
+    std::uint64_t open_fetch_slot(const ClientRequest& request);
     /// The same for a request whose response could grow stale: its slot keeps the request, and is
     /// due when all earlier responses have left.
-    void open_deferred_slot(ConnectionId connection, std::int32_t correlation_id,
-                            std::int16_t api_version, ByteSpan request);
+    void open_deferred_slot(const ClientRequest& request);
     struct DueSlot {
         ConnectionId connection;  // may have been closed since
         std::uint64_t slot = 0;
@@ -84,6 +97,21 @@ public:
     }
     /// Sets the response of a slot. Ignored if the connection is closed.
     void answer(ConnectionId connection, std::uint64_t slot, Bytes frame);
+    /// The same, but encodes the response.
+    template <class Response>
+    void respond(ConnectionId connection, std::uint64_t slot, const Response& response) {
+        if (const Slot* const open = find(connection, slot)) {
+            answer(
+                connection, slot,
+                frame_of({.api_version = open->api_version, .correlation_id = open->correlation_id},
+                         response));
+        }
+    }
+    /// The same for a request that has no slot yet.
+    template <class Response>
+    void respond(const ClientRequest& request, const Response& response) {
+        answer(request.connection, open_slot(request), frame_of(request.header, response));
+    }
     /// Sets the result of one part of a produce request; the last part sends the response. Only the
     /// first result of a part counts, later ones are ignored. Returns the admitted bytes to
     /// release.

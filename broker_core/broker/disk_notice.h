@@ -1,7 +1,7 @@
 // Disk notice: a broker tells the others on which disk it runs.
 //
 // A voter is a broker on a disk. After a disk was lost, the members of its partitions still name
-// the lost one, and their leaders know no other (new_disk.cpp).
+// the lost one, and their leaders know no other (members.h).
 //
 //   datagram := cluster u64, partition u32 = 2^32 - 1, kind u8 = 0xfd, disk u64,
 //               first fresh partition u32, if the broker has one

@@ -1,9 +1,5 @@
-// Which replicas are in sync: what clients are told, and the notices of leaders behind it.
-//
-// Tools that restart brokers one by one go on once all replicas are in sync. So a broker names one
-// only if the leader would.
-#include "broker_core/broker/node.h"
-#include "broker_core/broker/sync_notice.h"
+// Sends and receives sync notices, and derives the in-sync replicas from them.
+#include "broker_core/broker/in_sync.h"
 
 #include <algorithm>
 
@@ -22,7 +18,7 @@ bool has_checked_quorum(const Replica& led, Time now, const RaftTuning& tuning) 
 
 }  // namespace
 
-std::vector<SyncNotices::Told> Node::out_of_sync(const Replica& led, Time now) const {
+std::vector<SyncNotices::Told> InSync::out_of_sync(const Replica& led, Time now) const {
     using Standing = raft::Raft::Standing;
     const raft::Raft& raft = led.raft();
     std::vector<SyncNotices::Told> out;
@@ -31,18 +27,18 @@ std::vector<SyncNotices::Told> Node::out_of_sync(const Replica& led, Time now) c
         // Of a voter that a new leader has not heard yet, the former one has said the last word.
         if (standing == Standing::out_of_sync ||
             (standing == Standing::presumed &&
-             names(sync_notices_.find(led.partition(), now), voter.id))) {
+             names(notices_.find(led.partition(), now), voter.id))) {
             out.push_back({voter.id, raft.hears(voter)});
         }
     }
     return out;
 }
 
-std::vector<BrokerId> Node::in_sync_replicas(PartitionId partition, const Leadership& leadership,
-                                             Time now) const {
+std::vector<BrokerId> InSync::replicas_of(PartitionId partition, const Leadership& leadership,
+                                          Time now) const {
     std::vector<BrokerId> voters = leadership.voters;
-    const Replica* const replica = replicas_[partition.value()].get();
-    BrokerId const self = config_.identity.node;
+    const Replica* const replica = replicas_.get(partition);
+    BrokerId const self = env_.self;
     if (leadership.leader == BrokerId{}) {
         // No broker can tell what the others hold.
         bool const is_able = replica != nullptr && replica->serving() &&
@@ -56,12 +52,12 @@ std::vector<BrokerId> Node::in_sync_replicas(PartitionId partition, const Leader
         }
         return voters;
     }
-    const OutOfSync* const notice = sync_notices_.find(partition, now);
+    const OutOfSync* const notice = notices_.find(partition, now);
     bool const is_of_leader = notice != nullptr && notice->term == leadership.term;
     // A broker that has just started may have missed a notice, and the next one is still to come.
-    Duration const listening = now - sync_notices_.since.value_or(now);
+    Duration const listening = now - notices_.since.value_or(now);
     bool const may_lack_one =
-        !is_of_leader && listening < config_.tuning.raft.election_timeout * (notice_every + 1);
+        !is_of_leader && listening < env_.tuning.raft.election_timeout * (notice_every + 1);
     std::erase_if(voters, [&](BrokerId voter) {
         return voter != leadership.leader &&
                (may_lack_one || (is_of_leader && names(notice, voter)));
@@ -69,22 +65,21 @@ std::vector<BrokerId> Node::in_sync_replicas(PartitionId partition, const Leader
     return voters;
 }
 
-void Node::maybe_send_sync_notices(Time now) {
-    if (!sync_notices_.since) {
-        sync_notices_.since = now;
+void InSync::maybe_send_notices(Time now) {
+    if (!notices_.since) {
+        notices_.since = now;
     }
-    bool const may_have_news = std::ranges::any_of(stepped_, [&](PartitionId partition) {
-        const Replica* const own = replica(partition);
-        return sync_notices_.told.contains(partition) ||
-               (own != nullptr && own->leads() &&
-                has_checked_quorum(*own, now, config_.tuning.raft));
+    bool const may_have_news = std::ranges::any_of(replicas_.stepped(), [&](PartitionId partition) {
+        const Replica* const own = replicas_.get(partition);
+        return notices_.told.contains(partition) ||
+               (own != nullptr && own->leads() && has_checked_quorum(*own, now, env_.tuning.raft));
     });
-    if ((may_have_news || now >= sync_notices_.next) && state_ != NodeState::syncing && !over()) {
-        send_sync_notices(now);
+    if ((may_have_news || now >= notices_.next) && env_.talks_to_peers()) {
+        send_notices(now);
     }
 }
 
-void Node::send_sync_notices(Time now) {
+void InSync::send_notices(Time now) {
     std::vector<OutOfSync> notices;
     auto const add = [&](const Replica& led, const std::vector<SyncNotices::Told>& out) {
         OutOfSync& notice = notices.emplace_back();
@@ -96,55 +91,55 @@ void Node::send_sync_notices(Time now) {
         }
     };
     // A leader's heartbeats call this often enough, so these notices need no deadline of their own.
-    for (PartitionId const partition : stepped_) {
-        const Replica* const led = leading(partition);
+    for (PartitionId const partition : replicas_.stepped()) {
+        const Replica* const led = replicas_.leading(partition);
         if (led == nullptr) {
-            sync_notices_.told.erase(partition);
+            notices_.told.erase(partition);
             continue;
         }
-        auto const told = sync_notices_.told.find(partition);
-        if (told == sync_notices_.told.end() &&
-            !has_checked_quorum(*led, now, config_.tuning.raft)) {
+        auto const told = notices_.told.find(partition);
+        if (told == notices_.told.end() && !has_checked_quorum(*led, now, env_.tuning.raft)) {
             continue;
         }
         std::vector<SyncNotices::Told> out = out_of_sync(*led, now);
-        bool const is_news = told == sync_notices_.told.end() ? !out.empty() : told->second != out;
+        bool const is_news = told == notices_.told.end() ? !out.empty() : told->second != out;
         if (!is_news) {
             continue;
         }
         add(*led, out);
         if (out.empty()) {
-            sync_notices_.told.erase(told);
+            notices_.told.erase(told);
         } else {
-            sync_notices_.told.insert_or_assign(partition, std::move(out));
+            notices_.told.insert_or_assign(partition, std::move(out));
         }
     }
-    if (now >= sync_notices_.next) {
-        sync_notices_.next = now + config_.tuning.raft.election_timeout * notice_every;
+    if (now >= notices_.next) {
+        notices_.next = now + env_.tuning.raft.election_timeout * notice_every;
         auto const news = static_cast<std::ptrdiff_t>(notices.size());
-        for (const auto& [partition, out] : sync_notices_.told) {
+        for (const auto& [partition, out] : notices_.told) {
             bool const is_there =
                 std::any_of(notices.begin(), notices.begin() + news,
                             [&](const OutOfSync& each) { return each.partition == partition; });
-            if (const Replica* const led = leading(partition); led != nullptr && !is_there) {
+            if (const Replica* const led = replicas_.leading(partition);
+                led != nullptr && !is_there) {
                 add(*led, out);
             }
         }
     }
     if (!notices.empty()) {
-        send_to_others(encode_sync_notice(config_.identity.cluster, notices));
+        env_.send_to_others(encode_sync_notice(env_.cluster, notices));
     }
 }
 
-void Node::on_sync_notice(Time now, const DatagramReceived& event) {
+void InSync::on_notice(Time now, const DatagramReceived& event) {
     Result<std::vector<OutOfSync>> const notices = decode_sync_notice(event.bytes);
     if (!notices) {
         return;
     }
-    Time const until = now + config_.tuning.raft.election_timeout * notice_counts_for;
+    Time const until = now + env_.tuning.raft.election_timeout * notice_counts_for;
     for (const OutOfSync& notice : *notices) {
         if (notice.partition.value() < replicas_.size()) {
-            sync_notices_.hear(now, until, notice);
+            notices_.hear(now, until, notice);
         }
     }
 }

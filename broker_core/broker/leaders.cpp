@@ -1,7 +1,5 @@
-// Who leads: what this broker knows from Raft or from the notices of other brokers, and the notices
-// that it sends itself.
-#include "broker_core/broker/leader_notice.h"
-#include "broker_core/broker/node.h"
+// Sends and receives leader notices, and weighs them against the replica's own view.
+#include "broker_core/broker/leaders.h"
 
 #include <algorithm>
 #include <numeric>
@@ -19,13 +17,13 @@ bool is_member(const raft::Configuration& members, BrokerId broker) {
 
 }  // namespace
 
-void Node::send_leader_notices(std::span<const PartitionId> partitions) {
-    for (std::uint32_t number = 1; number <= topics_.brokers(); ++number) {
+void Leaders::send_notices(std::span<const PartitionId> partitions) {
+    for (std::uint32_t number = 1; number <= env_.topics.brokers(); ++number) {
         BrokerId const broker{number};
         std::vector<LedPartition> led;
         for (PartitionId const partition : partitions) {
-            const Replica* const replica = leading(partition);
-            if (broker == config_.identity.node || replica == nullptr ||
+            const Replica* const replica = replicas_.leading(partition);
+            if (broker == env_.self || replica == nullptr ||
                 is_member(replica->raft().configuration(), broker)) {
                 continue;
             }
@@ -33,56 +31,47 @@ void Node::send_leader_notices(std::span<const PartitionId> partitions) {
                                        raft::ids_of(replica->raft().configuration().voters)});
         }
         if (!led.empty()) {
-            network_.send(broker, encode_leader_notice(config_.identity.cluster, led));
+            env_.network.send(broker, encode_leader_notice(env_.cluster, led));
         }
     }
 }
 
-void Node::announce_leaders(Time now) {
+void Leaders::announce(Time now) {
     // A few leaderships fit into one packet, which also makes up for lost notices. To repeat
     // thousands after each election would make a failover quadratic in the partitions.
     constexpr std::size_t repeated_max = 32;
     if (now < next_notice_ && replicas_.size() > repeated_max) {
-        send_leader_notices(stepped());
+        send_notices(replicas_.stepped().list());
         return;
     }
-    next_notice_ = now + config_.tuning.raft.election_timeout * notice_every;
+    next_notice_ = now + env_.tuning.raft.election_timeout * notice_every;
     std::vector<PartitionId> all(replicas_.size());
     std::iota(all.begin(), all.end(), PartitionId{});
-    send_leader_notices(all);
+    send_notices(all);
 }
 
-void Node::maybe_send_leader_notices(Time now) {
-    // A leader's heartbeats call this often enough, so notices need no deadline of their own.
-    bool const has_begun_to_lead =
-        std::ranges::find(facts_, FactKind::became_leader, &Fact::kind) != facts_.end();
-    if (state_ != NodeState::syncing && !over() && (now >= next_notice_ || has_begun_to_lead)) {
-        announce_leaders(now);
-    }
-}
-
-void Node::on_leader_notice(Time now, const DatagramReceived& event) {
+void Leaders::on_notice(Time now, const DatagramReceived& event) {
     Result<std::vector<LedPartition>> const notice = decode_leader_notice(event.bytes);
     if (!notice) {
         return;
     }
-    Time const until = now + config_.tuning.raft.election_timeout * notice_counts_for;
+    Time const until = now + env_.tuning.raft.election_timeout * notice_counts_for;
     for (const LedPartition& led : *notice) {
         // A broker that was started with more topics may name partitions that are unknown here.
-        if (led.partition.value() < replicas_.size() && !is_deleted(led.partition)) {
-            const Replica* const replica = replicas_[led.partition.value()].get();
+        if (led.partition.value() < replicas_.size() && !replicas_.is_deleted(led.partition)) {
+            const Replica* const replica = replicas_.get(led.partition);
             bool const serves = replica != nullptr && replica->serving();
-            heard_leaders_.hear(now, until, event.from, led,
-                                serves ? replica->raft().log().last_index() : LogIndex{});
+            heard_.hear(now, until, event.from, led,
+                        serves ? replica->raft().log().last_index() : LogIndex{});
         }
     }
 }
 
-Node::Leadership Node::leadership_of(PartitionId partition, Time now) const {
-    const Replica* const replica = replicas_[partition.value()].get();
+Leadership Leaders::leadership_of(PartitionId partition, Time now) const {
+    const Replica* const replica = replicas_.get(partition);
     bool const serves = replica != nullptr && replica->serving();
     const HeardLeaders::Heard* const heard =
-        is_deleted(partition) ? nullptr : heard_leaders_.find(partition, now);
+        replicas_.is_deleted(partition) ? nullptr : heard_.find(partition, now);
     // A broker that is no longer a member has a replica that learns nothing more. A lost election
     // or damage may even have left it with a later term than the leader's.
     if (heard != nullptr && (!serves || heard->term > replica->raft().term() ||
@@ -91,11 +80,11 @@ Node::Leadership Node::leadership_of(PartitionId partition, Time now) const {
                                heard->log_end == replica->raft().log().last_index())))) {
         return Leadership{heard->leader, heard->voters, heard->term};
     }
-    const HeardLeaders::Heard* const last = heard_leaders_.last(partition);
+    const HeardLeaders::Heard* const last = heard_.last(partition);
     if (!serves) {
-        return Leadership{BrokerId{},
-                          last != nullptr ? last->voters : topics_.partition(partition).replicas,
-                          Term{}};
+        return Leadership{
+            BrokerId{}, last != nullptr ? last->voters : env_.topics.partition(partition).replicas,
+            Term{}};
     }
     const raft::Raft& raft = replica->raft();
     // Leaders send notices only to non-members. A broker that has rejoined since has a longer log.
@@ -106,6 +95,25 @@ Node::Leadership Node::leadership_of(PartitionId partition, Time now) const {
     return Leadership{raft.leader(),
                       is_outdated ? last->voters : raft::ids_of(raft.configuration().voters),
                       raft.term()};
+}
+
+bool Leaders::exists(const TopicConfig& topic, Time now) const {
+    PartitionId const first = env_.topics.first_of(topic);
+    for (std::uint32_t index = 0; index < topic.partitions; ++index) {
+        if (replicas_.exists(first + index) ||
+            leadership_of(first + index, now).leader != BrokerId{}) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const TopicConfig* Leaders::existing_topic(std::string_view name, Time now) const {
+    std::optional<PartitionId> const first = env_.topics.find(name, 0);
+    if (first && exists(env_.topics.topic_of(*first), now)) {
+        return &env_.topics.topic_of(*first);
+    }
+    return nullptr;
 }
 
 }  // namespace broker

@@ -1,15 +1,23 @@
-// Which members a partition should have, according to what its leader has heard: the brokers that
-// clients wish for, each on the disk that it runs on.
-//
-// Whatever the leader hears changes only what wanted_members() returns, so notices may be lost,
-// repeated or overtake each other. The change itself is an ordinary one: new members learn the log
-// first, and both majorities agree (raft/membership.cpp).
-#include "broker_core/broker/node.h"
+// Hears and repeats the notices about disks and reassignments, and changes members accordingly.
+#include "broker_core/broker/members.h"
+
+#include "broker_core/broker/disk_notice.h"
 
 #include <algorithm>
 
 namespace broker {
 namespace {
+
+/// Election timeouts until a wish that is not repeated is forgotten.
+constexpr std::int64_t wish_counts_for = 4 * notice_every;
+
+std::vector<BrokerId> without(const std::vector<BrokerId>& all,
+                              const std::vector<BrokerId>& others) {
+    std::vector<BrokerId> rest;
+    std::set_difference(all.begin(), all.end(), others.begin(), others.end(),
+                        std::back_inserter(rest));
+    return rest;
+}
 
 /// A voter or learner.
 std::optional<Member> find_member(const raft::Configuration& members, BrokerId id) {
@@ -23,9 +31,23 @@ std::optional<Member> find_member(const raft::Configuration& members, BrokerId i
     return std::nullopt;
 }
 
+/// Whether these members name the broker with another disk.
+bool names_former_disk(const std::vector<Member>& members, const Member& present) {
+    return std::any_of(members.begin(), members.end(), [&](const Member& member) {
+        return member.id == present.id && member.disk != present.disk;
+    });
+}
+
 }  // namespace
 
-std::optional<ChangeMembers> Node::wanted_members(Time now, const Replica& replica) const {
+Members::Members(const NodeEnv& env, ReplicaSet& replicas, const Leaders& leaders)
+    : env_{env}, replicas_{replicas}, leaders_{leaders} {
+    if (env.config.identity.disk != env.topics.formed_with(env.self).disk) {
+        next_disk_notice_ = Time{};
+    }
+}
+
+std::optional<ChangeMembers> Members::wanted_members(Time now, const Replica& replica) const {
     const raft::Raft& raft = replica.raft();
     const raft::Configuration& present = raft.configuration();
     if (present.joint()) {
@@ -42,7 +64,7 @@ std::optional<ChangeMembers> Node::wanted_members(Time now, const Replica& repli
         // A learner that does not answer cannot catch up. The change would wait for it, and keep
         // out the other members that it adds.
         Member const present_one =
-            heard->second.disk.member(member.id, replica.partition(), topics_);
+            heard->second.disk.member(member.id, replica.partition(), env_.topics);
         bool const is_cut_off =
             raft::is_among(present.learners, present_one) && !raft.hears(present_one);
         return is_cut_off ? member : present_one;
@@ -58,7 +80,7 @@ std::optional<ChangeMembers> Node::wanted_members(Time now, const Replica& repli
     if (!lacks_disk && wish != nullptr && wish->from == raft::ids_of(present.voters)) {
         for (BrokerId const id : wish->to) {
             // A broker that is no member and has told no other disk runs on its first one.
-            Member const member = find_member(present, id).value_or(topics_.formed_with(id));
+            Member const member = find_member(present, id).value_or(env_.topics.formed_with(id));
             wanted.voters.push_back(on_present_disk(member));
         }
     } else {
@@ -76,10 +98,10 @@ std::optional<ChangeMembers> Node::wanted_members(Time now, const Replica& repli
     return is_so ? std::nullopt : std::optional{wanted};
 }
 
-bool Node::pursue_members(Time now, const Replica& replica) {
+bool Members::pursue_members(Time now, const Replica& replica) {
     std::optional<ChangeMembers> const wanted = wanted_members(now, replica);
     const std::vector<Member>& voters = replica.raft().configuration().voters;
-    replicas_[replica.partition().value()]->cancel_change_unless(wanted ? wanted->voters : voters);
+    replicas_.get(replica.partition())->cancel_change_unless(wanted ? wanted->voters : voters);
     if (!wanted) {
         return false;
     }
@@ -88,7 +110,167 @@ bool Node::pursue_members(Time now, const Replica& replica) {
                             ? raft::TargetQuorum::assumed
                             : raft::TargetQuorum::verified;
     // Refused while the leader is busy. Notices are repeated, and so is this.
-    return touch(replica.partition()).change_members(now, *wanted, quorum).has_value();
+    return replicas_.touch(replica.partition()).change_members(now, *wanted, quorum).has_value();
+}
+
+// ---------------------------------------------------------------------------------------------
+// New disks
+
+void Members::maybe_send_disk_notice(Time now) {
+    if (now < next_disk_notice_ || !env_.running()) {
+        return;
+    }
+    next_disk_notice_ = now + env_.tuning.raft.election_timeout * notice_every;
+    Bytes const notice =
+        encode_disk_notice(env_.cluster, {env_.config.identity.disk, env_.config.first_fresh});
+    env_.send_to_others(notice);
+    // As a leader, it may itself find a disk among the members that it lost even earlier.
+    on_disk_notice(now, DatagramReceived{env_.self, notice});
+}
+
+void Members::on_disk_notice(Time now, const DatagramReceived& event) {
+    if (!env_.running() || event.from.value() > env_.topics.brokers()) {
+        return;
+    }
+    PresentDisk const disk = decode_disk_notice(event.bytes);
+    Time const until = now + env_.tuning.raft.election_timeout * notice_counts_for;
+    heard_disks_.insert_or_assign(event.from, HeardDisk{disk, until});
+    for (const std::unique_ptr<Replica>& replica : replicas_.all()) {
+        if (!replica || !replica->leads()) {
+            continue;
+        }
+        Member const present = disk.member(event.from, replica->partition(), env_.topics);
+        bool const replaces = names_former_disk(replica->raft().configuration().voters, present);
+        if (pursue_members(now, *replica) && replaces) {
+            env_.probes.reached(Probe::disk_replaced);
+        }
+    }
+}
+
+// ---------------------------------------------------------------------------------------------
+// Reassignments
+
+std::vector<BrokerId> Reassigning::target() const {
+    return is_under_way() ? without(replicas, removing) : std::vector<BrokerId>{};
+}
+
+bool Members::is_catching_up(PartitionId partition, Time now) const {
+    const Replica* const replica = replicas_.get(partition);
+    return replica != nullptr && replica->serving() && replica->raft().is_catching_up(now);
+}
+
+Reassigning Members::reassigning(PartitionId partition, Time now) const {
+    std::vector<BrokerId> from = leaders_.leadership_of(partition, now).voters;
+    std::vector<BrokerId> to = from;
+    const Replica* const replica = replicas_.get(partition);
+    // A broker that has left the group hears no leader, and not how the change ended.
+    bool const follows = replica != nullptr && replica->leader() != BrokerId{};
+    if (follows && replica->raft().configuration().joint()) {
+        from = raft::ids_of(replica->raft().configuration().outgoing);
+    } else if (const Reassignment* const wish = reassignments_.find(partition);
+               wish != nullptr && wish->from == from) {
+        to = wish->to;
+    }
+    Reassigning state{from, without(to, from), without(from, to)};
+    state.replicas.insert(state.replicas.end(), state.adding.begin(), state.adding.end());
+    std::sort(state.replicas.begin(), state.replicas.end());
+    return state;
+}
+
+Result<void> Members::reassign(Instant now, PartitionId partition,
+                               const std::vector<BrokerId>& to) {
+    Leadership const leadership = leaders_.leadership_of(partition, now.monotonic);
+    if (leadership.leader == BrokerId{}) {
+        return fail(ErrorCode::busy, "node: reassignment without a leader");
+    }
+    if (is_catching_up(partition, now.monotonic)) {
+        return fail(ErrorCode::busy, "node: reassignment while catching up");
+    }
+    const std::vector<BrokerId>& hosts = env_.topics.partition(partition).hosts;
+    if (to.empty() || !std::includes(hosts.begin(), hosts.end(), to.begin(), to.end())) {
+        return fail(ErrorCode::invalid, "node: reassignment");
+    }
+    // Also for the present voters: this broker's view may be old, or a learner may be left over.
+    env_.probes.reached(Probe::reassignment_asked);
+    reassignments_.ask(Reassignment{partition, static_cast<std::uint64_t>(now.wall.nanoseconds()),
+                                    leadership.voters, to},
+                       now.monotonic + wish_lasts());
+    next_reassignment_notice_ = now.monotonic;
+    return {};
+}
+
+Duration Members::wish_lasts() const {
+    return env_.tuning.raft.election_timeout * wish_counts_for;
+}
+
+void Members::on_reassignment_notice(Time now, const DatagramReceived& event) {
+    Result<std::vector<Reassignment>> const wishes = decode_reassignments(event.bytes);
+    if (!wishes || !env_.running()) {
+        return;
+    }
+    for (const Reassignment& wish : *wishes) {
+        if (wish.partition.value() >= replicas_.size() || replicas_.is_deleted(wish.partition)) {
+            continue;
+        }
+        const std::vector<BrokerId>& hosts = env_.topics.partition(wish.partition).hosts;
+        if (!std::includes(hosts.begin(), hosts.end(), wish.to.begin(), wish.to.end())) {
+            continue;  // its sender was started with more brokers
+        }
+        switch (reassignments_.hear(wish, now + wish_lasts())) {
+            case Reassignments::Heard::news:
+                next_reassignment_notice_ = now;
+                break;
+            case Reassignments::Heard::known:
+                break;
+            case Reassignments::Heard::outdated:
+                // Its sender missed a newer one.
+                env_.network.send(
+                    event.from,
+                    encode_reassignments(env_.cluster, {reassignments_.find(wish.partition), 1}));
+                break;
+        }
+    }
+}
+
+void Members::tend_reassignments(Time now) {
+    if (reassignments_.empty() || now < next_reassignment_notice_ || !env_.running()) {
+        return;
+    }
+    next_reassignment_notice_ = now + env_.tuning.raft.election_timeout * notice_every;
+    std::vector<Reassignment> repeated;
+    auto& wishes = reassignments_.all();
+    for (auto at = wishes.begin(); at != wishes.end();) {
+        auto& [partition, known] = *at;
+        Replica* const led = replicas_.leading(partition);
+        if (now >= known.until) {  // first: after a pause, this broker's view is old
+            at = wishes.erase(at);
+            if (led != nullptr) {
+                (void)pursue_members(now, *led);  // cancels a change that still waits
+            }
+            continue;
+        }
+        Leadership const leadership = leaders_.leadership_of(partition, now);
+        if (led != nullptr) {
+            known.own = true;  // in case the broker that was asked stops
+            known.rebase(leadership.voters);
+        }
+        bool const is_open = known.wish.to != known.wish.from && leadership.leader != BrokerId{} &&
+                             leadership.voters == known.wish.from;
+        if (known.own && is_open) {
+            known.repeats_until = now + wish_lasts();
+        }
+        if (known.own && now < known.repeats_until) {
+            known.until = now + wish_lasts();
+            repeated.push_back(known.wish);
+        }
+        if (led != nullptr) {
+            (void)pursue_members(now, *led);
+        }
+        ++at;
+    }
+    if (!repeated.empty()) {
+        env_.send_to_others(encode_reassignments(env_.cluster, repeated));
+    }
 }
 
 }  // namespace broker

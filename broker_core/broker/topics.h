@@ -43,7 +43,7 @@ struct PartitionInfo {
 
 /// Every topic that exists, existed or may be created during the lifetime of a cluster; clients
 /// create none. Each broker knows which of them exist only for the partitions that it holds
-/// (broker/existence.cpp). A topic that is created again gets a name and partition ids of its own,
+/// (partition_lifecycle.h). A topic that is created again gets a name and partition ids of its own,
 /// so that no message in flight to the old topic can reach the new one (KIP-516).
 class Topics {
 public:

@@ -15,7 +15,9 @@ struct MovedCheck {
 // missing row.
 constexpr MovedCheck moved_checks[] = {
     {"append.lower_commit", "append.cut_committed"},
+    {"disk_reads.read_from_disk", "fetch.read_from_disk"},
     {"file_replacement.begin", "clean_mark.begin"},
+    {"node.begin_step", "node.step"},
     {"producer_state.truncate", "producer_state.truncate_to"},
     {"proposals.answer_committed", "replica.answer_committed"},
     {"proposals.join", "replica.join"},

@@ -1,6 +1,7 @@
 // Each condition of a settled cluster, in the order in which they are reported.
 #include "sim/world/settlement.h"
 
+#include "broker_core/broker/tombstone.h"
 #include "sim/world/client_set.h"
 #include "sim/world/cluster.h"
 #include "sim/world/healed_core.h"

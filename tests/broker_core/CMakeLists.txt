@@ -40,10 +40,11 @@ target_compile_definitions(test_raft PRIVATE
 set_target_properties(test_raft test_wal PROPERTIES
     UNITY_BUILD_CODE_BEFORE_INCLUDE "#include \"broker_core/base/check.h\"")
 brokersim_test(test_broker SIM_HEADERS
-    SOURCES broker/admission_test.cpp broker/catch_up_test.cpp broker/cluster_bench.cpp
+    SOURCES broker/awaited_test.cpp  # first: its header needs the CHECK that Catch2 replaces
+            broker/admission_test.cpp broker/catch_up_test.cpp broker/cluster_bench.cpp
             broker/compaction_test.cpp broker/compressed_produce_test.cpp broker/existence_test.cpp
             broker/fetch_from_disk_test.cpp broker/fetch_test.cpp broker/generations_test.cpp
-            broker/min_bytes_test.cpp broker/awaited_test.cpp
+            broker/min_bytes_test.cpp
             broker/groups_test.cpp
             broker/outcome_test.cpp broker/produce_test.cpp broker/producer_expiry_test.cpp
             broker/full_disk_test.cpp broker/replica_test.cpp broker/shutdown_test.cpp

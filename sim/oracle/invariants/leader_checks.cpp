@@ -1,6 +1,7 @@
 // Which rule looks at which message of a leader.
 #include "sim/oracle/invariants/leader_checks.h"
 
+#include "broker_core/broker/sync_notice.h"
 #include "sim/clients/request_parts.h"
 #include "sim/oracle/invariants/metadata_shape.h"
 

@@ -1,5 +1,6 @@
 // Tests of topics that are created and deleted while brokers run, crashes at every operation
 // included.
+#include "broker_core/broker/tombstone.h"
 #include "tests/broker_core/broker/cluster_bench.h"
 
 #include <algorithm>

@@ -1,11 +1,8 @@
-// ListOffsets: the first and last offset of a partition, and the offset for a timestamp.
-//
-// With raft.read_index a leader first proves that it still leads (Raft thesis 6.4), so that a
-// leader that was replaced without noticing returns no offset. Without it, such a leader may return
-// an outdated end until its check-quorum timeout expires.
-#include "broker_core/broker/node.h"
+// Looks up offsets, at once or after the disk or a proof of leadership.
+#include "broker_core/broker/offset_lookups.h"
+
+#include "broker_core/broker/fetch.h"
 #include "broker_core/partition/time_lookup.h"
-#include "broker_core/protocol/list_offsets.h"
 
 #include <algorithm>
 
@@ -29,8 +26,8 @@ std::int32_t epoch_of(const Replica& leader, Offset offset) {
 
 }  // namespace
 
-std::optional<partition::TimedOffset> Node::find_by_time(ParkedRead& read, Replica& replica,
-                                                         std::int64_t timestamp_ms) {
+std::optional<partition::TimedOffset> OffsetLookups::find_by_time(Lookup& lookup, Replica& replica,
+                                                                  std::int64_t timestamp_ms) {
     Offset const start = replica.log_start();
     const raft::Log& log = replica.raft().log();
     auto const candidate = [&](LogIndex from) {
@@ -42,7 +39,7 @@ std::optional<partition::TimedOffset> Node::find_by_time(ParkedRead& read, Repli
         if (entry.control || partition::RecordBatchView{entry.payload}.latest_ms() < timestamp_ms) {
             continue;
         }
-        if (read.opened_bytes >= lookup_bytes_max) {
+        if (lookup.opened_bytes >= lookup_bytes_max) {
             partition::RecordBatchView const head{entry.payload};
             return partition::TimedOffset{std::max(head.base_offset(), start),
                                           head.base_timestamp_ms()};
@@ -51,68 +48,58 @@ std::optional<partition::TimedOffset> Node::find_by_time(ParkedRead& read, Repli
         if (!log.is_whole(index)) {
             // One batch from the disk is enough; or two, if the log start lies within the first.
             const std::vector<wal::RecoveredEntry>* const from_disk =
-                read_from_disk(read.reads, replica, index, 0);
+                read_from_disk(lookup.reads, replica, index, 0);
             if (from_disk == nullptr) {
                 return std::nullopt;
             }
-            probes_.reached(Probe::time_from_disk);
+            env_.probes.reached(Probe::time_from_disk);
             batch = from_disk->front().payload;
         }
         partition::RecordBatchView const view{batch};
-        if (view.is_compressed() && config_.decompressor != nullptr) {
-            probes_.reached(Probe::time_in_compressed);
+        if (view.is_compressed() && env_.config.decompressor != nullptr) {
+            env_.probes.reached(Probe::time_in_compressed);
         }
         if (std::optional<partition::TimedOffset> const found = partition::find_by_time(
-                view, timestamp_ms, start, config_.decompressor, &read.opened_bytes)) {
+                view, timestamp_ms, start, env_.config.decompressor, &lookup.opened_bytes)) {
             return found;
         }
     }
     return partition::TimedOffset{};
 }
 
-void Node::on_list_offsets(Time now, ConnectionId connection,
-                           const protocol::RequestFrame& request) {
-    Result<protocol::ListOffsetsRequest> const list =
-        protocol::decode_list_offsets_request(request.body, request.header.api_version);
-    if (!list) {
-        drop_connection(connection);
-        return;
-    }
-    ParkedRead read;
-    read.connection = connection;
-    read.slot = connections_.open_slot(connection, request.header.correlation_id,
-                                       request.header.api_version);
-    read.version = request.header.api_version;
-    if (config_.tuning.raft.read_index) {
-        for (const protocol::ListOffsetsTopic& topic : list->topics) {
+void OffsetLookups::on_list_offsets(Instant now, const ClientRequest& request,
+                                    const protocol::ListOffsetsRequest& list) {
+    Lookup lookup;
+    lookup.connection = request.connection;
+    lookup.slot = connections_.open_slot(request);
+    lookup.version = request.header.api_version;
+    if (env_.tuning.raft.read_index) {
+        for (const protocol::ListOffsetsTopic& topic : list.topics) {
             for (const protocol::ListOffsetsPartition& asked : topic.partitions) {
-                std::optional<PartitionId> const partition = find(topic.name, asked.index);
-                Replica* const replica = partition ? leading(*partition) : nullptr;
-                if (replica == nullptr) {
+                std::optional<PartitionId> const partition =
+                    replicas_.find(topic.name, asked.index);
+                if (!partition || replicas_.leading(*partition) == nullptr) {
                     continue;
                 }
-                touch(*partition);
-                if (replica->confirm_leadership(now, reads_ + 1)) {
-                    ++reads_;
-                    read.waits_for.insert(reads_);
+                if (auto const proof = replicas_.confirm_leadership(now.monotonic, *partition)) {
+                    lookup.proofs.insert(*proof);
                 }
             }
         }
     }
-    if (read.waits_for.empty() && serve_list_offsets(read, *list)) {
+    if (lookup.proofs.empty() && serve_list_offsets(lookup, list)) {
         return;
     }
-    read.request.assign(request.body.begin(), request.body.end());
-    parked_reads_.push_back(std::move(read));
+    lookup.request.assign(request.body.begin(), request.body.end());
+    parked_.push_back(std::move(lookup));
 }
 
-bool Node::serve_list_offsets(ParkedRead& read, const protocol::ListOffsetsRequest& list) {
-    Slot* const slot = connections_.find(read.connection, read.slot);
-    if (slot == nullptr) {
+bool OffsetLookups::serve_list_offsets(Lookup& lookup, const protocol::ListOffsetsRequest& list) {
+    if (connections_.find(lookup.connection, lookup.slot) == nullptr) {
         return true;
     }
     bool waits = false;
-    read.opened_bytes = 0;
+    lookup.opened_bytes = 0;
     protocol::ListOffsetsResponse response;
     for (const protocol::ListOffsetsTopic& topic : list.topics) {
         protocol::ListOffsetsTopicResponse& topic_response = response.topics.add();
@@ -120,11 +107,11 @@ bool Node::serve_list_offsets(ParkedRead& read, const protocol::ListOffsetsReque
         for (const protocol::ListOffsetsPartition& asked : topic.partitions) {
             protocol::ListOffsetsPartitionResponse& part = topic_response.partitions.add();
             part.index = asked.index;
-            std::optional<PartitionId> const partition = find(topic.name, asked.index);
-            Replica* const replica = partition ? leading(*partition) : nullptr;
+            std::optional<PartitionId> const partition = replicas_.find(topic.name, asked.index);
+            Replica* const replica = partition ? replicas_.leading(*partition) : nullptr;
             if (!partition) {
                 part.error = KafkaError::unknown_topic_or_partition;
-            } else if (replica == nullptr || state_ != NodeState::running || read.lost) {
+            } else if (replica == nullptr || !env_.running() || lookup.lost) {
                 part.error = KafkaError::not_leader_or_follower;
             } else if (KafkaError const fenced =
                            epoch_error(asked.current_leader_epoch, replica->raft().term());
@@ -140,7 +127,7 @@ bool Node::serve_list_offsets(ParkedRead& read, const protocol::ListOffsetsReque
                 part.error = KafkaError::unsupported_version;
             } else {
                 std::optional<partition::TimedOffset> const found =
-                    find_by_time(read, *replica, asked.timestamp_ms);
+                    find_by_time(lookup, *replica, asked.timestamp_ms);
                 waits = waits || !found;
                 part.offset = found ? found->offset : Offset{-1};
                 part.timestamp_ms = found ? found->timestamp_ms : -1;
@@ -153,36 +140,59 @@ bool Node::serve_list_offsets(ParkedRead& read, const protocol::ListOffsetsReque
     if (waits) {
         return false;
     }
-    Bytes frame;
-    protocol::append_response(frame, slot->correlation_id, response, read.version);
-    connections_.answer(read.connection, read.slot, std::move(frame));
+    connections_.respond(lookup.connection, lookup.slot, response);
     return true;
 }
 
-void Node::on_reads(PartitionId partition, const std::vector<raft::ReadReady>& reads) {
-    for (const raft::ReadReady& ready : reads) {
-        on_fetch_proof(partition, ready);
-        for (ParkedRead& read : parked_reads_) {
-            if (read.waits_for.erase(ready.id) > 0) {
-                read.lost = read.lost || ready.lost;
+void OffsetLookups::serve_parked() {
+    std::erase_if(parked_, [&](Lookup& lookup) {
+        if (lookup.waits() && env_.running()) {
+            return false;
+        }
+        return serve_list_offsets(
+            lookup, *protocol::decode_list_offsets_request(lookup.request, lookup.version));
+    });
+}
+
+void OffsetLookups::on_entries_read(PartitionId partition,
+                                    std::vector<wal::EntriesRead>& finished) {
+    for (Lookup& lookup : parked_) {
+        take_finished(lookup.reads, partition, finished);
+    }
+    serve_parked();
+}
+
+void OffsetLookups::on_proofs(const std::vector<raft::ReadReady>& proofs) {
+    for (const raft::ReadReady& proof : proofs) {
+        for (Lookup& lookup : parked_) {
+            if (lookup.proofs.erase(proof.id) > 0) {
+                lookup.lost = lookup.lost || proof.lost;
             }
         }
     }
-    serve_parked_reads();
+    serve_parked();
 }
 
-void Node::serve_parked_reads() {
-    std::erase_if(parked_reads_, [&](ParkedRead& read) {
-        if (read.waits() && state_ == NodeState::running) {
-            return false;
-        }
-        if (read.api == protocol::ApiKey::offset_fetch) {
-            return serve_offset_fetch(read);
-        }
-        Result<protocol::ListOffsetsRequest> const list =
-            protocol::decode_list_offsets_request(read.request, read.version);
-        return serve_list_offsets(read, *list);
-    });
+void OffsetLookups::on_stepped_down(PartitionId partition) {
+    // The reads may take long: a stalled disk is one reason for a leader to step down.
+    for (Lookup& lookup : parked_) {
+        lookup.reads.forget(partition);
+    }
+    serve_parked();
+}
+
+void OffsetLookups::on_replica_removed(PartitionId partition) {
+    // Its disk reads and leadership proofs will never complete.
+    for (Lookup& lookup : parked_) {
+        lookup.lost = true;
+        lookup.proofs.clear();
+        lookup.reads.forget(partition);
+    }
+    serve_parked();
+}
+
+void OffsetLookups::forget(ConnectionId connection) {
+    std::erase_if(parked_, [=](const Lookup& each) { return each.connection == connection; });
 }
 
 }  // namespace broker

@@ -1,0 +1,132 @@
+// The log of committed offsets. The broker that leads the partition of `__consumer_offsets` serves
+// every consumer group. The table of offsets is what the committed records of that partition add up
+// to, so a new leader reads the log first, and until then tells clients to wait. From then on it
+// applies each batch in the step that commits it, so every request sees all acknowledged offsets.
+// The same log has the generations of the groups (generation_table.h).
+//
+// The log does not grow without bound: once most of its records are superseded, the leader appends
+// the whole table again (offset_rewrite.h) and then deletes everything before that.
+#pragma once
+
+#include "broker_core/broker/connections.h"
+#include "broker_core/broker/disk_reads.h"
+#include "broker_core/broker/node_env.h"
+#include "broker_core/broker/replica_set.h"
+#include "broker_core/groups/coordinator.h"
+#include "broker_core/groups/offset_rewrite.h"
+
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace broker {
+
+/// The connection that parts of produce requests name if the batch holds committed offsets: their
+/// slot is then the number of the commit.
+inline constexpr ConnectionId offset_commits{UINT64_MAX};
+
+class GroupLog {
+public:
+    GroupLog(const NodeEnv& env, ReplicaSet& replicas, Connections& connections)
+        : env_{env}, replicas_{replicas}, connections_{connections} {}
+
+    /// Why this broker serves no group now; none: it does.
+    [[nodiscard]] protocol::KafkaError error() const;
+    // These require error() == none.
+    [[nodiscard]] groups::Coordinator& coordinator();
+    /// Of those of these groups that have offsets, in the table or in the log behind it.
+    [[nodiscard]] std::map<std::string_view, std::set<groups::TopicPartition>> partitions_of(
+        const std::set<std::string_view>& names) const;
+    /// Sends the coordinator's answers to requests that waited.
+    void send_answers(Time now);
+    [[nodiscard]] bool takes_offsets() const;
+    /// Appends batches of offsets, at least one. Of the two response frames the caller gets
+    /// `stored` once all are committed, or `unknown` if this broker cannot tell.
+    void store_offsets(Instant now, const groups::Caller& caller, const std::vector<Bytes>& batches,
+                       Bytes stored, Bytes unknown);
+
+    /// Whether this broker leads, and its table of offsets may still lack what an earlier request
+    /// of this caller's connection commits.
+    [[nodiscard]] bool is_behind(const groups::Caller& caller) const;
+    /// Follows the leadership, loads and rewrites the log, and expires members. Call in each step
+    /// if there is an offsets partition.
+    void tend(Instant now);
+    enum class Stored : std::uint8_t { yes, unknown };
+    /// number: the slot of a part whose connection is offset_commits.
+    void on_offsets_stored(std::uint64_t number, Stored stored);
+    void on_entries_read(PartitionId partition, std::vector<wal::EntriesRead>& finished);
+    void forget(ConnectionId connection);
+    [[nodiscard]] Time next_deadline() const {
+        return leadership_ ? leadership_->coordinator.next_deadline() : Time::never();
+    }
+
+private:
+    /// Serves the groups during one term of this broker's leadership.
+    struct Coordination {
+        Coordination(groups::Coordinator of_groups, Term of, LogIndex first)
+            : coordinator{std::move(of_groups)}, term{of}, next{first} {}
+
+        /// Whether the first of `assignments` may leave.
+        [[nodiscard]] bool is_assignment_due(const Replica& replica) const {
+            // Consumers go on reading while the disk is full, although the next coordinator may not
+            // know their generation.
+            return !assignments.empty() &&
+                   (replica.wal().short_of_space() ||
+                    (assignments.front().stored_at &&
+                     *assignments.front().stored_at <= replica.raft().commit()));
+        }
+
+        groups::Coordinator coordinator;
+        Term term;
+        LogIndex next;        // the first entry that is not loaded yet
+        DiskReads reads;      // of entries that memory no longer holds
+        bool loaded = false;  // whether every entry before this term is applied
+        /// The batches that this leader has appended. Its log may drop a payload in the step that
+        /// commits it.
+        std::deque<groups::PendingBatch> pending;
+        std::uint64_t log_bytes = 0;  // of the batches applied since the last rewrite began
+        struct Rewrite {
+            groups::OffsetRewrite copy;
+            Offset begin;   // the records from here on stay
+            LogIndex last;  // the next portion, or the deletion, waits for its commit
+            bool has_generations = false;  // they are appended again, too
+        };
+        std::optional<Rewrite> rewrite;
+        /// A member learns its partitions only once every later coordinator knows its generation.
+        struct HeldAssignment {
+            groups::SyncAnswer answer;
+            std::optional<LogIndex> stored_at;  // none: the generation may not be appended yet
+        };
+        std::deque<HeldAssignment> assignments;
+        LogIndex last_generation;  // the last entry with generations that this leader appended
+    };
+    /// A commit of offsets that waits for the log, with both responses that it can get.
+    struct Commit {
+        groups::Caller caller;
+        Bytes stored;
+        Bytes unknown;  // whether it is stored
+    };
+
+    /// nullptr unless this broker leads the offsets partition.
+    [[nodiscard]] Replica* leader() const;
+    bool load_offsets(Replica& replica);  // returns whether it has reached the commit index
+    void apply_offsets(ByteSpan batch);
+    void maybe_rewrite_offsets(Instant now, Replica& replica);
+    void store_generations(Instant now, Replica& replica);
+    void append_offsets(Instant now, Replica& replica, ByteSpan batch, Replica::Acks acks,
+                        const wal::ProducePart& part);
+
+    NodeEnv env_;
+    ReplicaSet& replicas_;
+    Connections& connections_;
+    std::optional<Coordination> leadership_;  // nullopt: another broker serves the groups
+    std::map<std::uint64_t, Commit> commits_;
+    std::uint64_t last_commit_ = 0;     // its number
+    std::vector<ConnectionId> closed_;  // in this step
+};
+
+}  // namespace broker

@@ -1,0 +1,132 @@
+// Connects the parts of a node, and hands each client request to the part that serves it.
+#include "broker_core/broker/node_parts.h"
+
+#include "broker_core/protocol/api_table.h"
+#include "broker_core/protocol/api_versions.h"
+
+namespace broker {
+
+NodeParts::NodeParts(const NodeEnv& of_node, NodeState& state, Disk& disk, ReplicaSet& replicas)
+    : env{of_node},
+      connections{env.topics, env.network, env.tuning.broker.pipelined_max, env.probes},
+      lifecycle{env, disk, replicas},
+      peers{env, replicas},
+      admission{env, replicas},
+      produce{env, replicas, connections, admission},
+      fetches{env, replicas, connections},
+      lookups{env, replicas, connections},
+      metadata{env, peers, connections},
+      group_log{env, replicas, connections},
+      groups{env, replicas, connections, peers.leaders, group_log},
+      admin{env, replicas, connections, lifecycle, peers},
+      shutdown{env, state, replicas, connections, lifecycle} {}
+
+bool NodeParts::route(Instant now, const ClientRequest& request) {
+    using protocol::ApiKey;
+    const protocol::OfferedApi* const api = protocol::find_api(request.header.api_key);
+    if (api == nullptr || (api->key != ApiKey::api_versions &&
+                           !protocol::offers(api->key, request.header.api_version))) {
+        return false;
+    }
+    auto const call = [&](auto decode, auto& part, auto handler) {
+        auto const message = decode(request.body, request.header.api_version);
+        if (message) {
+            (part.*handler)(now, request, *message);
+        }
+        return message.has_value();
+    };
+    switch (api->key) {
+        case ApiKey::api_versions:
+            return answer_api_versions(request);
+        case ApiKey::produce:
+            env.probes.reached(Probe::produce_entry);
+            return call(protocol::decode_produce_request, produce, &Produce::on_produce);
+        case ApiKey::init_producer_id:
+            return call(protocol::decode_init_producer_id_request, produce,
+                        &Produce::on_init_producer_id);
+        case ApiKey::fetch:
+            return call(protocol::decode_fetch_request, fetches, &Fetches::on_fetch);
+        case ApiKey::list_offsets:
+            return call(protocol::decode_list_offsets_request, lookups,
+                        &OffsetLookups::on_list_offsets);
+        case ApiKey::metadata:
+            return call(protocol::decode_metadata_request, metadata, &Metadata::on_metadata);
+        case ApiKey::create_topics:
+            return call(protocol::decode_create_topics_request, admin, &Admin::on_create_topics);
+        case ApiKey::delete_topics:
+            return call(protocol::decode_delete_topics_request, admin, &Admin::on_delete_topics);
+        case ApiKey::create_partitions:
+            return call(protocol::decode_create_partitions_request, admin,
+                        &Admin::on_create_partitions);
+        case ApiKey::describe_configs:
+            return call(protocol::decode_describe_configs_request, admin,
+                        &Admin::on_describe_configs);
+        case ApiKey::alter_partition_reassignments:
+            return call(protocol::decode_alter_reassignments_request, admin,
+                        &Admin::on_alter_reassignments);
+        case ApiKey::list_partition_reassignments:
+            return call(protocol::decode_list_reassignments_request, admin,
+                        &Admin::on_list_reassignments);
+        case ApiKey::find_coordinator:
+            return call(protocol::decode_find_coordinator_request, groups,
+                        &GroupRequests::on_find_coordinator);
+        case ApiKey::join_group:
+            return call(protocol::decode_join_group_request, groups, &GroupRequests::on_join_group);
+        case ApiKey::sync_group:
+            return call(protocol::decode_sync_group_request, groups, &GroupRequests::on_sync_group);
+        case ApiKey::heartbeat:
+            return call(protocol::decode_heartbeat_request, groups, &GroupRequests::on_heartbeat);
+        case ApiKey::leave_group:
+            return call(protocol::decode_leave_group_request, groups,
+                        &GroupRequests::on_leave_group);
+        case ApiKey::offset_commit:
+            return call(protocol::decode_offset_commit_request, groups,
+                        &GroupRequests::on_offset_commit);
+        case ApiKey::offset_fetch:
+            return call(protocol::decode_offset_fetch_request, groups,
+                        &GroupRequests::on_offset_fetch);
+        case ApiKey::list_groups:
+            return call(protocol::decode_list_groups_request, groups,
+                        &GroupRequests::on_list_groups);
+        case ApiKey::describe_groups:
+            return call(protocol::decode_describe_groups_request, groups,
+                        &GroupRequests::on_describe_groups);
+        case ApiKey::delete_groups:
+            return call(protocol::decode_delete_groups_request, groups,
+                        &GroupRequests::on_delete_groups);
+    }
+    return false;  // no enumerator
+}
+
+bool NodeParts::answer_api_versions(ClientRequest request) {
+    std::int16_t const version = request.header.api_version;
+    produce.on_api_versions(request.connection, version);
+    if (!protocol::offers(protocol::ApiKey::api_versions, version)) {
+        request.header.api_version = 0;  // the one that every client reads (KIP-511)
+        connections.respond(request, protocol::unsupported_api_versions());
+        return true;
+    }
+    if (!protocol::decode_api_versions_request(request.body, version)) {
+        return false;
+    }
+    connections.respond(request, protocol::offered_api_versions());
+    return true;
+}
+
+void NodeParts::forget_requests(ConnectionId connection) {
+    produce.forget(connection);
+    fetches.forget(connection);
+    lookups.forget(connection);
+    group_log.forget(connection);
+    groups.forget(connection);
+}
+
+void NodeParts::close_connections() {
+    admission.release(connections.close_all());
+    admission.forget_all();
+    fetches.forget_all();
+    lookups.forget_all();
+    groups.forget_all();
+}
+
+}  // namespace broker
