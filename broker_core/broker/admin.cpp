@@ -308,7 +308,7 @@ void Admin::on_list_reassignments(Instant now, const ClientRequest& request,
         });
     };
     protocol::OngoingReassignmentsOfTopic* of_topic = nullptr;
-    for (const auto& [partition, known] : members_.reassignments().all()) {
+    for (PartitionId const partition : members_.reassignments().known().keys()) {
         const PartitionInfo& info = env_.topics.partition(partition);
         Reassigning const state = members_.reassigning(partition, now.monotonic);
         if (!state.is_under_way() || !is_wanted(info)) {

@@ -18,16 +18,28 @@ bool has_checked_quorum(const Replica& led, Time now, const RaftTuning& tuning) 
 
 }  // namespace
 
-std::vector<SyncNotices::Told> InSync::out_of_sync(const Replica& led, Time now) const {
+void hear(HeardOutOfSync& heard, Time now, const OutOfSync& notice) {
+    auto const replaces = [&](const OutOfSync& old) {
+        return notice.term == old.term
+                   ? notice.number >= old.number
+                   : notice.term > old.term || heard.find(old.partition, now) == nullptr;
+    };
+    if (const OutOfSync* const old = heard.last(notice.partition);
+        old == nullptr || replaces(*old)) {
+        heard.store(now, notice.partition, notice);
+    }
+}
+
+std::vector<InSync::Told> InSync::out_of_sync(const Replica& led, Time now) const {
     using Standing = raft::Raft::Standing;
     const raft::Raft& raft = led.raft();
-    std::vector<SyncNotices::Told> out;
+    std::vector<Told> out;
     for (const Member& voter : raft.configuration().voters) {
         Standing const standing = raft.standing_of(voter);
         // Of a voter that a new leader has not heard yet, the former one has said the last word.
         if (standing == Standing::out_of_sync ||
             (standing == Standing::presumed &&
-             names(notices_.find(led.partition(), now), voter.id))) {
+             names(heard_.find(led.partition(), now), voter.id))) {
             out.push_back({voter.id, raft.hears(voter)});
         }
     }
@@ -47,15 +59,15 @@ std::vector<BrokerId> InSync::replicas_of(PartitionId partition, const Leadershi
         return voters;
     }
     if (leadership.leader == self) {
-        for (const SyncNotices::Told& out : out_of_sync(*replica, now)) {
+        for (const Told& out : out_of_sync(*replica, now)) {
             std::erase(voters, out.voter);
         }
         return voters;
     }
-    const OutOfSync* const notice = notices_.find(partition, now);
+    const OutOfSync* const notice = heard_.find(partition, now);
     bool const is_of_leader = notice != nullptr && notice->term == leadership.term;
     // A broker that has just started may have missed a notice, and the next one is still to come.
-    Duration const listening = now - notices_.since.value_or(now);
+    Duration const listening = now - listening_since_.value_or(now);
     bool const may_lack_one =
         !is_of_leader && listening < env_.tuning.raft.election_timeout * (notice_every + 1);
     std::erase_if(voters, [&](BrokerId voter) {
@@ -66,27 +78,27 @@ std::vector<BrokerId> InSync::replicas_of(PartitionId partition, const Leadershi
 }
 
 void InSync::maybe_send_notices(Time now) {
-    if (!notices_.since) {
-        notices_.since = now;
+    if (!listening_since_) {
+        listening_since_ = now;
     }
     bool const may_have_news = std::ranges::any_of(replicas_.stepped(), [&](PartitionId partition) {
         const Replica* const own = replicas_.get(partition);
-        return notices_.told.contains(partition) ||
+        return told_.contains(partition) ||
                (own != nullptr && own->leads() && has_checked_quorum(*own, now, env_.tuning.raft));
     });
-    if ((may_have_news || now >= notices_.next) && env_.talks_to_peers()) {
+    if ((may_have_news || timer_.is_due(now)) && env_.talks_to_peers()) {
         send_notices(now);
     }
 }
 
 void InSync::send_notices(Time now) {
     std::vector<OutOfSync> notices;
-    auto const add = [&](const Replica& led, const std::vector<SyncNotices::Told>& out) {
+    auto const add = [&](const Replica& led, const std::vector<Told>& out) {
         OutOfSync& notice = notices.emplace_back();
         notice.partition = led.partition();
         notice.term = led.raft().term();
         notice.number = static_cast<std::uint64_t>(now.nanoseconds());
-        for (const SyncNotices::Told& each : out) {
+        for (const Told& each : out) {
             notice.voters.push_back(each.voter);
         }
     };
@@ -94,29 +106,29 @@ void InSync::send_notices(Time now) {
     for (PartitionId const partition : replicas_.stepped()) {
         const Replica* const led = replicas_.leading(partition);
         if (led == nullptr) {
-            notices_.told.erase(partition);
+            told_.erase(partition);
             continue;
         }
-        auto const told = notices_.told.find(partition);
-        if (told == notices_.told.end() && !has_checked_quorum(*led, now, env_.tuning.raft)) {
+        auto const told = told_.find(partition);
+        if (told == told_.end() && !has_checked_quorum(*led, now, env_.tuning.raft)) {
             continue;
         }
-        std::vector<SyncNotices::Told> out = out_of_sync(*led, now);
-        bool const is_news = told == notices_.told.end() ? !out.empty() : told->second != out;
+        std::vector<Told> out = out_of_sync(*led, now);
+        bool const is_news = told == told_.end() ? !out.empty() : told->second != out;
         if (!is_news) {
             continue;
         }
         add(*led, out);
         if (out.empty()) {
-            notices_.told.erase(told);
+            told_.erase(told);
         } else {
-            notices_.told.insert_or_assign(partition, std::move(out));
+            told_.insert_or_assign(partition, std::move(out));
         }
     }
-    if (now >= notices_.next) {
-        notices_.next = now + env_.tuning.raft.election_timeout * notice_every;
+    if (timer_.is_due(now)) {
+        timer_.restart(now);
         auto const news = static_cast<std::ptrdiff_t>(notices.size());
-        for (const auto& [partition, out] : notices_.told) {
+        for (const auto& [partition, out] : told_) {
             bool const is_there =
                 std::any_of(notices.begin(), notices.begin() + news,
                             [&](const OutOfSync& each) { return each.partition == partition; });
@@ -136,10 +148,9 @@ void InSync::on_notice(Time now, const DatagramReceived& event) {
     if (!notices) {
         return;
     }
-    Time const until = now + env_.tuning.raft.election_timeout * notice_counts_for;
     for (const OutOfSync& notice : *notices) {
         if (notice.partition.value() < replicas_.size()) {
-            notices_.hear(now, until, notice);
+            hear(heard_, now, notice);
         }
     }
 }

@@ -17,6 +17,13 @@ bool is_member(const raft::Configuration& members, BrokerId broker) {
 
 }  // namespace
 
+void hear(HeardLeaders& heard, Time now, PartitionId partition, HeardLeader notice) {
+    const HeardLeader* const before = heard.find(partition, now);
+    if (before == nullptr || notice.term >= before->term) {
+        heard.store(now, partition, std::move(notice));
+    }
+}
+
 void Leaders::send_notices(std::span<const PartitionId> partitions) {
     for (std::uint32_t number = 1; number <= env_.topics.brokers(); ++number) {
         BrokerId const broker{number};
@@ -40,11 +47,11 @@ void Leaders::announce(Time now) {
     // A few leaderships fit into one packet, which also makes up for lost notices. To repeat
     // thousands after each election would make a failover quadratic in the partitions.
     constexpr std::size_t repeated_max = 32;
-    if (now < next_notice_ && replicas_.size() > repeated_max) {
+    if (!timer_.is_due(now) && replicas_.size() > repeated_max) {
         send_notices(replicas_.stepped().list());
         return;
     }
-    next_notice_ = now + env_.tuning.raft.election_timeout * notice_every;
+    timer_.restart(now);
     std::vector<PartitionId> all(replicas_.size());
     std::iota(all.begin(), all.end(), PartitionId{});
     send_notices(all);
@@ -55,14 +62,13 @@ void Leaders::on_notice(Time now, const DatagramReceived& event) {
     if (!notice) {
         return;
     }
-    Time const until = now + env_.tuning.raft.election_timeout * notice_counts_for;
     for (const LedPartition& led : *notice) {
         // A broker that was started with more topics may name partitions that are unknown here.
         if (led.partition.value() < replicas_.size() && !replicas_.is_deleted(led.partition)) {
             const Replica* const replica = replicas_.get(led.partition);
             bool const serves = replica != nullptr && replica->serving();
-            heard_.hear(now, until, event.from, led,
-                        serves ? replica->raft().log().last_index() : LogIndex{});
+            LogIndex const log_end = serves ? replica->raft().log().last_index() : LogIndex{};
+            hear(heard_, now, led.partition, {event.from, led.term, led.voters, log_end});
         }
     }
 }
@@ -70,7 +76,7 @@ void Leaders::on_notice(Time now, const DatagramReceived& event) {
 Leadership Leaders::leadership_of(PartitionId partition, Time now) const {
     const Replica* const replica = replicas_.get(partition);
     bool const serves = replica != nullptr && replica->serving();
-    const HeardLeaders::Heard* const heard =
+    const HeardLeader* const heard =
         replicas_.is_deleted(partition) ? nullptr : heard_.find(partition, now);
     // A broker that is no longer a member has a replica that learns nothing more. A lost election
     // or damage may even have left it with a later term than the leader's.
@@ -80,7 +86,7 @@ Leadership Leaders::leadership_of(PartitionId partition, Time now) const {
                                heard->log_end == replica->raft().log().last_index())))) {
         return Leadership{heard->leader, heard->voters, heard->term};
     }
-    const HeardLeaders::Heard* const last = heard_.last(partition);
+    const HeardLeader* const last = heard_.last(partition);
     if (!serves) {
         return Leadership{
             BrokerId{}, last != nullptr ? last->voters : env_.topics.partition(partition).replicas,

@@ -1,8 +1,6 @@
 // Hears and repeats the notices about disks and reassignments, and changes members accordingly.
 #include "broker_core/broker/members.h"
 
-#include "broker_core/broker/disk_notice.h"
-
 #include <algorithm>
 
 namespace broker {
@@ -41,9 +39,15 @@ bool names_former_disk(const std::vector<Member>& members, const Member& present
 }  // namespace
 
 Members::Members(const NodeEnv& env, ReplicaSet& replicas, const Leaders& leaders)
-    : env_{env}, replicas_{replicas}, leaders_{leaders} {
-    if (env.config.identity.disk != env.topics.formed_with(env.self).disk) {
-        next_disk_notice_ = Time{};
+    : env_{env},
+      replicas_{replicas},
+      leaders_{leaders},
+      disk_timer_{env.tuning.raft},
+      heard_disks_{env.tuning.raft.election_timeout * notice_counts_for},
+      reassignment_timer_{env.tuning.raft},
+      reassignments_{env.tuning.raft.election_timeout * wish_counts_for} {
+    if (env.config.identity.disk == env.topics.formed_with(env.self).disk) {
+        disk_timer_.stop();
     }
 }
 
@@ -54,17 +58,14 @@ std::optional<ChangeMembers> Members::wanted_members(Time now, const Replica& re
         return std::nullopt;
     }
     auto const on_present_disk = [&](const Member& member) {
-        auto const heard = heard_disks_.find(member.id);
+        const PresentDisk* const heard = heard_disks_.find(member.id, now);
         // If the member still answers, two processes claim to be this broker, or the notice is old.
-        bool const is_lost =
-            heard != heard_disks_.end() && now < heard->second.until && !raft.hears(member);
-        if (!is_lost) {
+        if (heard == nullptr || raft.hears(member)) {
             return member;
         }
         // A learner that does not answer cannot catch up. The change would wait for it, and keep
         // out the other members that it adds.
-        Member const present_one =
-            heard->second.disk.member(member.id, replica.partition(), env_.topics);
+        Member const present_one = heard->member(member.id, replica.partition(), env_.topics);
         bool const is_cut_off =
             raft::is_among(present.learners, present_one) && !raft.hears(present_one);
         return is_cut_off ? member : present_one;
@@ -117,29 +118,30 @@ bool Members::pursue_members(Time now, const Replica& replica) {
 // New disks
 
 void Members::maybe_send_disk_notice(Time now) {
-    if (now < next_disk_notice_ || !env_.running()) {
+    if (!disk_timer_.is_due(now) || !env_.running()) {
         return;
     }
-    next_disk_notice_ = now + env_.tuning.raft.election_timeout * notice_every;
-    Bytes const notice =
-        encode_disk_notice(env_.cluster, {env_.config.identity.disk, env_.config.first_fresh});
-    env_.send_to_others(notice);
+    disk_timer_.restart(now);
+    PresentDisk const disk{env_.config.identity.disk, env_.config.first_fresh};
+    env_.send_to_others(encode_disk_notice(env_.cluster, disk));
     // As a leader, it may itself find a disk among the members that it lost even earlier.
-    on_disk_notice(now, DatagramReceived{env_.self, notice});
+    hear_disk(now, env_.self, disk);
 }
 
 void Members::on_disk_notice(Time now, const DatagramReceived& event) {
-    if (!env_.running() || event.from.value() > env_.topics.brokers()) {
-        return;
+    Result<PresentDisk> const disk = decode_disk_notice(event.bytes);
+    if (disk && env_.running() && event.from.value() <= env_.topics.brokers()) {
+        hear_disk(now, event.from, *disk);
     }
-    PresentDisk const disk = decode_disk_notice(event.bytes);
-    Time const until = now + env_.tuning.raft.election_timeout * notice_counts_for;
-    heard_disks_.insert_or_assign(event.from, HeardDisk{disk, until});
+}
+
+void Members::hear_disk(Time now, BrokerId broker, PresentDisk disk) {
+    heard_disks_.store(now, broker, disk);
     for (const std::unique_ptr<Replica>& replica : replicas_.all()) {
         if (!replica || !replica->leads()) {
             continue;
         }
-        Member const present = disk.member(event.from, replica->partition(), env_.topics);
+        Member const present = disk.member(broker, replica->partition(), env_.topics);
         bool const replaces = names_former_disk(replica->raft().configuration().voters, present);
         if (pursue_members(now, *replica) && replaces) {
             env_.probes.reached(Probe::disk_replaced);
@@ -192,15 +194,11 @@ Result<void> Members::reassign(Instant now, PartitionId partition,
     }
     // Also for the present voters: this broker's view may be old, or a learner may be left over.
     env_.probes.reached(Probe::reassignment_asked);
-    reassignments_.ask(Reassignment{partition, static_cast<std::uint64_t>(now.wall.nanoseconds()),
-                                    leadership.voters, to},
-                       now.monotonic + wish_lasts());
-    next_reassignment_notice_ = now.monotonic;
+    reassignments_.ask(now.monotonic,
+                       Reassignment{partition, static_cast<std::uint64_t>(now.wall.nanoseconds()),
+                                    leadership.voters, to});
+    reassignment_timer_.make_due(now.monotonic);
     return {};
-}
-
-Duration Members::wish_lasts() const {
-    return env_.tuning.raft.election_timeout * wish_counts_for;
 }
 
 void Members::on_reassignment_notice(Time now, const DatagramReceived& event) {
@@ -216,9 +214,9 @@ void Members::on_reassignment_notice(Time now, const DatagramReceived& event) {
         if (!std::includes(hosts.begin(), hosts.end(), wish.to.begin(), wish.to.end())) {
             continue;  // its sender was started with more brokers
         }
-        switch (reassignments_.hear(wish, now + wish_lasts())) {
+        switch (reassignments_.hear(now, wish)) {
             case Reassignments::Heard::news:
-                next_reassignment_notice_ = now;
+                reassignment_timer_.make_due(now);
                 break;
             case Reassignments::Heard::known:
                 break;
@@ -233,17 +231,17 @@ void Members::on_reassignment_notice(Time now, const DatagramReceived& event) {
 }
 
 void Members::tend_reassignments(Time now) {
-    if (reassignments_.empty() || now < next_reassignment_notice_ || !env_.running()) {
+    auto& wishes = reassignments_.known();
+    if (wishes.empty() || !reassignment_timer_.is_due(now) || !env_.running()) {
         return;
     }
-    next_reassignment_notice_ = now + env_.tuning.raft.election_timeout * notice_every;
+    reassignment_timer_.restart(now);
     std::vector<Reassignment> repeated;
-    auto& wishes = reassignments_.all();
-    for (auto at = wishes.begin(); at != wishes.end();) {
-        auto& [partition, known] = *at;
-        Replica* const led = replicas_.leading(partition);
-        if (now >= known.until) {  // first: after a pause, this broker's view is old
-            at = wishes.erase(at);
+    for (PartitionId const partition : wishes.keys()) {
+        const Replica* const led = replicas_.leading(partition);
+        Reassignments::Known* const known = wishes.find(partition, now);
+        if (known == nullptr) {  // first: after a pause, this broker's view is old
+            wishes.erase(partition);
             if (led != nullptr) {
                 (void)pursue_members(now, *led);  // cancels a change that still waits
             }
@@ -251,22 +249,22 @@ void Members::tend_reassignments(Time now) {
         }
         Leadership const leadership = leaders_.leadership_of(partition, now);
         if (led != nullptr) {
-            known.own = true;  // in case the broker that was asked stops
-            known.rebase(leadership.voters);
+            known->own = true;  // in case the broker that was asked stops
+            known->rebase(leadership.voters);
         }
-        bool const is_open = known.wish.to != known.wish.from && leadership.leader != BrokerId{} &&
-                             leadership.voters == known.wish.from;
-        if (known.own && is_open) {
-            known.repeats_until = now + wish_lasts();
+        bool const is_open = known->wish.to != known->wish.from &&
+                             leadership.leader != BrokerId{} &&
+                             leadership.voters == known->wish.from;
+        if (known->own && is_open) {
+            known->repeats_until = now + wishes.lifetime();
         }
-        if (known.own && now < known.repeats_until) {
-            known.until = now + wish_lasts();
-            repeated.push_back(known.wish);
+        if (known->own && now < known->repeats_until) {
+            wishes.renew(now, partition);
+            repeated.push_back(known->wish);
         }
         if (led != nullptr) {
             (void)pursue_members(now, *led);
         }
-        ++at;
     }
     if (!repeated.empty()) {
         env_.send_to_others(encode_reassignments(env_.cluster, repeated));

@@ -16,11 +16,11 @@
 
 #include "broker_core/broker/leaders.h"
 #include "broker_core/broker/node_env.h"
-#include "broker_core/broker/present_disk.h"
+#include "broker_core/broker/notice.h"
+#include "broker_core/broker/notice_timing.h"
 #include "broker_core/broker/reassignment.h"
 #include "broker_core/broker/replica_set.h"
 
-#include <map>
 #include <optional>
 #include <vector>
 
@@ -58,8 +58,9 @@ public:
         tend_reassignments(now);
     }
     [[nodiscard]] Time next_deadline() const {
-        return reassignments_.empty() ? next_disk_notice_
-                                      : earlier(next_disk_notice_, next_reassignment_notice_);
+        return reassignments_.known().empty()
+                   ? disk_timer_.deadline()
+                   : earlier(disk_timer_.deadline(), reassignment_timer_.deadline());
     }
 
 private:
@@ -70,17 +71,17 @@ private:
     /// node leads the partition.
     bool pursue_members(Time now, const Replica& replica);
     void maybe_send_disk_notice(Time now);
-    [[nodiscard]] Duration wish_lasts() const;
+    void hear_disk(Time now, BrokerId broker, PresentDisk disk);
     /// Repeats the wishes that this broker has to, and pursues those for partitions that it leads.
     void tend_reassignments(Time now);
 
     NodeEnv env_;
     ReplicaSet& replicas_;
     const Leaders& leaders_;
-    Time next_disk_notice_ = Time::never();      // never: the cluster was formed with this disk
-    std::map<BrokerId, HeardDisk> heard_disks_;  // of brokers that are not on their first one
+    NoticeTimer disk_timer_;  // stopped if the cluster was formed with this disk
+    Expiring<BrokerId, PresentDisk> heard_disks_;  // of brokers that are not on their first one
+    NoticeTimer reassignment_timer_;
     Reassignments reassignments_;
-    Time next_reassignment_notice_;  // not before
 };
 
 }  // namespace broker

@@ -2,7 +2,6 @@
 // which members a partition should have.
 #pragma once
 
-#include "broker_core/broker/disk_notice.h"
 #include "broker_core/broker/in_sync.h"
 #include "broker_core/broker/leaders.h"
 #include "broker_core/broker/members.h"
@@ -13,16 +12,24 @@ struct Peers {
     Peers(const NodeEnv& env, ReplicaSet& replicas)
         : leaders{env, replicas}, in_sync{env, replicas}, members{env, replicas, leaders} {}
 
-    /// Ignores the kinds of notice that later versions may add.
+    /// Requires is_notice(). Ignores the kinds of notice that later versions may add.
     void on_notice(Time now, const DatagramReceived& event) {
-        if (is_leader_notice(event.bytes)) {
-            leaders.on_notice(now, event);
-        } else if (is_sync_notice(event.bytes)) {
-            in_sync.on_notice(now, event);
-        } else if (is_disk_notice(event.bytes)) {
-            members.on_disk_notice(now, event);
-        } else if (is_reassignment_notice(event.bytes)) {
-            members.on_reassignment_notice(now, event);
+        switch (kind_of_notice(event.bytes)) {
+            case NoticeKind::leader:
+                leaders.on_notice(now, event);
+                break;
+            case NoticeKind::sync:
+                in_sync.on_notice(now, event);
+                break;
+            case NoticeKind::disk:
+                members.on_disk_notice(now, event);
+                break;
+            case NoticeKind::reassignment:
+                members.on_reassignment_notice(now, event);
+                break;
+            case NoticeKind::peer:
+            case NoticeKind::layout:
+                break;  // the server's
         }
     }
 

@@ -2,7 +2,6 @@
 #pragma once
 
 #include "broker_core/base/ids.h"
-#include "broker_core/base/time.h"
 #include "broker_core/broker/topics.h"
 
 namespace broker {
@@ -20,12 +19,6 @@ struct PresentDisk {
                                 const Topics& topics) const {
         return partition < first_fresh ? Member{broker, uuid} : topics.formed_with(broker);
     }
-};
-
-/// What a disk notice said.
-struct HeardDisk {
-    PresentDisk disk;
-    Time until;  // counts before this time
 };
 
 }  // namespace broker

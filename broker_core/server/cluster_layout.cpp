@@ -1,26 +1,17 @@
 // Encodes, decodes and compares layouts.
 #include "broker_core/server/cluster_layout.h"
 
-#include "broker_core/broker/disk_notice.h"
-#include "broker_core/broker/leader_notice.h"
-#include "broker_core/broker/reassignment.h"
-#include "broker_core/broker/sync_notice.h"
+#include "broker_core/broker/notice.h"
 
 #include <fmt/core.h>
 
 #include <algorithm>
 
 namespace broker::server {
-namespace {
-
-constexpr std::byte layout_notice{0xfa};
-
-}  // namespace
 
 Bytes encode_layout_notice(const ClusterLayout& layout) {
-    Bytes datagram;
-    append_le(datagram, layout.cluster.value(), no_partition.value(),
-              std::to_integer<std::uint8_t>(layout_notice), layout.brokers);
+    Bytes datagram = begin_notice(layout.cluster, NoticeKind::layout);
+    append_le(datagram, layout.brokers);
     for (const std::string& topic : layout.topics) {
         append_le(datagram, static_cast<std::uint32_t>(topic.size()));
         append(datagram, as_bytes(topic));
@@ -29,10 +20,10 @@ Bytes encode_layout_notice(const ClusterLayout& layout) {
 }
 
 std::optional<ClusterLayout> decode_layout_notice(ByteSpan datagram) {
-    if (!is_notice(datagram) || datagram[datagram_header_bytes] != layout_notice) {
+    if (!is_notice(datagram, NoticeKind::layout)) {
         return std::nullopt;
     }
-    ByteReader reader{datagram.subspan(datagram_header_bytes + 1)};
+    ByteReader reader{body_of_notice(datagram)};
     ClusterLayout layout;
     layout.cluster = ClusterId{load_le<std::uint64_t>(datagram.data())};
     layout.brokers = reader.le<std::uint32_t>();
@@ -59,17 +50,17 @@ Bytes Contradiction::agreed_part(ByteSpan datagram, const Topics& topics) const 
         ClusterId const cluster{load_le<std::uint64_t>(datagram.data())};
         return entries->empty() ? Bytes{} : encode(cluster, *entries);
     };
-    if (is_leader_notice(datagram)) {
+    if (is_notice(datagram, NoticeKind::leader)) {
         return filter(decode_leader_notice(datagram), encode_leader_notice);
     }
-    if (is_sync_notice(datagram)) {
+    if (is_notice(datagram, NoticeKind::sync)) {
         return filter(decode_sync_notice(datagram), encode_sync_notice);
     }
-    if (is_reassignment_notice(datagram)) {
+    if (is_notice(datagram, NoticeKind::reassignment)) {
         return filter(decode_reassignments(datagram), encode_reassignments);
     }
     PartitionId const partition{load_le<std::uint32_t>(datagram.data() + sizeof(std::uint64_t))};
-    return is_disk_notice(datagram) || is_agreed(partition)
+    return is_notice(datagram, NoticeKind::disk) || is_agreed(partition)
                ? Bytes{datagram.begin(), datagram.end()}
                : Bytes{};
 }

@@ -1,20 +1,14 @@
 // Encodes and decodes peer notices.
 #include "broker_core/server/peer_notice.h"
 
-#include "broker_core/broker/leader_notice.h"
+#include "broker_core/broker/notice.h"
 
 namespace broker::server {
-namespace {
-
-constexpr std::byte peer_notice{0xf9};
-
-}  // namespace
 
 Bytes encode_peer_notice(ClusterId cluster, const PeerNotice& notice) {
-    Bytes datagram;
-    append_le(datagram, cluster.value(), no_partition.value(),
-              std::to_integer<std::uint8_t>(peer_notice), notice.receiver.value(),
-              notice.disk.value(), static_cast<std::uint32_t>(notice.tokens.size()));
+    Bytes datagram = begin_notice(cluster, NoticeKind::peer);
+    append_le(datagram, notice.receiver.value(), notice.disk.value(),
+              static_cast<std::uint32_t>(notice.tokens.size()));
     for (const DirectoryToken& token : notice.tokens) {
         append_le(datagram, token.broker.value(), token.number);
     }
@@ -25,10 +19,10 @@ Bytes encode_peer_notice(ClusterId cluster, const PeerNotice& notice) {
 }
 
 std::optional<PeerNotice> decode_peer_notice(ByteSpan datagram) {
-    if (!is_notice(datagram) || datagram[datagram_header_bytes] != peer_notice) {
+    if (!is_notice(datagram, NoticeKind::peer)) {
         return std::nullopt;
     }
-    ByteReader reader{datagram.subspan(datagram_header_bytes + 1)};
+    ByteReader reader{body_of_notice(datagram)};
     PeerNotice notice;
     notice.receiver = BrokerId{reader.le<std::uint32_t>()};
     notice.disk = DiskUuid{reader.le<std::uint64_t>()};

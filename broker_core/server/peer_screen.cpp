@@ -1,7 +1,7 @@
 // A contradiction holds for one link: the peer may restart with other flags.
 #include "broker_core/server/peer_screen.h"
 
-#include "broker_core/broker/leader_notice.h"
+#include "broker_core/broker/notice.h"
 
 #include <fmt/core.h>
 

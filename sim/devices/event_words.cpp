@@ -1,11 +1,8 @@
 // Decodes frames and operations into readable text.
 #include "sim/devices/event_words.h"
 
-#include "broker_core/broker/disk_notice.h"
-#include "broker_core/broker/leader_notice.h"
-#include "broker_core/broker/reassignment.h"
+#include "broker_core/broker/notice.h"
 #include "broker_core/broker/replica.h"
-#include "broker_core/broker/sync_notice.h"
 #include "broker_core/protocol/frame.h"
 #include "broker_core/raft/message.h"
 #include "sim/devices/virtual_disk.h"
@@ -100,16 +97,16 @@ std::string operation_text(const VirtualDisk& disk, std::uint32_t slot) {
 }
 
 std::string datagram_text(broker::ByteSpan datagram) {
-    if (broker::is_leader_notice(datagram)) {
+    if (broker::is_notice(datagram, broker::NoticeKind::leader)) {
         return "a notice of the partitions that the sender leads";
     }
-    if (broker::is_sync_notice(datagram)) {
+    if (broker::is_notice(datagram, broker::NoticeKind::sync)) {
         return "a notice of the replicas that are out of sync with the sender";
     }
-    if (broker::is_disk_notice(datagram)) {
+    if (broker::is_notice(datagram, broker::NoticeKind::disk)) {
         return "a notice of the disk that the sender runs on now";
     }
-    if (broker::is_reassignment_notice(datagram)) {
+    if (broker::is_notice(datagram, broker::NoticeKind::reassignment)) {
         return "a notice of the brokers that are to hold partitions";
     }
     broker::raft::Received received;

@@ -2,7 +2,7 @@
 #include "sim/run/traffic.h"
 
 #include "broker_core/base/bytes.h"
-#include "broker_core/broker/leader_notice.h"
+#include "broker_core/broker/notice.h"
 #include "broker_core/broker/replica.h"
 #include "broker_core/raft/message.h"
 #include "sim/clients/request_parts.h"

@@ -1,7 +1,7 @@
 // Handles each timer, disk completion, datagram and client request when it reaches its host.
 #include "sim/world/delivery.h"
 
-#include "broker_core/broker/leader_notice.h"
+#include "broker_core/broker/notice.h"
 #include "sim/clients/request_parts.h"
 #include "sim/devices/event_words.h"
 #include "sim/faults/fault_engine.h"

@@ -49,7 +49,7 @@ brokersim_test(test_broker SIM_HEADERS
             broker/outcome_test.cpp broker/produce_test.cpp broker/producer_expiry_test.cpp
             broker/full_disk_test.cpp broker/replica_test.cpp broker/shutdown_test.cpp
             broker/count_records_test.cpp broker/leaders_test.cpp broker/topic_requests_test.cpp
-            broker/topics_test.cpp
+            broker/notice_test.cpp broker/topics_test.cpp
             broker/duplicates_test.cpp broker/hand_back_test.cpp broker/in_sync_test.cpp
             broker/new_disk_test.cpp broker/reassignment_test.cpp broker/deadlines_test.cpp
             broker/partition_set_test.cpp

@@ -15,7 +15,7 @@
 #include "broker_core/base/fifo.h"
 #include "broker_core/broker/fact.h"
 #include "broker_core/broker/node.h"
-#include "broker_core/broker/sync_notice.h"
+#include "broker_core/broker/notice.h"
 #include "broker_core/protocol/metadata.h"
 #include "broker_core/raft/message.h"
 #include "sim/devices/connection.h"

@@ -1,7 +1,7 @@
 // Which rule looks at which message of a leader.
 #include "sim/oracle/invariants/leader_checks.h"
 
-#include "broker_core/broker/sync_notice.h"
+#include "broker_core/broker/notice.h"
 #include "sim/clients/request_parts.h"
 #include "sim/oracle/invariants/metadata_shape.h"
 
@@ -32,7 +32,7 @@ Term followed_term(const DiskTruth& truth, const broker::Replica* replica, std::
     using broker::raft::MessageKind;
     const broker::raft::Message* message = messages_.on_datagram(node, datagram, now);
     std::optional<PartitionId> const partition = datagram_partition(datagram);
-    if (!partition && broker::is_sync_notice(datagram)) {
+    if (!partition && broker::is_notice(datagram, broker::NoticeKind::sync)) {
         on_sync_notice(node, datagram, now);
     }
     if (!partition || datagram.size() == broker::datagram_header_bytes) {

@@ -1,7 +1,7 @@
 // Promises of messages between brokers, and who may send them.
 #include "sim/oracle/invariants/message_rules.h"
 
-#include "broker_core/broker/leader_notice.h"
+#include "broker_core/broker/notice.h"
 
 #include <fmt/core.h>
 

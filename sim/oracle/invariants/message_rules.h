@@ -2,7 +2,7 @@
 // messages between brokers, R18, and R26 of votes and transfers.
 #pragma once
 
-#include "broker_core/broker/leader_notice.h"
+#include "broker_core/broker/notice.h"
 #include "broker_core/broker/replica.h"
 #include "broker_core/raft/message.h"
 #include "sim/oracle/invariants/append_bytes.h"

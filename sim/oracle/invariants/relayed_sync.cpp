@@ -1,6 +1,8 @@
 // Keeps the newest notice that reached each broker, and compares its metadata with that.
 #include "sim/oracle/invariants/relayed_sync.h"
 
+#include "broker_core/broker/notice_timing.h"
+
 #include <fmt/core.h>
 
 #include <algorithm>

@@ -1,13 +1,13 @@
 // RelayedSync: the in-sync replicas in the metadata of a broker that does not lead. Checks
 // B19.relayed.
 //
-// Such a broker knows only the leader's notices (broker_core/broker/sync_notice.h). It omits a
+// Such a broker knows only the leader's notices (broker_core/broker/in_sync.h). It omits a
 // voter only if the newest notice that reached it names that voter and has not expired, or if it
 // has just started and may have missed one. It must omit the voter if that notice is of its leader.
 // Once a notice has expired, the next one of any other term is the newest.
 #pragma once
 
-#include "broker_core/broker/sync_notice.h"
+#include "broker_core/broker/notice.h"
 #include "broker_core/protocol/metadata.h"
 #include "sim/devices/connection.h"
 #include "sim/oracle/invariants/checker.h"
@@ -29,7 +29,7 @@ public:
         if (!listens_since_[node - 1]) {
             listens_since_[node - 1] = now;
         }
-        if (broker::is_sync_notice(datagram)) {
+        if (broker::is_notice(datagram, broker::NoticeKind::sync)) {
             on_notice(node, datagram, now);
         }
     }

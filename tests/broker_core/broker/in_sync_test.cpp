@@ -1,5 +1,6 @@
 // Tests of the in-sync replicas that brokers tell clients.
-#include "broker_core/broker/sync_notice.h"
+#include "broker_core/broker/in_sync.h"
+
 #include "tests/broker_core/broker/cluster_bench.h"
 
 namespace broker {
@@ -29,7 +30,7 @@ std::size_t sync_notices(ClusterBench& bench) {
     std::size_t count = 0;
     for (std::uint32_t number = 1; number <= 3; ++number) {
         for (const auto& [to, datagram] : bench.in_flight(number)) {
-            count += is_sync_notice(datagram) ? 1U : 0U;
+            count += is_notice(datagram, NoticeKind::sync) ? 1U : 0U;
         }
     }
     return count;
@@ -195,24 +196,24 @@ TEST_CASE("in sync: a lost notice is repeated", "[broker]") {
 }
 
 TEST_CASE("in sync: of two notices the later one counts, in whatever order they come", "[broker]") {
-    SyncNotices heard;
+    HeardOutOfSync heard{Duration{9}};
     Time const now{1};
     Time const until{10};
-    heard.hear(now, until, OutOfSync{first_partition, Term{2}, 7, {BrokerId{3}}});
-    heard.hear(now, until, OutOfSync{first_partition, Term{2}, 6, {}});
-    heard.hear(now, until, OutOfSync{first_partition, Term{1}, 9, {}});
+    hear(heard, now, OutOfSync{first_partition, Term{2}, 7, {BrokerId{3}}});
+    hear(heard, now, OutOfSync{first_partition, Term{2}, 6, {}});
+    hear(heard, now, OutOfSync{first_partition, Term{1}, 9, {}});
 
     REQUIRE(heard.find(first_partition, now) != nullptr);
     CHECK(heard.find(first_partition, now)->voters == std::vector{BrokerId{3}});
     CHECK(heard.find(first_partition, until) == nullptr);
     CHECK(heard.find(PartitionId{1}, now) == nullptr);
 
-    heard.hear(now, until, OutOfSync{first_partition, Term{3}, 1, {}});
+    hear(heard, now, OutOfSync{first_partition, Term{3}, 1, {}});
     CHECK(heard.find(first_partition, now)->voters.empty());
 
-    heard.hear(until, Time{20}, OutOfSync{first_partition, Term{3}, 0, {}});
+    hear(heard, until, OutOfSync{first_partition, Term{3}, 0, {}});
     CHECK(heard.find(first_partition, until) == nullptr);
-    heard.hear(until, Time{20}, OutOfSync{first_partition, Term{2}, 1, {}});  // a forced leader
+    hear(heard, until, OutOfSync{first_partition, Term{2}, 1, {}});  // a forced leader
     CHECK(heard.find(first_partition, until) != nullptr);
 }
 
@@ -222,7 +223,7 @@ TEST_CASE("in sync: a notice comes back as it was sent, and a cut one changes no
                                       {PartitionId{1}, Term{7}, 9, {}},
                                       {PartitionId{77}, Term{7}, 9, {}}};
     Bytes const datagram = encode_sync_notice(cluster_of_bench, sent);
-    REQUIRE(is_sync_notice(datagram));
+    REQUIRE(is_notice(datagram, NoticeKind::sync));
     REQUIRE(decode_sync_notice(datagram).has_value());
     CHECK(*decode_sync_notice(datagram) == sent);
 

@@ -1,5 +1,6 @@
 // Tests of what brokers tell each other, and clients, about leaders.
-#include "broker_core/broker/leader_notice.h"
+#include "broker_core/broker/leaders.h"
+
 #include "tests/broker_core/broker/cluster_bench.h"
 
 namespace broker {
@@ -75,7 +76,9 @@ TEST_CASE("leaders: among many partitions an election announces only its own", "
     auto const announced = [&] {
         std::size_t count = 0;
         for (const auto& [to, datagram] : bench.in_flight(2)) {
-            count += is_leader_notice(datagram) ? decode_leader_notice(datagram)->size() : 0;
+            count += is_notice(datagram, NoticeKind::leader)
+                         ? decode_leader_notice(datagram)->size()
+                         : 0;
         }
         return count;
     };
@@ -187,7 +190,7 @@ TEST_CASE("leaders: where every broker is a member, no notice is sent", "[broker
         bench.advance(50_ms);
         for (std::uint32_t number = 1; number <= 3; ++number) {
             for (const auto& [to, datagram] : bench.in_flight(number)) {
-                CHECK_FALSE(is_leader_notice(datagram));
+                CHECK_FALSE(is_notice(datagram, NoticeKind::leader));
             }
         }
         bench.settle();
@@ -205,17 +208,17 @@ TEST_CASE("leaders: a topic that was created elsewhere is listed", "[broker]") {
 }
 
 TEST_CASE("leaders: of two notices the one of the later term counts", "[broker]") {
-    HeardLeaders heard;
+    HeardLeaders heard{Duration{9}};
     Time const now{1};
     Time const until{10};
-    heard.hear(now, until, BrokerId{2}, LedPartition{orders, Term{5}, {}});
+    hear(heard, now, orders, {BrokerId{2}, Term{5}});
 
-    heard.hear(now, until, BrokerId{1}, LedPartition{orders, Term{4}, {}});
+    hear(heard, now, orders, {BrokerId{1}, Term{4}});
     REQUIRE(heard.find(orders, now) != nullptr);
     CHECK(heard.find(orders, now)->leader == BrokerId{2});
     CHECK(heard.find(orders, until) == nullptr);
     CHECK(heard.find(audit, now) == nullptr);
-    heard.hear(until, Time{20}, BrokerId{1}, LedPartition{orders, Term{4}, {}});
+    hear(heard, until, orders, {BrokerId{1}, Term{4}});
 
     CHECK(heard.find(orders, until)->leader == BrokerId{1});  // the other one has expired
 }
@@ -224,7 +227,7 @@ TEST_CASE("leaders: a notice comes back as it was sent, and no part of it does",
     std::vector<LedPartition> const led{{orders, Term{3}, {BrokerId{1}, BrokerId{2}}},
                                         {audit, Term{7}, {}}};
     Bytes const datagram = encode_leader_notice(cluster, led);
-    REQUIRE(is_leader_notice(datagram));
+    REQUIRE(is_notice(datagram, NoticeKind::leader));
     REQUIRE(decode_leader_notice(datagram).has_value());
     CHECK(*decode_leader_notice(datagram) == led);
 
@@ -232,7 +235,7 @@ TEST_CASE("leaders: a notice comes back as it was sent, and no part of it does",
     std::size_t const first_bytes = datagram_header_bytes + 1 + 4 + 8 + 1 + 2 * 4;
     for (std::size_t size = 0; size < datagram.size(); ++size) {
         Bytes const cut{datagram.begin(), datagram.begin() + static_cast<std::ptrdiff_t>(size)};
-        if (is_leader_notice(cut)) {
+        if (is_notice(cut, NoticeKind::leader)) {
             bool const is_whole = size == datagram_header_bytes + 1 || size == first_bytes;
             CHECK(decode_leader_notice(cut).has_value() == is_whole);
         }

@@ -1,5 +1,5 @@
 // Tests of brokers whose disk was lost: on a new one they vote again.
-#include "broker_core/broker/disk_notice.h"
+#include "broker_core/broker/notice.h"
 #include "tests/broker_core/broker/cluster_bench.h"
 
 namespace broker {

@@ -332,7 +332,7 @@ TEST_CASE("reassignment: a notice comes back as it was sent, and no part of it d
     std::vector<Reassignment> const wishes{{moved, 7, {BrokerId{1}, BrokerId{2}}, {BrokerId{3}}},
                                            {PartitionId{5}, 9, {}, {BrokerId{1}}}};
     Bytes const datagram = encode_reassignments(ClusterId{9}, wishes);
-    REQUIRE(is_reassignment_notice(datagram));
+    REQUIRE(is_notice(datagram, NoticeKind::reassignment));
     REQUIRE(decode_reassignments(datagram).has_value());
     CHECK(*decode_reassignments(datagram) == wishes);
 
@@ -341,7 +341,7 @@ TEST_CASE("reassignment: a notice comes back as it was sent, and no part of it d
     for (std::size_t size = 0; size < datagram.size(); ++size) {
         Bytes const cut{datagram.begin(), datagram.begin() + static_cast<std::ptrdiff_t>(size)};
         bool const is_whole = size == datagram_header_bytes + 1 || size == first_bytes;
-        if (is_reassignment_notice(cut)) {
+        if (is_notice(cut, NoticeKind::reassignment)) {
             CHECK(decode_reassignments(cut).has_value() == is_whole);
         }
         bench.step(1, DatagramReceived{BrokerId{2}, cut});
@@ -361,13 +361,13 @@ TEST_CASE("reassignment: of two wishes the newer one counts", "[broker]") {
     Reassignment const older{moved, 1, from, {BrokerId{2}}};
     Reassignment const newer{moved, 2, from, {BrokerId{3}}};
     using Heard = Reassignments::Heard;
-    Reassignments known;
+    Reassignments known{1_s};
 
-    CHECK(known.hear(newer, Time{1}) == Heard::news);
-    CHECK(known.hear(older, Time{1}) == Heard::outdated);
-    CHECK(known.hear(newer, Time{2}) == Heard::known);
+    CHECK(known.hear(Time{1}, newer) == Heard::news);
+    CHECK(known.hear(Time{1}, older) == Heard::outdated);
+    CHECK(known.hear(Time{2}, newer) == Heard::known);
     CHECK(*known.find(moved) == newer);
-    known.ask(older, Time{3});  // by a client, on a broker whose clock is behind
+    known.ask(Time{3}, older);  // by a client, on a broker whose clock is behind
 
     CHECK(known.find(moved)->to == older.to);
     CHECK(known.find(moved)->number == 3);
@@ -377,14 +377,14 @@ TEST_CASE("reassignment: brokers agree on one of two wishes of the same time", "
     std::vector<BrokerId> const from{BrokerId{1}, BrokerId{2}};
     Reassignment const one{moved, 7, from, {BrokerId{1}, BrokerId{3}}};
     Reassignment const other{moved, 7, from, {BrokerId{1}, BrokerId{4}}};
-    Reassignments first;
-    Reassignments second;
-    first.ask(one, Time{});
-    second.ask(other, Time{});
+    Reassignments first{1_s};
+    Reassignments second{1_s};
+    first.ask(Time{}, one);
+    second.ask(Time{}, other);
 
     // Each hears of the other's. Were both outdated, their answers to that would never end.
-    CHECK(first.hear(other, Time{}) == Reassignments::Heard::news);
-    CHECK(second.hear(one, Time{}) == Reassignments::Heard::outdated);
+    CHECK(first.hear(Time{}, other) == Reassignments::Heard::news);
+    CHECK(second.hear(Time{}, one) == Reassignments::Heard::outdated);
     CHECK(*first.find(moved) == *second.find(moved));
 }
 

@@ -1,8 +1,7 @@
 // Tests of the notices by which brokers compare their flags.
 #include "broker_core/server/cluster_layout.h"
 
-#include "broker_core/broker/reassignment.h"
-#include "broker_core/broker/sync_notice.h"
+#include "broker_core/broker/notice.h"
 #include "broker_core/server/peer_notice.h"
 
 #include <catch2/catch.hpp>

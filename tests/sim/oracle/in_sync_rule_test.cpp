@@ -1,6 +1,7 @@
 // Tests of B19 where clients and brokers ask which replicas are in sync.
 #include "sim/oracle/invariants/in_sync_rule.h"
 
+#include "broker_core/broker/notice_timing.h"
 #include "sim/oracle/invariants/metadata_shape.h"
 #include "sim/oracle/invariants/relayed_sync.h"
 #include "tests/sim/clients/answering.h"
