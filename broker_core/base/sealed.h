@@ -10,8 +10,9 @@
 namespace broker {
 
 namespace wal {
-class Wal;
 class HardStateFile;
+class Progress;
+class Promises;
 }  // namespace wal
 
 /// A value that only the write-ahead log can take out again.
@@ -40,7 +41,7 @@ public:
     }
 
 private:
-    friend class wal::Wal;
+    friend class wal::Promises;
 
     T&& open() && { return std::move(value_); }
 
@@ -62,7 +63,7 @@ public:
     [[nodiscard]] Survives survives() const { return survives_; }
 
 private:
-    friend class wal::Wal;
+    friend class wal::Progress;
     DurableLog(LogIndex index, Term term, Generation generation, Survives survives)
         : index_{index}, term_{term}, generation_{generation}, survives_{survives} {}
 

@@ -32,7 +32,7 @@ Demand Admission::demand_of(PartitionId partition, std::size_t batch_bytes) cons
     std::uint64_t const uncommitted = replica->raft().uncommitted_bytes();
     if (uncommitted > 0 && uncommitted + batch_bytes > env_.tuning.raft.max_uncommitted_bytes) {
         demand.over_uncommitted = 1;
-    } else if (replica->wal().queued() >= env_.tuning.wal.queue_max) {
+    } else if (replica->wal().progress().queued() >= env_.tuning.wal.queue_max) {
         demand.over_log_queue = 1;
     }
     return demand;

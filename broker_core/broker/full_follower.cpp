@@ -23,13 +23,14 @@ bool Replica::fit_to_disk(raft::Received& received) const {
     for (const raft::EntryView& entry : entries) {
         bytes += entry.payload.size();
     }
-    if (entries.empty() || wal_.has_room_for(entries.size(), bytes)) {
+    if (entries.empty() || wal_.space().has_room_for(entries.size(), bytes)) {
         return true;
     }
     // A part of the backlog would be of no use. These entries serve as a sample of its size.
     std::uint64_t const backlog =
         std::max(message.commit, message.index + entries.size()).value() - message.index.value();
-    if (message.short_of_space && wal_.can_borrow_for(backlog, backlog * bytes / entries.size())) {
+    if (message.short_of_space &&
+        wal_.space().can_borrow_for(backlog, backlog * bytes / entries.size())) {
         return true;
     }
     env_.probes.reached(Probe::space_refused_append);

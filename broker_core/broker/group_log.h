@@ -75,7 +75,7 @@ private:
             // Consumers go on reading while the disk is full, although the next coordinator may not
             // know their generation.
             return !assignments.empty() &&
-                   (replica.wal().short_of_space() ||
+                   (replica.wal().space().is_short() ||
                     (assignments.front().stored_at &&
                      *assignments.front().stored_at <= replica.raft().commit()));
         }

@@ -90,7 +90,7 @@ public:
         if (raft_) {
             raft_->limit_payloads(env_.tuning.broker.hot_buffer_bytes);
             if (!raft_->has_unsent_proposals()) {  // otherwise finish_step() follows
-                raft_->shed(wal_.stored());
+                raft_->shed(wal_.progress().stored());
             }
         }
     }
@@ -113,12 +113,12 @@ public:
     /// Closes the open group and remembers the current end of the log, up to which it must be
     /// synced.
     void begin_final_commit() {
-        final_index_ = wal_.last_index();
+        final_index_ = wal_.progress().last_index();
         wal_.flush();
     }
     /// Whether that part of the log is durable, except for entries that a new leader truncated.
     [[nodiscard]] bool finally_committed() const {
-        return wal_.flushed() >= std::min(final_index_, wal_.last_index());
+        return wal_.progress().flushed() >= std::min(final_index_, wal_.progress().last_index());
     }
     /// Writes the clean-shutdown mark once the log is idle. Returns whether the mark is durable.
     bool mark_clean() { return wal_.mark_clean(); }
@@ -145,7 +145,8 @@ public:
     [[nodiscard]] bool ending() const { return deletion_.has_value(); }
     /// Whether that entry is committed permanently and the log up to it is stored on this broker.
     [[nodiscard]] bool deleted() const {
-        return deletion_ && raft_ && *deletion_ <= raft_->anchor() && *deletion_ <= wal_.flushed();
+        return deletion_ && raft_ && *deletion_ <= raft_->anchor() &&
+               *deletion_ <= wal_.progress().flushed();
     }
     /// A peer reported that the partition was deleted: fails all pending requests.
     void abandon();
@@ -191,7 +192,7 @@ public:
     [[nodiscard]] bool leads() const { return raft_ && raft_->is_leader(); }
     /// Whether a leader must reject records: its own disk is full, or one that a commit needs.
     [[nodiscard]] bool rejects_records() const {
-        return wal_.short_of_space() || raft().needs_full_follower();
+        return wal_.space().is_short() || raft().needs_full_follower();
     }
     [[nodiscard]] BrokerId leader() const { return raft_ ? raft_->leader() : BrokerId{}; }
     [[nodiscard]] const partition::Offsets& offsets() const { return offsets_; }
@@ -218,14 +219,14 @@ private:
     /// nothing to do.
     void settle(Time now) {
         if (raft_ && !wal_.failed() &&
-            (!raft_->ready().empty() || wal_.has_output() ||
+            (!raft_->ready().empty() || !wal_.outbox().empty() ||
              (!waiters_.empty() && waiters_.front().index <= raft_->commit()))) {
             settle_pending(now);
         }
     }
     /// The same if Raft had no input since the last settle(): then only the log can have news.
     void settle_log(Time now) {
-        if (wal_.has_output()) {
+        if (!wal_.outbox().empty()) {
             settle(now);
         }
     }
@@ -254,7 +255,7 @@ private:
     /// Whether a disk is full, and only control entries keep its last segment from removal.
     [[nodiscard]] bool is_full_without_records() const {
         return raft_->log().start() != LogIndex{} && log_start_ == offsets_.log_end() &&
-               (wal_.short_of_space() || raft_->has_full_follower());
+               (wal_.space().is_short() || raft_->has_full_follower());
     }
     /// Requires holds_deleted_records() or is_full_without_records().
     void maybe_compact(Time now);

@@ -9,10 +9,10 @@ namespace broker {
 namespace {
 
 void count_log(const wal::Wal& log, NodeMetrics& metrics) {
-    metrics.log_written_bytes += log.metrics().written_bytes;
-    metrics.syncs += log.metrics().syncs;
-    metrics.sync_time += log.metrics().sync_time;
-    metrics.sync_time_max = std::max(metrics.sync_time_max, log.metrics().sync_time_max);
+    metrics.log_written_bytes += log.writer().metrics().written_bytes;
+    metrics.syncs += log.writer().metrics().syncs;
+    metrics.sync_time += log.writer().metrics().sync_time;
+    metrics.sync_time_max = std::max(metrics.sync_time_max, log.writer().metrics().sync_time_max);
 }
 
 }  // namespace
@@ -51,9 +51,9 @@ NodeMetrics ReplicaSet::metrics() const {
         }
         const wal::Wal& log = replica->wal();
         count_log(log, metrics);
-        metrics.logs_short_of_space += log.short_of_space() ? 1U : 0U;
+        metrics.logs_short_of_space += log.space().is_short() ? 1U : 0U;
         metrics.logs_without_vote += replica->serving() && !replica->raft().can_vote() ? 1U : 0U;
-        metrics.log_queued += log.open() ? log.queued() : 0;
+        metrics.log_queued += log.open() ? log.progress().queued() : 0;
         metrics.uncommitted_bytes += replica->leads() ? replica->raft().uncommitted_bytes() : 0;
     }
     return metrics;

@@ -211,9 +211,9 @@ void Replica::maybe_compact(Time now) {
     // the leader counts on it. A follower that receives a snapshot also needs what follows it: in a
     // busy partition it would else get one snapshot after another, and never be in sync. Only a
     // full disk is more urgent.
-    LogIndex const permanent = wal_.short_of_space() ? raft_->anchor() : raft_->compactable();
+    LogIndex const permanent = wal_.space().is_short() ? raft_->anchor() : raft_->compactable();
     LogIndex const target =
-        std::min({first_needed - keep, permanent, raft_->stable(), wal_.flushed()});
+        std::min({first_needed - keep, permanent, raft_->stable(), wal_.progress().flushed()});
     if (target < log.start() + (at_once ? 1 : env_.tuning.raft.snapshot_threshold)) {
         return;
     }

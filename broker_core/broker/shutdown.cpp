@@ -34,7 +34,7 @@ void Shutdown::on_stop(Time now) {
             continue;
         }
         replica->announce_stop();
-        if (replica->wal().has_open_group()) {
+        if (replica->wal().writer().has_open_group()) {
             env_.probes.reached(Probe::shutdown_with_open_group);
         }
         if (replica->has_waiters()) {

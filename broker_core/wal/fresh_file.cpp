@@ -99,10 +99,6 @@ void FreshFile::maybe_sync() {
 void FreshFile::rename() {
     CHECK(phase_ == Phase::prepared);
     phase_ = Phase::renaming;
-    submit_rename();
-}
-
-void FreshFile::submit_rename() {
     op_ = ops_->draw();
     disk_->rename(op_, temporary_name(), name_);
 }
@@ -133,7 +129,8 @@ void FreshFile::retry_rejected() {
         return;
     }
     if (phase_ == Phase::renaming) {
-        submit_rename();
+        phase_ = Phase::prepared;
+        rename();
         return;
     }
     if (!parts_.front().done) {

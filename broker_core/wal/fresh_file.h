@@ -84,7 +84,6 @@ private:
 
     void add(Part part);
     void submit(Part& part);
-    void submit_rename();
     void on_part_done(Part& part, const DiskDone& done);
     void on_sync_done(DiskOutcome outcome);
     void on_rename_done(DiskOutcome outcome);

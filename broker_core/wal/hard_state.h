@@ -89,12 +89,11 @@ class HardStateFile {
 public:
     HardStateFile(PartitionId partition, const DiskIdentity& identity, Disk& disk, OpIds& ops,
                   Probes& probes)
-        : identity_{identity},
-          partition_{partition},
-          disk_{disk},
+        : disk_{disk},
           ops_{ops},
           probes_{probes},
-          fresh_file_{hard_state_name(partition), disk, ops} {}
+          fresh_file_{hard_state_name(partition), disk, ops},
+          slot_{.state = {}, .identity = identity, .partition = partition} {}
 
     /// Starts to move the state to a new file, which holds `recovered` with an incremented boot
     /// count. The caller renames it once fresh_file().prepared(), then syncs the directory.
@@ -112,7 +111,9 @@ public:
     [[nodiscard]] std::uint64_t durable_number() const { return durable_number_; }
     /// The number and the value of the newest term and vote submitted.
     [[nodiscard]] std::uint64_t number() const { return state_number_; }
-    [[nodiscard]] const HardState& current() const { return current_; }
+    [[nodiscard]] const HardState& current() const { return slot_.state; }
+    /// Whether that term and vote are durable.
+    [[nodiscard]] bool is_current_durable() const { return durable_number_ >= state_number_; }
 
     /// Returns whether the operation belongs to this file.
     bool on_disk_done(const DiskDone& done);
@@ -127,37 +128,32 @@ public:
     [[nodiscard]] bool idle() const {
         return pending_op_ == OpId{} && !rejected_ && number_ == writing_number_;
     }
-    [[nodiscard]] std::uint32_t boots() const { return boots_; }
+    /// The number of incarnations on this disk that reached service, this one included.
+    [[nodiscard]] std::uint32_t boots() const { return slot_.boots; }
 
 private:
-    [[nodiscard]] Bytes encode(std::uint64_t sequence, const HardState& state) const;
     std::uint64_t submit();
     void write_slot();
+    void submit_write(std::uint64_t from = 0);
 
-    DiskIdentity identity_;
-    PartitionId partition_;
     Disk& disk_;
     OpIds& ops_;
     Probes& probes_;
     FreshFile fresh_file_;
+    HardStateSlot slot_;  // the newest values submitted, and the sequence of the last slot written
+    bool mirrored_ = false;
 
+    HardState writing_;              // in flight
     OpId pending_op_;                // the write or sync of a slot in flight; 0: none
     Bytes slot_bytes_;               // of the slot being written
     std::uint64_t slot_offset_ = 0;  // of the slot, then of its mirror
     bool syncing_ = false;
     bool rejected_ = false;  // the slot waits for space
 
-    std::uint64_t sequence_ = 0;        // of the newest slot written
     std::uint64_t number_ = 0;          // calls of store()
     std::uint64_t state_number_ = 0;    // the last one that changed term or vote
     std::uint64_t writing_number_ = 0;  // the one in flight
     std::uint64_t durable_number_ = 0;  // Invariant: durable <= writing <= number.
-    HardState current_;                 // the newest one submitted
-    HardState writing_;                 // in flight
-    SyncedEnd synced_;                  // the newest one submitted
-    std::optional<NewestSegment> newest_;
-    bool mirrored_ = false;
-    std::uint32_t boots_ = 0;
     std::optional<DurableVote> proof_;
     bool failed_ = false;
 };

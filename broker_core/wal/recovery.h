@@ -24,7 +24,7 @@
 // "Void": the leader's snapshot replaced a log that contradicts it or ends before it; none of that
 // log is valid any more. Its segments stay until the new log has one, so a gap is always damage.
 // "Damaged": entries are lost that may have been acknowledged. salvage_log() continues with the
-// entries before the damage; boot.cpp defines when that is allowed, and when the log does not
+// entries before the damage; boot.h defines when that is allowed, and when the log does not
 // start.
 //
 // Frames before the first bad one that no frontier proves durable may exist only in the page cache.
@@ -77,7 +77,6 @@ struct CopiedFrame {
 struct LinkedSegment {
     SegmentId id;
     LogIndex first_index;
-    bool indexed = false;  // it has an index file (segment_index.h)
 };
 
 /// A segment whose file is longer than its content: space that was allocated and never written.

@@ -42,8 +42,8 @@ public:
     /// Takes the log's output, and records its acknowledgements in the model. vote: the vote that
     /// was stored last. compacted: whether a compaction has begun.
     void listen(broker::wal::Wal& log, BrokerId vote, bool compacted) {
-        broker::wal::Wal::Output output;
-        log.take(output);
+        broker::wal::Output output;
+        log.outbox().take(output);
         bool const synced_mode = recording_.tuning.durability == broker::Durability::fsync;
         for (const broker::wal::Reply& reply : output.opened) {
             std::int64_t const number = reply.base_offset.value();
@@ -66,7 +66,7 @@ public:
         if (!log.open()) {
             return;
         }
-        recording_.model.promise(log.flushed());
+        recording_.model.promise(log.progress().flushed());
         if (compacted && !log.compacting()) {
             recording_.model.promise_base();
         }
@@ -210,7 +210,7 @@ private:
         append(true, Bytes{});  // a leader starts its term with an empty entry
     }
     void arrive() {
-        if (next_batch_ == cuts_at_ && log_->last_index() > LogIndex{2}) {
+        if (next_batch_ == cuts_at_ && log_->progress().last_index() > LogIndex{2}) {
             cuts_at_ = batches_.size() + 1;
             cut();
             return;
@@ -220,7 +220,7 @@ private:
         append(false, std::move(batch.payload));
     }
     void cut() {
-        std::uint64_t const last = log_->last_index().value();
+        std::uint64_t const last = log_->progress().last_index().value();
         std::uint64_t const most = std::min(cut_entries_max, last - 1);
         LogIndex const first{last - random_.below(most)};
         if (first <= recording_.model.claims().base_most) {
@@ -239,7 +239,7 @@ private:
         append(true, Bytes{});
     }
     void append(bool control, Bytes payload) {
-        LogIndex const index = log_->last_index().next();
+        LogIndex const index = log_->progress().last_index().next();
         notes_.note(fmt::format("entry {} of term {} is appended, {} bytes", index.value(),
                                 term_.value(), payload.size()));
         log_->append(now_, index, term_, control, payload);
@@ -253,7 +253,7 @@ private:
     void maybe_compact() {
         std::uint64_t const trailing = config_.tuning.raft.trailing;
         std::uint64_t const threshold = config_.tuning.raft.snapshot_threshold;
-        LogIndex const flushed = log_->flushed();
+        LogIndex const flushed = log_->progress().flushed();
         if (compacted_ || log_->compacting() || flushed.value() < threshold + trailing ||
             flushed.value() <= trailing) {
             return;

@@ -85,7 +85,7 @@ void RecoveryRun::bring_up() {
 }
 
 void RecoveryRun::append_group() {
-    LogIndex const index = log_->last_index().next();
+    LogIndex const index = log_->progress().last_index().next();
     // The payload is never empty: its bytes tell this entry from that of another recovery.
     std::size_t size = appended_bytes;
     // Use the size of the earlier entry at this index, so that stale frames would line up after the
@@ -109,8 +109,8 @@ void RecoveryRun::append_group() {
 }
 
 void RecoveryRun::take_outputs() {
-    broker::wal::Wal::Output output;
-    log_->take(output);
+    broker::wal::Output output;
+    log_->outbox().take(output);
     if (!output.opened.empty()) {
         marks_.acked = fork_.trace().events().size();
     }

@@ -15,15 +15,28 @@ struct MovedCheck {
 // missing row.
 constexpr MovedCheck moved_checks[] = {
     {"append.lower_commit", "append.cut_committed"},
+    {"boot.advance", "boot.advance_boot"},
     {"disk_reads.read_from_disk", "fetch.read_from_disk"},
     {"file_replacement.begin", "clean_mark.begin"},
+    {"group_commit.mark_synced", "group_sync.on_sync_done"},
+    {"group_commit.on_write_done", "group_sync.write_rest"},
     {"node.begin_step", "node.step"},
+    {"outbox.take", "promises.take"},
     {"producer_state.truncate", "producer_state.truncate_to"},
+    {"progress.append", "wal.append"},
+    {"progress.prove_stored", "group_sync.raise_stored"},
     {"proposals.answer_committed", "replica.answer_committed"},
     {"proposals.join", "replica.join"},
     {"proposals.produce", "replica.produce"},
     {"reading.recover", "boot.recover"},
     {"segment_scan.scan_bytes", "recovery.id_of"},
+    {"wal.boot", "boot.boot"},
+    {"wal.compact", "bases.compact"},
+    {"wal.install", "bases.install"},
+    {"wal.read", "group_sync.read"},
+    {"wal.require_writable", "wal.encode"},
+    {"writer.copy_tail", "boot.boot"},
+    {"writer.pad_to", "wal.pad_to"},
 };
 
 }  // namespace

@@ -34,7 +34,7 @@ std::uint64_t reserve_needed_after(const broker::raft::Log& log, LogIndex index)
 
 /// A number that changes whenever the replica stores entries or sends snapshot chunks.
 std::uint64_t progress_of(const broker::Replica& replica) {
-    std::uint64_t progress = replica.wal().stored().value();
+    std::uint64_t progress = replica.wal().progress().stored().value();
     if (const auto* const leader = std::get_if<broker::raft::Leader>(&replica.raft().role())) {
         for (const broker::raft::Leader::Peer& peer : leader->peers) {
             progress += peer.progress.chunk_offset();
@@ -61,7 +61,7 @@ void FullDiskRule::look(PartitionId partition, bool calm) {
     bool is_short = false;
     for (const Host& host : hosts_) {
         if (const broker::Replica* const replica = host.serving(partition)) {
-            is_short = is_short || replica->wal().short_of_space();
+            is_short = is_short || replica->wal().space().is_short();
             state = broker::fold64(state, progress_of(*replica));
         }
         // Any change of the disk's usage counts as progress, since another partition may have freed
@@ -82,7 +82,7 @@ void FullDiskRule::look(PartitionId partition, bool calm) {
         if (replica != nullptr && replica->leads() && !checks_.logs().has_ended(partition)) {
             check_commit(host, *replica);
         }
-        if (replica != nullptr && replica->wal().short_of_space()) {
+        if (replica != nullptr && replica->wal().space().is_short()) {
             check_empty_log(host, *replica);
         }
     }
@@ -97,10 +97,12 @@ void FullDiskRule::check_commit(const Host& leader, const broker::Replica& repli
         const Host& host = hosts_[voter.id.value() - 1];
         const broker::Replica* const own = host.serving(partition);
         return own != nullptr && host.disk_uuid == voter.disk &&
-               own->raft().commit() >= raft.commit() && own->wal().stored() >= raft.commit() &&
-               (!own->wal().short_of_space() ||
+               own->raft().commit() >= raft.commit() &&
+               own->wal().progress().stored() >= raft.commit() &&
+               (!own->wal().space().is_short() ||
                 host.disk->spare_reserve_bytes() >=
-                    needed + reserve_needed_after(own->raft().log(), own->wal().stored()));
+                    needed +
+                        reserve_needed_after(own->raft().log(), own->wal().progress().stored()));
     };
     if (entries > 0 && could_store({broker::BrokerId{leader.number}, leader.disk_uuid}) &&
         has_quorum(raft.configuration(), could_store)) {
@@ -139,7 +141,7 @@ void FullDiskRule::check_empty_log(const Host& host, const broker::Replica& repl
     // file and the smallest segment.
     const broker::raft::Log& log = replica.raft().log();
     std::uint64_t const needed = 2 * log.snapshot_bytes().size() + 16 * 1024 +
-                                 reserve_needed_after(log, replica.wal().stored());
+                                 reserve_needed_after(log, replica.wal().progress().stored());
     bool const can_write = has_room(disk, needed) || disk.spare_reserve_bytes() >= needed;
     if (can_write && needs_no_records(host, partition)) {
         checks_.violations().add("L8.full", host.number, [&] {

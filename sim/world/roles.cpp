@@ -100,8 +100,9 @@ std::vector<std::uint32_t> Cluster::hosts_in_role(TargetKind role, std::uint32_t
     add(ArmOn::queued_request, host.node()->admitted_bytes() > 0);
     add(ArmOn::recovery, is_asked(ArmOn::recovery) && !host.node()->serving());
     add(ArmOn::shutdown, host.process.stopping);
-    add_if_any(ArmOn::group_window,
-               [](const broker::Replica& replica) { return replica.wal().has_open_group(); });
+    add_if_any(ArmOn::group_window, [](const broker::Replica& replica) {
+        return replica.wal().writer().has_open_group();
+    });
     add_if_any(ArmOn::unsent_ack, [](const broker::Replica& replica) {
         const Raft& raft = replica.raft();
         return raft.is_leader() && raft.uncommitted_bytes() > 0 && raft.stable() > raft.commit();

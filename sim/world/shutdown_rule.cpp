@@ -22,7 +22,8 @@ ShutdownWatch::Windows shutdown_windows(const broker::Tuning& tuning, Duration s
 bool has_open_batches(const Host& host, const broker::Topics& topics) {
     return std::ranges::any_of(topics.partitions(), [&](const broker::PartitionInfo& info) {
         const broker::Replica* const replica = host.serving(info.id);
-        return replica != nullptr && (replica->has_waiters() || replica->wal().has_open_group());
+        return replica != nullptr &&
+               (replica->has_waiters() || replica->wal().writer().has_open_group());
     });
 }
 

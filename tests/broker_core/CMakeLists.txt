@@ -23,7 +23,7 @@ brokersim_test(test_wal
             wal/log_reader_test.cpp wal/reading_test.cpp wal/rotation_test.cpp
             wal/power_loss_test.cpp wal/durability_test.cpp wal/space_test.cpp
             wal/held_files_test.cpp wal/segment_index_test.cpp wal/groups_test.cpp
-            wal/places_test.cpp wal/segment_scan_test.cpp
+            wal/places_test.cpp wal/segment_scan_test.cpp wal/garbage_test.cpp
     LINK broker::wal brokersim::sim)
 target_compile_definitions(test_wal PRIVATE
     BROKERSIM_DATADRIVEN_DIR="tests/datadriven")

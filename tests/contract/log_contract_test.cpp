@@ -42,7 +42,7 @@ public:
         return Bytes(1 + index * 37 % 900, static_cast<std::byte>(index));
     }
     void append() {
-        LogIndex const index = log->last_index().next();
+        LogIndex const index = log->progress().last_index().next();
         log->append(broker::Time{}, index, Term{1}, false, payload_of(index.value()));
         log->finish_step(broker::Time{});
     }
@@ -76,7 +76,7 @@ TEMPLATE_TEST_CASE("contract: after a process death the log finds all acknowledg
 
         bench.settle();
         REQUIRE(bench.log->open());
-        CHECK(bench.log->boots() == static_cast<std::uint32_t>(life + 1));
+        CHECK(bench.log->hard_state().boots() == static_cast<std::uint32_t>(life + 1));
         voted = broker::HardState{Term{1}, broker::BrokerId{static_cast<std::uint32_t>(life + 1)}};
         if (life < 3) {
             bench.log->store(voted);
@@ -87,8 +87,8 @@ TEMPLATE_TEST_CASE("contract: after a process death the log finds all acknowledg
             bench.append();
         }
         bench.settle();
-        promised = bench.log->flushed();
-        CHECK(promised == bench.log->last_index());
+        promised = bench.log->progress().flushed();
+        CHECK(promised == bench.log->progress().last_index());
         // The last ones are in flight when the process dies.
         bench.append();
         bench.append();

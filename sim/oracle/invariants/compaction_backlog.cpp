@@ -19,7 +19,7 @@ std::uint64_t CompactionBacklog::replaceable(const InfoLog& memory,
     std::uint64_t const needed = memory.index_of(anchored->log_start - 1).value();
     LogIndex last =
         std::min({LogIndex{needed - std::min<std::uint64_t>(needed, tuning_.trailing + 1)},
-                  raft.stable(), replica.wal().flushed()});
+                  raft.stable(), replica.wal().progress().flushed()});
     if (const auto* const leader = std::get_if<broker::raft::Leader>(&raft.role())) {
         for (const broker::raft::Leader::Peer& peer : leader->peers) {
             last = peer.progress.heard_lately() ? std::min(last, peer.progress.match()) : last;

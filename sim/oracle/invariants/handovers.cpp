@@ -63,7 +63,7 @@ void Handovers::on_stepped_down(std::uint32_t node, const broker::Replica& repli
 
 void Handovers::expect_timeout_now(std::uint32_t node, const broker::Replica& replica) {
     // Otherwise the log holds the message back.
-    if (replica.wal().hard_state_durable()) {
+    if (replica.wal().hard_state().is_current_durable()) {
         violations_.checked(Rule::r26);
         owed_.emplace(node, replica.partition());
     }

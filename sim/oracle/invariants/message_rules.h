@@ -43,7 +43,7 @@ public:
     /// The leader has handled this reply to one of its appends.
     void on_append_reply(const broker::Replica& leader, const broker::raft::Message& reply,
                          Time now) {
-        appends_.on_reply(leader.partition(), reply, leader.wal().stored(), now);
+        appends_.on_reply(leader.partition(), reply, leader.wal().progress().stored(), now);
     }
     /// The same for a reply of an earlier term.
     void on_late_append_reply(PartitionId partition, const broker::raft::Message& reply) {

@@ -95,7 +95,7 @@ bool ProduceWaits::may_be_stored(const broker::Node& broker, const RequestTag& t
     for_each_part(tag, [&](const RequestTag& part, std::size_t) {
         const broker::Replica* const replica = broker.replica(PartitionId{part.partition});
         may = may || (replica != nullptr && replica->serving() &&
-                      replica->wal().stored() < replica->raft().commit());
+                      replica->wal().progress().stored() < replica->raft().commit());
     });
     return may;
 }

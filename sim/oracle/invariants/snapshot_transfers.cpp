@@ -121,7 +121,7 @@ void SnapshotTransfers::on_reconfigured(const broker::Replica& leader) {
 }
 
 void SnapshotTransfers::on_compacted(std::uint32_t node, const broker::Replica& leader, Time now) {
-    if (leader.wal().short_of_space()) {
+    if (leader.wal().space().is_short()) {
         return;
     }
     for (const Peer& peer : std::get<broker::raft::Leader>(leader.raft().role()).peers) {

@@ -11,7 +11,7 @@ namespace brokersim {
 void SyncProofs::take_sample(std::uint32_t node, const broker::Replica& replica,
                              LogIndex appended) {
     Sample& sample = samples_.at(node, replica.partition());
-    LogIndex const synced = replica.wal().flushed();
+    LogIndex const synced = replica.wal().progress().flushed();
     if (synced < sample.appended) {
         return;
     }

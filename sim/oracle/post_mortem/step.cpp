@@ -103,7 +103,7 @@ Mechanisms term_claimed_durable(const Evidence& evidence, const Scene& scene,
                                 PartitionId partition) {
     const broker::Replica* const replica = scene.serving(partition);
     bool const is_claimed =
-        replica != nullptr && replica->wal().hard_state_durable() &&
+        replica != nullptr && replica->wal().hard_state().is_current_durable() &&
         replica->raft().term() > evidence.truth.hard_state(scene.number, partition).term;
     return Mechanisms{}.add_if(is_claimed, Mechanism::hard_state_not_synced);
 }

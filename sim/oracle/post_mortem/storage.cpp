@@ -282,8 +282,9 @@ Mechanisms false_claim(const Evidence& evidence, const Scene& scene) {
     for (const broker::Replica* const replica : logs_in_use(evidence, scene)) {
         const wal::Wal& log = replica->wal();
         for (bool const durably : {true, false}) {
-            if (auto const why = why_lacking(evidence, scene, replica->partition(),
-                                             durably ? log.flushed() : log.stored(), durably)) {
+            if (auto const why = why_lacking(
+                    evidence, scene, replica->partition(),
+                    durably ? log.progress().flushed() : log.progress().stored(), durably)) {
                 return {*why};
             }
         }
@@ -304,8 +305,8 @@ Mechanisms flawed_files(const Evidence& evidence, const Scene& scene) {
 
 Mechanisms lost_write(const Evidence& evidence, const Scene& scene) {
     for (const broker::Replica* const replica : logs_in_use(evidence, scene)) {
-        auto const why =
-            why_lacking(evidence, scene, replica->partition(), replica->wal().last_index(), false);
+        auto const why = why_lacking(evidence, scene, replica->partition(),
+                                     replica->wal().progress().last_index(), false);
         // Those two are the usual state of a write that is under way.
         if (why && why != Mechanism::write_not_completed &&
             why != Mechanism::replaced_entry_counted) {
@@ -319,7 +320,8 @@ Mechanisms overstated_end(const Evidence& evidence, const Scene& scene) {
     bool const is_beyond =
         std::ranges::any_of(logs_in_use(evidence, scene), [](const broker::Replica* replica) {
             const wal::Wal& log = replica->wal();
-            return std::max(log.stored(), log.flushed()) > log.last_index();
+            return std::max(log.progress().stored(), log.progress().flushed()) >
+                   log.progress().last_index();
         });
     return Mechanisms{}.add_if(is_beyond, Mechanism::replaced_entry_counted);
 }
@@ -342,9 +344,9 @@ Mechanisms stalled_log(const Evidence& evidence, const Scene& scene) {
     }
     for (const broker::Replica* const replica : logs_in_use(evidence, scene)) {
         const wal::Wal& log = replica->wal();
-        if (log.short_of_space() || log.next_deadline() != Time::never() ||
+        if (log.space().is_short() || log.next_deadline() != Time::never() ||
             evidence.truth.written_log(scene.number, replica->partition()).last_index() <=
-                log.stored()) {
+                log.progress().stored()) {
             continue;
         }
         const broker::Probes& probes = scene.node->probes();

@@ -63,13 +63,16 @@ TEST_CASE("full disk: a follower without space confirms nothing it cannot store,
 
     CHECK(bench.fill() == KafkaError::none);  // the other two are enough
     CHECK(bench.probe(Probe::space_refused_append, 3) > 0);
-    CHECK(bench.replica(3).wal().last_index() < bench.replica().wal().last_index());
-    CHECK(bench.replica(3).wal().flushed() == bench.replica(3).wal().last_index());
+    CHECK(bench.replica(3).wal().progress().last_index() <
+          bench.replica().wal().progress().last_index());
+    CHECK(bench.replica(3).wal().progress().flushed() ==
+          bench.replica(3).wal().progress().last_index());
     bench.disk(3).full = false;
     bench.pass(20);
 
     CHECK(bench.probe(Probe::space_back, 3) == 1);
-    CHECK(bench.replica(3).wal().flushed() == bench.replica().wal().last_index());
+    CHECK(bench.replica(3).wal().progress().flushed() ==
+          bench.replica().wal().progress().last_index());
 }
 
 TEST_CASE("full disk: if no broker has space the leader stays, rejects records and serves reads",
@@ -91,11 +94,11 @@ TEST_CASE("full disk: if no broker has space the leader stays, rejects records a
             bench.settle();
         }
     }
-    LogIndex const last = bench.replica().wal().last_index();
+    LogIndex const last = bench.replica().wal().progress().last_index();
     bench.pass(10);
     CHECK(bench.fill() == KafkaError::kafka_storage_error);
     CHECK(bench.replica().leads());
-    CHECK(bench.replica().wal().last_index() == last);
+    CHECK(bench.replica().wal().progress().last_index() == last);
     CHECK(bench.node().metrics().logs_short_of_space == 1);
     bench.produce(batch_of(1, 7, 0));  // a retry of a stored batch
     bench.settle();
@@ -124,14 +127,14 @@ TEST_CASE("full disk: followers use their reserves for a commit, and the leader 
         bench.settle();
         REQUIRE(bench.take_produced().error == KafkaError::none);
     }
-    LogIndex const last = bench.replica().wal().last_index();
+    LogIndex const last = bench.replica().wal().progress().last_index();
     CHECK(bench.replica().raft().commit() < last);
 
     bench.pass(20);
 
     CHECK(bench.replica().raft().commit() == last);
     CHECK(bench.fill() == KafkaError::kafka_storage_error);
-    CHECK(bench.replica().wal().last_index() == last);
+    CHECK(bench.replica().wal().progress().last_index() == last);
 }
 
 TEST_CASE("full disk: a follower keeps its reserve while the others commit", "[broker]") {
@@ -152,7 +155,7 @@ TEST_CASE("full disk: a new leader learns where the log of a full follower ends"
     bench.produce(batch_of(1000));  // waits for a segment, so that no further entry fits
     bench.settle();
     REQUIRE(bench.fill() == KafkaError::none);
-    LogIndex const end = bench.replica(3).wal().last_index();
+    LogIndex const end = bench.replica(3).wal().progress().last_index();
 
     bench.step(1, AdminRequested{1, PartitionId{0}, TransferLeadership{BrokerId{2}}});
     bench.pass(5);
@@ -169,7 +172,7 @@ TEST_CASE("full disk: a deleted topic frees its files, although its log waits fo
     bench.disk(3).reserve = 1;  // for names
     bench.produce(batch_of(1000));
     bench.settle();
-    REQUIRE(bench.replica(3).wal().queued() > 0);
+    REQUIRE(bench.replica(3).wal().progress().queued() > 0);
 
     bench.step(1, AdminRequested{1, PartitionId{0}, DeletePartition{}});
     bench.pass(10);

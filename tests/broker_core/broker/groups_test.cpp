@@ -113,10 +113,10 @@ TEST_CASE("groups: commits leave the reserve of a full follower alone", "[broker
         bench.pass(500_ms);
         REQUIRE(bench.take_committed(1) == KafkaError::none);
     }
-    LogIndex const last = replica.wal().last_index();
+    LogIndex const last = replica.wal().progress().last_index();
 
     CHECK(bench.commit(1, 500) == KafkaError::coordinator_not_available);
-    CHECK(replica.wal().last_index() == last);
+    CHECK(replica.wal().progress().last_index() == last);
 }
 
 TEST_CASE("groups: the log of offsets stays short, and keeps each last one", "[broker]") {

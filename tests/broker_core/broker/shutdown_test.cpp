@@ -85,7 +85,7 @@ TEST_CASE("shutdown: admitted requests are answered, new ones refused, then all 
     CHECK(bench.node().state() == NodeState::closed);
     CHECK(bench.node().clean());
     CHECK(bench.probe(Probe::shutdown_synced) == 1);
-    CHECK(bench.replica().wal().flushed() == LogIndex{3});
+    CHECK(bench.replica().wal().progress().flushed() == LogIndex{3});
     CHECK(bench.take().frame.empty());
 }
 
@@ -94,7 +94,7 @@ TEST_CASE("shutdown: an open group of acks=0 is written and synced, not forgotte
     bench.advance(1_s);
     bench.settle();
     bench.produce(batch_of(1), 0);
-    REQUIRE(bench.replica().wal().has_open_group());
+    REQUIRE(bench.replica().wal().writer().has_open_group());
 
     bench.step(1, StopRequested{});
     CHECK(bench.node().state() == NodeState::final_commit);

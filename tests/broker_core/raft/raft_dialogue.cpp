@@ -97,8 +97,8 @@ std::string Dialogue::run(test::Command const& command) {
         show_members(node_of(command));
     } else if (name == "synced") {
         Node const& node = nodes_.at(node_of(command));
-        step(node_of(command),
-             Input{wal::Wal::synced(node.synced, node.raft->log().last_term(), node.generation)});
+        step(node_of(command), Input{wal::Progress::synced(
+                                   node.synced, node.raft->log().last_term(), node.generation)});
     } else if (name == "anchor") {
         std::uint32_t const id = node_of(command);
         say(fmt::format("{}: anchor {}", id, nodes_.at(id).raft->anchor().value()));
@@ -107,7 +107,7 @@ std::string Dialogue::run(test::Command const& command) {
         say(fmt::format("{}: stable {}", id, nodes_.at(id).raft->stable().value()));
     } else if (name == "stale") {
         step(node_of(command),
-             Input{wal::Wal::synced(
+             Input{wal::Progress::synced(
                  LogIndex{static_cast<std::uint64_t>(command.number("index"))},
                  Term{static_cast<std::uint64_t>(command.number("term"))},
                  Generation{static_cast<std::uint64_t>(command.number("generation"))})});
@@ -317,7 +317,7 @@ void Dialogue::perform(std::uint32_t id) {
         say(fmt::format("{}: stepped down", id));
     }
     for (SealedMessage& sealed : ready.messages) {
-        Message const message = wal::Wal::open(std::move(sealed.message));
+        Message const message = wal::Promises::open(std::move(sealed.message));
         Bytes bytes;
         encode(bytes, message, node.raft->log(), sealed.read_back);
         node.waiting.push_back(
@@ -374,7 +374,7 @@ void Dialogue::sync_log(std::uint32_t id) {
     node.disk.snapshot = log.snapshot();
     node.synced = log.last_index();
     // Where entries count once written, a completed write proves no more than that.
-    auto const proof = unsynced_quorum_ ? wal::Wal::written : wal::Wal::synced;
+    auto const proof = unsynced_quorum_ ? wal::Progress::written : wal::Progress::synced;
     step(id, Input{proof(node.synced, log.last_term(), node.generation)});
 }
 

@@ -245,7 +245,8 @@ TEST_CASE("raft: older entries of a new leader commit only with an entry of its 
     REQUIRE(raft.is_leader());
     CHECK(raft.uncommitted_bytes() ==
           12 + 1);  // its own first entry says that offsets count records
-    raft.step(now, Input{wal::Wal::synced(raft.log().last_index(), raft.term(), Generation{})});
+    raft.step(now,
+              Input{wal::Progress::synced(raft.log().last_index(), raft.term(), Generation{})});
 
     CHECK(raft.uncommitted_bytes() == 0);
 }

@@ -6,12 +6,16 @@
 
 namespace broker::wal {
 
-class Wal {
+class Promises {
 public:
     template <class T>
     static T open(Sealed<T>&& sealed) {
         return std::move(sealed).open();
     }
+};
+
+class Progress {
+public:
     static DurableLog synced(LogIndex index, Term term, Generation generation) {
         return DurableLog{index, term, generation, Survives::power_loss};
     }

@@ -32,12 +32,12 @@ TEST_CASE("wal: unsynced modes release a reply with the write", "[wal][durabilit
 
     bench.promise(append_full(bench), 1, Level::stored);
     CHECK(bench.opened().empty());
-    CHECK(bench.log().stored() == LogIndex{0});
+    CHECK(bench.log().progress().stored() == LogIndex{0});
     bench.complete(Kind::write);
 
     CHECK(bench.opened() == Numbers{1});
-    CHECK(bench.log().stored() == LogIndex{1});
-    CHECK(bench.log().flushed() == LogIndex{0});
+    CHECK(bench.log().progress().stored() == LogIndex{1});
+    CHECK(bench.log().progress().flushed() == LogIndex{0});
     CHECK(bench.disk.count(Kind::sync) == 0);
     CHECK_FALSE(bench.log().idle());
 }
@@ -49,7 +49,7 @@ TEST_CASE("wal: in fsync mode nothing counts as stored before its sync", "[wal][
     bench.complete(Kind::write);
 
     CHECK(bench.opened().empty());
-    CHECK(bench.log().stored() == LogIndex{0});
+    CHECK(bench.log().progress().stored() == LogIndex{0});
     CHECK(bench.disk.count(Kind::sync) == 1);
 }
 
@@ -68,7 +68,7 @@ TEST_CASE("wal: write_cache syncs after its interval", "[wal][durability]") {
     CHECK(bench.disk.count(Kind::sync) == 1);
     CHECK(bench.log().next_deadline() == Time::never());
     bench.settle();
-    CHECK(bench.log().flushed() == LogIndex{1});
+    CHECK(bench.log().progress().flushed() == LogIndex{1});
     CHECK(bench.log().idle());
 }
 
@@ -87,7 +87,7 @@ TEST_CASE("wal: write_cache syncs at its bytes, over many small groups", "[wal][
 
     CHECK(bench.disk.count(Kind::sync) == 1);
     bench.settle();
-    CHECK(bench.log().flushed() == LogIndex{8});
+    CHECK(bench.log().progress().flushed() == LogIndex{8});
 }
 
 TEST_CASE("wal: none syncs by itself only at the end of a segment", "[wal][durability]") {
@@ -102,8 +102,8 @@ TEST_CASE("wal: none syncs by itself only at the end of a segment", "[wal][durab
     append_full(bench, 900);  // does not fit behind the others
     bench.settle();
 
-    CHECK(bench.log().flushed() == LogIndex{3});
-    CHECK(bench.log().stored() == LogIndex{4});
+    CHECK(bench.log().progress().flushed() == LogIndex{3});
+    CHECK(bench.log().progress().stored() == LogIndex{4});
 }
 
 TEST_CASE("wal: a flush, a truncation and a reply that needs a sync cause one in every mode",
@@ -111,12 +111,12 @@ TEST_CASE("wal: a flush, a truncation and a reply that needs a sync cause one in
     LogBench bench{mode(Durability::none)};
     append_full(bench);
     bench.settle();
-    REQUIRE(bench.log().flushed() == LogIndex{0});
+    REQUIRE(bench.log().progress().flushed() == LogIndex{0});
 
     SECTION("flush") {
         bench.log().flush();
         bench.settle();
-        CHECK(bench.log().flushed() == LogIndex{1});
+        CHECK(bench.log().progress().flushed() == LogIndex{1});
         CHECK(bench.log().idle());
     }
     SECTION("cut") {
@@ -148,10 +148,10 @@ TEST_CASE("wal: a write that completes before an earlier one does not count as s
     REQUIRE(bench.disk.count(Kind::write) == 2);
 
     bench.log().on_disk_done(bench.now, bench.disk.complete_at(1));
-    CHECK(bench.log().stored() == LogIndex{0});
+    CHECK(bench.log().progress().stored() == LogIndex{0});
     bench.complete(Kind::write);
 
-    CHECK(bench.log().stored() == LogIndex{2});
+    CHECK(bench.log().progress().stored() == LogIndex{2});
 }
 
 }  // namespace broker::wal

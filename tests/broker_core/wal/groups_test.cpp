@@ -36,7 +36,7 @@ TEST_CASE("wal: flushing twice equals flushing once", "[wal]") {
 
     CHECK(once.size() == 1);
     CHECK(bench.disk.take_story().empty());
-    CHECK(bench.log().last_index() == LogIndex{1});
+    CHECK(bench.log().progress().last_index() == LogIndex{1});
 }
 
 TEST_CASE("wal: a group closes by window, by count and by bytes", "[wal]") {
@@ -55,12 +55,12 @@ TEST_CASE("wal: a group closes by window, by count and by bytes", "[wal]") {
 
     bench.append();
     bench.append();
-    CHECK(bench.log().has_open_group());
+    CHECK(bench.log().writer().has_open_group());
     bench.append();
-    CHECK_FALSE(bench.log().has_open_group());
+    CHECK_FALSE(bench.log().writer().has_open_group());
 
     bench.append(1, 952);
-    CHECK_FALSE(bench.log().has_open_group());
+    CHECK_FALSE(bench.log().writer().has_open_group());
     CHECK(bench.log().next_deadline() == Time::never());
 }
 
@@ -74,12 +74,12 @@ TEST_CASE("wal: with a window of zero a group closes as soon as the disk is idle
     REQUIRE(bench.disk.count(Kind::write) == 1);
     bench.append();
     bench.log().finish_step(bench.now);
-    CHECK(bench.log().has_open_group());
+    CHECK(bench.log().writer().has_open_group());
     bench.complete(Kind::write);
     bench.complete(Kind::sync);
     bench.log().finish_step(bench.now);
 
-    CHECK_FALSE(bench.log().has_open_group());
+    CHECK_FALSE(bench.log().writer().has_open_group());
     CHECK(bench.disk.count(Kind::write) == 1);
 }
 
@@ -93,7 +93,7 @@ TEST_CASE("wal: a group may close early, once it is as large as the one before",
             bench.append();
             bench.log().finish_step(bench.now);
         }
-        return !bench.log().has_open_group();
+        return !bench.log().writer().has_open_group();
     };
     auto const sync = [&] {
         bench.complete(Kind::write);
@@ -108,7 +108,7 @@ TEST_CASE("wal: a group may close early, once it is as large as the one before",
     // Three batches arrive while the disk works, and share the next sync.
     CHECK_FALSE(append(3));
     sync();
-    CHECK_FALSE(bench.log().has_open_group());
+    CHECK_FALSE(bench.log().writer().has_open_group());
     sync();
     // Their producers send again. Two batches wait for the third.
     CHECK_FALSE(append(2));
@@ -118,7 +118,7 @@ TEST_CASE("wal: a group may close early, once it is as large as the one before",
     CHECK_FALSE(append(2));
     bench.now = bench.now + 2_ms;
     bench.log().finish_step(bench.now);
-    CHECK_FALSE(bench.log().has_open_group());
+    CHECK_FALSE(bench.log().writer().has_open_group());
     sync();
     CHECK(append(2));
 }

@@ -34,7 +34,7 @@ struct SmallSegments : ManualDisk {
     }
     void append(int entries) {
         for (int i = 0; i < entries; ++i) {
-            log->append(Time{}, log->last_index().next(), Term{1}, false,
+            log->append(Time{}, log->progress().last_index().next(), Term{1}, false,
                         Bytes(1'000, std::byte{0x5a}));
             log->flush();
             run();

@@ -44,7 +44,7 @@ public:
 
     /// Appends the next entry of `term`, and returns its index.
     LogIndex append(std::uint64_t term = 1, std::size_t size = 40) {
-        LogIndex const index = log().last_index().next();
+        LogIndex const index = log().progress().last_index().next();
         log().append(now, index, Term{term}, false, Bytes(size, std::byte{0x70}));
         return index;
     }
@@ -106,8 +106,8 @@ private:
         return std::move(*booted);
     }
     void collect() {
-        wal::Wal::Output output;
-        log().take(output);
+        wal::Output output;
+        log().outbox().take(output);
         for (wal::Reply const& reply : output.opened) {
             opened_.push_back(reply.base_offset.value());
         }

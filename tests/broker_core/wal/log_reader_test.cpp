@@ -13,8 +13,8 @@ using test::LogBench;
 using Kind = test::ScriptedDisk::Kind;
 
 std::vector<EntriesRead> take_read(Wal& log) {
-    Wal::Output output;
-    log.take(output);
+    Output output;
+    log.outbox().take(output);
     return std::move(output.read);
 }
 
@@ -171,7 +171,8 @@ public:
         for (std::byte& byte : payload) {
             byte = static_cast<std::byte>(++drawn_ * 37);
         }
-        log_->append(Time{}, log_->last_index().next(), Term{term_}, size % 3 == 0, payload);
+        log_->append(Time{}, log_->progress().last_index().next(), Term{term_}, size % 3 == 0,
+                     payload);
         model_.push_back({Term{term_}, size % 3 == 0, std::move(payload)});
     }
     void flush() {
@@ -206,8 +207,8 @@ public:
     }
     /// Every entry that is stored, in runs of at most max_bytes.
     void check(std::uint64_t max_bytes) {
-        for (LogIndex next = start_.next(); next <= log_->stored();) {
-            log_->read(next, log_->stored(), max_bytes);
+        for (LogIndex next = start_.next(); next <= log_->progress().stored();) {
+            log_->read(next, log_->progress().stored(), max_bytes);
             run();
             RC_ASSERT(!log_->failed());
             std::vector<EntriesRead> const read = take_read(*log_);

@@ -218,12 +218,12 @@ private:
         ++numbers_;
         Item const item{term_, numbers_,
                         std::max<std::uint64_t>(8, record_sizes[draw(record_sizes.size())])};
-        log_->append(Time{}, log_->last_index().next(), term_, false, payload_of(item));
+        log_->append(Time{}, log_->progress().last_index().next(), term_, false, payload_of(item));
         model_.append(item);
-        longest_[term_] = std::max(longest_[term_], log_->last_index());
+        longest_[term_] = std::max(longest_[term_], log_->progress().last_index());
     }
     void truncate() {
-        std::uint64_t const last = log_->last_index().value();
+        std::uint64_t const last = log_->progress().last_index().value();
         if (last == 0 || draw(3) != 0) {
             return;
         }
@@ -241,7 +241,7 @@ private:
         return bytes;
     }
     void compact() {
-        LogIndex const flushed = log_->flushed();
+        LogIndex const flushed = log_->progress().flushed();
         if (log_->compacting() || flushed <= newest_base_) {
             return;
         }
@@ -281,15 +281,15 @@ private:
     }
     /// Records what the log reports as durable.
     void listen() {
-        Wal::Output output;
-        log_->take(output);
+        Output output;
+        log_->outbox().take(output);
         if (!log_->open()) {
             return;
         }
         if (output.vote) {
             durable_term_ = std::max(durable_term_, output.vote->term());
         }
-        model_.promised(log_->flushed().value());
+        model_.promised(log_->progress().flushed().value());
         if (log_->idle()) {
             model_.all_promised();
         }

@@ -81,8 +81,8 @@ TEST_CASE("index: a start after a crash reads the last segment only") {
     SECTION("and entries can be read back") {
         at.log().read(LogIndex{1}, LogIndex{100}, 300);
         at.settle();
-        Wal::Output output;
-        REQUIRE(at.log().take(output));
+        Output output;
+        REQUIRE(at.log().outbox().take(output));
         REQUIRE(output.read.size() == 1);
         CHECK(output.read[0].entries.front().payload == Bytes(300, std::byte{0x70}));
     }

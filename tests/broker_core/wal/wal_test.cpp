@@ -17,11 +17,11 @@ TEST_CASE("wal: a reply is released when its sync completed, not when its write 
     CHECK(bench.opened().empty());
     bench.complete(Kind::write);
     CHECK(bench.opened().empty());
-    CHECK(bench.log().flushed() == LogIndex{0});
+    CHECK(bench.log().progress().flushed() == LogIndex{0});
     bench.complete(Kind::sync);
 
     CHECK(bench.opened() == Numbers{1});
-    CHECK(bench.log().flushed() == LogIndex{1});
+    CHECK(bench.log().progress().flushed() == LogIndex{1});
     CHECK(bench.log().idle());
 }
 
@@ -56,7 +56,7 @@ TEST_CASE("wal: data written during a sync waits for the next one", "[wal]") {
     bench.complete(Kind::write);
     bench.complete(Kind::sync);
     CHECK(bench.opened() == Numbers{1});
-    CHECK(bench.log().flushed() == LogIndex{1});
+    CHECK(bench.log().progress().flushed() == LogIndex{1});
     bench.complete(Kind::sync);
 
     CHECK(bench.opened() == Numbers{2});
@@ -102,16 +102,16 @@ TEST_CASE("wal: a truncation lowers flushed at once and drops later replies", "[
     bench.append_group();
     bench.settle();
     bench.promise(bench.append_group(), 3);
-    REQUIRE(bench.log().flushed() == LogIndex{2});
+    REQUIRE(bench.log().progress().flushed() == LogIndex{2});
 
     bench.log().truncate(bench.now, LogIndex{2}, Term{1});
 
-    CHECK(bench.log().flushed() == LogIndex{1});
-    CHECK(bench.log().last_index() == LogIndex{1});
+    CHECK(bench.log().progress().flushed() == LogIndex{1});
+    CHECK(bench.log().progress().last_index() == LogIndex{1});
     bench.log().finish_step(bench.now);
     bench.settle();
     CHECK(bench.opened().empty());
-    CHECK(bench.log().flushed() == LogIndex{1});
+    CHECK(bench.log().progress().flushed() == LogIndex{1});
 }
 
 TEST_CASE("wal: the client of a dropped reply is reported, once", "[wal]") {
@@ -142,12 +142,12 @@ TEST_CASE("wal: a sync submitted before a truncation cannot raise flushed over i
     bench.promise(bench.append(2), 2);
     bench.complete(Kind::sync);
 
-    CHECK(bench.log().flushed() == LogIndex{1});
+    CHECK(bench.log().progress().flushed() == LogIndex{1});
     CHECK(bench.opened().empty());
     bench.log().flush();
     bench.settle();
     CHECK(bench.opened() == Numbers{2});
-    CHECK(bench.log().flushed() == LogIndex{2});
+    CHECK(bench.log().progress().flushed() == LogIndex{2});
 }
 
 TEST_CASE("wal: a conflicting append is not written before the truncation is synced", "[wal]") {
@@ -232,7 +232,7 @@ TEST_CASE("wal: a failed write or sync disables the log permanently", "[wal]") {
         bench.settle();
         bench.promise(LogIndex{}, 2);
         CHECK(bench.opened().empty());
-        CHECK(bench.log().flushed() == LogIndex{0});
+        CHECK(bench.log().progress().flushed() == LogIndex{0});
         CHECK(bench.log().failed());
     }
 }
@@ -259,8 +259,8 @@ TEST_CASE("wal: a restart finds every completed write, and durable terms only gr
     CHECK(booted.entries.size() == 2);
     CHECK(booted.entries[1].payload.size() == 1000);
     CHECK(booted.hard_state == HardState{Term{3}, BrokerId{2}});
-    CHECK(bench.log().flushed() == LogIndex{2});
-    CHECK(bench.log().boots() == 2);
+    CHECK(bench.log().progress().flushed() == LogIndex{2});
+    CHECK(bench.log().hard_state().boots() == 2);
 }
 
 TEST_CASE("wal: truncations and control entries survive a restart", "[wal]") {
@@ -315,7 +315,7 @@ TEST_CASE("wal: after any short writes and reads, a restart finds everything", "
         bench.append_group(3, 1000);
         settle_short();
     }
-    CHECK(bench.log().flushed() == LogIndex{12});
+    CHECK(bench.log().progress().flushed() == LogIndex{12});
 
     Booted const booted = bench.restart();
 
@@ -338,7 +338,7 @@ TEST_CASE("wal: padded groups share no sector, and a restart finds them with or 
             }
             bench.settle();
         }
-        CHECK(bench.log().flushed() == LogIndex{9});
+        CHECK(bench.log().progress().flushed() == LogIndex{9});
 
         CHECK(bench.restart().entries.size() == 9);
         bench.append_group(1, size);
@@ -358,7 +358,7 @@ TEST_CASE("wal: if slots record syncs, nothing counts as durable before a slot d
     bench.complete(Kind::write);
     bench.complete(Kind::sync);
     CHECK(bench.opened().empty());
-    CHECK(bench.log().flushed() == LogIndex{});
+    CHECK(bench.log().progress().flushed() == LogIndex{});
     // The next group is written meanwhile.
     bench.promise(bench.append_group(), 2);
     REQUIRE(bench.disk.count(Kind::write) == 2);

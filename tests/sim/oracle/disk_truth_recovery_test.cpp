@@ -94,7 +94,7 @@ private:
             log_->store(HardState{term_, broker::BrokerId{1}});
             term_stored_ = true;
         }
-        std::uint64_t const last = log_->last_index().value();
+        std::uint64_t const last = log_->progress().last_index().value();
         if (choice == 6 && last > base_.value()) {
             std::uint64_t const first =
                 last - random_.below(std::min<std::uint64_t>(last - base_.value(), 4));
@@ -117,7 +117,7 @@ private:
         }
     }
     void compact() {
-        LogIndex const flushed = log_->flushed();
+        LogIndex const flushed = log_->progress().flushed();
         if (log_->compacting() || flushed <= base_) {
             return;
         }
