@@ -8,7 +8,7 @@ namespace broker {
 /// Raft paper, figure 2: currentTerm and votedFor. `vote` 0: no vote given in this term. `floor` 0:
 /// the log is complete. Otherwise damage removed entries that this node may have confirmed in terms
 /// up to `floor`, and it neither votes nor campaigns until it has recovered them from its peers
-/// (raft/repair.cpp).
+/// (raft/ballot.cpp).
 struct HardState {
     Term term;
     BrokerId vote;

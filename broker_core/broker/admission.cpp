@@ -24,12 +24,12 @@ void for_each_batch(const protocol::ProduceRequest& produce, const Topics& topic
 Demand Admission::demand_of(PartitionId partition, std::size_t batch_bytes) const {
     const Replica* const replica = replicas_.get(partition);
     if (replica == nullptr || replicas_.is_deleted(partition) || !replica->leads() ||
-        !replica->raft().accepts_proposals() || replica->ending() || replica->rejects_records() ||
-        batch_bytes > env_.tuning.broker.message_max_bytes) {
+        !replica->raft().leadership().accepts_proposals() || replica->ending() ||
+        replica->rejects_records() || batch_bytes > env_.tuning.broker.message_max_bytes) {
         return {};
     }
     Demand demand{.bytes = batch_bytes};
-    std::uint64_t const uncommitted = replica->raft().uncommitted_bytes();
+    std::uint64_t const uncommitted = replica->raft().leadership().uncommitted_bytes();
     if (uncommitted > 0 && uncommitted + batch_bytes > env_.tuning.raft.max_uncommitted_bytes) {
         demand.over_uncommitted = 1;
     } else if (replica->wal().progress().queued() >= env_.tuning.wal.queue_max) {

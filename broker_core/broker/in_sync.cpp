@@ -13,7 +13,8 @@ bool names(const OutOfSync* notice, BrokerId voter) {
 
 /// Voters fall out of sync only when the leader checks its quorum, and return at any time.
 bool has_checked_quorum(const Replica& led, Time now, const RaftTuning& tuning) {
-    return std::get<raft::Leader>(led.raft().role()).quorum_check == now + tuning.election_timeout;
+    return std::get<raft::Leader>(led.raft().role()).peers().period_end() ==
+           now + tuning.election_timeout;
 }
 
 }  // namespace
@@ -31,16 +32,16 @@ void hear(HeardOutOfSync& heard, Time now, const OutOfSync& notice) {
 }
 
 std::vector<InSync::Told> InSync::out_of_sync(const Replica& led, Time now) const {
-    using Standing = raft::Raft::Standing;
+    using Standing = raft::Standing;
     const raft::Raft& raft = led.raft();
     std::vector<Told> out;
     for (const Member& voter : raft.configuration().voters) {
-        Standing const standing = raft.standing_of(voter);
+        Standing const standing = raft.leadership().standing_of(voter);
         // Of a voter that a new leader has not heard yet, the former one has said the last word.
         if (standing == Standing::out_of_sync ||
             (standing == Standing::presumed &&
              names(heard_.find(led.partition(), now), voter.id))) {
-            out.push_back({voter.id, raft.hears(voter)});
+            out.push_back({voter.id, raft.leadership().hears(voter)});
         }
     }
     return out;
@@ -54,7 +55,8 @@ std::vector<BrokerId> InSync::replicas_of(PartitionId partition, const Leadershi
     if (leadership.leader == BrokerId{}) {
         // No broker can tell what the others hold.
         bool const is_able = replica != nullptr && replica->serving() &&
-                             replica->raft().is_voter() && replica->raft().can_vote();
+                             replica->raft().membership().is_voter() &&
+                             replica->raft().ballot().can_vote();
         std::erase_if(voters, [&](BrokerId voter) { return !is_able || voter != self; });
         return voters;
     }

@@ -60,14 +60,14 @@ std::optional<ChangeMembers> Members::wanted_members(Time now, const Replica& re
     auto const on_present_disk = [&](const Member& member) {
         const PresentDisk* const heard = heard_disks_.find(member.id, now);
         // If the member still answers, two processes claim to be this broker, or the notice is old.
-        if (heard == nullptr || raft.hears(member)) {
+        if (heard == nullptr || raft.leadership().hears(member)) {
             return member;
         }
         // A learner that does not answer cannot catch up. The change would wait for it, and keep
         // out the other members that it adds.
         Member const present_one = heard->member(member.id, replica.partition(), env_.topics);
         bool const is_cut_off =
-            raft::is_among(present.learners, present_one) && !raft.hears(present_one);
+            raft::is_among(present.learners, present_one) && !raft.leadership().hears(present_one);
         return is_cut_off ? member : present_one;
     };
     // Present members get their disks back first: a broker that is to become a voter may never

@@ -14,7 +14,7 @@ void Replica::produce(Time now, ByteSpan batch, Acks acks, const wal::ProducePar
     partition::stamp(stamped, partition::BatchPosition{base_offset, raft_->term()});
     // Else the time before this batch would later be held against its producer.
     CHECK(unmarked_ms(now) < producers_.options().clock_interval_ms());
-    raft_->propose(raft::Propose{std::move(stamped)});
+    raft_->as_leader().propose(raft::Propose{std::move(stamped)});
     LogIndex const index = raft_->log().last_index();
     settle(now);
     wait_for(index, base_offset, acks, part, deadline);
@@ -38,17 +38,17 @@ void Replica::mark_producer_clock(Time now, ProducerId producer) {
     }
     producer_clock_ = producer_clock_ + Duration{elapsed_ms * 1'000'000};
     env_.probes.reached(Probe::producer_clock_marked);
-    raft_->propose(raft::Propose{encode_producer_clock(elapsed_ms), true});
+    raft_->as_leader().propose(raft::Propose{encode_producer_clock(elapsed_ms), true});
     settle(now);
 }
 
 void Replica::maybe_count_records(Time now) {
-    if (!watermark_known() || !raft_->accepts_proposals() || deletion_ ||
-        !raft_->may_count_records()) {
+    if (!watermark_known() || !raft_->leadership().accepts_proposals() || deletion_ ||
+        !raft_->versions().may_count_records()) {
         return;
     }
     env_.probes.reached(Probe::offsets_changed);
-    raft_->propose(
+    raft_->as_leader().propose(
         raft::Propose{Bytes{static_cast<std::byte>(raft::ControlKind::count_records)}, true});
     settle(now);
 }
@@ -106,7 +106,7 @@ void Replica::answer_committed() {
     }
     std::uint32_t const copies = env_.topics.topic_of(info_.id).min_insync_replicas;
     while (!waiters_.empty() && waiters_.front().index <= raft_->commit()) {
-        if (copies > 1 && raft_->copies_of(waiters_.front().index) < copies) {
+        if (copies > 1 && raft_->leadership().copies_of(waiters_.front().index) < copies) {
             if (!ending()) {
                 return;
             }

@@ -16,6 +16,7 @@
 #include "broker_core/env/instant.h"
 #include "broker_core/partition/offsets.h"
 #include "broker_core/partition/producer_state.h"
+#include "broker_core/partition/record_batch.h"
 #include "broker_core/raft/raft.h"
 #include "broker_core/wal/wal.h"
 
@@ -87,11 +88,8 @@ public:
     /// The node has changed hot_buffer_bytes. Drops the excess at once: a replica that was
     /// removed from its partition may never have another step.
     void on_memory_shared() {
-        if (raft_) {
-            raft_->limit_payloads(env_.tuning.broker.hot_buffer_bytes);
-            if (!raft_->has_unsent_proposals()) {  // otherwise finish_step() follows
-                raft_->shed(wal_.progress().stored());
-            }
+        if (raft_ && !raft_->leadership().has_unsent_proposals()) {  // else finish_step() follows
+            shed_payloads();
         }
     }
     /// Whether the topic or the tuning limits the size or the age of the records.
@@ -106,7 +104,7 @@ public:
     void announce_stop() {
         hand_back_.reset();  // the stop chooses the successor that has most of the log
         if (raft_) {
-            raft_->set_leaving();
+            raft_->condition().leaving = true;
         }
     }
     // The steps of a graceful stop. Node decides when each one is complete.
@@ -133,7 +131,7 @@ public:
                                 raft::TargetQuorum quorum = raft::TargetQuorum::assumed);
     /// Requires that it leads.
     void cancel_change_unless(const std::vector<Member>& voters) {
-        raft_->cancel_change_unless(voters);
+        raft_->as_leader().cancel_change_unless(voters);
     }
     /// The same without a leader: see raft::Raft::force_members.
     Result<void> force_members(Time now, const ForceMembers& left);
@@ -151,7 +149,7 @@ public:
     /// A peer reported that the partition was deleted: fails all pending requests.
     void abandon();
     /// Offers the leadership to the voter with the longest log. Returns whether there was a
-    /// candidate; Raft::transferring() tells while the transfer is in progress.
+    /// candidate; LeaderView::transferring() tells while the transfer is in progress.
     bool offer_leadership(Time now);
     /// Starts to prove that this replica still leads. Output::reads returns the result under
     /// `number`.
@@ -192,14 +190,16 @@ public:
     [[nodiscard]] bool leads() const { return raft_ && raft_->is_leader(); }
     /// Whether a leader must reject records: its own disk is full, or one that a commit needs.
     [[nodiscard]] bool rejects_records() const {
-        return wal_.space().is_short() || raft().needs_full_follower();
+        return wal_.space().is_short() || raft().leadership().needs_full_follower();
     }
     [[nodiscard]] BrokerId leader() const { return raft_ ? raft_->leader() : BrokerId{}; }
     [[nodiscard]] const partition::Offsets& offsets() const { return offsets_; }
     [[nodiscard]] const partition::ProducerState& producers() const { return producers_; }
     /// Offset after the last committed entry. Clients may see it only if watermark_known().
     [[nodiscard]] Offset high_watermark() const { return offsets_.end_of(raft_->commit()); }
-    [[nodiscard]] bool watermark_known() const { return raft_ && raft_->leads_with_own_commit(); }
+    [[nodiscard]] bool watermark_known() const {
+        return raft_ && raft_->leadership().has_own_commit();
+    }
     /// The first readable record. Clients may see it only if watermark_known().
     [[nodiscard]] Offset log_start() const { return log_start_; }
     /// Of the committed batches from log_start() on: retention by size decides by it.
@@ -208,6 +208,11 @@ public:
 
 private:
     void start_raft(Time now);
+    void shed_payloads() {
+        const BrokerTuning& tuning = env_.tuning.broker;
+        raft_->shed(wal_.progress().stored(), {tuning.hot_buffer_bytes, tuning.hot_entry_bytes,
+                                               partition::batch_header_size_bytes});
+    }
     /// Removes the entries of a leader's message that the log has no space for. Returns whether the
     /// rest is worth a reply (full_follower.cpp).
     [[nodiscard]] bool fit_to_disk(raft::Received& received) const;
@@ -255,7 +260,7 @@ private:
     /// Whether a disk is full, and only control entries keep its last segment from removal.
     [[nodiscard]] bool is_full_without_records() const {
         return raft_->log().start() != LogIndex{} && log_start_ == offsets_.log_end() &&
-               (wal_.space().is_short() || raft_->has_full_follower());
+               (wal_.space().is_short() || raft_->leadership().has_full_follower());
     }
     /// Requires holds_deleted_records() or is_full_without_records().
     void maybe_compact(Time now);

@@ -52,9 +52,11 @@ NodeMetrics ReplicaSet::metrics() const {
         const wal::Wal& log = replica->wal();
         count_log(log, metrics);
         metrics.logs_short_of_space += log.space().is_short() ? 1U : 0U;
-        metrics.logs_without_vote += replica->serving() && !replica->raft().can_vote() ? 1U : 0U;
+        metrics.logs_without_vote +=
+            replica->serving() && !replica->raft().ballot().can_vote() ? 1U : 0U;
         metrics.log_queued += log.open() ? log.progress().queued() : 0;
-        metrics.uncommitted_bytes += replica->leads() ? replica->raft().uncommitted_bytes() : 0;
+        metrics.uncommitted_bytes +=
+            replica->leads() ? replica->raft().leadership().uncommitted_bytes() : 0;
     }
     return metrics;
 }

@@ -29,7 +29,7 @@ Result<void> Replica::delete_records(Time now, Offset before) {
     if (!leads()) {
         return fail(ErrorCode::not_leader, "replica: delete records");
     }
-    if (!watermark_known() || !raft_->accepts_proposals() || deletion_) {
+    if (!watermark_known() || !raft_->leadership().accepts_proposals() || deletion_) {
         return fail(ErrorCode::busy, "replica: delete records");
     }
     Offset const start = before < Offset{} ? high_watermark() : before;
@@ -51,10 +51,11 @@ Result<void> Replica::delete_partition(Time now) {
     if (deletion_) {
         return {};
     }
-    if (!watermark_known() || !raft_->accepts_proposals()) {
+    if (!watermark_known() || !raft_->leadership().accepts_proposals()) {
         return fail(ErrorCode::busy, "replica: delete partition");
     }
-    raft_->propose(raft::Propose{Bytes{static_cast<std::byte>(raft::ControlKind::deletion)}, true});
+    raft_->as_leader().propose(
+        raft::Propose{Bytes{static_cast<std::byte>(raft::ControlKind::deletion)}, true});
     settle(now);
     return {};
 }
@@ -70,8 +71,8 @@ void Replica::enforce_retention(Instant now, const TopicConfig& topic) {
         topic.retention_bytes != 0 ? topic.retention_bytes : tuning.retention_bytes;
     Duration const time =
         topic.retention_time != Duration{} ? topic.retention_time : tuning.retention_time;
-    if (!leads() || !watermark_known() || !raft_->accepts_proposals() || !log_starts_.empty() ||
-        deletion_) {
+    if (!leads() || !watermark_known() || !raft_->leadership().accepts_proposals() ||
+        !log_starts_.empty() || deletion_) {
         return;
     }
     std::int64_t const oldest_ms =
@@ -112,13 +113,13 @@ void Replica::enforce_retention(Instant now, const TopicConfig& topic) {
 }
 
 bool Replica::must_free_space() const {
-    return rejects_records() ||
-           (raft_->has_full_follower() &&
-            raft_->voters_in_sync() < env_.topics.topic_of(info_.id).min_insync_replicas);
+    return rejects_records() || (raft_->leadership().has_full_follower() &&
+                                 raft_->leadership().voters_in_sync() <
+                                     env_.topics.topic_of(info_.id).min_insync_replicas);
 }
 
 void Replica::move_log_start(Time now, Offset start) {
-    raft_->propose(raft::Propose{encode_log_start(start), true});
+    raft_->as_leader().propose(raft::Propose{encode_log_start(start), true});
     settle(now);
 }
 
@@ -211,7 +212,8 @@ void Replica::maybe_compact(Time now) {
     // the leader counts on it. A follower that receives a snapshot also needs what follows it: in a
     // busy partition it would else get one snapshot after another, and never be in sync. Only a
     // full disk is more urgent.
-    LogIndex const permanent = wal_.space().is_short() ? raft_->anchor() : raft_->compactable();
+    LogIndex const permanent =
+        wal_.space().is_short() ? raft_->anchor() : raft_->leadership().compactable();
     LogIndex const target =
         std::min({first_needed - keep, permanent, raft_->stable(), wal_.progress().flushed()});
     if (target < log.start() + (at_once ? 1 : env_.tuning.raft.snapshot_threshold)) {

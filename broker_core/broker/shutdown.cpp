@@ -140,7 +140,7 @@ bool Shutdown::marked() {
 void Shutdown::close(Exit exit) {
     CHECK(state_ < NodeState::closed);
     for (const std::unique_ptr<Replica>& replica : replicas_.all()) {
-        if (replica && replica->leads() && replica->raft().transferring()) {
+        if (replica && replica->leads() && replica->raft().leadership().transferring()) {
             env_.facts.push_back(Fact{.kind = FactKind::transfer_failed,
                                       .partition = replica->partition(),
                                       .term = replica->raft().term(),

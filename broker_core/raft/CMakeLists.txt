@@ -1,4 +1,6 @@
 brokersim_library(broker_raft broker::raft
-    SOURCES append.cpp configuration.cpp election.cpp leadership.cpp log.cpp membership.cpp
-            message.cpp raft.cpp repair.cpp replication.cpp snapshot.cpp
+    HOT election.cpp heartbeat.cpp leader.cpp member_change.cpp peers.cpp raft.cpp receiver.cpp
+        replicated_log.cpp replication.cpp
+    SOURCES ballot.cpp configuration.cpp leader_view.cpp log.cpp membership.cpp message.cpp
+            read_index.cpp
     LINK broker::base)

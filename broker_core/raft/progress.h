@@ -134,10 +134,7 @@ public:
         }
     }
     /// The leader has checked its quorum, and the next period begins.
-    void begin_period() {
-        heard_before = std::exchange(heard_since_check, false);
-        ++idle_periods_;
-    }
+    void begin_period() { ++idle_periods_; }
 
     /// The member needs entries that only the snapshot up to `index` covers.
     void install(LogIndex index) {
@@ -178,24 +175,14 @@ public:
     /// making progress.
     [[nodiscard]] std::optional<LogIndex> continues_behind() const {
         constexpr std::uint32_t patience = 5;  // election timeouts
-        if (!catches_up_ || idle_periods_ > patience || !heard_lately()) {
+        if (!catches_up_ || idle_periods_ > patience) {
             return std::nullopt;
         }
         return mode_ == Mode::installing ? installs_ : match_;
     }
 
-    /// Heard in this check-quorum period or the previous one, so that the start of a period does
-    /// not count as silence.
-    [[nodiscard]] bool heard_lately() const { return heard_since_check || heard_before; }
-
-    bool heard_since_check = false;     // for check-quorum
-    bool heard_before = false;          // in the previous period
-    std::uint64_t confirmed_round = 0;  // last round of heartbeats that it answered
     LogIndex synced;            // matches the leader's log and survives a power loss of the member
     std::uint64_t reading = 0;  // number of the raft::ReadBack in flight for it; 0: none
-    // According to its last reply:
-    bool may_lead = false;  // its disk has free space, and it is not about to stop
-    bool short_of_space = false;
 
 private:
     enum class Mode : std::uint8_t { probing, replicating, installing };

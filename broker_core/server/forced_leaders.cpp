@@ -22,7 +22,8 @@ std::optional<Term> parse_term(std::string_view text) {
 
 /// A broker on a new disk is not the same member in all partitions (broker/present_disk.h).
 AdminRequested order_alone(const Node& node, PartitionId partition, Term highest_term) {
-    return {0, partition, ForceMembers{{node.replica(partition)->raft().self()}, highest_term}};
+    return {0, partition,
+            ForceMembers{{node.replica(partition)->raft().membership().self()}, highest_term}};
 }
 
 }  // namespace
@@ -102,13 +103,14 @@ AdminRequested ForcedLeaders::take_due(const Node& node) {
 
 bool ForcedLeaders::applies(const AcceptedLoss& loss, const Node& node) const {
     const Replica* const replica = node.replica(loss.partition);
-    if (replica == nullptr || (replica->raft().can_vote() && !replica->raft().is_fenced())) {
+    if (replica == nullptr ||
+        (replica->raft().ballot().can_vote() && !replica->raft().election().is_fenced())) {
         return false;
     }
-    if (is_sole_member(replica->raft().configuration(), replica->raft().self().id)) {
+    if (is_sole_member(replica->raft().configuration(), replica->raft().membership().self().id)) {
         return true;
     }
-    if (replica->raft().is_fenced()) {
+    if (replica->raft().election().is_fenced()) {
         log_.say("{} needs --force-leader again: its log lacks the entry of the last one",
                  topics_.label(loss.partition));
     } else {

@@ -11,8 +11,8 @@ void Health::on_fact(const Fact& fact, const Node& node) {
                  fact.index.value());
         if (const Replica* const replica = node.replica(fact.partition)) {
             Partition& partition = partitions_[fact.partition.value()];
-            partition.silenced = !replica->raft().can_vote();
-            partition.outside = !replica->raft().is_voter();
+            partition.silenced = !replica->raft().ballot().can_vote();
+            partition.outside = !replica->raft().membership().is_voter();
         }
     } else if (fact.kind == FactKind::became_leader) {
         log_.say("leads {} in term {}", topics_.label(fact.partition), fact.term.value());
@@ -61,17 +61,17 @@ void Health::look_at(Time now, const Replica& replica, BrokerId leader,
             say_leaderless(name(), replica.raft());
         }
     }
-    bool const silent = !replica.raft().can_vote();
+    bool const silent = !replica.raft().ballot().can_vote();
     if (partition.silenced && !silent) {
         log_.say("{} is repaired: this broker votes again", name());
     }
     partition.silenced = silent;
-    bool const outside = !replica.raft().is_voter();
+    bool const outside = !replica.raft().membership().is_voter();
     if (partition.outside && !outside) {
         log_.say("{} has caught up: this broker votes", name());
     }
     partition.outside = outside;
-    bool const blocked = replica.raft().needs_full_follower();
+    bool const blocked = replica.raft().leadership().needs_full_follower();
     if (blocked && !partition.blocked) {
         log_.say("{} needs a follower whose disk is full, so producers get errors", name());
     } else if (!blocked && partition.blocked && replica.leads()) {
@@ -82,15 +82,15 @@ void Health::look_at(Time now, const Replica& replica, BrokerId leader,
 
 void Health::say_leaderless(const std::string& name, const raft::Raft& raft) const {
     log_.say("{} has no leader that this broker hears: {}{}", name,
-             raft.is_fenced()
+             raft.election().is_fenced()
                  ? "a leader was forced, and this replica does not campaign without its log"
                  : "too few of its brokers run, reach each other and have a sound log",
-             raft.is_voter() ? "" : "; this broker, on this disk, is no voter");
+             raft.membership().is_voter() ? "" : "; this broker, on this disk, is no voter");
     log_.say(
         "{} is in term {}; its last entry has term {} and index {}{}; index {} is known to be "
         "committed",
         name, raft.term().value(), raft.log().last_term().value(), raft.log().last_index().value(),
-        raft.can_vote() ? "" : ", and its log is damaged", raft.anchor().value());
+        raft.ballot().can_vote() ? "" : ", and its log is damaged", raft.anchor().value());
 }
 
 void Health::look_at_space(const Node& node) {

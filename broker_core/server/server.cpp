@@ -219,11 +219,11 @@ void Server::note_members(PartitionId partition) {
     BrokerId const self = manifest().identity.node;
     bool const is_sole = is_sole_member(raft.configuration(), self);
     // A damaged log may have lost the entries that changed the members.
-    if (is_sole == manifest().is_sole(topics_.partition(partition)) || !raft.can_vote()) {
+    if (is_sole == manifest().is_sole(topics_.partition(partition)) || !raft.ballot().can_vote()) {
         return;
     }
     // The other replicas count until their removal is committed.
-    if (is_sole && !is_sole_member(raft.configuration_at(raft.commit()), self)) {
+    if (is_sole && !is_sole_member(raft.membership().configuration_at(raft.commit()), self)) {
         return;
     }
     manifest_.edit().moved.insert_or_assign(partition,

@@ -62,7 +62,7 @@ public:
         op_.recover();
         op_.tell_log();
         const broker::Replica* const replica = op_.host().serving(added_);
-        op_.expect(replica != nullptr && (!is_founder || replica->raft().is_voter()),
+        op_.expect(replica != nullptr && (!is_founder || replica->raft().membership().is_voter()),
                    "R28.appended", "does not vote on the added topic");
         if (op_.coin()) {
             lose_majority();
@@ -102,8 +102,8 @@ private:
             bool const is_listed = partition != added_ || target_has_topic_;
             const broker::Replica* const replica =
                 has_new_disk_ && is_listed ? op_.host().serving(partition) : nullptr;
-            op_.expect(replica == nullptr ||
-                           replica->raft().self() != longer_.formed_with(op_.plan.target),
+            op_.expect(replica == nullptr || replica->raft().membership().self() !=
+                                                 longer_.formed_with(op_.plan.target),
                        "R28.founder",
                        "is the founding member of " + longer_.label(partition) +
                            " again, without that member's votes and entries");

@@ -25,7 +25,7 @@ bool waits_for_disk(const Host& leader, const Host& follower, PartitionId partit
     }
     const auto& role = std::get<broker::raft::Leader>(leader.serving(partition)->raft().role());
     return !leader.disk->operations().none_in_flight() &&
-           std::ranges::any_of(role.peers, [&](const broker::raft::Leader::Peer& peer) {
+           std::ranges::any_of(role.peers(), [&](const broker::raft::Peer& peer) {
                return peer.member.id.value() == follower.number && peer.progress.reading != 0;
            });
 }

@@ -199,7 +199,7 @@ std::string views_of(const Hosts& hosts, PartitionId partition) {
         const broker::raft::Raft& raft = replica->raft();
         constexpr const char* roles[] = {"follows", "is a pre-candidate", "is a candidate",
                                          "leads"};
-        bool const withholds = raft.hard_state().floor != broker::Term{};
+        bool const withholds = raft.ballot().hard_state().floor != broker::Term{};
         text += fmt::format("; n{} {}{} in term {}, log to {} of term {}, committed {}, voters",
                             host.number, roles[raft.role().index()],
                             withholds ? " and withholds its vote" : "", raft.term().value(),

@@ -36,7 +36,7 @@ std::uint64_t reserve_needed_after(const broker::raft::Log& log, LogIndex index)
 std::uint64_t progress_of(const broker::Replica& replica) {
     std::uint64_t progress = replica.wal().progress().stored().value();
     if (const auto* const leader = std::get_if<broker::raft::Leader>(&replica.raft().role())) {
-        for (const broker::raft::Leader::Peer& peer : leader->peers) {
+        for (const broker::raft::Peer& peer : leader->peers()) {
             progress += peer.progress.chunk_offset();
         }
     }

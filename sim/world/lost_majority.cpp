@@ -22,10 +22,10 @@ bool can_win(const broker::raft::Raft& candidate, const Hosts& hosts,
         const broker::Replica* const replica = host.serving(partition);
         // A broker without a replica creates one for the vote request, and grants the vote.
         return host.disk_uuid == voter.disk &&
-               (replica == nullptr ||
-                (replica->raft().can_vote() && !is_more_advanced(replica->raft(), candidate)));
+               (replica == nullptr || (replica->raft().ballot().can_vote() &&
+                                       !is_more_advanced(replica->raft(), candidate)));
     };
-    return candidate.is_electable() && has_quorum(candidate.configuration(), grants);
+    return candidate.election().is_electable() && has_quorum(candidate.configuration(), grants);
 }
 
 /// Whether the log holds every entry that a replica knows to be committed. Once the majority is

@@ -201,8 +201,8 @@ ProgressWatch::View ProgressRule::view_of(PartitionId partition) {
         view.idle =
             view.idle || (replica->watermark_known() && raft.commit() == raft.log().last_index());
         const auto& leader = std::get<broker::raft::Leader>(raft.role());
-        first_own = std::max(first_own, leader.first_own);
-        for (const broker::raft::Leader::Peer& peer : leader.peers) {
+        first_own = std::max(first_own, leader.replication().first_own());
+        for (const broker::raft::Peer& peer : leader.peers()) {
             if (peer.progress.installing() && raft.configuration().is_voter(peer.member)) {
                 view.snapshot_bytes += peer.progress.chunk_offset();
             }

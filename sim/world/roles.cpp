@@ -32,7 +32,7 @@ bool any_replica(const broker::Topics& topics, const Host& host, std::uint64_t& 
 template <class Holds>
 bool any_peer(const Raft& raft, Holds holds) {
     const auto* const leader = std::get_if<broker::raft::Leader>(&raft.role());
-    return leader != nullptr && std::any_of(leader->peers.begin(), leader->peers.end(), holds);
+    return leader != nullptr && std::any_of(leader->peers().begin(), leader->peers().end(), holds);
 }
 
 }  // namespace
@@ -105,18 +105,18 @@ std::vector<std::uint32_t> Cluster::hosts_in_role(TargetKind role, std::uint32_t
     });
     add_if_any(ArmOn::unsent_ack, [](const broker::Replica& replica) {
         const Raft& raft = replica.raft();
-        return raft.is_leader() && raft.uncommitted_bytes() > 0 && raft.stable() > raft.commit();
+        return raft.is_leader() && raft.leadership().uncommitted_bytes() > 0 &&
+               raft.stable() > raft.commit();
     });
     add_if_any(ArmOn::replication, [](const broker::Replica& replica) {
         const Raft& raft = replica.raft();
-        return any_peer(raft, [&](const broker::raft::Leader::Peer& peer) {
+        return any_peer(raft, [&](const broker::raft::Peer& peer) {
             return peer.progress.match() < raft.log().last_index();
         });
     });
     add_if_any(ArmOn::snapshot, [](const broker::Replica& replica) {
-        return any_peer(replica.raft(), [](const broker::raft::Leader::Peer& peer) {
-            return peer.progress.installing();
-        });
+        return any_peer(replica.raft(),
+                        [](const broker::raft::Peer& peer) { return peer.progress.installing(); });
     });
     static_assert(arm_on_count == 11, "each kind of work needs its condition above");
     return found & kinds;

@@ -269,7 +269,7 @@ std::optional<Stuck> Settlement::differing_replicas() const {
 std::optional<Stuck> Settlement::waiting_change(PartitionId partition) const {
     const Host& leader = cluster_[*cluster_.leader_of(partition.value())];
     const auto& joining =
-        std::get<broker::raft::Leader>(leader.replica(partition)->raft().role()).joining;
+        std::get<broker::raft::Leader>(leader.replica(partition)->raft().role()).change().joining();
     auto const can_catch_up = [&](const broker::Member& voter) {
         const Host& host = cluster_[voter.id.value() - 1];
         return host.up() && !host.left_behind && host.disk_uuid == voter.disk;
@@ -346,7 +346,7 @@ bool Settlement::are_equal(std::uint32_t leader, const broker::Replica& leading,
     bool const same = replica.raft().log().last_index() == end && replica.raft().commit() == end &&
                       replica.producers() == leading.producers() &&
                       log_starts_agree(replica, leading) &&
-                      replica.raft().hard_state().floor == broker::Term{} &&
+                      replica.raft().ballot().hard_state().floor == broker::Term{} &&
                       replica.raft().configuration() == leading.raft().configuration();
     if (!same || !checks_.enabled()) {
         return same;

@@ -140,8 +140,8 @@ bool keeps_damaged_files(const Host& host, const broker::Topics& topics) {
         const broker::Replica* const replica = host.serving(one.id);
         // A forced reconfiguration lets a damaged log vote before any entry arrives.
         return replica != nullptr &&
-               (!replica->raft().can_vote() ||
-                (replica->raft().is_forced() &&
+               (!replica->raft().ballot().can_vote() ||
+                (replica->raft().membership().is_forced() &&
                  host.node()->probes().count(broker::Probe::wal_damage_found) > 0));
     });
 }

@@ -11,9 +11,6 @@ namespace {
 
 namespace raft = broker::raft;
 
-template <class State>
-constexpr std::size_t role_index = raft::Role{State{}}.index();
-
 constexpr const char* role_names[] = {"a follower", "a pre-candidate", "a candidate", "the leader"};
 
 [[gnu::always_inline]] inline Standing standing_of(const raft::Raft& raft) {
@@ -56,14 +53,14 @@ Beliefs::Beliefs(const Evidence& evidence, bool commit_before_own_sync)
 }
 
 inline bool Beliefs::Seen::has_role_of(const raft::Raft& raft) const {
-    return role == raft.role().index() && term == raft.term() && vote == raft.hard_state().vote &&
+    return role == raft.role().index() && term == raft.term() && vote == raft.ballot().vote() &&
            leader != broker::BrokerId{} && leader == raft.leader();
 }
 
 inline bool Beliefs::Seen::has_progress_of(std::uint32_t node, const raft::Raft& raft) const {
     // The leader counts itself by its stable index.
     return !match.empty() && commit == raft.commit() && match[node - 1] == raft.stable() &&
-           std::ranges::all_of(std::get<raft::Leader>(raft.role()).peers, [&](const auto& peer) {
+           std::ranges::all_of(std::get<raft::Leader>(raft.role()).peers(), [&](const auto& peer) {
                return match[peer.member.id.value() - 1] == peer.progress.match();
            });
 }
@@ -128,7 +125,7 @@ const char* disorder(const Standing& of) {
     if (led_by == broker::BrokerId{} && raft.next_deadline() == Time::never()) {
         check_passive(node, replica);
     }
-    broker::BrokerId const vote = raft.hard_state().vote;
+    broker::BrokerId const vote = raft.ballot().vote();
     if (seen.term != raft.term()) {
         seen.term = raft.term();
         seen.leader = led_by;
@@ -163,10 +160,10 @@ void Beliefs::check_passive(std::uint32_t node, const broker::Replica& replica) 
     bool const is_needed =
         raft.configuration().is_voter(self) || (former != nullptr && former->is_voter(self));
     violations_.checked(Rule::r26);
-    // The rules for progress believe Raft::is_fenced(), so this one must not.
+    // The rules for progress believe Election::is_fenced(), so this one must not.
     bool const is_fenced =
         logs_.was_forced(replica.partition(), raft.log().last_term(), raft.term());
-    if (is_needed && raft.can_vote() && !is_fenced) {
+    if (is_needed && raft.ballot().can_vote() && !is_fenced) {
         violations_.add("R26.passive", node, [&] {
             return fmt::format(
                 "n{} knows no leader of {} and will never campaign, though it may still be a voter",
@@ -203,7 +200,7 @@ void Beliefs::check_matches(std::uint32_t node, const broker::Replica& replica, 
     seen.commit = raft.commit();
     seen.match.resize(topics_.brokers());
     seen.match[node - 1] = raft.stable();
-    for (const raft::Leader::Peer& peer : std::get<raft::Leader>(raft.role()).peers) {
+    for (const raft::Peer& peer : std::get<raft::Leader>(raft.role()).peers()) {
         std::uint32_t const follower = peer.member.id.value();
         LogIndex const match = peer.progress.match();
         LogIndex& last = seen.match[follower - 1];
@@ -239,14 +236,14 @@ void Beliefs::check_commit(std::uint32_t node, const broker::Replica& replica) {
     const raft::Raft& raft = replica.raft();
     const auto& leader = std::get<raft::Leader>(raft.role());
     auto const reached = [&](const broker::Member& member) {
-        auto const at = std::ranges::find(leader.peers, member, &raft::Leader::Peer::member);
-        if (at != leader.peers.end()) {
+        auto const at = std::ranges::find(leader.peers(), member, &raft::Peer::member);
+        if (at != leader.peers().end()) {
             return at->progress.match();  // also for the voter that the node was on a former disk
         }
         return member.id.value() == node ? raft.stable() : LogIndex{};
     };
     // The first uncommitted entry of the leader's own term: no quorum may have it.
-    LogIndex const next = std::max(raft.commit().next(), leader.first_own);
+    LogIndex const next = std::max(raft.commit().next(), leader.replication().first_own());
     violations_.checked(Rule::r20);
     bool const held_back = !commit_before_own_sync_ && raft.stable() < next;
     if (held_back || !raft.configuration().is_quorum(
@@ -267,7 +264,7 @@ void Beliefs::check_membership(std::uint32_t node, const broker::Replica& replic
     const raft::Configuration& members = raft.configuration();
     broker::Member const self{broker::BrokerId{node}, truth_.disk_of(node)};
     violations_.checked(Rule::r26);
-    if ((!members.joint() && members.is_voter(self)) || !raft.leads_with_own_commit()) {
+    if ((!members.joint() && members.is_voter(self)) || !raft.leadership().has_own_commit()) {
         return;
     }
     const InfoLog& memory = logs_.memory(node, replica.partition());

@@ -21,8 +21,8 @@ std::uint64_t CompactionBacklog::replaceable(const InfoLog& memory,
         std::min({LogIndex{needed - std::min<std::uint64_t>(needed, tuning_.trailing + 1)},
                   raft.stable(), replica.wal().progress().flushed()});
     if (const auto* const leader = std::get_if<broker::raft::Leader>(&raft.role())) {
-        for (const broker::raft::Leader::Peer& peer : leader->peers) {
-            last = peer.progress.heard_lately() ? std::min(last, peer.progress.match()) : last;
+        for (const broker::raft::Peer& peer : leader->peers()) {
+            last = peer.contact.heard_lately() ? std::min(last, peer.progress.match()) : last;
         }
     }
     return last.value() - std::min(last, raft.log().start()).value();

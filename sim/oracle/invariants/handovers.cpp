@@ -8,9 +8,10 @@
 namespace brokersim {
 
 using broker::raft::Leader;
+using broker::raft::Peer;
 
 void Handovers::on_reconfigured(std::uint32_t node, const broker::Replica& leader) {
-    if (!leader.raft().is_voter()) {
+    if (!leader.raft().membership().is_voter()) {
         leaving_.try_emplace({node, leader.partition()});
     }
 }
@@ -18,23 +19,23 @@ void Handovers::on_reconfigured(std::uint32_t node, const broker::Replica& leade
 void Handovers::follow(std::uint32_t node, const broker::Replica& replica) {
     const broker::raft::Raft& raft = replica.raft();
     const auto& leader = std::get<Leader>(raft.role());
-    if (!leader.transfer && raft.is_voter()) {
+    if (!leader.transfer() && raft.membership().is_voter()) {
         leaving_.erase({node, replica.partition()});
         return;
     }
-    Leaving now{.term = raft.term(), .all_could_lead = !leader.transfer};
-    for (const Leader::Peer& peer : leader.peers) {
-        if (leader.transfer && peer.member == leader.transfer->to) {
+    Leaving now{.term = raft.term(), .all_could_lead = !leader.transfer()};
+    for (const Peer& peer : leader.peers()) {
+        if (leader.transfer() && peer.member == leader.transfer()->to) {
             now.has_ready_target = peer.progress.match() == raft.log().last_index();
         }
         if (raft.configuration().is_voter(peer.member)) {
             now.all_could_lead =
-                now.all_could_lead && peer.progress.may_lead && peer.progress.heard_lately();
+                now.all_could_lead && peer.contact.may_lead && peer.contact.heard_lately();
         }
     }
     // Each transfer sends one timeout_now, also if a change of members appends a further entry.
     Leaving& before = leaving_[{node, replica.partition()}];
-    if (leader.transfer && before.has_ready_target) {
+    if (leader.transfer() && before.has_ready_target) {
         return;
     }
     before = now;
@@ -95,12 +96,12 @@ void Handovers::check_offered(std::uint32_t node, const broker::Node& state) {
         }
         const broker::raft::Configuration& members = replica->raft().configuration();
         const auto& leader = std::get<Leader>(replica->raft().role());
-        auto const heard = std::ranges::find_if(leader.peers, [&](const Leader::Peer& peer) {
-            return members.is_voter(peer.member) && peer.progress.heard_lately();
+        auto const heard = std::ranges::find_if(leader.peers(), [&](const Peer& peer) {
+            return members.is_voter(peer.member) && peer.contact.heard_lately();
         });
         violations_.checked(Rule::r26);
-        bool const waits = leader.transfer && state.state() == broker::NodeState::handover;
-        if (!waits && !members.joint() && heard != leader.peers.end()) {
+        bool const waits = leader.transfer() && state.state() == broker::NodeState::handover;
+        if (!waits && !members.joint() && heard != leader.peers().end()) {
             violations_.add("R26.unoffered", node, [&] {
                 return fmt::format("n{} stops without handing {} over, though it hears n{}", node,
                                    topics_.label(info.id), heard->member.id.value());
@@ -117,8 +118,8 @@ void Handovers::on_timeout_now(std::uint32_t node, const broker::Replica& replic
     }
     const broker::raft::Raft& raft = replica.raft();
     violations_.checked(Rule::r26);
-    if (raft.term() == order.term && raft.leader() == order.from && raft.is_voter() &&
-        raft.can_vote() && raft.stable() == raft.log().last_index()) {
+    if (raft.term() == order.term && raft.leader() == order.from && raft.membership().is_voter() &&
+        raft.ballot().can_vote() && raft.stable() == raft.log().last_index()) {
         violations_.add("R26.ignored", node, [&] {
             return fmt::format("n{} does not campaign for {}, though its leader n{} tells it to",
                                node, topics_.label(replica.partition()), order.from.value());

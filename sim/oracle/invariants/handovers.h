@@ -30,7 +30,7 @@ public:
         }
     }
     void on_leader_step(std::uint32_t node, const broker::Replica& leader) {
-        if (std::get<broker::raft::Leader>(leader.raft().role()).transfer || !leaving_.empty()) {
+        if (std::get<broker::raft::Leader>(leader.raft().role()).transfer() || !leaving_.empty()) {
             follow(node, leader);
         }
     }

@@ -27,7 +27,7 @@ void Heartbeats::on_timer(std::uint32_t node, const broker::Replica& leader, Tim
         return;
     }
     violations_.checked(Rule::l9);
-    for (const auto& peer : std::get<broker::raft::Leader>(leader.raft().role()).peers) {
+    for (const auto& peer : std::get<broker::raft::Leader>(leader.raft().role()).peers()) {
         std::uint32_t const member = peer.member.id.value();
         Duration const silence = judged - std::max(led.since, led.sent_at[member - 1]);
         if (member != node && silence > interval_) {

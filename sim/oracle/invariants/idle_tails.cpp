@@ -48,8 +48,8 @@ bool IdleTails::has_removable_tail(std::uint32_t node, const broker::Replica& re
         return false;  // the replica missed the deletion, and may have replaced that entry since
     }
     // A snapshot replaces only durable, committed entries that no follower is about to need.
-    return std::min({raft.compactable(), raft.stable(), replica.wal().progress().flushed()}) ==
-               last &&
+    return std::min({raft.leadership().compactable(), raft.stable(),
+                     replica.wal().progress().flushed()}) == last &&
            !replica.wal().compacting();
 }
 

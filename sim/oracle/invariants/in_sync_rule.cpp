@@ -116,8 +116,8 @@ void InSyncRule::check_counted(std::uint32_t node, const Leadership& leadership,
                                const broker::Replica& leader, const Follower& follower, Time now) {
     const broker::raft::Raft& raft = leader.raft();
     violations_.checked(Rule::b19);
-    if (raft.standing_of(follower.member) != broker::raft::Raft::Standing::in_sync) {
-        const auto& peers = std::get<broker::raft::Leader>(raft.role()).peers;
+    if (raft.leadership().standing_of(follower.member) != broker::raft::Standing::in_sync) {
+        const auto& peers = std::get<broker::raft::Leader>(raft.role()).peers();
         bool const lags = std::ranges::any_of(peers, [&](const auto& peer) {
             return peer.member == follower.member &&
                    peer.progress.match() < follower.still_confirmed;
@@ -131,7 +131,8 @@ void InSyncRule::check_counted(std::uint32_t node, const Leadership& leadership,
                                                   {broker::BrokerId{node}, truth_.disk_of(node)});
         auto const others = std::ranges::count_if(
             leadership.followers, [now](const Follower& each) { return now < each.in_until; });
-        if (raft.voters_in_sync() < static_cast<std::size_t>(others) + (votes ? 1 : 0)) {
+        if (raft.leadership().voters_in_sync() <
+            static_cast<std::size_t>(others) + (votes ? 1 : 0)) {
             report_omitted(node, leader.partition(), follower, Mechanism::follower_not_counted,
                            "counts fewer replicas");
         }

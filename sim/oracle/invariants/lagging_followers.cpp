@@ -22,7 +22,7 @@ bool LaggingFollowers::answers_early_heartbeat(PartitionId partition, const Mess
 }
 
 void LaggingFollowers::on_reply(const broker::Replica& leader, const Message& reply, Time now) {
-    const auto& peers = std::get<broker::raft::Leader>(leader.raft().role()).peers;
+    const auto& peers = std::get<broker::raft::Leader>(leader.raft().role()).peers();
     auto const peer = std::find_if(peers.begin(), peers.end(), [&](const auto& each) {
         return each.member == broker::Member{reply.from, reply.from_disk};
     });
@@ -48,7 +48,7 @@ void LaggingFollowers::on_reply(const broker::Replica& leader, const Message& re
 void LaggingFollowers::on_accepted(std::uint32_t node, const broker::Replica& leader,
                                    LogIndex index) {
     violations_.checked(Rule::l9);
-    for (const auto& peer : std::get<broker::raft::Leader>(leader.raft().role()).peers) {
+    for (const auto& peer : std::get<broker::raft::Leader>(leader.raft().role()).peers()) {
         const broker::raft::Progress& progress = peer.progress;
         if (progress.next() == index && progress.replicating() && progress.may_send(tuning_)) {
             violations_.add("L9.unsent", node, [&] {

@@ -23,14 +23,14 @@ Duration LeaderReturns::limit_after(std::uint64_t transfers) const {
 }
 
 bool LeaderReturns::should_return(const broker::Replica& replica) const {
-    if (!replica.leads() || replica.raft().transferring()) {
+    if (!replica.leads() || replica.raft().leadership().transferring()) {
         return false;
     }
     const std::vector<broker::Member>& voters = replica.raft().configuration().voters;
     broker::BrokerId const preferred =
         topics_.preferred(replica.partition(), broker::raft::ids_of(voters));
     return std::any_of(voters.begin(), voters.end(), [&](const broker::Member& voter) {
-        return voter.id == preferred && replica.raft().could_lead(voter);
+        return voter.id == preferred && replica.raft().leadership().could_lead(voter);
     });
 }
 

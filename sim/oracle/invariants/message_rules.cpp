@@ -240,8 +240,8 @@ void MessageRules::on_vote_request(std::uint32_t node, const broker::Replica& vo
         return;
     }
     bool const is_free = raft.term() == request.term &&
-                         raft.hard_state().vote == broker::BrokerId{} &&
-                         raft.leader() == broker::BrokerId{} && raft.can_vote();
+                         raft.ballot().vote() == broker::BrokerId{} &&
+                         raft.leader() == broker::BrokerId{} && raft.ballot().can_vote();
     if (!is_free) {
         return;
     }

@@ -17,12 +17,12 @@ void MoveTargets::check_new_voters(std::uint32_t node, const broker::Replica& re
                                    const broker::raft::Configuration& joint) {
     using broker::raft::is_among;
     const auto& leader = std::get<broker::raft::Leader>(replica.raft().role());
-    for (const broker::raft::Leader::Peer& peer : leader.peers) {
+    for (const broker::raft::Peer& peer : leader.peers()) {
         if (!is_among(joint.voters, peer.member) || is_among(joint.outgoing, peer.member)) {
             continue;
         }
         violations_.checked(Rule::r21);
-        if (peer.progress.match() < leader.first_own) {
+        if (peer.progress.match() < leader.replication().first_own()) {
             violations_.add("R21.learner", node, [&] {
                 return fmt::format(
                     "n{} makes n{} a voter of {}, which has confirmed {} of {} committed entries",

@@ -37,9 +37,9 @@ void OwedAnswers::on_given_up_at_idle(const Connection& connection, const broker
         for_each_part(tag, [&](const RequestTag& part, std::size_t) {
             const broker::Replica* const replica =
                 broker.replica(broker::PartitionId{part.partition});
-            may_wait =
-                may_wait || (replica != nullptr && replica->leads() &&
-                             !std::get<broker::raft::Leader>(replica->raft().role()).reads.empty());
+            may_wait = may_wait ||
+                       (replica != nullptr && replica->leads() &&
+                        !std::get<broker::raft::Leader>(replica->raft().role()).reads().empty());
         });
     }
     violations_.checked(Rule::l4);

@@ -44,14 +44,14 @@ void QuorumContact::on_step(std::uint32_t node, const broker::Replica& leader) {
     const InfoLog& memory = logs_.memory(node, leader.partition());
     LogIndex const changed = memory.configuration_index(memory.last_index());
     bool const goes_on = period.term == raft.term() && period.changed == changed;
-    if (goes_on && period.ends == role->quorum_check) {
+    if (goes_on && period.ends == role->peers().period_end()) {
         return;
     }
     if (goes_on && !period.excused) {
         check_heard(node, leader, period);
     }
     period.term = raft.term();
-    period.ends = role->quorum_check;
+    period.ends = role->peers().period_end();
     period.changed = changed;
     period.excused = !goes_on;
     period.heard.clear();

@@ -58,7 +58,7 @@ void RecoveryRules::on_recovered(std::uint32_t node, const broker::Replica& curr
     // The disk alone cannot tell: a recovery that cuts too much writes down that the log ends
     // there.
     const InfoLog& memory = logs_.memory(node, partition);
-    HardState const now = current.raft().hard_state();
+    HardState const now = current.raft().ballot().hard_state();
     bool const has_new_floor = now.floor != Term{} && now.floor >= found.state.term;
     // Of damage in the last group nothing behind it says that it was ever whole: it looks torn.
     bool const looks_torn = found.whole.index > found.owed.index &&

@@ -138,7 +138,7 @@ bool RetentionRules::owes_deletion(const InfoLog& memory, const broker::Replica&
     const broker::raft::Raft& raft = leader.raft();
     const EntryInfo* const last = memory.at(raft.log().last_index());
     if (last == nullptr || last->control || last->log_start != leader.log_start().value() ||
-        !leader.watermark_known() || !raft.accepts_proposals() ||
+        !leader.watermark_known() || !raft.leadership().accepts_proposals() ||
         logs_.lineage(leader.partition()) != Term{}) {
         return false;
     }

@@ -12,7 +12,7 @@ constexpr std::uint32_t heartbeats_max = 8;  // delayed replies arrive in bursts
 
 /// The broker has ignored Raft's limit, or else that limit is wrong in this way.
 Mechanisms early_compaction(const broker::Replica& leader, Mechanism of_limit) {
-    bool const is_beyond = leader.raft().log().start() > leader.raft().compactable();
+    bool const is_beyond = leader.raft().log().start() > leader.raft().leadership().compactable();
     return {is_beyond ? Mechanism::compaction_passes_limit : of_limit};
 }
 
@@ -23,7 +23,7 @@ void SnapshotTransfers::on_reply(const broker::Replica& leader, const broker::ra
     using broker::raft::MessageKind;
     std::tuple const key{leader.partition(), reply.term,
                          broker::Member{reply.from, reply.from_disk}};
-    for (const Peer& peer : std::get<broker::raft::Leader>(leader.raft().role()).peers) {
+    for (const Peer& peer : std::get<broker::raft::Leader>(leader.raft().role()).peers()) {
         if (peer.member != std::get<broker::Member>(key)) {
             continue;
         }
@@ -124,7 +124,7 @@ void SnapshotTransfers::on_compacted(std::uint32_t node, const broker::Replica& 
     if (leader.wal().space().is_short()) {
         return;
     }
-    for (const Peer& peer : std::get<broker::raft::Leader>(leader.raft().role()).peers) {
+    for (const Peer& peer : std::get<broker::raft::Leader>(leader.raft().role()).peers()) {
         check_restart(node, leader, peer, now);
         check_dropped(node, leader, peer, now);
     }

@@ -59,7 +59,7 @@ private:
         std::uint32_t ignored = 0;  // requests in a row, each with a heartbeat behind it
     };
     using Key = std::tuple<PartitionId, Term, broker::Member>;
-    using Peer = broker::raft::Leader::Peer;
+    using Peer = broker::raft::Peer;
 
     /// Updates the record of the peer; nullptr if it is not catching up.
     CatchUp* follow(const broker::Replica& leader, const Peer& peer, Time now);

@@ -8,6 +8,7 @@
 namespace brokersim {
 
 using broker::raft::Leader;
+using broker::raft::Peer;
 
 void Successors::follow_transfer(std::uint32_t node, const broker::Node& state,
                                  const broker::Replica& replica, const Leader& leader) {
@@ -15,15 +16,15 @@ void Successors::follow_transfer(std::uint32_t node, const broker::Node& state,
     Term const term = replica.raft().term();
     if (auto const open = open_.find({node, partition}); open != open_.end()) {
         if (open->second.term == term) {
-            if (leader.transfer && leader.transfer->deadline == open->second.deadline) {
+            if (leader.transfer() && leader.transfer()->deadline == open->second.deadline) {
                 return;
             }
             check_reported(node, state, partition);
         }
         open_.erase(open);
     }
-    if (leader.transfer) {
-        open_[{node, partition}] = Transfer{term, leader.transfer->deadline};
+    if (leader.transfer()) {
+        open_[{node, partition}] = Transfer{term, leader.transfer()->deadline};
         // In other states an administrator may have chosen the successor.
         if (state.state() == broker::NodeState::handover) {
             check(node, replica, leader);
@@ -52,17 +53,17 @@ void Successors::check_reported(std::uint32_t node, const broker::Node& state,
 void Successors::check(std::uint32_t node, const broker::Replica& replica, const Leader& leader) {
     broker::LogIndex const last = replica.raft().log().last_index();
     const std::vector<broker::Member>& voters = replica.raft().configuration().voters;
-    auto const is_ready = [&](const Leader::Peer& peer) {
-        return peer.progress.match() == last && peer.progress.may_lead &&
-               peer.progress.heard_lately() &&
+    auto const is_ready = [&](const Peer& peer) {
+        return peer.progress.match() == last && peer.contact.may_lead &&
+               peer.contact.heard_lately() &&
                std::find(voters.begin(), voters.end(), peer.member) != voters.end();
     };
     auto const chosen =
-        std::find_if(leader.peers.begin(), leader.peers.end(),
-                     [&](const Leader::Peer& peer) { return peer.member == leader.transfer->to; });
+        std::find_if(leader.peers().begin(), leader.peers().end(),
+                     [&](const Peer& peer) { return peer.member == leader.transfer()->to; });
     violations_.checked(Rule::r26);
-    bool const is_wrong = chosen != leader.peers.end() && !is_ready(*chosen) &&
-                          std::any_of(leader.peers.begin(), leader.peers.end(), is_ready);
+    bool const is_wrong = chosen != leader.peers().end() && !is_ready(*chosen) &&
+                          std::any_of(leader.peers().begin(), leader.peers().end(), is_ready);
     if (is_wrong) {
         violations_.add("R26.successor", node, [&] {
             return fmt::format(

@@ -21,7 +21,7 @@ public:
     /// The node (from 1) made a step in which this replica, a leader, took part.
     void on_step(std::uint32_t node, const broker::Node& state, const broker::Replica& replica) {
         const auto& leader = std::get<broker::raft::Leader>(replica.raft().role());
-        if (leader.transfer || !open_.empty()) {
+        if (leader.transfer() || !open_.empty()) {
             follow_transfer(node, state, replica, leader);
         }
     }

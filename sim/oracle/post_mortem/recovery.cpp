@@ -75,7 +75,7 @@ Mechanisms garbled_hard_state(const Evidence& evidence, const Scene& scene) {
     bool const has_one = std::ranges::any_of(evidence.topics.partitions(), [&](const auto& info) {
         const broker::Replica* const replica = scene.serving(info.id);
         return is_garbled(evidence.truth.hard_state(scene.number, info.id)) ||
-               (replica != nullptr && is_garbled(replica->raft().hard_state()));
+               (replica != nullptr && is_garbled(replica->raft().ballot().hard_state()));
     });
     return Mechanisms{}.add_if(has_one, Mechanism::hard_state_misread);
 }

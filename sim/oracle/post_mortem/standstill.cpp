@@ -82,10 +82,11 @@ Mechanisms lagging_follower(const Evidence& evidence, const Scene& scene) {
             continue;
         }
         const broker::raft::Raft& leader = replica->raft();
-        if (std::ranges::any_of(
-                std::get<broker::raft::Leader>(leader.role()).peers, [&](const auto& peer) {
-                    return leader.hears(peer.member) && peer.progress.match() < leader.stable();
-                })) {
+        if (std::ranges::any_of(std::get<broker::raft::Leader>(leader.role()).peers(),
+                                [&](const auto& peer) {
+                                    return leader.leadership().hears(peer.member) &&
+                                           peer.progress.match() < leader.stable();
+                                })) {
             return {Mechanism::follower_not_repaired};
         }
     }

@@ -53,13 +53,13 @@ Mechanisms miscount(const raft::Raft& leader, std::uint32_t node, LogIndex index
     }
     auto const is_self = [&](const broker::Member& voter) { return voter.id.value() == node; };
     auto const has = [&](const broker::Member& voter) {
-        auto const peer = std::ranges::find(role->peers, voter, &raft::Leader::Peer::member);
-        return peer != role->peers.end() ? peer->progress.match() >= index
-                                         : is_self(voter) && leader.stable() >= index;
+        auto const peer = std::ranges::find(role->peers(), voter, &raft::Peer::member);
+        return peer != role->peers().end() ? peer->progress.match() >= index
+                                           : is_self(voter) && leader.stable() >= index;
     };
     const raft::Configuration& members = leader.configuration();
     bool const was_joint = index > leader.log().start() && index <= leader.log().last_index() &&
-                           leader.configuration_at(index).joint();
+                           leader.membership().configuration_at(index).joint();
     if (committed && members.is_quorum(has) && !was_joint) {
         return {};  // it counts right what it was told
     }
@@ -153,10 +153,11 @@ bool omits_recent_follower(const Evidence& evidence, const Scene& scene) {
         }
         const raft::Raft& leader = replica->raft();
         const auto& role = std::get<raft::Leader>(leader.role());
-        return std::ranges::any_of(role.peers, [&](const raft::Leader::Peer& peer) {
-            return leader.configuration().is_voter(peer.member) && leader.hears(peer.member) &&
-                   peer.progress.match() >= role.in_sync_end &&
-                   leader.standing_of(peer.member) != raft::Raft::Standing::in_sync;
+        return std::ranges::any_of(role.peers(), [&](const raft::Peer& peer) {
+            return leader.configuration().is_voter(peer.member) &&
+                   leader.leadership().hears(peer.member) &&
+                   peer.progress.match() >= role.peers().in_sync_end() &&
+                   leader.leadership().standing_of(peer.member) != raft::Standing::in_sync;
         });
     });
 }
@@ -203,8 +204,9 @@ Mechanisms unconfirmed_read(const broker::Replica* deposed) {
     const auto& role = std::get<raft::Leader>(deposed->raft().role());
     bool const has_quorum =
         deposed->raft().configuration().is_quorum([&](const broker::Member& voter) {
-            auto const peer = std::ranges::find(role.peers, voter, &raft::Leader::Peer::member);
-            return peer == role.peers.end() || peer->progress.confirmed_round >= role.round;
+            auto const peer = std::ranges::find(role.peers(), voter, &raft::Peer::member);
+            return peer == role.peers().end() ||
+                   peer->contact.confirmed_round >= role.replication().round();
         });
     return {has_quorum ? Mechanism::old_round_confirms_read : Mechanism::read_not_confirmed};
 }

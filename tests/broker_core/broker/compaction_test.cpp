@@ -31,11 +31,11 @@ TEST_CASE("compaction: it waits while a follower receives the snapshot", "[broke
     LogIndex const first = start();
     REQUIRE(first > LogIndex{});
     bench.boot(3);
-    for (int i = 0; i < 20 && !bench.replica().raft().sends_snapshot(); ++i) {
+    for (int i = 0; i < 20 && !bench.replica().raft().leadership().sends_snapshot(); ++i) {
         bench.advance(tuning.raft.heartbeat);
         one_round();
     }
-    REQUIRE(bench.replica().raft().sends_snapshot());
+    REQUIRE(bench.replica().raft().leadership().sends_snapshot());
 
     for (int i = 0; i < 6; ++i) {
         bench.produce(batch_of(1));

@@ -161,8 +161,8 @@ TEST_CASE("full disk: a new leader learns where the log of a full follower ends"
     bench.pass(5);
 
     REQUIRE(bench.replica(2).leads());
-    CHECK(std::get<raft::Leader>(bench.replica(2).raft().role()).peers.back().progress.next() ==
-          end.next());
+    const auto& leader = std::get<raft::Leader>(bench.replica(2).raft().role());
+    CHECK(std::prev(leader.peers().end())->progress.next() == end.next());
 }
 
 TEST_CASE("full disk: a deleted topic frees its files, although its log waits for space",

@@ -286,7 +286,7 @@ TEST_CASE("leaders: a transfer that is refused or abandoned names its reason", "
     CHECK(refusal(9).ends_with("not a voter"));
     CHECK(refusal(2).empty());
     CHECK(refusal(3).ends_with("in progress"));
-    for (int tick = 0; tick < 100 && bench.replica().raft().transferring(); ++tick) {
+    for (int tick = 0; tick < 100 && bench.replica().raft().leadership().transferring(); ++tick) {
         bench.settle();
         bench.tick(1);
     }

@@ -25,7 +25,11 @@ std::string Dialogue::run(test::Command const& command) {
         link.from = static_cast<std::uint32_t>(std::stoul(command.words[0].substr(0, arrow)));
         link.to = static_cast<std::uint32_t>(std::stoul(command.words[0].substr(arrow + 2)));
     }
-    if (name == "cluster") {
+    bool const needs_leader =
+        name == "propose" || name == "change" || name == "transfer" || name == "read";
+    if (needs_leader && !nodes_.at(node_of(command)).raft->is_leader()) {
+        say("refused: not the leader");
+    } else if (name == "cluster") {
         cluster(command);
     } else if (name == "wait") {
         now_ = now_ + 1_ms * command.number("ms");
@@ -46,21 +50,21 @@ std::string Dialogue::run(test::Command const& command) {
         step(node_of(command), Input{Tick{}});
     } else if (name == "propose") {
         Raft& raft = *nodes_.at(node_of(command)).raft;
-        if (!raft.accepts_proposals()) {
-            say(raft.is_leader() ? "refused: handing over" : "refused: not the leader");
+        if (!raft.leadership().accepts_proposals()) {
+            say("refused: handing over");
             return output_;
         }
         for (std::size_t i = 1; i < command.words.size(); ++i) {
             ByteSpan const payload = as_bytes(command.words[i]);
-            raft.propose(Propose{Bytes{payload.begin(), payload.end()}});
+            raft.as_leader().propose(Propose{Bytes{payload.begin(), payload.end()}});
         }
-        raft.send_proposals(now_);
+        raft.as_leader().send_proposals(now_);
         perform(node_of(command));
     } else if (name == "change") {
         std::uint32_t const id = node_of(command);
         Configuration const target{
             members_of(command.text("voters")), {}, members_of(command.text("learners"))};
-        say_outcome(id, nodes_.at(id).raft->change_members(now_, target));
+        say_outcome(id, nodes_.at(id).raft->as_leader().change_members(now_, target));
     } else if (name == "force") {
         std::uint32_t const id = node_of(command);
         Configuration const target{members_of(command.text("voters")), {}, {}};
@@ -68,19 +72,19 @@ std::string Dialogue::run(test::Command const& command) {
     } else if (name == "transfer") {
         std::uint32_t const id = node_of(command);
         BrokerId const to{static_cast<std::uint32_t>(command.number("to"))};
-        say_outcome(id, nodes_.at(id).raft->transfer_leadership(now_, to));
+        say_outcome(id, nodes_.at(id).raft->as_leader().transfer_leadership(now_, to));
     } else if (name == "full") {
-        nodes_.at(node_of(command)).raft->set_full(true);
+        nodes_.at(node_of(command)).raft->condition().full = true;
     } else if (name == "successor") {
         std::uint32_t const id = node_of(command);
         Raft const& raft = *nodes_.at(id).raft;
         say(fmt::format("{}: successor {}, with space {}", id,
-                        raft.best_successor().value_or(BrokerId{}).value(),
-                        raft.successor_with_space().value_or(BrokerId{}).value()));
+                        raft.leadership().best_successor().value_or(BrokerId{}).value(),
+                        raft.leadership().successor_with_space().value_or(BrokerId{}).value()));
     } else if (name == "read") {
         std::uint32_t const id = node_of(command);
         auto const number = static_cast<std::uint64_t>(command.number("id"));
-        say_outcome(id, nodes_.at(id).raft->read_index(now_, number));
+        say_outcome(id, nodes_.at(id).raft->as_leader().read_index(number));
     } else if (name == "compact") {
         Node& node = nodes_.at(node_of(command));
         LogIndex const index{static_cast<std::uint64_t>(command.number("index"))};
@@ -90,7 +94,7 @@ std::string Dialogue::run(test::Command const& command) {
         sync_log(node_of(command));
     } else if (name == "shed") {
         Node& node = nodes_.at(node_of(command));
-        node.raft->shed(node.synced);
+        node.raft->shed(node.synced, PayloadMemory{.whole_bytes = 0});
     } else if (name == "read-back") {
         read_back(node_of(command));
     } else if (name == "members") {
@@ -183,9 +187,9 @@ void Dialogue::show_members(std::uint32_t id) {
 void Dialogue::start(std::uint32_t id) {
     Node& node = nodes_[id];
     const Stored& disk = node.disk;
-    node.raft.emplace(Config{Member{BrokerId{id}, node.uuid}, bootstrap_, tuning_, 1,
-                             unsynced_quorum_, PayloadMemory{.whole_bytes = 0}},
-                      Stored{disk.hard_state, disk.snapshot, disk.entries, {}}, now_, probes_);
+    node.raft.emplace(
+        Config{Member{BrokerId{id}, node.uuid}, bootstrap_, tuning_, 1, unsynced_quorum_},
+        Stored{disk.hard_state, disk.snapshot, disk.entries, {}}, now_, probes_);
     node.generation = Generation{};
     node.stored = node.disk.hard_state;
     node.durable_number = node.stored_number;
@@ -397,7 +401,9 @@ void Dialogue::read_back(std::uint32_t id) {
         }
         entries.push_back(on_disk(node, index));
     }
-    node.raft->take_read_back(wanted, std::move(entries));
+    if (node.raft->is_leader()) {
+        node.raft->as_leader().take_read_back(wanted, std::move(entries));
+    }
     perform(id);
 }
 
@@ -419,8 +425,8 @@ void Dialogue::show(std::uint32_t id) {
         log += (log.empty() ? "" : ",") + entry_text(entry.term, entry.control, entry.payload);
     }
     say(fmt::format("{}: {} {} leader={} commit={} log={}", id, role_text(raft.role()),
-                    state_text(raft.hard_state()), raft.leader().value(), raft.commit().value(),
-                    log));
+                    state_text(raft.ballot().hard_state()), raft.leader().value(),
+                    raft.commit().value(), log));
 }
 
 void Dialogue::say(std::string const& line) {

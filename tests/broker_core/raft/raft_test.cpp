@@ -243,12 +243,12 @@ TEST_CASE("raft: older entries of a new leader commit only with an entry of its 
     raft.step(now, Input{Tick{}});
     raft.step(now, Input{wal::HardStateFile::synced(raft.term(), self.id)});
     REQUIRE(raft.is_leader());
-    CHECK(raft.uncommitted_bytes() ==
-          12 + 1);  // its own first entry says that offsets count records
+    // Its own first entry says that offsets count records.
+    CHECK(raft.leadership().uncommitted_bytes() == 12 + 1);
     raft.step(now,
               Input{wal::Progress::synced(raft.log().last_index(), raft.term(), Generation{})});
 
-    CHECK(raft.uncommitted_bytes() == 0);
+    CHECK(raft.leadership().uncommitted_bytes() == 0);
 }
 
 }  // namespace broker::raft

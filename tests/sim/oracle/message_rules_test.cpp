@@ -118,7 +118,7 @@ TEST_CASE("R11: a vote is refused to a candidate whose log is long enough", "[si
     Bytes const bytes = datagram(ask);
     cluster.step(2, broker::DatagramReceived{BrokerId{1}, bytes});
     REQUIRE(cluster.replica(2).raft().term() == Term{9});
-    REQUIRE(cluster.replica(2).raft().hard_state().vote == BrokerId{});
+    REQUIRE(cluster.replica(2).raft().ballot().hard_state().vote == BrokerId{});
 
     cluster.messages.on_vote_request(2, cluster.replica(2), ask);
     CHECK(cluster.fired_all().empty());  // that log was empty

@@ -16,24 +16,39 @@
 // If so many voters are damaged that the others are no quorum, no leader is elected: the group
 // stops, and nothing is lost by that. An operator may force a configuration (force_members) and
 // accept a loss.
-#include "broker_core/raft/raft.h"
+#include "broker_core/raft/ballot.h"
 
-#include <algorithm>
+#include "broker_core/base/check.h"
 
 namespace broker::raft {
 
-bool Raft::can_vote() const {
-    return hard_state_.floor == Term{};
+void Ballot::begin_term(Term term) {
+    CHECK(term > state_.term);
+    state_ = HardState{term, BrokerId{}, state_.floor};
+    persist();
 }
 
-void Raft::maybe_lift_floor() {
-    LogIndex const sound = std::min(anchor(), synced_);
-    if (hard_state_.floor == Term{} || log_.term_at(sound) <= hard_state_.floor) {
-        return;
+void Ballot::vote_for(BrokerId candidate) {
+    if (state_.vote != candidate) {
+        state_.vote = candidate;
+        persist();
     }
-    hard_state_.floor = Term{};
+}
+
+bool Ballot::can_vote() const {
+    return !has_floor();
+}
+
+void Ballot::maybe_lift_floor(Term recovered) {
+    if (has_floor() && recovered > state_.floor) {
+        drop_floor();
+        probes_.reached(Probe::wal_repaired);
+    }
+}
+
+void Ballot::drop_floor() {
+    state_.floor = Term{};
     persist();
-    probes_.reached(Probe::wal_repaired);
 }
 
 }  // namespace broker::raft
