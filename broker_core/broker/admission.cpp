@@ -24,8 +24,8 @@ void for_each_batch(const protocol::ProduceRequest& produce, const Topics& topic
 Demand Admission::demand_of(PartitionId partition, std::size_t batch_bytes) const {
     const Replica* const replica = replicas_.get(partition);
     if (replica == nullptr || replicas_.is_deleted(partition) || !replica->leads() ||
-        !replica->raft().leadership().accepts_proposals() || replica->ending() ||
-        replica->rejects_records() || batch_bytes > env_.tuning.broker.message_max_bytes) {
+        !replica->raft().leadership().accepts_proposals() || replica->records().ending() ||
+        rejects_records(*replica) || batch_bytes > env_.tuning.broker.message_max_bytes) {
         return {};
     }
     Demand demand{.bytes = batch_bytes};

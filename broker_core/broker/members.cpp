@@ -102,7 +102,9 @@ std::optional<ChangeMembers> Members::wanted_members(Time now, const Replica& re
 bool Members::pursue_members(Time now, const Replica& replica) {
     std::optional<ChangeMembers> const wanted = wanted_members(now, replica);
     const std::vector<Member>& voters = replica.raft().configuration().voters;
-    replicas_.get(replica.partition())->cancel_change_unless(wanted ? wanted->voters : voters);
+    replicas_.get(replica.partition())
+        ->control()
+        .cancel_change_unless(wanted ? wanted->voters : voters);
     if (!wanted) {
         return false;
     }
@@ -111,7 +113,10 @@ bool Members::pursue_members(Time now, const Replica& replica) {
                             ? raft::TargetQuorum::assumed
                             : raft::TargetQuorum::verified;
     // Refused while the leader is busy. Notices are repeated, and so is this.
-    return replicas_.touch(replica.partition()).change_members(now, *wanted, quorum).has_value();
+    return replicas_.touch(replica.partition())
+        .control()
+        .change_members(now, *wanted, quorum)
+        .has_value();
 }
 
 // ---------------------------------------------------------------------------------------------

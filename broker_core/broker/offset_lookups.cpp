@@ -28,7 +28,7 @@ std::int32_t epoch_of(const Replica& leader, Offset offset) {
 
 std::optional<partition::TimedOffset> OffsetLookups::find_by_time(Lookup& lookup, Replica& replica,
                                                                   std::int64_t timestamp_ms) {
-    Offset const start = replica.log_start();
+    Offset const start = replica.records().log_start();
     const raft::Log& log = replica.raft().log();
     auto const candidate = [&](LogIndex from) {
         return replica.offsets().times().first_candidate(from, timestamp_ms);
@@ -122,7 +122,7 @@ bool OffsetLookups::serve_list_offsets(Lookup& lookup, const protocol::ListOffse
             } else if (asked.timestamp_ms == protocol::timestamp_latest) {
                 part.offset = replica->high_watermark();
             } else if (asked.timestamp_ms == protocol::timestamp_earliest) {
-                part.offset = replica->log_start();
+                part.offset = replica->records().log_start();
             } else if (protocol::is_special_timestamp(asked.timestamp_ms)) {
                 part.error = KafkaError::unsupported_version;
             } else {

@@ -18,7 +18,8 @@ constexpr std::int64_t announce_every = 4;
 /// file could get a new name while it is being removed.
 bool is_quiet(const Replica& replica) {
     const wal::Wal& log = replica.wal();
-    return !replica.failed() && ((log.idle() && !log.compacting()) || log.only_waits_for_space());
+    return !replica.wal().failed() &&
+           ((log.idle() && !log.compacting()) || log.only_waits_for_space());
 }
 
 }  // namespace
@@ -90,7 +91,7 @@ void PartitionLifecycle::mark_deleted(PartitionId partition) {
     add_tombstone(partition).begin();
     if (Replica* const replica = replicas_.get(partition);
         replica != nullptr && replica->serving()) {
-        replica->flush();  // so that the log becomes idle in every durability mode
+        replica->closing().flush();  // so that the log becomes idle in every durability mode
     }
 }
 
@@ -99,7 +100,7 @@ bool PartitionLifecycle::on_deletion_notice(PartitionId partition) {
         return false;
     }
     if (Replica* const replica = replicas_.get(partition)) {
-        if (!replica->ending()) {
+        if (!replica->records().ending()) {
             env_.probes.reached(Probe::topic_deleted_late);
         }
         replicas_.touch(partition).abandon();

@@ -93,7 +93,7 @@ void ReplicaSet::share_memory() {
 }
 
 std::optional<std::uint64_t> ReplicaSet::confirm_leadership(Time now, PartitionId partition) {
-    if (!touch(partition).confirm_leadership(now, proofs_ + 1)) {
+    if (!touch(partition).control().confirm_leadership(now, proofs_ + 1)) {
         return std::nullopt;
     }
     return ++proofs_;

@@ -74,14 +74,14 @@ void Shutdown::begin_final_commit() {
     env_.probes.reached(Probe::shutdown_drained);
     for (const std::unique_ptr<Replica>& replica : replicas_.all()) {
         if (replica && replica->serving()) {
-            replicas_.touch(replica->partition()).begin_final_commit();
+            replicas_.touch(replica->partition()).closing().begin_final_commit();
         }
     }
 }
 
 bool Shutdown::finally_committed() {
     return all_done(replicas_.all(), awaited_, [](const auto& replica) {
-        return !replica || !replica->serving() || replica->finally_committed();
+        return !replica || !replica->serving() || replica->closing().finally_committed();
     });
 }
 
@@ -93,7 +93,7 @@ void Shutdown::begin_handover(Time now) {
     offered_.clear();
     for (const std::unique_ptr<Replica>& replica : replicas_.all()) {
         if (replica && replica->leads() &&
-            replicas_.touch(replica->partition()).offer_leadership(now)) {
+            replicas_.touch(replica->partition()).control().offer_leadership(now)) {
             offered_.push_back(replica->partition());
         }
     }
@@ -112,7 +112,7 @@ void Shutdown::begin_syncing() {
                                       : Probe::shutdown_handover_gave_up);
     for (const std::unique_ptr<Replica>& replica : replicas_.all()) {
         if (replica && replica->serving()) {
-            replicas_.touch(replica->partition()).flush();
+            replicas_.touch(replica->partition()).closing().flush();
         }
     }
 }
@@ -128,7 +128,7 @@ bool Shutdown::marked() {
     for (PartitionId const partition : stepped) {
         const Replica* const own = replicas_.get(partition);
         if (own == nullptr || !own->serving() || replicas_.is_deleted(partition) ||
-            replicas_.touch(partition).mark_clean()) {
+            replicas_.touch(partition).closing().mark_clean()) {
             unmarked_.erase(partition);
         } else {
             unmarked_.insert(partition);

@@ -89,7 +89,8 @@ std::optional<PartitionView> Cluster::partition_view(std::uint32_t partition) co
         return std::nullopt;
     }
     const broker::Replica& replica = *hosts_[*leader].replica(PartitionId{partition});
-    PartitionView view{*leader, replica.raft().configuration(), replica.log_start(), std::nullopt};
+    PartitionView view{*leader, replica.raft().configuration(), replica.records().log_start(),
+                       std::nullopt};
     if (replica.watermark_known()) {
         view.high_watermark = replica.high_watermark();
     }

@@ -42,7 +42,7 @@ void check_logs(const Host& host, const RunConfig& config, const broker::Topics&
                                    host.number, held, topics.label(info.id), log.whole_bytes());
             });
         }
-        std::size_t const undo = replica->producers().undo_size();
+        std::size_t const undo = replica->records().producers().undo_size();
         if (undo > 0 && replica->raft().commit() == log.last_index()) {
             violations.add("L8.undo", host.number, [&] {
                 return fmt::format("n{} keeps {} undo records for committed entries of {}",

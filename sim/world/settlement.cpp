@@ -319,9 +319,11 @@ std::optional<Stuck> Settlement::differing_replicas(const broker::PartitionInfo&
                     leader + 1, host.number, setting_.topics.label(info.id),
                     leading.raft().log().last_index().value(),
                     replica->raft().log().last_index().value(), leading.raft().commit().value(),
-                    replica->raft().commit().value(), leading.log_start().value(),
-                    replica->log_start().value(),
-                    replica->producers() == leading.producers() ? "" : ", not the same producers");
+                    replica->raft().commit().value(), leading.records().log_start().value(),
+                    replica->records().log_start().value(),
+                    replica->records().producers() == leading.records().producers()
+                        ? ""
+                        : ", not the same producers");
             });
         }
     }
@@ -332,19 +334,20 @@ std::optional<Stuck> Settlement::differing_replicas(const broker::PartitionInfo&
 /// may lack the entry that moved the start, while the other has already compacted those records
 /// away.
 bool Settlement::log_starts_agree(const broker::Replica& one, const broker::Replica& other) const {
-    if (one.log_start() == other.log_start()) {
+    if (one.records().log_start() == other.records().log_start()) {
         return true;
     }
-    const broker::Replica& later = one.log_start() > other.log_start() ? one : other;
+    const broker::Replica& later =
+        one.records().log_start() > other.records().log_start() ? one : other;
     return checks_.logs().lineage(one.partition()) != broker::Term{} &&
-           later.log_start() == later.offsets().end_of(later.raft().log().start());
+           later.records().log_start() == later.offsets().end_of(later.raft().log().start());
 }
 
 bool Settlement::are_equal(std::uint32_t leader, const broker::Replica& leading, std::uint32_t node,
                            const broker::Replica& replica) const {
     LogIndex const end = leading.raft().log().last_index();
     bool const same = replica.raft().log().last_index() == end && replica.raft().commit() == end &&
-                      replica.producers() == leading.producers() &&
+                      replica.records().producers() == leading.records().producers() &&
                       log_starts_agree(replica, leading) &&
                       replica.raft().ballot().hard_state().floor == broker::Term{} &&
                       replica.raft().configuration() == leading.raft().configuration();
@@ -391,8 +394,8 @@ std::optional<Stuck> Settlement::starved_consumer() {
             const broker::Replica& leader =
                 *cluster_[*cluster_.leader_of(info.id.value())].replica(info.id);
             // A consumer that rewinds to offset 0 can only receive records from the log start on.
-            std::int64_t const position =
-                std::max(consumers[i]->position(info.id.value()), leader.log_start().value());
+            std::int64_t const position = std::max(consumers[i]->position(info.id.value()),
+                                                   leader.records().log_start().value());
             std::int64_t const end = leader.high_watermark().value();
             std::int64_t const moves = consumers[i]->moves(info.id.value());
             before = before == not_asked ? moves : before;

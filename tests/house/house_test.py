@@ -43,7 +43,7 @@ class TestTextRules:
 
     def test_a_check_that_moves_needs_a_row(self):
         assert breaches(sources.check_places, ["replica.answer_committed"])
-        assert not breaches(sources.check_places, ["proposals.answer_committed"])
+        assert not breaches(sources.check_places, ["waiters.answer_committed"])
 
     def test_a_file_says_what_it_is(self):
         assert breaches(sources.check_first_line, "sim/a.cpp", "#pragma once\n")

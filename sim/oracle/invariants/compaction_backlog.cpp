@@ -12,7 +12,7 @@ std::uint64_t CompactionBacklog::replaceable(const InfoLog& memory,
                                              const broker::Replica& replica) const {
     const broker::raft::Raft& raft = replica.raft();
     const EntryInfo* const anchored = memory.at(raft.anchor());
-    if (anchored == nullptr || replica.ending() || replica.wal().compacting()) {
+    if (anchored == nullptr || replica.records().ending() || replica.wal().compacting()) {
         return 0;
     }
     // The entry with the last deleted record may hold later ones, too.

@@ -14,7 +14,7 @@ Confirmations::Confirmations(const Evidence& evidence, const broker::Tuning& tun
 
 void Confirmations::on_append_reply(std::uint32_t node, const broker::Replica& replica,
                                     const broker::raft::Message& reply) {
-    if (!is_on_ || replica.ending() || losses_.silently_exceeded()) {
+    if (!is_on_ || replica.records().ending() || losses_.silently_exceeded()) {
         return;
     }
     const broker::raft::Raft& leader = replica.raft();

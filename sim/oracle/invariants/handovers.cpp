@@ -91,7 +91,7 @@ void Handovers::check_offered(std::uint32_t node, const broker::Node& state) {
     }
     for (const broker::PartitionInfo& info : topics_.partitions()) {
         const broker::Replica* const replica = state.replica(info.id);
-        if (replica == nullptr || !replica->leads() || replica->ending()) {
+        if (replica == nullptr || !replica->leads() || replica->records().ending()) {
             continue;
         }
         const broker::raft::Configuration& members = replica->raft().configuration();

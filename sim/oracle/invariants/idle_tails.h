@@ -23,7 +23,7 @@ public:
     /// clock of the node.
     void on_step(std::uint32_t node, PartitionId partition, const broker::Replica* replica,
                  Time now) {
-        if (replica != nullptr && replica->log_start() != broker::Offset{} &&
+        if (replica != nullptr && replica->records().log_start() != broker::Offset{} &&
             has_removable_tail(node, *replica)) {
             measure(node, *replica, now);
         } else if (!tails_.empty()) {

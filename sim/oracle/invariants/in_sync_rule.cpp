@@ -94,7 +94,7 @@ void InSyncRule::on_reply(std::uint32_t node, const broker::Replica& leader,
     bool const confirms = reply.kind == MessageKind::append_reply && !reply.reject;
     follower.still_confirmed =
         confirms ? std::max(follower.still_confirmed, reply.index) : follower.still_confirmed;
-    if ((confirms || reply.kind == MessageKind::heartbeat_reply) && !leader.ending() &&
+    if ((confirms || reply.kind == MessageKind::heartbeat_reply) && !leader.records().ending() &&
         !logs_.has_ended(leader.partition()) &&
         broker::raft::is_among(leader.raft().configuration().voters, from) &&
         is_recent(leadership, follower.still_confirmed, now)) {

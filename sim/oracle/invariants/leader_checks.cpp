@@ -16,7 +16,7 @@ namespace {
 /// The term in which the replica follows this leader; 0 if it does not, or if its broker may have
 /// heard of a later term of that leader, as those outside the group do.
 Term followed_term(const DiskTruth& truth, const broker::Replica* replica, std::int32_t leader) {
-    if (replica == nullptr || !replica->serving() || replica->ending() || leader <= 0 ||
+    if (replica == nullptr || !replica->serving() || replica->records().ending() || leader <= 0 ||
         std::cmp_not_equal(replica->raft().leader().value(), leader)) {
         return Term{};
     }
@@ -114,7 +114,7 @@ void LeaderChecks::on_appended(std::uint32_t node, const broker::Replica& leader
     in_sync_.on_appended(node, leader, now);
     // The oracle no longer follows a deleted log, so any append there may change members.
     if (!logs_.has_ended(fact.partition)) {
-        expiry_.on_appended(node, fact, leader.producers(), now);
+        expiry_.on_appended(node, fact, leader.records().producers(), now);
         const InfoLog& memory = logs_.memory(node, fact.partition);
         if (memory.configuration_index(fact.last) < fact.index) {
             return;
@@ -136,7 +136,7 @@ void LeaderChecks::on_admin(std::uint32_t node, const broker::Replica& leader,
     const InfoLog& memory = logs_.memory(node, request.partition);
     const EntryInfo* const last = memory.at(memory.last_index());
     std::int64_t const start =
-        std::max(leader.log_start().value(), last == nullptr ? 0 : last->log_start);
+        std::max(leader.records().log_start().value(), last == nullptr ? 0 : last->log_start);
     violations_.checked(Rule::b11);
     if (start < deletion->before.value()) {
         violations_.add("B11.ignored", node, [&] {
@@ -228,7 +228,7 @@ void LeaderChecks::on_metadata(std::uint32_t node, const RequestTag& tag, ByteSp
                 check_named_leader(node, *id, named.leader_id, state.leader_of(*id, now));
             }
             const broker::Replica* const replica = id ? state.replica(*id) : nullptr;
-            if (replica != nullptr && replica->leads() && !replica->ending()) {
+            if (replica != nullptr && replica->leads() && !replica->records().ending()) {
                 in_sync_.on_metadata(node, tag, *replica, named, now);
             } else if (id && hears_notices && named.error == protocol::KafkaError::none &&
                        named.leader_id != static_cast<std::int32_t>(node)) {

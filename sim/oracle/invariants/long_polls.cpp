@@ -89,7 +89,7 @@ bool LongPolls::may_take_longer(const broker::Node& broker, const Fetch& fetch,
         broker::Offset const from{part.fetch_offset};
         const broker::partition::Offsets& offsets = replica->offsets();
         bool const needs_proof = from > offsets.log_end();
-        bool const is_kept = from >= replica->log_start();
+        bool const is_kept = from >= replica->records().log_start();
         bool const needs_files = is_kept && from < replica->high_watermark() &&
                                  !replica->raft().log().is_whole(offsets.index_of(from));
         // The broker may have begun to read records that retention removed in the same step.

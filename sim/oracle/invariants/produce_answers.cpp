@@ -20,7 +20,7 @@ Mechanisms false_duplicate(const RequestTag& tag, const broker::Replica* replica
     if (replica == nullptr) {
         return found;
     }
-    const auto& producers = replica->producers().producers();
+    const auto& producers = replica->records().producers().producers();
     auto const known = producers.find(broker::ProducerId{tag.producer_id});
     return found.add_if(
         known != producers.end() && known->second.epoch().value() > tag.producer_epoch,
@@ -40,7 +40,7 @@ bool is_groundless(KafkaError error, const RequestTag& tag, std::uint32_t batch_
 /// check. Requires that the term has not changed since the request arrived, so the log only grew.
 bool contradicts_last_batch(KafkaError error, const RequestTag& tag, const broker::Replica& leader,
                             const InfoLog& log) {
-    const auto& producers = leader.producers().producers();
+    const auto& producers = leader.records().producers().producers();
     auto const known = producers.find(broker::ProducerId{tag.producer_id});
     if (known == producers.end() ||
         known->second.last().last_offset.value() >= log.end_offset(tag.arrival_end)) {

@@ -137,9 +137,9 @@ bool RetentionRules::owes_deletion(const InfoLog& memory, const broker::Replica&
                                    Limits limits, Time wall) const {
     const broker::raft::Raft& raft = leader.raft();
     const EntryInfo* const last = memory.at(raft.log().last_index());
-    if (last == nullptr || last->control || last->log_start != leader.log_start().value() ||
-        !leader.watermark_known() || !raft.leadership().accepts_proposals() ||
-        logs_.lineage(leader.partition()) != Term{}) {
+    if (last == nullptr || last->control ||
+        last->log_start != leader.records().log_start().value() || !leader.watermark_known() ||
+        !raft.leadership().accepts_proposals() || logs_.lineage(leader.partition()) != Term{}) {
         return false;
     }
     LogIndex index = memory.index_of(last->log_start);
@@ -149,8 +149,8 @@ bool RetentionRules::owes_deletion(const InfoLog& memory, const broker::Replica&
     const EntryInfo* const first = index <= raft.commit() ? memory.at(index) : nullptr;
     return first != nullptr &&
            (is_old(*first, limits.time, wall - patience_) ||
-            (limits.bytes != 0 &&
-             leader.retained_bytes() > limits.bytes + segment_bytes_ + first->batch_bytes));
+            (limits.bytes != 0 && leader.records().retained_bytes() >
+                                      limits.bytes + segment_bytes_ + first->batch_bytes));
 }
 
 void RetentionRules::check_acting(std::uint32_t node, const broker::Replica& leader, Time wall) {
@@ -168,7 +168,7 @@ void RetentionRules::check_acting(std::uint32_t node, const broker::Replica& lea
             return fmt::format(
                 "n{} has appended to {} {} times beyond its retention, and deletes nothing of its "
                 "{} bytes",
-                node, topics_.label(partition), steps, leader.retained_bytes());
+                node, topics_.label(partition), steps, leader.records().retained_bytes());
         });
     }
 }
@@ -183,8 +183,8 @@ void RetentionRules::check_acted(std::uint32_t node, const broker::Replica& repl
     violations_.checked(Rule::b11);
     // A snapshot keeps the start of the records where a legal loss took the entry that moved it.
     bool const has_lost = logs_.lineage(partition) != Term{};
-    std::int64_t const start =
-        std::max(committed.at(last)->log_start, has_lost ? replica.log_start().value() : 0);
+    std::int64_t const start = std::max(committed.at(last)->log_start,
+                                        has_lost ? replica.records().log_start().value() : 0);
     LogIndex const first = committed.index_of(start);
     LogIndex const needed = first == LogIndex{} ? last.next() : first;
     Limits const limits = limits_of(partition);
@@ -201,10 +201,11 @@ void RetentionRules::check_acted(std::uint32_t node, const broker::Replica& repl
         largest = std::max<std::uint64_t>(largest, entry.batch_bytes);
     }
     // Any replica may lead next, and then deletes by its own count.
-    if (!has_lost && replica.log_start().value() == start && replica.retained_bytes() != bytes) {
+    if (!has_lost && replica.records().log_start().value() == start &&
+        replica.records().retained_bytes() != bytes) {
         violations_.add("B11.size", node, [&] {
             return fmt::format("n{} counts {} bytes of records in {}, and holds {}", node,
-                               replica.retained_bytes(), topics_.label(partition), bytes);
+                               replica.records().retained_bytes(), topics_.label(partition), bytes);
         });
     }
     // As in Kafka, a segment's worth may stay beyond the limit.

@@ -33,7 +33,8 @@ public:
     }
     /// The node begins with a snapshot, or after a restart: its records begin there.
     void begin_at(std::uint32_t node, const broker::Replica& replica) {
-        replicas_[place_of(node, replica.partition())].start = replica.log_start().value();
+        replicas_[place_of(node, replica.partition())].start =
+            replica.records().log_start().value();
     }
     /// The node applies its log again from the start.
     void apply_again(std::uint32_t node, PartitionId partition) {

@@ -88,7 +88,7 @@ void SendInvariants::check_existence(std::uint32_t node, const RequestTag& tag, 
                                      const broker::Node& broker) {
     PartitionId const partition{tag.partition};
     const broker::Replica* const replica = broker.replica(partition);
-    bool const led = replica != nullptr && replica->leads() && !replica->ending() &&
+    bool const led = replica != nullptr && replica->leads() && !replica->records().ending() &&
                      tag.arrival_epoch == term_at(broker, partition);
     // A notice of the deletion may reach a leader that has missed the entry which orders it.
     bool const exists = led && !logs_.has_ended(partition);

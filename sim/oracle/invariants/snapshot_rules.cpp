@@ -128,11 +128,11 @@ void SnapshotRules::check_producers(std::uint32_t node, const broker::Replica& r
     }
     fold->term = log.last_term();
     violations_.checked(Rule::b10);
-    if (fold->state.hash() != replica.producers().hash()) {
+    if (fold->state.hash() != replica.records().producers().hash()) {
         auto const base =
             broker::decode_partition_state(log.snapshot().state, log.start(), producer_options_);
         bool const has_base = log.start() > LogIndex{} && base;
-        violations_.by(table_difference(replica.producers(), fold->state,
+        violations_.by(table_difference(replica.records().producers(), fold->state,
                                         has_base ? &base->producers : nullptr));
         violations_.add("B10", node, [&] {
             return fmt::format("n{}: the producer table of {} is not the fold of its log", node,

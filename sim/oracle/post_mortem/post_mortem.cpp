@@ -53,11 +53,12 @@ Mechanisms wrong_size(const Evidence& evidence, const Scene& scene) {
         const InfoLog& memory = evidence.logs.memory(scene.number, info.id);
         std::uint64_t bytes = 0;
         for (LogIndex index = replica->raft().commit();
-             memory.at(index) != nullptr && memory.end_offset(index) > replica->log_start().value();
+             memory.at(index) != nullptr &&
+             memory.end_offset(index) > replica->records().log_start().value();
              index = index.previous()) {
             bytes += memory.at(index)->batch_bytes;
         }
-        if (bytes != replica->retained_bytes()) {
+        if (bytes != replica->records().retained_bytes()) {
             bool const has_installed =
                 scene.node->probes().count(broker::Probe::snapshot_installed) > 0;
             return Mechanisms{Mechanism::size_miscounted}.add_if(

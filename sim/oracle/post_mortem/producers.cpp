@@ -13,7 +13,7 @@ Mechanisms early_expiry(const Evidence& evidence, const Scene& scene) {
         if (replica == nullptr || evidence.logs.has_ended(info.id)) {
             continue;
         }
-        const ProducerState& table = replica->producers();
+        const ProducerState& table = replica->records().producers();
         const EntryInfo* const last =
             evidence.logs.memory(scene.number, info.id).at(replica->raft().log().last_index());
         if (last != nullptr &&

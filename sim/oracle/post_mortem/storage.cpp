@@ -269,7 +269,7 @@ std::vector<const broker::Replica*> logs_in_use(const Evidence& evidence, const 
     std::vector<const broker::Replica*> replicas;
     for (const broker::PartitionInfo& info : evidence.topics.partitions()) {
         const broker::Replica* const replica = scene.serving(info.id);
-        if (replica != nullptr && !replica->failed() && !evidence.logs.has_ended(info.id)) {
+        if (replica != nullptr && !replica->wal().failed() && !evidence.logs.has_ended(info.id)) {
             replicas.push_back(replica);
         }
     }

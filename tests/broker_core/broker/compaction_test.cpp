@@ -45,7 +45,7 @@ TEST_CASE("compaction: it waits while a follower receives the snapshot", "[broke
     bench.step(1, AdminRequested{2, PartitionId{0}, DeleteRecords{Offset{-1}}});
     one_round();
     one_round();
-    CHECK(bench.replica().log_start() > Offset{10});
+    CHECK(bench.replica().records().log_start() > Offset{10});
     CHECK(start() == first);
     bench.settle();
 

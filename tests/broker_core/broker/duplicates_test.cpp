@@ -163,15 +163,20 @@ TEST_CASE("produce: a restarted broker can undo only a short tail, and still tru
         bench.pass(2_s);
         bench.boot(1);
         REQUIRE(bench.replica(1).offsets().log_end() == Offset{committed + uncommitted});
-        CHECK(bench.replica(1).producers().undo_size() == undoable);
+        CHECK(bench.replica(1).records().producers().undo_size() == undoable);
 
         bench.cut(0);
         bench.pass(1_s);
 
         REQUIRE(bench.replica(1).offsets().log_end() == Offset{committed});
-        CHECK(bench.replica(1).producers() == bench.replica(2).producers());
-        CHECK(bench.replica(1).producers().producers().at(ProducerId{5}).last().last_sequence ==
-              Sequence{committed - 1});
+        CHECK(bench.replica(1).records().producers() == bench.replica(2).records().producers());
+        CHECK(bench.replica(1)
+                  .records()
+                  .producers()
+                  .producers()
+                  .at(ProducerId{5})
+                  .last()
+                  .last_sequence == Sequence{committed - 1});
     }
 }
 

@@ -311,10 +311,10 @@ TEST_CASE("produce: a batch with no or a wrong maximum timestamp gets the right 
     const Bytes& stored =
         bench.replica().raft().log().at(bench.replica().offsets().index_of(Offset{0})).payload;
     CHECK(partition::validate_produced(stored, stored.size()).has_value());
-    CHECK(bench.replica().log_start() == Offset{0});
+    CHECK(bench.replica().records().log_start() == Offset{0});
     CHECK(list_offsets(bench, now_ms).offset == Offset{has_times ? 1 : 0});
     bench.pass(10_s);
-    CHECK(bench.replica().log_start() == Offset{2});
+    CHECK(bench.replica().records().log_start() == Offset{2});
 }
 
 TEST_CASE("metadata: brokers, partitions, and the leader if it is known", "[broker]") {

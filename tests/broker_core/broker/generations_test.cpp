@@ -135,7 +135,7 @@ TEST_CASE("generations: they outlive rewrites of the log", "[broker]") {
         REQUIRE(bench.commit(1, offset, "other", long_note) == KafkaError::none);
         REQUIRE(offset < 1000);
     }
-    REQUIRE(bench.node(1).replica(test::offsets_partition)->log_start() > Offset{100});
+    REQUIRE(bench.node(1).replica(test::offsets_partition)->records().log_start() > Offset{100});
     bench.fail_over();
     CHECK(bench.heartbeat(2) == KafkaError::none);
 }

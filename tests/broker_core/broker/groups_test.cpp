@@ -107,7 +107,7 @@ TEST_CASE("groups: commits leave the reserve of a full follower alone", "[broker
     bench.disk(2).full = true;
     bench.disk(2).reserve = 1 << 20;
     const Replica& replica = *bench.node(1).replica(offsets_partition);
-    for (int offset = 0; !replica.rejects_records(); ++offset) {
+    for (int offset = 0; !rejects_records(replica); ++offset) {
         REQUIRE(offset < 500);
         bench.send_commit(1, offset);
         bench.pass(500_ms);
@@ -131,7 +131,7 @@ TEST_CASE("groups: the log of offsets stays short, and keeps each last one", "[b
     }
     REQUIRE(bench.commit(1, offset + 1, "h") == KafkaError::none);
     const Replica& replica = *bench.node(1).replica(offsets_partition);
-    CHECK(replica.log_start() > Offset{offset / 2});
+    CHECK(replica.records().log_start() > Offset{offset / 2});
 
     bench.kill(1);
     bench.serve_groups(3);

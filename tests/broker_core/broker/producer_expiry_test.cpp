@@ -78,7 +78,7 @@ struct Cluster : ClusterBench {
     }
     /// The sum of the marks in its log.
     [[nodiscard]] std::int64_t marked_ms(std::uint32_t number = 1) {
-        return replica(number).producers().log_time_ms() - partition::log_time_begin_ms;
+        return replica(number).records().producers().log_time_ms() - partition::log_time_begin_ms;
     }
 
 private:
@@ -116,7 +116,8 @@ TEST_CASE("producer expiry: a client with a wrong clock expires no producer", "[
 
         // The producer continues its sequence.
         CHECK(bench.send(stamped(5, 1, now_ms)).error == KafkaError::none);
-        CHECK(bench.replica(1).producers().hash() == bench.replica(2).producers().hash());
+        CHECK(bench.replica(1).records().producers().hash() ==
+              bench.replica(2).records().producers().hash());
     }
 }
 
@@ -127,7 +128,7 @@ TEST_CASE("producer expiry: an idle producer expires by the leader's clock, neve
     Time const used = bench.now();
 
     std::int32_t others = 0;
-    while (bench.replica().producers().producers().contains(ProducerId{5})) {
+    while (bench.replica().records().producers().producers().contains(ProducerId{5})) {
         REQUIRE(bench.now() - used < 1'300_ms);
         bench.live(7_ms);
         CHECK(bench.send(stamped(6, others)).error == KafkaError::none);
@@ -230,7 +231,7 @@ TEST_CASE("producer expiry: a mark that is cut takes its time back", "[broker]")
     Cluster bench{3, 100_ms};
     CHECK(bench.send(stamped(5, 0)).offset == 0);
     CHECK(bench.send(stamped(6, 0)).offset == 1);
-    std::uint64_t const before = bench.replica().producers().hash();
+    std::uint64_t const before = bench.replica().records().producers().hash();
 
     bench.cut(1);
     bench.advance(130_ms);
@@ -239,14 +240,14 @@ TEST_CASE("producer expiry: a mark that is cut takes its time back", "[broker]")
     bench.complete_disk(1);
     CHECK(bench.marks() == 1);
     CHECK(bench.marked_ms() >= 130);
-    CHECK_FALSE(bench.replica().producers().producers().contains(ProducerId{5}));
+    CHECK_FALSE(bench.replica().records().producers().producers().contains(ProducerId{5}));
     bench.elect(2);
     bench.cut(0);
     bench.live(200_ms);
 
     REQUIRE_FALSE(bench.replica().leads());
-    CHECK(bench.replica().producers().hash() == before);
-    CHECK(bench.replica(2).producers().hash() == before);
+    CHECK(bench.replica().records().producers().hash() == before);
+    CHECK(bench.replica(2).records().producers().hash() == before);
     CHECK(bench.send(stamped(5, 0)).offset == 0);
 }
 
@@ -268,7 +269,8 @@ TEST_CASE("producer expiry: a snapshot holds the time of the marks before it", "
 
     CHECK(bench.replica(3).raft().log().start() > LogIndex{4});
     CHECK(bench.marked_ms(3) == time_ms);
-    CHECK(bench.replica(3).producers().hash() == bench.replica().producers().hash());
+    CHECK(bench.replica(3).records().producers().hash() ==
+          bench.replica().records().producers().hash());
 }
 
 TEST_CASE("producer expiry: a producer goes on after it was idle, a few of them at least",
@@ -288,7 +290,7 @@ TEST_CASE("producer expiry: a producer goes on after it was idle, a few of them 
     // The second of two expired ones is forgotten, and accepted nevertheless.
     bench.live(2_s);
     CHECK(bench.send(stamped(7, 0)).offset == 4);
-    CHECK_FALSE(bench.replica(2).producers().producers().contains(ProducerId{6}));
+    CHECK_FALSE(bench.replica(2).records().producers().producers().contains(ProducerId{6}));
     CHECK(bench.send(stamped(6, 2)).offset == 5);
     CHECK(bench.send(stamped(5, 2)).offset == 6);
 }
@@ -373,7 +375,7 @@ TEST_CASE("producer expiry: the producer that wrote last is kept, whatever its i
     bench.live(2_s);
     bench.send(stamped(8, 0));
 
-    CHECK(bench.replica().producers().producers().size() == 2);
+    CHECK(bench.replica().records().producers().producers().size() == 2);
     CHECK(bench.send(stamped(6, 0)).offset == 3);
 }
 

@@ -77,7 +77,7 @@ TEST_CASE("B11: one entry moves the log start to two offsets", "[sim]") {
             std::int64_t const start = host == 1 ? 2 : other;
             cluster.step(host, asked(broker::DeleteRecords{broker::Offset{start}}));
             cluster.settle();
-            CHECK(cluster.replica(host).log_start() == broker::Offset{start});
+            CHECK(cluster.replica(host).records().log_start() == broker::Offset{start});
         }
 
         CHECK(cluster.fired("B11") == (other == 1));
@@ -98,7 +98,7 @@ TEST_CASE("B11: more records are removed than the limit requires", "[sim]") {
         batch = cluster.replica(1).raft().log().at(LogIndex{3}).size_bytes();
         cluster.step(1, asked(broker::DeleteRecords{broker::Offset{2}}));
         cluster.settle();
-        CHECK(cluster.replica(1).log_start() == broker::Offset{2});
+        CHECK(cluster.replica(1).records().log_start() == broker::Offset{2});
         return cluster.fired("B11");
     };
 

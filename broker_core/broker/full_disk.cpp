@@ -1,4 +1,4 @@
-// What a follower with a full disk accepts from its leader.
+// A follower with a full disk accepts only a part of what its leader sends.
 //
 // Entries without space count as lost: the leader sends them again, and the follower can still
 // vote, which needs its whole log on the disk. Two things pass although they wait for space:
@@ -7,34 +7,41 @@
 //                                              entry that deletes records follows them
 //   a snapshot                                 only it frees the log of a follower that has missed
 //                                              the entries which delete its records
-#include "broker_core/broker/replica.h"
+#include "broker_core/broker/full_disk.h"
 
 #include <algorithm>
 
 namespace broker {
 
-bool Replica::fit_to_disk(raft::Received& received) const {
+bool must_free_space(const raft::Raft& raft, const wal::Wal& wal, const TopicConfig& topic) {
+    return rejects_records(raft, wal) ||
+           (raft.leadership().has_full_follower() &&
+            raft.leadership().voters_in_sync() < topic.min_insync_replicas);
+}
+
+bool fit_to_disk(raft::Received& received, const raft::Raft& raft, const wal::Wal& wal,
+                 Probes& probes) {
     raft::Message& message = received.message;
     if (message.kind == raft::MessageKind::snapshot) {
-        return !wal_.compacting();  // each base that waits for space holds a file open
+        return !wal.compacting();  // each base that waits for space holds a file open
     }
     std::vector<raft::EntryView>& entries = received.entries;
     std::uint64_t bytes = 0;
     for (const raft::EntryView& entry : entries) {
         bytes += entry.payload.size();
     }
-    if (entries.empty() || wal_.space().has_room_for(entries.size(), bytes)) {
+    if (entries.empty() || wal.space().has_room_for(entries.size(), bytes)) {
         return true;
     }
     // A part of the backlog would be of no use. These entries serve as a sample of its size.
     std::uint64_t const backlog =
         std::max(message.commit, message.index + entries.size()).value() - message.index.value();
     if (message.short_of_space &&
-        wal_.space().can_borrow_for(backlog, backlog * bytes / entries.size())) {
+        wal.space().can_borrow_for(backlog, backlog * bytes / entries.size())) {
         return true;
     }
-    env_.probes.reached(Probe::space_refused_append);
-    const raft::Log& log = raft_->log();
+    probes.reached(Probe::space_refused_append);
+    const raft::Log& log = raft.log();
     message.count = 0;
     while (message.count < entries.size() &&
            log.matches(message.index + message.count + 1, entries[message.count].term)) {
@@ -45,7 +52,7 @@ bool Replica::fit_to_disk(raft::Received& received) const {
     // must learn of commits that delete records. Any other reply would bring the same entries back
     // at once.
     return !entries.empty() || !log.matches(message.index, message.log_term) ||
-           std::min(message.commit, message.index) > raft_->commit();
+           std::min(message.commit, message.index) > raft.commit();
 }
 
 }  // namespace broker

@@ -1,0 +1,77 @@
+// Passes each order to Raft, and performs its effects before it returns.
+#include "broker_core/broker/raft_control.h"
+
+#include <algorithm>
+
+namespace broker {
+
+Result<void> RaftControl::transfer_leadership(Time now, BrokerId to) {
+    if (!raft_.is_leader()) {
+        return fail(ErrorCode::not_leader, "replica: transfer");
+    }
+    Result<void> const begun = raft_.as_leader().transfer_leadership(now, to);
+    effects_.settle(now);
+    return begun;
+}
+
+Result<void> RaftControl::change_members(Time now, const ChangeMembers& change,
+                                         raft::TargetQuorum quorum) {
+    if (!raft_.is_leader()) {
+        return fail(ErrorCode::not_leader, "replica: change of members");
+    }
+    Result<void> const begun = raft_.as_leader().change_members(
+        now, raft::Configuration{change.voters, {}, change.learners}, quorum);
+    effects_.settle(now);
+    return begun;
+}
+
+Result<void> RaftControl::force_members(Time now, const ForceMembers& left) {
+    Result<void> const begun =
+        raft_.force_members(now, raft::Configuration{left.voters, {}, {}}, left.highest_term);
+    effects_.settle(now);
+    return begun;
+}
+
+bool RaftControl::offer_leadership(Time now) {
+    if (raft_.leadership().transferring()) {
+        return true;  // a transfer is in progress
+    }
+    std::optional<BrokerId> const successor = raft_.leadership().best_successor();
+    return successor && transfer_leadership(now, *successor).has_value();
+}
+
+Result<void> RaftControl::confirm_leadership(Time now, std::uint64_t number) {
+    if (!raft_.is_leader()) {
+        return fail(ErrorCode::not_leader, "replica: read");
+    }
+    Result<void> const asked = raft_.as_leader().read_index(number);
+    effects_.settle(now);
+    return asked;
+}
+
+void RaftControl::maybe_transfer_when_full(Time now) {
+    if (raft_.leadership().transferring()) {
+        return;
+    }
+    if (std::optional<BrokerId> const successor = raft_.leadership().successor_with_space()) {
+        (void)transfer_leadership(now, *successor);  // rejected while members change
+    }
+}
+
+void RaftControl::maybe_hand_back(Time now) {
+    if (led_term_ != raft_.term()) {
+        led_term_ = raft_.term();
+        hand_back_->begin(now);
+    }
+    const std::vector<Member>& voters = raft_.configuration().voters;
+    BrokerId const preferred = env_.topics.preferred(env_.partition, raft::ids_of(voters));
+    auto const at = std::find_if(voters.begin(), voters.end(),
+                                 [&](const Member& voter) { return voter.id == preferred; });
+    if (hand_back_->is_due(now, raft_.leadership().could_lead(*at)) &&
+        transfer_leadership(now, preferred)) {
+        hand_back_->handed_over(now);
+        env_.probes.reached(Probe::leadership_returned);
+    }
+}
+
+}  // namespace broker
