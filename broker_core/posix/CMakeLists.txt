@@ -1,8 +1,8 @@
 # The broker on a real machine. No other folder of broker_core may include these files.
 brokersim_library(broker_posix broker::posix
-    SOURCES disk_failures.cpp open_files.cpp posix_disk.cpp posix_page_file.cpp space_reserve.cpp
-            system_calls.cpp
-    LINK broker::env)
+    SOURCES disk_failures.cpp open_files.cpp operation_queue.cpp posix_directory.cpp posix_disk.cpp
+            posix_page_file.cpp posix_reserve_file.cpp system_calls.cpp
+    LINK broker::server)
 brokersim_library(broker_daemon broker::daemon
     SOURCES amount.cpp daemon.cpp descriptors.cpp event_loop.cpp host_lookup.cpp listener.cpp
             log.cpp machine_tuning.cpp make_directory.cpp poller.cpp socket_network.cpp

@@ -17,10 +17,6 @@ namespace {
 constexpr int exit_of_signals = 128;
 constexpr Duration longest_wait = 1_s;
 constexpr std::chrono::seconds farewell{1};  // for clients to receive their last responses
-// Retention may remove thousands of segments at once, and each can take milliseconds. Within these
-// bounds, the removals of a turn get as much time as the rest of the last one took.
-constexpr Duration removal_time_min = 10_ms;
-constexpr Duration removal_time_max = 200_ms;
 
 Instant instant_now() {
     auto const monotonic = std::chrono::steady_clock::now().time_since_epoch();
@@ -54,7 +50,8 @@ public:
         // have.
         auto started = [&] {
             StopAtOnce const meanwhile{signals_, log_};
-            return server::start_server(config, {disk_, disk_, network_, log_, instant_now});
+            return server::start_server(config,
+                                        {disk_, disk_.queue(), network_, log_, instant_now});
         }();
         if (!started) {
             explain_refused_call();
@@ -70,6 +67,9 @@ public:
             network_.wait(10_ms, signals_.descriptor());
         }
         if (node().state() == NodeState::closed) {
+            while (disk_.queue().pending() > 0) {
+                disk_.queue().wait();  // removals that retention has left
+            }
             return node().clean() ? exit_clean : exit_failed;
         }
         explain_refused_call();
@@ -166,8 +166,11 @@ private:
             step(*event);
             busy = true;
         }
-        busy = busy || disk_.pending() > 0;
-        perform_disk_operations();
+        // Operations that the completions submit are performed after the next look at the network.
+        for (std::size_t due = disk_.queue().pending(); due > 0; --due) {
+            step(disk_.queue().wait());
+            busy = true;
+        }
         if (!node().over() && server_->next_deadline() <= instant_now().monotonic) {
             step(DeadlineReached{});
             busy = true;
@@ -176,29 +179,6 @@ private:
             (void)network_.admit(Admits::none);  // cannot fail
         }
         return busy;
-    }
-
-    /// Operations that the completions submit are performed after the next look at the network.
-    void perform_disk_operations() {
-        Time const turn = instant_now().monotonic;
-        Duration const allowed =
-            std::clamp(turn - last_turn_ - removing_, removal_time_min, removal_time_max);
-        last_turn_ = turn;
-        removing_ = Duration{};
-        for (std::size_t due = disk_.pending(); due > 0; --due) {
-            std::size_t const place =
-                removing_ < allowed || node().over() ? 0 : disk_.oldest_urgent();
-            if (place >= due) {
-                return;
-            }
-            if (!disk_.is_removal(place)) {
-                step(disk_.complete(place));
-                continue;
-            }
-            Time const begin = instant_now().monotonic;
-            step(disk_.complete(place));
-            removing_ += instant_now().monotonic - begin;
-        }
     }
 
     bool admits(Admits whom) {
@@ -224,8 +204,6 @@ private:
     Descriptors descriptors_;
     std::uint64_t files_ = 0;  // for which descriptors are reserved
     std::unique_ptr<server::Server> server_;
-    Time last_turn_;                  // when the disk operations of the last turn began
-    Duration removing_;               // how long the removals of that turn took
     bool was_asked_to_stop_ = false;  // by another signal than SIGHUP
     std::vector<BrokerId> not_found_;
     Time next_shortage_report_;

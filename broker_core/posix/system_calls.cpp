@@ -6,6 +6,20 @@
 
 namespace broker::posix {
 
+DiskOutcome outcome_of(int error) {
+    if (error == 0) {
+        return DiskOutcome::ok;
+    }
+    return lacks_space(error) ? DiskOutcome::no_space : DiskOutcome::io_error;
+}
+
+int open_in(int directory, std::string_view name, int flags) {
+    constexpr mode_t mode = 0644;
+    std::string const path{name};
+    return uninterrupted(
+        [&] { return ::openat(directory, path.c_str(), flags | O_CLOEXEC, mode); });
+}
+
 int allocate_all(int descriptor, off_t size) {
     struct stat before{};
     if (::fstat(descriptor, &before) != 0) {

@@ -2,9 +2,11 @@
 #pragma once
 
 #include "broker_core/base/bytes.h"
+#include "broker_core/env/disk.h"
 
 #include <cerrno>
 #include <cstdint>
+#include <string_view>
 #include <unistd.h>
 
 namespace broker::posix {
@@ -30,6 +32,20 @@ public:
 private:
     int descriptor_;
 };
+
+/// 0, or errno if a call has returned a negative result.
+inline int error_of(int result) {
+    return result < 0 ? errno : 0;
+}
+
+inline bool lacks_space(int error) {
+    return error == ENOSPC || error == EDQUOT;
+}
+
+DiskOutcome outcome_of(int error);
+
+/// Opens a file of the directory. Returns its descriptor, or -1 and sets errno.
+int open_in(int directory, std::string_view name, int flags);
 
 /// Both return 0 or errno.
 int allocate_all(int descriptor, off_t size);

@@ -30,7 +30,8 @@ Server::Server(const ServerConfig& config, const Machine& machine, Manifest mani
       peer_patience_{config.tuning.raft.election_timeout * 3},
       manifest_{std::move(manifest), machine.disk, machine.log},
       peers_{config, manifest_, machine.log},
-      node_{node_config(config, manifest_), machine.disk, machine.network},
+      node_disk_{machine.disk},
+      node_{node_config(config, manifest_), node_disk_, machine.network},
       forced_{config, std::move(losses), machine.log},
       admission_{config},
       health_{config, machine.log} {}
@@ -113,8 +114,12 @@ void Server::say_damage(PartitionId partition) {
 // Steps
 
 const Event& Server::step(Instant now, const Event& event) {
+    node_disk_.on_event(now.monotonic, std::get_if<DiskDone>(&event));
     const Event& passed = step_node(now, event);
     health_.on_step(now.monotonic, node_);
+    if (node_.state() == NodeState::closed) {
+        node_disk_.submit_all();
+    }
     if (node_.over()) {
         say_end();
     } else {

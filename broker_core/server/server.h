@@ -14,6 +14,7 @@
 #include "broker_core/server/forced_leaders.h"
 #include "broker_core/server/health.h"
 #include "broker_core/server/manifest_store.h"
+#include "broker_core/server/paced_disk.h"
 #include "broker_core/server/peer_screen.h"
 #include "broker_core/server/unsupported_requests.h"
 
@@ -87,6 +88,7 @@ private:
     Duration peer_patience_;  // brokers of another cluster may connect before those of its own
     ManifestStore manifest_;
     PeerScreen peers_;
+    PacedDisk node_disk_;
     Node node_;
     ForcedLeaders forced_;
     ClientAdmission admission_;

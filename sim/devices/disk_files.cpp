@@ -174,23 +174,6 @@ broker::UnwrittenEnd DiskFiles::zeros_at_end(std::string_view name) const {
                                           : broker::UnwrittenEnd{};
 }
 
-std::vector<SharedBytes> DiskFiles::all_durable_bytes() const {
-    std::vector<SharedBytes> all;
-    all.reserve(contents_.all().size());
-    for (const DiskFile& file : contents_.all()) {
-        all.push_back(file.durable.written);
-    }
-    return all;
-}
-
-std::uint64_t DiskFiles::image_bytes() const {
-    std::uint64_t bytes = 0;
-    for (const auto& [name, inode] : names()) {
-        bytes += contents_.at(inode).size;
-    }
-    return bytes;
-}
-
 void DiskFiles::spill(SpillFile& file) const {
     for (const DiskFile& each : contents_.all()) {
         if (each.handles == 0) {
@@ -198,6 +181,23 @@ void DiskFiles::spill(SpillFile& file) const {
         }
     }
     page_file_.spill(file);
+}
+
+std::vector<SharedBytes> all_durable_bytes(const DiskFiles& files) {
+    std::vector<SharedBytes> all;
+    all.reserve(files.contents().all().size());
+    for (const DiskFile& file : files.contents().all()) {
+        all.push_back(file.durable.written);
+    }
+    return all;
+}
+
+std::uint64_t image_bytes(const DiskFiles& files) {
+    std::uint64_t bytes = 0;
+    for (const auto& [name, inode] : files.names()) {
+        bytes += files.contents().at(inode).size;
+    }
+    return bytes;
 }
 
 }  // namespace brokersim

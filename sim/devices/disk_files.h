@@ -3,6 +3,7 @@
 
 #include "sim/devices/directory.h"
 #include "sim/devices/disk_operations.h"
+#include "sim/devices/disk_space.h"
 #include "sim/devices/disk_spec.h"
 #include "sim/devices/file_contents.h"
 #include "sim/devices/memory_pages.h"
@@ -18,17 +19,20 @@ namespace brokersim {
 
 class DiskFiles {
 public:
-    DiskFiles(std::uint32_t node, const DiskSpec& spec, DiskWatcher& watcher, DiskFaults& faults)
+    DiskFiles(std::uint32_t node, DiskSpec& spec, DiskWatcher& watcher, DiskFaults& faults)
         : node_{node},
           spec_{spec},
           watcher_{watcher},
           faults_{faults},
           contents_{node, watcher, faults},
-          directory_{node, watcher} {}
+          directory_{node, watcher},
+          space_{spec, contents_} {}
 
     [[nodiscard]] const DiskSpec& spec() const { return spec_; }
     [[nodiscard]] FileContents& contents() { return contents_; }
     [[nodiscard]] const FileContents& contents() const { return contents_; }
+    [[nodiscard]] DiskSpace& space() { return space_; }
+    [[nodiscard]] const DiskSpace& space() const { return space_; }
     /// The page file of the broker. It has no name, and no fault reaches it.
     [[nodiscard]] MemoryPages& page_file() { return page_file_; }
     /// By name, the inode of each file that the machine sees.
@@ -81,10 +85,6 @@ public:
     /// or damage are active, the range begins at least 1 MiB after the content and past all damage,
     /// so that reads still run into those faults.
     [[nodiscard]] broker::UnwrittenEnd zeros_at_end(std::string_view name) const;
-    /// The durable bytes of every file, by inode; empty for files that were removed.
-    [[nodiscard]] std::vector<SharedBytes> all_durable_bytes() const;
-    /// The total size of all files that the machine sees.
-    [[nodiscard]] std::uint64_t image_bytes() const;
     /// Moves the content of closed files, and the page file, out of memory into `file`.
     void spill(SpillFile& file) const;
 
@@ -101,10 +101,17 @@ private:
     DiskFaults& faults_;
     FileContents contents_;
     Directory directory_;
+    DiskSpace space_;
     // Files replaced by a create of the same name; they still use space.
     std::vector<std::uint32_t> replaced_;
     MemoryPages page_file_;
     std::uint64_t machine_start_ = 1;
 };
+
+/// The durable bytes of every file, by inode; empty for files that were removed.
+[[nodiscard]] std::vector<SharedBytes> all_durable_bytes(const DiskFiles& files);
+
+/// The total size of all files that the machine sees.
+[[nodiscard]] std::uint64_t image_bytes(const DiskFiles& files);
 
 }  // namespace brokersim

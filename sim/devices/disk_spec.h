@@ -21,7 +21,7 @@ struct DiskSpec {
     std::uint64_t capacity = 0;  // bytes, 0: no limit
     std::uint64_t sector = 512;  // the unit, in bytes, that a power loss keeps or loses
     std::uint32_t open_files = open_files_for(0);  // limit per process
-    std::uint64_t reserve = 0;  // extra bytes for directory entries and essential files
+    std::uint64_t reserve = 0;  // bytes beyond the capacity that the reserve file may take
 };
 
 /// Bytes of a page of the page cache.

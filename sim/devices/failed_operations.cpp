@@ -12,9 +12,6 @@ using Kind = DiskOperation::Kind;
 
 namespace {
 
-/// The space that a new directory entry may need. With less free space, creates and renames fail.
-constexpr std::uint64_t name_bytes = 512;
-
 /// Whether the sync has to find space for some of the bytes that it covers.
 bool needs_space(const DiskFile& file, const DiskOperation& sync) {
     return std::any_of(file.unsynced.begin(), file.unsynced.end(), [&](const FileChange& change) {
@@ -62,26 +59,6 @@ DiskWork OperationRunner::work_of(const DiskOperation& op) const {
 bool OperationRunner::covers_anything(const DiskOperation& sync) const {
     const std::vector<FileChange>& unsynced = files_.contents().at(sync.inode).unsynced;
     return !unsynced.empty() && unsynced.front().sequence <= sync.covers;
-}
-
-std::uint64_t OperationRunner::free_bytes_for(const DiskOperation& op) const {
-    bool const is_essential = op.kind == Kind::create || op.kind == Kind::rename ||
-                              files_.contents().at(op.inode).essential;
-    std::uint64_t const limit = spec_.capacity + (is_essential ? spec_.reserve : 0);
-    return limit - std::min(files_.contents().allocated_bytes(), limit);
-}
-
-bool OperationRunner::has_room_for(const DiskOperation& op) const {
-    if (op.kind == Kind::create || op.kind == Kind::rename) {
-        return free_bytes_for(op) >= name_bytes;
-    }
-    return op.kind != Kind::allocate ||
-           op.offset <= files_.contents().at(op.inode).allocated + free_bytes_for(op);
-}
-
-std::uint64_t OperationRunner::room_for_write(const DiskOperation& write) const {
-    std::uint64_t const allocated = files_.contents().at(write.inode).allocated;
-    return (allocated > write.offset ? allocated - write.offset : 0) + free_bytes_for(write);
 }
 
 std::uint64_t OperationRunner::draw_part(const DiskOperation& op, std::uint64_t choice) {

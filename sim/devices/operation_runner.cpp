@@ -86,14 +86,13 @@ DiskDone OperationRunner::complete(DiskOperation& op) {
         errors.report(strike.elements, strike.outcome);
         return {op.id, strike.outcome};
     }
-    if (spec_.capacity > 0 && !has_room_for(op)) {
-        fail(op, DiskOutcome::no_space);
-        errors.report_full(work);
-        return {op.id, DiskOutcome::no_space};
-    }
-    if (spec_.capacity > 0 && op.is_write() && room_for_write(op) < op.data.size()) {
-        std::uint64_t const choice = random_.below(3);
-        write_part(op, std::min(draw_part(op, choice), room_for_write(op)));
+    if (spec_.capacity > 0 && !files_.space().find_space(op)) {
+        if (op.is_write()) {
+            std::uint64_t const choice = random_.below(3);
+            write_part(op, std::min(draw_part(op, choice), files_.space().room_for(op)));
+        } else {
+            fail(op, DiskOutcome::no_space);
+        }
         errors.report_full(work);
         return {op.id, DiskOutcome::no_space};
     }

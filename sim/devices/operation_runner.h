@@ -63,11 +63,6 @@ private:
     [[nodiscard]] DiskWork work_of(const DiskOperation& op) const;
     /// Whether there is a change that the sync makes durable.
     [[nodiscard]] bool covers_anything(const DiskOperation& sync) const;
-    [[nodiscard]] std::uint64_t free_bytes_for(const DiskOperation& op) const;
-    /// Whether there is enough space for a create, rename or allocate. True for other operations.
-    [[nodiscard]] bool has_room_for(const DiskOperation& op) const;
-    /// How many bytes, from the offset of the write on, fit on the disk.
-    [[nodiscard]] std::uint64_t room_for_write(const DiskOperation& write) const;
 
     const DiskSpec& spec_;
     DiskFiles& files_;

@@ -140,19 +140,13 @@ void VirtualDisk::mark_essential(FileHandle file) {
 }
 
 std::uint64_t VirtualDisk::spare_reserve_bytes() const {
-    if (spec_.capacity == 0) {
-        return 0;
-    }
-    const FileContents& contents = files_.contents();
-    std::uint64_t taken = std::max(contents.allocated_bytes(), spec_.capacity) - spec_.capacity;
+    std::uint64_t spare = files_.space().spare_bytes();
     for (const DiskOperation& op : operations_.slots()) {
-        if (op.in_flight && op.kind == Kind::allocate && contents.at(op.inode).essential) {
-            taken += op.offset;
+        if (op.in_flight && op.kind == Kind::allocate && files_.contents().at(op.inode).essential) {
+            spare -= std::min(spare, op.offset);
         }
     }
-    // A quarter of the reserve is kept for broker starts and snapshots.
-    std::uint64_t const spare = spec_.reserve - spec_.reserve / 4;
-    return spare - std::min(spare, taken);
+    return spare;
 }
 
 void VirtualDisk::write(OpId op, FileHandle file, std::uint64_t offset, ByteSpan data) {
@@ -236,6 +230,7 @@ CrashReport VirtualDisk::crash_process() {
     }
     faults_.owed.on_process_death();
     files_.close_all();
+    files_.space().on_process_death();
     return report;
 }
 
@@ -264,12 +259,8 @@ CrashReport VirtualDisk::crash_power(std::optional<SurvivalShape> shape, LieFate
     faults_.lies.clear();
     faults_.answers = {};  // the watcher rereads the surviving files below
     files_.read_from_media();
+    files_.space().on_process_death();
     return report;
-}
-
-void VirtualDisk::heal() {
-    spec_.capacity = 0;
-    faults_.lies.stop(no_element);
 }
 
 }  // namespace brokersim

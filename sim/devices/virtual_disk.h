@@ -5,6 +5,7 @@
 //   DiskOperations   what was submitted and has not completed
 //   OperationRunner  what an operation does, or leaves when it fails
 //   DiskFiles        names and contents, as the machine sees them and as they are durable
+//   DiskSpace        which operations get space on a disk with a capacity
 //   PowerLoss        which unsynced changes survive
 //   DiskFaults       errors, damage and lies of syncs that the faults in force cause
 //
@@ -48,6 +49,9 @@ public:
     FileHandle create(OpId op, std::string_view name) override;
     FileHandle reopen(std::string_view name) override;
     void close(FileHandle file) override;
+    void keep_reserve(const broker::ReserveSize& size) override {
+        files_.space().keep_reserve(size);
+    }
     void mark_essential(FileHandle file) override;
     [[nodiscard]] std::uint64_t spare_reserve_bytes() const override;
     void write(OpId op, FileHandle file, std::uint64_t offset, ByteSpan data) override;
@@ -69,8 +73,6 @@ public:
     /// part of the bytes that syncs falsely reported as durable is lost, at least one sector.
     CrashReport crash_power(std::optional<SurvivalShape> shape = std::nullopt,
                             LieFate lies = LieFate::come_true, NamesFate names = NamesFate::drawn);
-    /// Lifts the capacity limit, and stops the lying syncs that the disk's profile causes.
-    void heal();
 
     [[nodiscard]] const DiskOperations& operations() const { return operations_; }
     [[nodiscard]] DiskFiles& files() { return files_; }
@@ -89,6 +91,12 @@ private:
     OperationRunner runner_;
     PowerLoss power_loss_;
 };
+
+/// Lifts the capacity limit, and stops the lying syncs that the disk's profile causes.
+inline void heal(VirtualDisk& disk) {
+    disk.files().space().limit(0);
+    disk.faults().lies.stop(no_element);
+}
 
 /// Whether `bytes` more fit on the disk.
 [[nodiscard]] inline bool has_room(const VirtualDisk& disk, std::uint64_t bytes) {

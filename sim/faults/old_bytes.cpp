@@ -194,7 +194,7 @@ class StaleRead final : public DamageWithRestart {
 public:
     bool begin(FaultScene& scene) override {
         for (std::uint32_t const host : scene.hosts) {
-            before_.push_back(scene.disks.disk(host).files().all_durable_bytes());
+            before_.push_back(all_durable_bytes(scene.disks.disk(host).files()));
         }
         scene.stage_in(Duration{scene.random.between(10'000'000, 500'000'000)});
         return !scene.hosts.empty();

@@ -60,6 +60,7 @@ void FullDiskRule::look(PartitionId partition, bool calm) {
     std::uint64_t state = 0;
     bool is_short = false;
     for (const Host& host : hosts_) {
+        check_reserve(host);
         if (const broker::Replica* const replica = host.serving(partition)) {
             is_short = is_short || replica->wal().space().is_short();
             state = broker::fold64(state, progress_of(*replica));
@@ -85,6 +86,17 @@ void FullDiskRule::look(PartitionId partition, bool calm) {
         if (replica != nullptr && replica->wal().space().is_short()) {
             check_empty_log(host, *replica);
         }
+    }
+}
+
+void FullDiskRule::check_reserve(const Host& host) {
+    if (std::optional<ReserveMisuse> const misuse = host.disk->files().space().misuse()) {
+        checks_.violations().add("L8.reserve", host.number, [&] {
+            return fmt::format("n{} {}", host.number,
+                               misuse == ReserveMisuse::withheld
+                                   ? "refused an essential file space that its reserve held"
+                                   : "gave records space that belongs to its reserve");
+        });
     }
 }
 

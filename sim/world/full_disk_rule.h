@@ -3,9 +3,10 @@
 //   L8.blocked  a partition commits nothing, although the reserves of a quorum could hold all
 //               uncommitted entries. Only a committed entry deletes records
 //   L8.full     a log stays short of space, although all its records are deleted
+//   L8.reserve  a broker spends its reserve on records, or withholds it from an essential file
 //
-// The heal phase removes the capacity limit, so no later rule would notice either case. This rule
-// applies once a whole window has passed without another fault and without a change to any log of
+// The heal phase removes the capacity limit, so no later rule would notice these cases. The first
+// two apply once a whole window has passed without another fault and without a change to any log of
 // the partition.
 #pragma once
 
@@ -36,6 +37,7 @@ private:
         Lasting unchanged;
     };
 
+    void check_reserve(const Host& host);
     void check_commit(const Host& leader, const broker::Replica& replica);
     void check_empty_log(const Host& host, const broker::Replica& replica);
     [[nodiscard]] bool needs_no_records(const Host& host, broker::PartitionId partition) const;

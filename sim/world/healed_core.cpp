@@ -184,7 +184,7 @@ void HealedCore::heal_host(Host& host) {
         machines_.resume(host);
     }
     machines_.release_stall(host);
-    host.disk->heal();
+    brokersim::heal(*host.disk);
     processes_.start(host.index());
 }
 

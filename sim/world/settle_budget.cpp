@@ -28,7 +28,7 @@ Volume volume_of(const Setting& setting, const DiskTruth& truth, const Hosts& ho
     Volume volume;
     std::uint64_t future_bytes = 0;
     for (const Host& host : hosts) {
-        volume.image_bytes = std::max(volume.image_bytes, host.disk->files().image_bytes());
+        volume.image_bytes = std::max(volume.image_bytes, image_bytes(host.disk->files()));
         volume.files =
             std::max(volume.files, static_cast<std::uint32_t>(host.disk->files().names().size()));
         for (const broker::PartitionInfo& info : setting.topics.partitions()) {

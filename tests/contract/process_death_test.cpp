@@ -74,8 +74,8 @@ private:
     Script script{**opened, ops};
     for (int round = 0; round < rounds; ++round) {
         script.submit(round);
-        while ((*opened)->pending() > 0) {
-            (*opened)->complete();
+        while ((*opened)->queue().pending() > 0) {
+            (*opened)->queue().wait();
             completed.fetch_add(1);
         }
     }

@@ -56,8 +56,8 @@ class PosixRig {
 public:
     PosixRig() { open(); }
     broker::Disk& disk() { return *disk_; }
-    [[nodiscard]] std::size_t pending() const { return disk_->pending(); }
-    DiskDone complete(std::size_t place = 0) { return disk_->complete(place); }
+    [[nodiscard]] std::size_t pending() const { return disk_->queue().pending(); }
+    DiskDone complete(std::size_t place = 0) { return disk_->queue().complete(place); }
     void die() {
         disk_.reset();
         open();

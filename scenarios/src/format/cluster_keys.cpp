@@ -119,8 +119,8 @@ constexpr Key<ClusterSpec> disk_rows[] = {
         "capacity of each disk until the faults end; 0: from the profile")
         .range(0, std::int64_t{1} << 40).or_else("0B"),
     key<&ClusterSpec::disk_reserve, &DiskOfBroker::reserve>("reserve", size,
-        "space beyond the capacity that a broker uses only to start and to free space, as brokerd "
-        "uses its file `reserve`; default: none").range(0, std::int64_t{1} << 40),
+        "space beyond the capacity that the broker may take for its file `reserve`, which it "
+        "spends only to start and to free space; default: none").range(0, std::int64_t{1} << 40),
     key<&ClusterSpec::disk_mixed>("mixed", boolean,
         "true: draw profile and capacity for each broker; false: once for all of them")
         .or_else("false"),

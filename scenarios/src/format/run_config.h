@@ -73,7 +73,7 @@ struct DiskOfBroker {
     std::uint64_t capacity = 0;  // bytes until the faults end; 0: no limit
     std::uint64_t sector = 512;  // bytes that a power loss keeps or drops together
     std::int64_t slowness = 1;   // factor on the operation times of the run
-    std::uint64_t reserve = 0;   // bytes beyond the capacity, for essential files
+    std::uint64_t reserve = 0;   // bytes beyond the capacity, for the reserve file
 };
 
 struct RunConfig {

@@ -1,4 +1,4 @@
-// The order of operations on a real disk, and which names it syncs.
+// The files and names that a real disk syncs, and their order.
 #include "broker_core/posix/posix_disk.h"
 
 #include "broker_core/posix/make_directory.h"
@@ -7,9 +7,7 @@
 #include <catch2/catch.hpp>
 
 #include <algorithm>
-#include <cerrno>
 #include <dlfcn.h>
-#include <fcntl.h>
 #include <filesystem>
 #include <fstream>
 #include <string>
@@ -20,8 +18,6 @@ namespace {
 
 /// The files and directories that this process has synced, in order.
 std::vector<std::string> synced;
-/// Allocations fail while this file exists.
-std::string disk_filler;
 
 }  // namespace
 
@@ -32,13 +28,6 @@ extern "C" int fsync(int descriptor) {
     synced.push_back(
         std::filesystem::read_symlink("/proc/self/fd/" + std::to_string(descriptor)).string());
     return real(descriptor);
-}
-
-// NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name)
-extern "C" int posix_fallocate(int descriptor, off_t offset, off_t size) {
-    using Function = int (*)(int, off_t, off_t);
-    static auto const real = reinterpret_cast<Function>(::dlsym(RTLD_NEXT, "posix_fallocate"));
-    return std::filesystem::exists(disk_filler) ? ENOSPC : real(descriptor, offset, size);
 }
 
 namespace broker::posix {
@@ -59,48 +48,6 @@ public:
 };
 
 }  // namespace
-
-TEST_CASE("posix: operations overtake the removals of other files", "[posix]") {
-    Folder const folder;
-    auto const opened = PosixDisk::open(folder.path);
-    REQUIRE(opened.has_value());
-    PosixDisk& disk = **opened;
-    disk.remove(OpId{1}, "a");
-    disk.remove(OpId{2}, "b");
-
-    std::ofstream{folder.path / "list"} << "new";
-    disk.sync_dir(OpId{4});
-    CHECK(disk.complete(disk.oldest_urgent()).op == OpId{4});
-    CHECK(disk.pending() == 2);
-
-    disk.rename(OpId{3}, "list", "b");
-    CHECK(disk.complete(disk.oldest_urgent()).op == OpId{2});
-    CHECK(disk.complete(disk.oldest_urgent()).op == OpId{3});
-    CHECK(disk.oldest_urgent() == disk.pending());
-}
-
-TEST_CASE("posix: an allocation gets the space of the removals that it overtakes", "[posix]") {
-    Folder const folder;
-    auto const opened = PosixDisk::open(folder.path);
-    REQUIRE(opened.has_value());
-    PosixDisk& disk = **opened;
-    for (const char* const name : {"a", "b", "c", "segment"}) {
-        std::ofstream{folder.path / name} << name;
-    }
-    disk_filler = folder.path / "b";
-    disk.remove(OpId{1}, "a");
-    disk.remove(OpId{2}, "b");
-    disk.remove(OpId{3}, "c");
-    disk.allocate(OpId{4}, disk.reopen("segment"), 4096);
-
-    CHECK(disk.complete(disk.oldest_urgent()).outcome == DiskOutcome::ok);
-    CHECK(disk.list() == std::vector<std::string>{"c", "segment"});
-    REQUIRE(disk.pending() == 3);
-    while (disk.pending() > 0) {
-        CHECK(disk.complete().outcome == DiskOutcome::ok);
-    }
-    CHECK(disk.list() == std::vector<std::string>{"segment"});
-}
 
 TEST_CASE("posix: the name of a new data directory is synced in its parent", "[posix]") {
     Folder const folder;
@@ -126,7 +73,7 @@ TEST_CASE("posix: a replaced file is synced before its name, and the name in the
     REQUIRE(disk.has_value());
     for (const char* const content : {"one", "three"}) {
         synced.clear();
-        server::BlockingDisk files{**disk, **disk};
+        server::BlockingDisk files{**disk, (*disk)->queue()};
         REQUIRE(files.replace("label", as_bytes(content)).has_value());
         REQUIRE(synced.size() == 2);
         CHECK(synced.front().find("label.tmp") != std::string::npos);

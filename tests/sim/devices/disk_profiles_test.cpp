@@ -249,7 +249,7 @@ TEST_CASE("disk profiles: a lying disk loses synced data until it is healed", "[
     DiskOfProfile bench{DiskProfile::liar};
     bench.write(page, 'b');
     bench.sync();
-    bench.disk.heal();
+    heal(bench.disk);
     bench.write(2 * page, 'c');
     bench.sync();
 
@@ -286,26 +286,33 @@ TEST_CASE("disk profiles: a full disk rejects writes until a file is removed dur
     CHECK(bench.write(page, 'b') == DiskOutcome::no_space);
     bench.disk.close(other);
     CHECK(bench.write(page, 'b') == DiskOutcome::ok);
-    bench.disk.heal();
+    heal(bench.disk);
     CHECK(bench.write(2 * page, 'b', 10 * page) == DiskOutcome::ok);
 }
 
 TEST_CASE("disk profiles: only essential files use the reserve of a full disk", "[sim]") {
-    ManualDisk bench{1, DiskSpec{.capacity = page, .reserve = 4 * page}};
+    ManualDisk bench{1, DiskSpec{.capacity = page, .reserve = 1023 * page}};
+    bench.disk.keep_reserve({.bytes = 16 * page, .entry_bytes = 48 * page});
     FileHandle const file = bench.disk.create(OpId{1}, "f");
     bench.complete_all();
-    bench.disk.allocate(OpId{2}, file, 2 * page);
-    CHECK(bench.disk.spare_reserve_bytes() == 3 * page);
+    bench.disk.allocate(OpId{2}, file, 8 * page);
+    CHECK(bench.disk.spare_reserve_bytes() == 48 * page);
     CHECK(bench.complete_at(0).outcome == DiskOutcome::no_space);
 
     bench.disk.mark_essential(file);
-    bench.disk.allocate(OpId{3}, file, 2 * page);
-
-    CHECK(bench.disk.spare_reserve_bytes() == page);  // in flight, it counts as a whole
+    bench.disk.allocate(OpId{3}, file, 8 * page);
+    CHECK(bench.disk.spare_reserve_bytes() == 40 * page);  // it counts while it is in flight
     CHECK(bench.complete_at(0).outcome == DiskOutcome::ok);
-    CHECK(bench.disk.spare_reserve_bytes() == 2 * page);
-    bench.disk.allocate(OpId{4}, file, 5 * page + 1);
+
+    // The release has left space over, but the reserve comes first.
+    FileHandle const records = bench.disk.create(OpId{4}, "g");
+    bench.complete_all();
+    bench.disk.allocate(OpId{5}, records, page);
     CHECK(bench.complete_at(0).outcome == DiskOutcome::no_space);
+
+    bench.disk.allocate(OpId{6}, file, 65 * page + 1);
+    CHECK(bench.complete_at(0).outcome == DiskOutcome::no_space);
+    CHECK_FALSE(bench.disk.files().space().misuse());
 }
 
 }  // namespace brokersim

@@ -1,5 +1,6 @@
 // Tests of the file that keeps space for a full disk.
-#include "broker_core/posix/space_reserve.h"
+#include "broker_core/posix/posix_reserve_file.h"
+#include "broker_core/server/space_reserve.h"
 
 #include <catch2/catch.hpp>
 
@@ -16,11 +17,12 @@ TEST_CASE("space reserve: the first release covers an allocation, and later ones
     std::string folder = std::filesystem::temp_directory_path() / "space-reserve-XXXXXX";
     REQUIRE(::mkdtemp(folder.data()) != nullptr);
     int const directory = ::open(folder.c_str(), O_DIRECTORY | O_CLOEXEC);
-    SpaceReserve reserve;
-    reserve.open(directory, ReserveSize{.bytes = 2000 * kib});
+    PosixReserveFile file{directory};
+    server::SpaceReserve reserve{file};
+    reserve.keep(ReserveSize{.bytes = 2000 * kib});
     auto const released_by = [&](unsigned attempt) {
         std::uint64_t const before = std::filesystem::file_size(folder + "/reserve");
-        CHECK(reserve.release(attempt, 900 * kib));
+        CHECK(reserve.release_for({server::SpaceDemand::Kind::allocate, true, 900 * kib}, attempt));
         return before - std::filesystem::file_size(folder + "/reserve");
     };
 
