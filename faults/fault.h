@@ -259,9 +259,10 @@ enum class DrillAction : std::uint8_t {
     added_topic,   // appends a topic, one broker after the other, while this one loses its disk
     repair,        // follows the manual for --accept-loss or --force-leader
     wrong_repair,  // passes one of these flags where it must not act
+    older_copy,    // starts the peers on copies that lack committed records
+    full_disk,     // starts the broker on a disk that another program has filled
 };
-inline constexpr std::size_t drill_action_count =
-    static_cast<std::size_t>(DrillAction::wrong_repair);
+inline constexpr std::size_t drill_action_count = static_cast<std::size_t>(DrillAction::full_disk);
 
 /// How many operations fail.
 enum class Strikes : std::uint8_t { once, all };

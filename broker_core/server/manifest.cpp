@@ -30,6 +30,10 @@ void read_manifest_line(std::string_view words, Manifest& manifest) {
     } else if (key == "sole" || key == "replicated") {
         manifest.moved.emplace(take_number(words),
                                key == "sole" ? Replicas::sole : Replicas::replicated);
+    } else if (key == "committed") {
+        EntryId& entry = manifest.committed[PartitionId{take_number(words)}];
+        entry.index = LogIndex{take_number<std::uint64_t>(words)};
+        entry.term = Term{take_number<std::uint64_t>(words)};
     } else if (key == "inherited-topics") {
         manifest.inherited_topics = take_number(words);
     } else if (key == "token") {
@@ -70,6 +74,10 @@ std::string encode_manifest(const Manifest& manifest) {
     for (const auto& [partition, replicas] : manifest.moved) {
         text += fmt::format("{} {}\n", replicas == Replicas::sole ? "sole" : "replicated",
                             partition.value());
+    }
+    for (const auto& [partition, entry] : manifest.committed) {
+        text += fmt::format("committed {} {} {}\n", partition.value(), entry.index.value(),
+                            entry.term.value());
     }
     text += fmt::format("inherited-topics {}\n", manifest.inherited_topics);
     for (const DirectoryToken& token : manifest.tokens) {

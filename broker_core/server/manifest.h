@@ -10,6 +10,7 @@
 //   topic orders:3:3              one line for each topic, in the order of the flags
 //   held 0                        one line for each partition of Manifest::held
 //   sole 1                        or "replicated 1": one line for each of Manifest::moved
+//   committed 0 1204 7            a partition of Manifest::committed, with index and term
 //   inherited-topics 0
 //   token 1 8c03e1f2a4b69d57      one line for each token, with its broker
 //   crc32c 1c2b3a49               of all lines before
@@ -36,6 +37,13 @@ inline constexpr const char* manifest_name = "label";
 
 enum class Replicas : std::uint8_t { sole, replicated };
 
+struct EntryId {
+    LogIndex index;
+    Term term;
+
+    friend bool operator==(const EntryId&, const EntryId&) = default;
+};
+
 struct Manifest {
     wal::DiskIdentity identity;
     /// The size of the cluster, which decides the founding replicas of each partition.
@@ -49,6 +57,8 @@ struct Manifest {
     /// The partitions that have gained their first other replica, or lost their last one. A damaged
     /// log cannot tell: it may have lost the entries that changed the members.
     std::map<PartitionId, Replicas> moved;
+    /// An entry that was committed some time ago; see lost_records.h.
+    std::map<PartitionId, EntryId> committed;
     std::uint32_t inherited_topics = 0;  // see inherited_topics.h; 0: not known
     DirectoryTokens tokens;
 

@@ -32,6 +32,7 @@ Server::Server(const ServerConfig& config, const Machine& machine, Manifest mani
       peers_{config, manifest_, machine.log},
       node_disk_{machine.disk},
       node_{node_config(config, manifest_), node_disk_, machine.network},
+      lost_{config, manifest_, machine.disk, machine.log},
       forced_{config, std::move(losses), machine.log},
       admission_{config},
       health_{config, machine.log} {}
@@ -134,12 +135,9 @@ const Event& Server::step_node(Instant now, const Event& event) {
         return event;
     }
     if (const auto* const datagram = std::get_if<DatagramReceived>(&event)) {
-        if (std::optional<ByteSpan> const part = peers_.screen(*datagram)) {
-            substitute_ = DatagramReceived{datagram->from, *part, datagram->link};
-            node_.step(now, substitute_);
-            return substitute_;
-        }
-    } else if (const auto* const request = std::get_if<RequestReceived>(&event)) {
+        return on_datagram(now, event, *datagram);
+    }
+    if (const auto* const request = std::get_if<RequestReceived>(&event)) {
         if (std::optional<std::string> const line = unsupported_.report(request->frame)) {
             machine_.log.write(*line);
         }
@@ -154,11 +152,33 @@ const Event& Server::step_node(Instant now, const Event& event) {
     return event;
 }
 
+const Event& Server::on_datagram(Instant now, const Event& event,
+                                 const DatagramReceived& datagram) {
+    std::optional<ByteSpan> part = peers_.screen(datagram);
+    if (lost_.holds_back(part.value_or(datagram.bytes), node_)) {
+        part = ByteSpan{};
+    }
+    if (lost_.needs_restart()) {
+        node_.halt(now);
+        return event;
+    }
+    if (!part) {
+        node_.step(now, event);
+        return event;
+    }
+    substitute_ = DatagramReceived{datagram.from, *part, datagram.link};
+    node_.step(now, substitute_);
+    return substitute_;
+}
+
 void Server::on_disk_done(Instant now, const Event& event, const DiskDone& done) {
     PartitionId const partition = partition_of(done.op);
     if (partition == whole_directory) {
-        std::vector<PartitionId> const listed = manifest_.on_disk_done(now.monotonic, done);
-        if (manifest_.failed()) {
+        std::vector<PartitionId> listed;
+        if (!lost_.on_disk_done(done)) {
+            listed = manifest_.on_disk_done(now.monotonic, done);
+        }
+        if (manifest_.failed() || lost_.failed()) {
             node_.halt(now);
         } else {
             node_.serve_listed(now, listed);
@@ -201,6 +221,7 @@ void Server::after_step(Time now) {
             note_members(fact.partition);
         }
     }
+    lost_.maybe_checkpoint(now, node_);
     manifest_.flush(now);
     deadline_ = earlier(manifest_.next_deadline(), health_.next_deadline());
     if (!forced_.empty()) {
@@ -250,6 +271,9 @@ void Server::say_end() {
         machine_.log.say(
             "stopped at once: its data directory belongs to another cluster than those of the "
             "majority");
+    } else if (lost_.needs_restart()) {
+        machine_.log.say(
+            "stopped at once: only a new start can drop the lost records; start again");
     } else if (node_.probes().count(Probe::log_damage_met) > 0) {
         machine_.log.say(
             "stopped at once: a record in its log is damaged; the next start reads the whole log, "

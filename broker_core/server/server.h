@@ -13,6 +13,7 @@
 #include "broker_core/server/config.h"
 #include "broker_core/server/forced_leaders.h"
 #include "broker_core/server/health.h"
+#include "broker_core/server/lost_records.h"
 #include "broker_core/server/manifest_store.h"
 #include "broker_core/server/paced_disk.h"
 #include "broker_core/server/peer_screen.h"
@@ -62,6 +63,8 @@ public:
 
     /// Whether the node has stopped because the directory belongs to another cluster.
     [[nodiscard]] bool stopped_as_foreign() const { return stopped_as_foreign_; }
+    /// Whether it has stopped because its leader lacks committed records.
+    [[nodiscard]] bool stopped_for_lost_records() const { return lost_.needs_restart(); }
 
     [[nodiscard]] const Node& node() const { return node_; }
     [[nodiscard]] const Manifest& manifest() const { return manifest_.current(); }
@@ -70,6 +73,7 @@ public:
 
 private:
     const Event& step_node(Instant now, const Event& event);
+    const Event& on_datagram(Instant now, const Event& event, const DatagramReceived& datagram);
     void on_disk_done(Instant now, const Event& event, const DiskDone& done);
     const Event& on_deadline(Instant now, const Event& event);
     void after_step(Time now);
@@ -90,6 +94,7 @@ private:
     PeerScreen peers_;
     PacedDisk node_disk_;
     Node node_;
+    LostRecords lost_;
     ForcedLeaders forced_;
     ClientAdmission admission_;
     Health health_;

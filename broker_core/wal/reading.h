@@ -69,6 +69,7 @@ struct ReadingLimits {
     std::uint64_t segment_bytes;         // that the log allocates for a segment
     bool trust_clean_stop;               // see WalTuning
     SegmentId last_segment{UINT64_MAX};  // later ones are left out
+    bool uses_indexes = true;            // false: it reads every segment, for its payloads
 };
 
 /// Errors: damaged, if the log cannot start (boot.h); foreign; io_error.

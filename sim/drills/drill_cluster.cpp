@@ -29,6 +29,10 @@ bool DrillCluster::start(BrokerId machine, const broker::server::ServerConfig& f
     return true;
 }
 
+void DrillCluster::request(BrokerId machine, ByteSpan frame) {
+    (*this)[machine].step(now_, broker::RequestReceived{++last_connection_, frame});
+}
+
 void DrillCluster::signal_stop(BrokerId machine) {
     if ((*this)[machine].is_up()) {
         (*this)[machine].step(now_, broker::StopRequested{});
@@ -44,7 +48,8 @@ void DrillCluster::introduce(BrokerId from, BrokerId to) {
 void DrillCluster::deliver_from(BrokerId from) {
     DrillHost& sender = (*this)[from];
     for (DrillHost::Datagram& datagram : sender.outbox) {
-        if (datagram.peer.value() <= hosts_.size() && (*this)[datagram.peer].is_up()) {
+        if (datagram.peer.value() <= hosts_.size() && (*this)[datagram.peer].is_up() &&
+            !sender.is_cut_off && !(*this)[datagram.peer].is_cut_off) {
             (*this)[datagram.peer].inbox.push_back(
                 {from, std::move(datagram.bytes), sender.link()});
         }

@@ -1,4 +1,5 @@
-// DrillCluster: the machines of a drill, with one clock and a network that loses nothing.
+// DrillCluster: the machines of a drill, with one clock and a network that loses nothing
+// between brokers that are not cut off.
 #pragma once
 
 #include "sim/drills/drill_host.h"
@@ -15,9 +16,12 @@ public:
     DrillCluster(std::uint64_t seed, const broker::Topics& topics, broker::Instant now);
 
     [[nodiscard]] DrillHost& operator[](broker::BrokerId id) { return *hosts_[id.value() - 1]; }
+    [[nodiscard]] broker::Instant now() const { return now_; }
 
     /// Starts the broker on this machine, and opens the links between it and each running one.
     bool start(broker::BrokerId machine, const broker::server::ServerConfig& flags);
+    /// Passes a request frame to the broker, on a new connection.
+    void request(broker::BrokerId machine, ByteSpan frame);
     /// Sends SIGTERM, if the broker is up.
     void signal_stop(broker::BrokerId machine);
 
@@ -35,6 +39,7 @@ private:
     std::vector<std::unique_ptr<DrillHost>> hosts_;
     broker::Instant now_;
     std::uint64_t rounds_ = 0;
+    broker::ConnectionId last_connection_;
 };
 
 }  // namespace brokersim

@@ -17,6 +17,7 @@ void DrillHost::end_process() {
     inbox.clear();
     outbox.clear();
     operations_left_.reset();
+    is_in_order_ = false;
 }
 
 void DrillHost::lose_power() {
@@ -68,9 +69,9 @@ broker::DiskDone DrillHost::wait() {
     if (operations_left_ && (*operations_left_)-- == 0) {
         throw PowerCut{};
     }
-    std::swap(pending_[random_.below(pending_.size())], pending_.back());
-    std::uint32_t const slot = pending_.back();
-    pending_.pop_back();
+    std::uint64_t const place = is_in_order_ ? 0 : random_.below(pending_.size());
+    std::uint32_t const slot = pending_[place];
+    pending_.erase(pending_.begin() + static_cast<std::ptrdiff_t>(place));
     return disk_.complete(slot);
 }
 

@@ -32,6 +32,9 @@ public:
     void load(const DiskImage& directory);
     /// Ends the process. Returns the files, with everything that it has written.
     DiskImage unload();
+    [[nodiscard]] DiskFiles& files() { return disk_.files(); }
+    /// The present process gets its disk completions in the order of submission, as brokerd does.
+    void complete_in_order() { is_in_order_ = true; }
     /// Every read of the file fails until the next load(), as if it had the wrong owner.
     void deny(std::string_view name);
 
@@ -64,6 +67,7 @@ public:
 
     std::deque<Datagram> inbox;
     std::vector<Datagram> outbox;
+    bool is_cut_off = false;  // from all peers
 
 private:
     struct PowerCut {};
@@ -81,7 +85,7 @@ private:
     void send(broker::BrokerId to, Bytes datagram) override {
         outbox.push_back({to, std::move(datagram)});
     }
-    // A drill has no clients.
+    // A drill reads no responses.
     void respond(broker::ConnectionId, Bytes) override {}
     void close(broker::ConnectionId) override {}
     void read(broker::ConnectionId, Reading) override {}
@@ -96,6 +100,7 @@ private:
     std::optional<std::uint64_t> operations_left_;
     bool has_lost_power_ = false;  // since the last start
     bool is_backed_up_ = false;    // drawn for each start
+    bool is_in_order_ = false;
     std::uint32_t starts_ = 0;
     std::string log_;
     std::unique_ptr<broker::server::Server> server_;

@@ -82,5 +82,7 @@ void join_on_foreign_directory(Operator& op);
 void append_topic(Operator& op);
 void repair_partition(Operator& op);
 void misuse_repair_flag(Operator& op);
+void restore_older_copies(Operator& op);
+void start_on_full_disk(Operator& op);
 
 }  // namespace brokersim

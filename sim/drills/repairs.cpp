@@ -70,10 +70,13 @@ public:
     [[nodiscard]] bool has_peers() const { return before_.has_peers; }
     [[nodiscard]] const DiskImage& files() const { return files_; }
 
-    /// Damages one file. Returns false, and changes nothing, if a start does not notice that.
+    /// Damages one more file. Returns false, and changes nothing, if a start does not notice that.
     bool damage() {
         std::string const name = op_.pick(log_files(sound_, partition_));
-        DiskImage files = sound_;
+        DiskImage files = files_;
+        if (find_file(files, name) == nullptr || std::ranges::count(damaged_, name) > 0) {
+            return false;
+        }
         std::string const how = damage_file(files, name, op_.random);
         std::optional<Found> const found = look_at(op_, files, partition_);
         if (found && found->is_sound) {
@@ -81,7 +84,7 @@ public:
         }
         op_.tell("{}", how);
         files_ = std::move(files);
-        damaged_ = name;
+        damaged_.push_back(name);
         kept_ = found ? found->end : LogEnd{};
         if (found && op_.coin()) {
             start_without_flag();
@@ -89,11 +92,20 @@ public:
         return true;
     }
 
-    void restore_damaged_file() {
-        op_.tell("the operator restores {}", damaged_);
-        put_file(files_, *find_file(sound_, damaged_));
+    void restore_damaged_files() {
+        for (const std::string& name : damaged_) {
+            op_.tell("the operator restores {}", name);
+            put_file(files_, *find_file(sound_, name));
+        }
         kept_ = before_.end;
         is_denied_ = op_.random.below(3) == 0;
+    }
+
+    /// As a backup does that is copied over the directory.
+    void restore_hard_state() {
+        std::string const name = broker::wal::hard_state_name(partition_);
+        op_.tell("the operator restores {}", name);
+        put_file(files_, *find_file(sound_, name));
     }
 
     /// Cuts the hard state after its first slot, or puts an older one in its place.
@@ -168,9 +180,9 @@ private:
             flags.repairs.accept_loss = true;
         }
         op_.host().load(files_);
-        if (std::exchange(is_denied_, false) && find_file(files_, damaged_) != nullptr) {
-            op_.tell("this time it may not read {}", damaged_);
-            op_.host().deny(damaged_);
+        if (std::exchange(is_denied_, false) && find_file(files_, damaged_.back()) != nullptr) {
+            op_.tell("this time it may not read {}", damaged_.back());
+            op_.host().deny(damaged_.back());
         }
         if (loses_power) {
             std::int64_t const operation = op_.random.log_uniform(1, operations_max);
@@ -204,8 +216,8 @@ private:
     LogEnd kept_;                              // what the manual promises to keep
     std::optional<broker::Term> logged_term_;  // what the operator has read in the log
     broker::Term peers_term_;                  // the highest one of the other replicas
-    std::string damaged_;                      // the name of the file
-    bool is_denied_ = false;                   // the next start cannot read that file
+    std::vector<std::string> damaged_;         // the names of the files
+    bool is_denied_ = false;                   // the next start cannot read the last of them
 };
 
 void expect_no_leader(Operator& op, const DiskImage& files, const ServerConfig& flags,
@@ -276,8 +288,14 @@ void repair_partition(Operator& op) {
             repair.spoil_hard_state();
         } else if (repair.damage()) {
             forces = forces || op.random.below(4) == 0;
+            if (op.random.below(3) == 0) {
+                repair.damage();
+            }
             if (op.coin()) {
-                repair.restore_damaged_file();
+                repair.restore_damaged_files();
+                if (!forces && op.random.below(3) == 0) {
+                    repair.restore_hard_state();
+                }
             }
         }
         if (!repair.carry_out(forces)) {

@@ -24,6 +24,8 @@ Rule rule_of(DrillAction action) {
         case DrillAction::migration:
         case DrillAction::repair:
         case DrillAction::wrong_repair:
+        case DrillAction::older_copy:
+        case DrillAction::full_disk:
             break;
     }
     return Rule::r29;

@@ -283,11 +283,14 @@ void Processes::end(Host& host) {
                                           : "stopped, grace exceeded");
     });
     // A node that stops for an error of its disk may come back once the cause is gone.
-    bool const broken = failed && !has_excuse(host);
+    bool const met_loss = host.process.server->stopped_for_lost_records();
+    bool const broken =
+        failed && !(met_loss ? checks_.losses().silently_exceeded() : has_excuse(host));
     if (broken) {
         checks_.violations().add("R24.stop", host.number, [&] {
-            return fmt::format("n{} stopped for a disk error that its disk never reported",
-                               host.number);
+            return fmt::format("n{} stopped {}", host.number,
+                               met_loss ? "because its leader lacks committed records"
+                                        : "for a disk error that its disk never reported");
         });
     }
     if (failed) {

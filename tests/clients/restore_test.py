@@ -4,11 +4,12 @@ import os
 import re
 import shutil
 import signal
+import time
 
 import pytest
 
 import programs
-from cluster import Cluster
+from cluster import Cluster, wait_for
 from environment import BROKERD
 from setting import client, move, numbers
 
@@ -217,3 +218,36 @@ class TestTwoReplicas:
 
         cluster.hear(2, "orders/0 is repaired")
         assert self.kcat.consume(cluster.brokers, "orders") == numbers(20)
+
+
+class TestOlderCopy:
+    def test_lost_records_are_kept_aside(self):
+        """n1 and n2 confirm records. n2 returns on an older copy, and elects a leader with n3."""
+        kcat = client("kcat")
+        with Cluster(BROKERD, 3, ("--topic", "orders")) as cluster:
+            def start(*brokers):
+                starts = {n: cluster.said(n).count("accepts clients") for n in brokers}
+                for broker in brokers:
+                    cluster.start(broker)
+                for broker in brokers:
+                    cluster.hear(broker, "accepts clients", times=starts[broker] + 1)
+
+            kcat.produce(cluster.form().brokers, "orders", 0, 10)
+            cluster.end(2)
+            shutil.copytree(cluster.folder / "2", cluster.folder / "copy")
+            start(2)
+            time.sleep(1)  # n2 catches up, so that n3 can hand over and knows the next term
+            cluster.end(3)
+            kcat.produce(cluster.brokers, "orders", 1000, 10)
+            time.sleep(1)  # a follower learns of the commit from the next heartbeat
+            for broker in 1, 2:
+                cluster.end(broker)
+            shutil.rmtree(cluster.folder / "2")
+            (cluster.folder / "copy").rename(cluster.folder / "2")
+            start(2, 3)
+            kcat.produce(cluster.brokers, "orders", 2000, 10)
+
+            cluster.start(1)
+            cluster.hear(1, "lacks offsets 10 to 19, which were committed")
+            kept, = wait_for("the file", lambda: list(cluster.folder.glob("1/lost-p0-10-*.log")))
+            assert all(value.encode() in kept.read_bytes() for value in numbers(10, 1000))

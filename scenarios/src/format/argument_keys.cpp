@@ -121,7 +121,7 @@ constexpr Key<Element> argument_rows[] = {
         .of("any middle tail").or_else("any"),
     key<&Element::action>("action", word, "drill: what the operator does; any: drawn")
         .of("any incomplete_copy wrong_flags migration other_flags foreign_directory added_topic "
-            "repair wrong_repair").or_else("any"),
+            "repair wrong_repair older_copy full_disk").or_else("any"),
     key<&Element::destroys>("destroys", boolean,
         "partition, flap: whether the datagrams between brokers that are in flight on a cut link "
         "are lost, too").or_else("false").omitted(Omit::if_default),

@@ -134,7 +134,9 @@
 //     and with all entries if the damaged file was restored. It logs a loss. Neither flag acts on a
 //     partition for which the manual forbids it. A migration keeps what the directory has recorded.
 //     All this holds with a power loss at any disk operation.
-//     A replica without a leader obeys an order to continue alone.
+//     A replica without a leader obeys an order to continue alone. sim/drills/older_copy.cpp: a
+//     broker whose leader lacks records that it knows to be committed logs that, and keeps them in
+//     a file. sim/drills/full_disk.cpp: a broker that has kept its reserve starts on a full disk.
 //
 // The broker, as its clients see it.
 //
@@ -264,7 +266,8 @@
 //     idle_tails.h: at all times, a replica whose records are all deleted removes them from its log
 //     within a bound, also without further writes.
 //     sim/world/full_disk_rule.h: without other faults, a full disk blocks no commit that its
-//     reserve could hold, and no log whose records are all deleted.
+//     reserve could hold, and no log whose records are all deleted. Only essential files get
+//     the space of the reserve.
 //     admission_limit.h: batches in flight stay within broker.admission_bytes.
 //     sim/world/memory_rule.h: a broker keeps no state of connections that have ended.
 // L9  sim/world/catch_up_rule.h
