@@ -1,4 +1,4 @@
-"""No class of the simulator has too many fields or functions to have one job."""
+"""No class of the broker or the simulator has too many fields or functions to have one job."""
 
 import re
 
@@ -101,5 +101,5 @@ def check_class_sizes(path, text, report):
 
 def check_classes(report):
     for path in files(".h", ".cpp"):
-        if path.startswith("sim/"):
+        if path.startswith(("broker_core/", "sim/")):
             check_class_sizes(path, (ROOT / path).read_text(), report)
