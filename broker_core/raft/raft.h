@@ -32,6 +32,7 @@
 #include "broker_core/raft/outbox.h"
 #include "broker_core/raft/ready.h"
 #include "broker_core/raft/receiver.h"
+#include "broker_core/raft/released_queries.h"
 #include "broker_core/raft/replicated_log.h"
 #include "broker_core/raft/versions.h"
 
@@ -52,7 +53,7 @@ struct Stored {
 struct Tick {};
 using Input = std::variant<Tick, const Received*, DurableLog, DurableVote>;
 
-class Raft {
+class Raft : public ReleasedRaftQueries<Raft> {
 public:
     /// Starts as a follower.
     Raft(Config config, Stored stored, Time now, Probes& probes);

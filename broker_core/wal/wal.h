@@ -34,6 +34,7 @@
 #include "broker_core/wal/file_replacement.h"
 #include "broker_core/wal/promises.h"
 #include "broker_core/wal/reads.h"
+#include "broker_core/wal/released_queries.h"
 #include "broker_core/wal/space.h"
 #include "broker_core/wal/writer.h"
 
@@ -51,7 +52,7 @@ struct Booted {
     EntryHeads heads;  // of the oldest entries after the base; more can be added
 };
 
-class Wal {
+class Wal : public ReleasedWalQueries<Wal> {
 public:
     /// The references must outlive the log.
     Wal(const WalTuning& tuning, const DiskIdentity& identity, PartitionId partition, Disk& disk,
@@ -124,6 +125,8 @@ public:
     [[nodiscard]] bool only_waits_for_space() const;
 
 private:
+    friend ReleasedWalQueries<Wal>;
+
     void submit_pending();
     void maybe_switch_segment();
     bool on_file_done(const DiskDone& done);
