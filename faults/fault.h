@@ -94,6 +94,7 @@ using broker::Time;
       "the remaining brokers are forced to continue alone; all others are permanently removed")    \
     X(force_leader, administration, "the furthest replica goes on alone; the others rejoin")       \
     X(drill, administration, "an operator starts or repairs a copy of this broker, maybe wrongly") \
+    X(request, administration, "a client sends this broker administrative or wrong requests")      \
     X(heal, control, "ends one fault, or all faults, early")
 
 enum class FaultKind : std::uint8_t {
@@ -264,6 +265,34 @@ enum class DrillAction : std::uint8_t {
 };
 inline constexpr std::size_t drill_action_count = static_cast<std::size_t>(DrillAction::full_disk);
 
+/// The kind of request that the fault `request` sends.
+enum class RequestWord : std::uint8_t {
+    any,  // a random one of the others, for each request
+    api_versions,
+    metadata,  // of existing, missing and illegal topics
+    describe_configs,
+    create_topics,
+    delete_topics,
+    create_partitions,
+    list_reassignments,
+    cancel_reassignment,  // whether or not a move is under way
+    wrong_reassignment,   // of a missing partition, or to impossible replicas
+    unsupported_feature,  // transactions, old message formats, special timestamps, fetch sessions
+    invalid_batch,
+    too_long,       // for the broker to keep in memory
+    other_version,  // one that the broker does not offer
+    unknown_api,
+    malformed,
+};
+inline constexpr std::size_t request_word_count = static_cast<std::size_t>(RequestWord::malformed);
+
+/// The administrator's next step once a broker has accepted a reassignment.
+enum class AfterMove : std::uint8_t {
+    wait,     // lists the moves until it is over
+    cancel,   //
+    replace,  // asks for other replicas
+};
+
 /// How many operations fail.
 enum class Strikes : std::uint8_t { once, all };
 
@@ -402,11 +431,27 @@ struct Element {
     DrillAction action = DrillAction::any;  // drill
     bool destroys = false;  // partition, flap: datagrams in flight on the cut links are lost
     BrokerVersion version = BrokerVersion::same;  // of the targets, from their next start on
+    RequestWord asks = RequestWord::any;          // request
+    std::uint32_t requests = 1;                   // request: how many go to each target
+    AfterMove then = AfterMove::wait;             // changes of voters; any other one reassigns
+    Duration then_after;
 };
 
 /// Whether it may have no target: random, or a random plan that was saved as a script.
 constexpr bool is_by_chance(const Element& element) {
     return !element.scripted || element.may_miss;
+}
+
+/// Whether the fault changes voters through AlterPartitionReassignments.
+constexpr bool is_reassignment(const Element& element) {
+    return element.kind == FaultKind::replace_voter || element.reassigns ||
+           element.then != AfterMove::wait;
+}
+
+/// Whether the fault needs the administrator's client.
+constexpr bool sends_requests(const Element& element) {
+    return is_reassignment(element) || element.kind == FaultKind::request ||
+           element.kind == FaultKind::force_leader;
 }
 
 /// The outcome of one element of a plan.

@@ -14,13 +14,11 @@ namespace brokersim {
 namespace protocol = broker::protocol;
 
 namespace {
-constexpr std::int16_t metadata_version = 4;
-constexpr std::int16_t api_versions_version = 3;
 
-/// Whether the broker offers every request in the version that simulated clients use.
-bool speaks_our_versions(ByteSpan body) {
+/// Whether the broker offers every request in the version that the client uses.
+bool speaks_our_versions(ByteSpan body, const ClientVersions& versions) {
     broker::Result<protocol::ApiVersionsResponse> const response =
-        protocol::decode_api_versions_response(body, api_versions_version);
+        protocol::decode_api_versions_response(body, versions.api_versions);
     if (!response || response->error != protocol::KafkaError::none) {
         return false;
     }
@@ -31,10 +29,11 @@ bool speaks_our_versions(ByteSpan body) {
                                       range.version_min <= version && version <= range.version_max;
                            });
     };
-    return offered(protocol::ApiKey::produce, 7) && offered(protocol::ApiKey::fetch, 11) &&
-           offered(protocol::ApiKey::list_offsets, 2) &&
-           offered(protocol::ApiKey::metadata, metadata_version) &&
-           offered(protocol::ApiKey::init_producer_id, 1);
+    return offered(protocol::ApiKey::produce, versions.produce) &&
+           offered(protocol::ApiKey::fetch, versions.fetch) &&
+           offered(protocol::ApiKey::list_offsets, versions.list_offsets) &&
+           offered(protocol::ApiKey::metadata, versions.metadata) &&
+           offered(protocol::ApiKey::init_producer_id, versions.init_producer_id);
 }
 
 }  // namespace
@@ -108,7 +107,7 @@ bool Client::reach(std::uint32_t broker) {
 void Client::send(std::uint32_t broker, const RequestTag& tag, Duration timeout, Bytes frame) {
     Link& link = links_[broker];
     CHECK(link.open);
-    link.requests.emplace_back(tag, now() + timeout);
+    link.requests.emplace_back(tag, now() + timeout, broker);
     port_.send(*link.connection, tag, std::move(frame));
 }
 
@@ -131,7 +130,7 @@ void Client::ask_versions(Link& link) {
     RequestTag tag;
     tag.kind = RequestKind::api_versions;
     tag.correlation_id = next_correlation();
-    tag.version = api_versions_version;
+    tag.version = config_.versions.api_versions;
     Bytes frame;
     protocol::append_request(frame,
                              protocol::RequestInfo{.api_version = tag.version,
@@ -203,7 +202,7 @@ void Client::on_response(std::uint32_t connection, const FrameInFlight& answer) 
     Request const request = std::move(link->requests.front());
     link->requests.pop_front();
     if (request.tag.kind == RequestKind::api_versions) {
-        if (speaks_our_versions(frame->body)) {
+        if (speaks_our_versions(frame->body, config_.versions)) {
             link->open = true;
         } else {
             break_link(*link, true);
@@ -244,9 +243,12 @@ inline void Client::ask_metadata() {
     RequestTag tag;
     tag.kind = RequestKind::metadata;
     tag.correlation_id = next_correlation();
-    tag.version = metadata_version;
+    tag.version = config_.versions.metadata;
     Bytes frame;
     protocol::MetadataRequest request;
+    if (tag.version == 0) {
+        request.topics.emplace();  // it has no null, and the empty list means all topics
+    }
     request.allow_auto_topic_creation = false;
     protocol::append_request(frame,
                              protocol::RequestInfo{.api_version = tag.version,

@@ -12,6 +12,7 @@
 #include "broker_core/base/time.h"
 #include "broker_core/broker/topics.h"
 #include "broker_core/protocol/error_code.h"
+#include "sim/clients/client_versions.h"
 #include "sim/clients/metadata_cache.h"
 #include "sim/devices/connection.h"
 #include "sim/engine/scheduler.h"
@@ -60,6 +61,7 @@ struct ClientConfig {
     std::uint32_t first_contact = 0;  // the 0-based broker that the client first asks for metadata
     Duration request_timeout{1'000'000'000};
     Duration retry_backoff{100'000'000};
+    ClientVersions versions;
 };
 
 /// The longest wait before a retry. Waits double with each failure at one leader, as in Kafka's
@@ -96,6 +98,7 @@ protected:
     struct Request {
         RequestTag tag;
         Time deadline;
+        std::uint32_t broker = 0;
     };
 
     /// Sends the requests that are due. Called once per event.

@@ -8,9 +8,8 @@ namespace brokersim {
 
 namespace protocol = broker::protocol;
 
-RequestTag offset_tag(std::int32_t correlation_id, std::uint32_t partition,
+RequestTag offset_tag(std::int32_t correlation_id, std::int16_t version, std::uint32_t partition,
                       std::int64_t timestamp_ms) {
-    constexpr std::int16_t version = 2;
     RequestTag tag;
     tag.kind = RequestKind::list_offsets;
     tag.correlation_id = correlation_id;

@@ -71,8 +71,8 @@ void Prober::work() {
         if (!broker || !reach(*broker)) {
             return;
         }
-        RequestTag tag = offset_tag(next_correlation(), i, draw_question(i));
-        tag.version = 4;  // the first version whose responses carry the leader epoch
+        RequestTag const tag =
+            offset_tag(next_correlation(), config_.versions.list_offsets, i, draw_question(i));
         partitions_[i].asked = true;
         partitions_[i].next_at = now() + interval_;
         schedule(i);

@@ -25,9 +25,6 @@ using reports::OpType;
 
 namespace {
 
-constexpr std::int16_t produce_version = 7;
-constexpr std::int16_t init_version = 1;
-
 std::int16_t wire_acks(ProducerAcks acks) {
     switch (acks) {
         case ProducerAcks::none:
@@ -109,7 +106,7 @@ void Producer::ask_producer_id() {
     RequestTag tag;
     tag.kind = RequestKind::init_producer_id;
     tag.correlation_id = next_correlation();
-    tag.version = init_version;
+    tag.version = config_.versions.init_producer_id;
     Bytes frame;
     protocol::append_request(frame,
                              protocol::RequestInfo{.api_version = tag.version,
@@ -246,7 +243,7 @@ std::vector<Producer::Part> Producer::with_others(const Part& first, std::uint32
     RequestTag tag;
     tag.kind = RequestKind::produce;
     tag.correlation_id = next_correlation();
-    tag.version = produce_version;
+    tag.version = config_.versions.produce;
     tag.acks = wire_acks(producer_.acks);
     name_parts(tag, parts.size(), [&](RequestTag& of, std::size_t place) {
         of.partition = parts[place].partition;

@@ -21,7 +21,6 @@ using protocol::KafkaError;
 
 namespace {
 
-constexpr std::int16_t fetch_version = 11;
 constexpr std::int32_t fetch_max_wait_ms = 500;
 
 template <class T>
@@ -159,7 +158,7 @@ void Reader::maybe_start_over(Partition& partition) const {
 void Reader::ask_offset(std::uint32_t partition, std::uint32_t broker) {
     bool const asks_start = partitions_[partition].seeks && !partitions_[partition].asks_end;
     RequestTag const tag =
-        offset_tag(next_correlation(), partition,
+        offset_tag(next_correlation(), config_.versions.list_offsets, partition,
                    asks_start ? protocol::timestamp_earliest : protocol::timestamp_latest);
     partitions_[partition].asked = true;
     Client::send(broker, tag, config_.request_timeout, offset_request(tag, topics_));
@@ -168,7 +167,9 @@ void Reader::ask_offset(std::uint32_t partition, std::uint32_t broker) {
 std::int32_t Reader::draw_epoch(const Partition& partition) {
     constexpr std::uint64_t names_one_in = 4;
     constexpr std::uint64_t is_ahead_one_in = 64;
-    if (role_ != ReaderRole::consumer || partition.epoch < 0) {
+    constexpr std::int16_t version_of_epochs = 9;
+    if (role_ != ReaderRole::consumer || partition.epoch < 0 ||
+        config_.versions.fetch < version_of_epochs) {
         return -1;
     }
     std::uint64_t const draw = epoch_random_.below(is_ahead_one_in);
@@ -180,7 +181,7 @@ RequestTag Reader::fetch_tag(std::uint32_t first, std::uint32_t broker) {
     RequestTag tag;
     tag.kind = RequestKind::fetch;
     tag.correlation_id = next_correlation();
-    tag.version = fetch_version;
+    tag.version = config_.versions.fetch;
     tag.partition = first;
     tag.fetch_offset = partitions_[first].position;
     tag.named_epoch = draw_epoch(partitions_[first]);

@@ -1,13 +1,15 @@
 // Recorder: writes the clients' history of a run, with the names of its messages, and keeps the
-// timestamps of their records.
+// timestamps of their records and the calls of the administrator.
 #pragma once
 
 #include "broker_core/broker/topics.h"
 #include "reports/history/history.h"
+#include "sim/clients/admin_call.h"
 #include "sim/clients/payload.h"
 #include "sim/clients/record_times.h"
 
 #include <cstdint>
+#include <deque>
 #include <vector>
 
 namespace brokersim {
@@ -21,6 +23,8 @@ public:
     [[nodiscard]] std::uint64_t run_id() const { return run_id_; }
     /// The timestamps of the produced records, which the history does not contain.
     [[nodiscard]] RecordTimes& times() { return times_; }
+    /// By RequestTag::call.
+    [[nodiscard]] std::deque<AdminCall>& calls() { return calls_; }
     [[nodiscard]] reports::KeyId key(std::uint32_t partition) const { return keys_[partition]; }
     [[nodiscard]] reports::ProcessId process(std::uint32_t client) const {
         return processes_[client];
@@ -43,6 +47,7 @@ private:
     reports::History history_;
     reports::RunId run_;
     RecordTimes times_;
+    std::deque<AdminCall> calls_;
     std::vector<reports::KeyId> keys_;
     std::vector<reports::ProcessId> processes_;
     std::vector<reports::ProcessId> pollers_;  // by client, then partition

@@ -59,8 +59,10 @@ std::string api_text(std::int16_t key) {
             return "api versions";
         case 22:
             return "init producer id";
-        default:
-            return fmt::format("api {}", key);
+        default: {
+            const broker::protocol::OfferedApi* const api = broker::protocol::find_api(key);
+            return api != nullptr ? std::string{api->name} : fmt::format("api {}", key);
+        }
     }
 }
 

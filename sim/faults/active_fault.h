@@ -165,6 +165,7 @@ std::unique_ptr<ActiveFault> make_topic_deletion();
 std::unique_ptr<ActiveFault> make_forced_reconfiguration();
 std::unique_ptr<ActiveFault> make_forced_leader();
 std::unique_ptr<ActiveFault> make_drill();
+std::unique_ptr<ActiveFault> make_requests();
 std::unique_ptr<ActiveFault> make_disk_error(FaultKind kind);
 std::unique_ptr<ActiveFault> make_damage(FaultKind kind);
 

@@ -223,13 +223,33 @@ std::optional<broker::AdminRequested> compose(FaultScene& scene, std::uint32_t p
     if (!change) {
         return std::nullopt;
     }
-    // Request the change as a partition reassignment, as a Kafka client would.
-    if (kind == FaultKind::replace_voter || scene.element.reassigns) {
-        request.what = broker::ReassignPartition{broker::raft::ids_of(change->voters)};
-    } else {
-        request.what = *change;
-    }
+    request.what = *change;
     return request;
+}
+
+/// Has the administrator's client ask for these voters. Returns false if no broker can be asked.
+bool reassign(FaultScene& scene, broker::PartitionId partition, const Members& voters) {
+    const Element& element = scene.element;
+    MoveOrder order{.element = scene.index,
+                    .partition = partition,
+                    .to = broker::raft::ids_of(voters),
+                    .second_after = element.then_after};
+    if (is_by_chance(element)) {
+        order.until = scene.now() + scene.cluster.largest_election_timeout() * patience;
+    }
+    if (element.then == AfterMove::cancel) {
+        order.second.emplace();
+    } else if (element.then == AfterMove::replace) {
+        View const view = *scene.cluster.partition_view(partition.value());
+        Hosts const hosts = scene.hosts;
+        std::optional<broker::ChangeMembers> const other = drawn_voters(
+            scene, partition.value(), view, ReplicaRoles{scene, view, partition.value()});
+        order.second = broker::raft::ids_of(other ? other->voters : view.members.voters);
+        scene.hosts = hosts;
+    }
+    AdminControl::Reply const reply = scene.admin.reassign(order);
+    scene.effective = reply == AdminControl::Reply::accepted;
+    return reply != AdminControl::Reply::refused;
 }
 
 /// Whether the broker that the fault is to add has already joined by itself, as a broker with a new
@@ -272,6 +292,10 @@ public:
             return true;
         }
         std::optional<broker::AdminRequested> const request = compose(scene, partition);
+        if (request && is_reassignment(element)) {
+            return reassign(scene, request->partition,
+                            std::get<broker::ChangeMembers>(request->what).voters);
+        }
         if (!request || !scene.topics.administrate(*request)) {
             return false;
         }

@@ -84,9 +84,11 @@ private:
     }
 
     bool reassign(FaultScene& scene) const {
-        return scene.topics.administrate(
-            {scene.index, broker::PartitionId{partition_},
-             broker::ReassignPartition{scene.cluster.replicas_of(partition_)}});
+        return scene.admin.reassign({.element = scene.index,
+                                     .partition = broker::PartitionId{partition_},
+                                     .to = scene.cluster.replicas_of(partition_),
+                                     .until = scene.now() + between_reassignments}) !=
+               AdminControl::Reply::refused;
     }
 
     std::uint32_t partition_ = 0;

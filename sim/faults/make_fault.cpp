@@ -75,6 +75,8 @@ std::unique_ptr<ActiveFault> make_fault(FaultKind kind) {
             return make_topic_deletion();
         case FaultKind::drill:
             return make_drill();
+        case FaultKind::request:
+            return make_requests();
         case FaultKind::force_leader:
             return make_forced_leader();
         case FaultKind::force_reconfigure:

@@ -3,6 +3,7 @@
 
 #include "sim/devices/virtual_network.h"
 #include "sim/engine/scheduler.h"
+#include "sim/faults/admin_control.h"
 #include "sim/faults/client_control.h"
 #include "sim/faults/cluster_view.h"
 #include "sim/faults/disk_control.h"
@@ -20,6 +21,7 @@ struct FaultReach {
     DiskControl& disks;
     DrillControl& drills;
     TopicControl& topics;
+    AdminControl& admin;
     ClientControl& clients;
     VirtualNetwork& network;
     Scheduler& scheduler;

@@ -1,4 +1,4 @@
-// TopicControl: the administrator's requests, and which topics exist.
+// TopicControl: the requests that only a simulation can make, and which topics exist.
 #pragma once
 
 #include "broker_core/env/event.h"
@@ -39,8 +39,8 @@ public:
     /// Asks a broker to create a partition that it does not hold. Returns whether it accepted.
     virtual bool create_partition(std::uint32_t host, std::uint32_t partition,
                                   std::uint32_t element) = 0;
-    /// Sends an admin request to the partition's leader, or to any broker if it is a reassignment.
-    /// Returns whether the broker accepted it.
+    /// Sends an admin request to the partition's leader, bypassing the Kafka protocol. Returns
+    /// whether the broker accepted it.
     virtual bool administrate(const broker::AdminRequested& request) = 0;
     /// Records that an accepted deletion will not be retried, so the partition may survive.
     virtual void give_up_deletion(std::uint32_t partition) { (void)partition; }

@@ -48,7 +48,7 @@ struct LiveParts {
                  config.limits,
                  config.seed,
                  FaultReach{cluster, processes, machines, no_disks, no_drills, administrator,
-                            clients, network, scheduler},
+                            administrator, clients, network, scheduler},
                  trace,
                  [this](std::string_view event, std::uint32_t host, std::string_view fault) {
                      announcements.tell(event, host, 1, fault);

@@ -99,28 +99,29 @@ LiveTopics::LiveTopics(const broker::Topics& topics, std::vector<std::uint16_t> 
 }
 
 bool LiveTopics::administrate(const broker::AdminRequested& request) {
-    std::vector<broker::BrokerId> to;
-    if (const auto* const change = std::get_if<broker::ChangeMembers>(&request.what)) {
-        to = broker::raft::ids_of(change->voters);
-    } else if (const auto* const move = std::get_if<broker::ReassignPartition>(&request.what)) {
-        to = move->to;
-    } else {
+    const auto* const change = std::get_if<broker::ChangeMembers>(&request.what);
+    if (change == nullptr) {
         refuse_live();
     }
+    return reassign({.partition = request.partition, .to = broker::raft::ids_of(change->voters)}) ==
+           Reply::accepted;
+}
+
+AdminControl::Reply LiveTopics::reassign(const MoveOrder& order) {
     auto const asked = std::find_if(hosts_.begin(), hosts_.end(), [](const LiveHost& host) {
         return host.serves() && host.pauses.empty();
     });
     if (asked == hosts_.end()) {
-        return false;
+        return Reply::refused;
     }
-    const broker::PartitionInfo& info = topics_.partition(request.partition);
+    const broker::PartitionInfo& info = topics_.partition(order.partition);
     broker::protocol::AlterReassignmentsRequest message;
     broker::protocol::ReassignedTopic& topic = message.topics.add();
-    topic.name = topics_.topic_of(request.partition).name;
+    topic.name = topics_.topic_of(order.partition).name;
     broker::protocol::ReassignedPartition& partition = topic.partitions.add();
     partition.index = info.index;
     partition.replicas.emplace();
-    for (broker::BrokerId const id : to) {
+    for (broker::BrokerId const id : order.to) {
         partition.replicas->push_back(static_cast<std::int32_t>(id.value()));
     }
     constexpr std::int16_t version = 0;
@@ -128,7 +129,11 @@ bool LiveTopics::administrate(const broker::AdminRequested& request) {
     broker::protocol::append_request(
         bytes, {.api_version = version, .client_id = "brokersim-admin"}, message);
     auto const host = static_cast<std::size_t>(asked - hosts_.begin());
-    return accepts(ask(ports_[host], bytes), version);
+    return accepts(ask(ports_[host], bytes), version) ? Reply::accepted : Reply::refused;
+}
+
+void LiveTopics::request(std::uint32_t, std::uint32_t, RequestWord, std::uint64_t) {
+    refuse_live();
 }
 
 std::vector<std::uint32_t> LiveTopics::existing_topics() const {

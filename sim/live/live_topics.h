@@ -3,6 +3,7 @@
 #pragma once
 
 #include "broker_core/broker/topics.h"
+#include "sim/faults/admin_control.h"
 #include "sim/faults/topic_control.h"
 #include "sim/live/live_hosts.h"
 
@@ -13,7 +14,7 @@
 
 namespace brokersim {
 
-class LiveTopics final : public TopicControl {
+class LiveTopics final : public TopicControl, public AdminControl {
 public:
     /// topics: all exist throughout the run. ports: the local brokers' own client ports, bypassing
     /// the proxies.
@@ -22,6 +23,7 @@ public:
 
     const std::vector<std::uint32_t>& existing_partitions() const override { return existing_; }
     bool administrate(const broker::AdminRequested& request) override;
+    Reply reassign(const MoveOrder& order) override;
 
     // Never called: playable.h drops the faults that need the following functions.
     std::vector<std::uint32_t> existing_topics() const override;
@@ -31,6 +33,8 @@ public:
                           std::uint32_t element) override;
     bool force_members(std::uint32_t host, std::uint32_t partition,
                        const broker::ForceMembers& left, std::uint32_t element) override;
+    void request(std::uint32_t element, std::uint32_t host, RequestWord word,
+                 std::uint64_t seed) override;
 
 private:
     const broker::Topics& topics_;

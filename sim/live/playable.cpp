@@ -84,6 +84,9 @@ std::optional<Obstacle> obstacle_of(const Element& element, LivePlace place) {
     if (element.only != 0) {
         return Obstacle{"only", what + ": a proxy does not know the kinds of messages"};
     }
+    if (element.then != AfterMove::wait) {
+        return Obstacle{"then", what + ": the administrator of a live run asks only once"};
+    }
     if (!is_seen_role(element.target.kind) ||
         (element.target.kind == TargetKind::source && hides_source(element.trigger.event, place))) {
         return Obstacle{"roles", what + fmt::format(": nothing outside shows which broker is {}",
@@ -188,6 +191,7 @@ public:
             {workload.reader_stops_at.has_value(), "consumers do not stop early"},
             {workload.read_via || std::ranges::any_of(workload.steps, has_contact),
              "clients may contact any broker first"},
+            {workload.mixed_versions.largest() > 0, "clients use the versions of librdkafka"},
             {workload.lookup_every.largest() > 0, "no client looks up offsets"}};
         for (const auto& [applies, text] : differences) {
             if (applies) {

@@ -145,6 +145,7 @@ void reduce_noise(Candidates& candidates) {
                                                      &WorkloadSpec::fetch_min_bytes,
                                                      &WorkloadSpec::reread_after,
                                                      &WorkloadSpec::lookup_every,
+                                                     &WorkloadSpec::mixed_versions,
                                                      &WorkloadSpec::partitions_per_request,
                                                      &WorkloadSpec::acks,
                                                      &WorkloadSpec::idempotent}) {

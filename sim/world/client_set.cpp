@@ -3,6 +3,7 @@
 
 #include "broker_core/base/hash.h"
 #include "sim/engine/content_hash.h"
+#include "sim/faults/fault_engine.h"
 #include "sim/oracle/observer.h"
 #include "sim/world/announcements.h"
 #include "sim/world/cluster.h"
@@ -90,7 +91,25 @@ ClientConfig next_client(const Setting& setting, std::uint32_t id, Duration requ
     constexpr Duration shortest_retry{100'000};
     client.retry_backoff =
         std::max(backoff, shortest_retry - Duration{setting.config.client_latency.largest()});
+    if (setting.config.mixed_versions) {
+        client.versions = draw_versions({client.seed, "client.versions", id});
+    }
     return client;
+}
+
+/// Without ApiVersions 3 an idempotent producer may lose a batch (broker/overtake_guard.h).
+ClientConfig next_producer(const Setting& setting, std::uint32_t id,
+                           const ProducerConfig& producer) {
+    ClientConfig client =
+        next_client(setting, id, producer.request_timeout, producer.retry_backoff);
+    if (producer.idempotent) {
+        client.versions.api_versions = ClientVersions{}.api_versions;
+    }
+    return client;
+}
+
+bool has_admin(const RunConfig& config) {
+    return std::ranges::any_of(config.plan, sends_requests);
 }
 
 }  // namespace
@@ -98,11 +117,12 @@ ClientConfig next_client(const Setting& setting, std::uint32_t id, Duration requ
 std::uint32_t clients_of(const RunConfig& config) {
     constexpr std::uint32_t own = 2;
     std::uint32_t const probers = config.lookup_every > Duration{} ? 1 : 0;
-    return static_cast<std::uint32_t>(config.producers.size()) + config.consumers + own + probers;
+    return static_cast<std::uint32_t>(config.producers.size()) + config.consumers + own + probers +
+           (has_admin(config) ? 1 : 0);
 }
 
 ClientSet::ClientSet(const Setting& setting, RunChecks& checks, const Cluster& cluster,
-                     const TopicLives& lives, const ProgressRule& progress,
+                     const TopicLives& lives, const ProgressRule& progress, FaultEngine& faults,
                      Announcements& announcements)
     : ClientPort{setting.scheduler},
       setting_{setting},
@@ -110,6 +130,7 @@ ClientSet::ClientSet(const Setting& setting, RunChecks& checks, const Cluster& c
       cluster_{cluster},
       lives_{lives},
       progress_{progress},
+      faults_{faults},
       announcements_{announcements} {
     add_producers();
     add_consumers();
@@ -120,9 +141,9 @@ void ClientSet::add_producers() {
     const RunConfig& config = setting_.config;
     for (std::uint32_t i = 0; i < config.producers.size(); ++i) {
         const ProducerConfig& producer = config.producers[i];
-        auto client = std::make_unique<Producer>(
-            next_client(setting_, count(), producer.request_timeout, producer.retry_backoff),
-            producer, i + 1, config.payload, setting_.topics, *this, setting_.recorder);
+        auto client =
+            std::make_unique<Producer>(next_producer(setting_, count(), producer), producer, i + 1,
+                                       config.payload, setting_.topics, *this, setting_.recorder);
         client->rely_on(memory_of(producer, setting_));
         producers_.push_back(client.get());
         clients_.push_back(std::move(client));
@@ -147,9 +168,12 @@ void ClientSet::add_consumers() {
     if (config.lookup_every > Duration{}) {
         RecordTimes& times = setting_.recorder.times();
         times.keep();
+        ClientConfig client = next_client(setting_, count(), timeout, reader_backoff);
+        if (!config.mixed_versions) {
+            client.versions.list_offsets = 4;  // the first whose responses carry the leader epoch
+        }
         auto prober =
-            std::make_unique<Prober>(next_client(setting_, count(), timeout, reader_backoff),
-                                     config.lookup_every, setting_.topics, *this, times);
+            std::make_unique<Prober>(client, config.lookup_every, setting_.topics, *this, times);
         prober_ = prober.get();
         clients_.push_back(std::move(prober));
     }
@@ -162,8 +186,8 @@ void ClientSet::add_own_clients() {
     settle.retry_backoff = Duration{50'000'000};
     settle.delivery_timeout = Duration{3600'000'000'000};
     auto settle_client = std::make_unique<Producer>(
-        next_client(setting_, count(), settle.request_timeout, settle.retry_backoff), settle,
-        producers_count() + 1, Distribution::fixed(64), setting_.topics, *this, setting_.recorder);
+        next_producer(setting_, count(), settle), settle, producers_count() + 1,
+        Distribution::fixed(64), setting_.topics, *this, setting_.recorder);
     settle_client->rely_on(memory_of(settle, setting_));
     settle_producer_ = settle_client.get();
     clients_.push_back(std::move(settle_client));
@@ -172,6 +196,14 @@ void ClientSet::add_own_clients() {
                                           setting_.recorder, std::nullopt);
     drain_ = drain.get();
     clients_.push_back(std::move(drain));
+    if (has_admin(setting_.config)) {
+        auto admin = std::make_unique<AdminClient>(
+            next_client(setting_, count(), timeout, drain_backoff), setting_.topics,
+            setting_.config.tuning.broker, *this, setting_.recorder.calls(),
+            [this](std::uint32_t element) { faults_.mark_effective(element); });
+        admin_ = admin.get();
+        clients_.push_back(std::move(admin));
+    }
 }
 
 void ClientSet::stop() {
@@ -265,11 +297,14 @@ void ClientSet::send(std::uint32_t connection, const RequestTag& tag, Bytes fram
 void ClientSet::close(std::uint32_t connection) {
     const Connection& given_up = setting_.network.connections().at(connection);
     const Host& host = cluster_[given_up.broker];
-    if (calm_since_ && progress_.is_healthy(host) && given_up.reaches(host.incarnation)) {
-        checks_.on_given_up(given_up, setting_.now(), *calm_since_);
-    }
-    if (given_up.reaches(host.incarnation) && host.is_idle(setting_.now())) {
-        checks_.on_given_up_at_idle(given_up, *host.node());
+    if (OwedAnswers* const owed = checks_.owed();
+        owed != nullptr && given_up.reaches(host.incarnation)) {
+        if (calm_since_ && progress_.is_healthy(host)) {
+            owed->on_given_up(given_up, setting_.now(), *calm_since_);
+        }
+        if (host.is_idle(setting_.now())) {
+            owed->on_given_up_at_idle(given_up, *host.node());
+        }
     }
     setting_.network.connections().close_by_client(connection);
 }

@@ -1,7 +1,8 @@
 // ClientSet: the producers and consumers of a run, the client that looks up offsets, the harness's
-// own settle producer and final reader, and their connections to the brokers.
+// own settle producer and final reader, the administrator's client, and their connections.
 #pragma once
 
+#include "sim/clients/admin_client.h"
 #include "sim/clients/prober.h"
 #include "sim/clients/producer.h"
 #include "sim/clients/reader.h"
@@ -18,13 +19,15 @@ namespace brokersim {
 
 class Announcements;
 class Cluster;
+class FaultEngine;
 class ProgressRule;
 class TopicLives;
 
 class ClientSet final : public ClientPort, public ClientControl {
 public:
     ClientSet(const Setting& setting, RunChecks& checks, const Cluster& cluster,
-              const TopicLives& lives, const ProgressRule& progress, Announcements& announcements);
+              const TopicLives& lives, const ProgressRule& progress, FaultEngine& faults,
+              Announcements& announcements);
 
     /// Starts all clients.
     void begin();
@@ -39,6 +42,8 @@ public:
     /// The final reader, which reads every partition to its end once the cluster has settled.
     [[nodiscard]] Reader& drain() { return *drain_; }
     [[nodiscard]] const Reader& drain() const { return *drain_; }
+    /// nullptr unless a fault of the plan sends_requests().
+    [[nodiscard]] AdminClient* admin() { return admin_; }
 
     void on_timer(std::uint32_t client) { clients_[client]->on_timer(); }
     void on_connected(std::uint32_t connection);
@@ -79,6 +84,7 @@ private:
     const Cluster& cluster_;
     const TopicLives& lives_;
     const ProgressRule& progress_;
+    FaultEngine& faults_;
     Announcements& announcements_;
     std::vector<std::unique_ptr<Client>> clients_;
     std::vector<Producer*> producers_;  // the workload's producers, without the settle producer
@@ -86,6 +92,7 @@ private:
     Producer* settle_producer_ = nullptr;
     Reader* drain_ = nullptr;
     Prober* prober_ = nullptr;  // nullptr: no client looks up offsets
+    AdminClient* admin_ = nullptr;
     std::optional<Time> calm_since_;
     std::uint64_t successes_delivered_ = 0;
 };

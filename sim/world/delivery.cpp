@@ -12,6 +12,7 @@
 #include "sim/world/disks.h"
 #include "sim/world/error_rules.h"
 #include "sim/world/machines.h"
+#include "sim/world/request_stream.h"
 #include "sim/world/steps.h"
 
 #include <fmt/core.h>
@@ -291,12 +292,16 @@ void Delivery::deliver(Host& host, std::uint32_t connection, const FrameInFlight
         setting_.trace.observer()->on_request_received(host.number, host.incarnation, connection,
                                                        payload);
     }
+    const RequestTag* const tag =
+        note_arrival(setting_.network.connections().at(connection), host, frame);
+    if (tag != nullptr && tag->kind == RequestKind::admin) {
+        deliver_call(host, connection, *tag, frame.bytes);
+        return;
+    }
     setting_.trace.line([&] {
         return fmt::format("n{} gets {} of client {}", host.number, request_text(payload),
                            setting_.network.connections().at(connection).client + 1);
     });
-    const RequestTag* const tag =
-        note_arrival(setting_.network.connections().at(connection), host, frame);
     if (HeldRequests* const held = checks_.held(); held != nullptr && tag != nullptr) {
         held->on_arrival(host.number, connection, *tag);
     }
@@ -305,6 +310,34 @@ void Delivery::deliver(Host& host, std::uint32_t connection, const FrameInFlight
     if (!frame.owed && checks_.enabled() && host.up()) {
         check_silent_request(host, setting_.network.connections().at(connection), proposed,
                              checks_.violations());
+    }
+}
+
+void Delivery::deliver_call(Host& host, std::uint32_t connection, const RequestTag& tag,
+                            ByteSpan bytes) {
+    const AdminCall& call = setting_.recorder.calls()[tag.call];
+    setting_.trace.line(
+        [&] { return fmt::format("n{} gets {} of the administrator", host.number, call.text); });
+    if (call.element) {
+        faults_.mark_effective(*call.element);
+    }
+    AdminChecks* const checks = checks_.admin();
+    if (checks != nullptr) {
+        checks->answers.on_arrival(host.number, tag, *host.node(),
+                                   host.clock.at(setting_.now()).monotonic);
+    }
+    std::uint32_t const incarnation = host.incarnation;
+    auto const is_alive = [&] { return host.up() && host.incarnation == incarnation; };
+    broker::Result<std::optional<Bytes>> const request = read_request(bytes, call.room_bytes);
+    if (!request) {
+        steps_.close(host, connection);
+        steps_.step(host, broker::ConnectionClosed{id_of(connection)});
+    } else if (*request) {
+        steps_.step(host, broker::RequestReceived{id_of(connection), **request});
+    }
+    if (checks != nullptr) {
+        checks->answers.on_read(setting_.network.connections().at(connection),
+                                is_alive() ? host.node() : nullptr);
     }
 }
 

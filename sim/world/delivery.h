@@ -34,10 +34,12 @@ public:
     void on_unread(const Work& work);
 
 private:
-    /// Passes the request to the broker, and records the replica's state at its arrival.
     /// Opens the link from one process of the sender to the host's process.
     void introduce(const Host& sender, std::uint32_t incarnation, Host& host);
+    /// Passes the request to the broker, and records the replica's state at its arrival.
     void deliver(Host& host, std::uint32_t connection, const FrameInFlight& frame);
+    /// The same for the administrator's client, whose bytes need not be a frame.
+    void deliver_call(Host& host, std::uint32_t connection, const RequestTag& tag, ByteSpan bytes);
     /// Returns the tag of the request; nullptr if it has no response.
     const RequestTag* note_arrival(Connection& connection, const Host& host,
                                    const FrameInFlight& request) const;

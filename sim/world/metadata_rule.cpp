@@ -1,22 +1,13 @@
 // Compares the view of each broker with the leader's configuration.
 #include "sim/world/metadata_rule.h"
 
+#include "sim/clients/answer_parts.h"
+
 #include <fmt/core.h>
 
 #include <algorithm>
 
 namespace brokersim {
-namespace {
-
-std::string brokers_text(const std::vector<broker::BrokerId>& brokers) {
-    std::string text;
-    for (broker::BrokerId const id : brokers) {
-        text += fmt::format("{}n{}", text.empty() ? "" : " ", id.value());
-    }
-    return "[" + text + "]";
-}
-
-}  // namespace
 
 std::string wrong_metadata(const Hosts& hosts, const Host& leader, broker::PartitionId partition,
                            Time now) {

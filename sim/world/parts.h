@@ -3,6 +3,7 @@
 
 #include "sim/faults/fault_engine.h"
 #include "sim/oracle/post_mortem/post_mortem.h"
+#include "sim/world/administrator.h"
 #include "sim/world/announcements.h"
 #include "sim/world/client_set.h"
 #include "sim/world/cluster.h"
@@ -38,6 +39,7 @@ struct Parts {
     TopicLives lives;             // topic creation and deletion, and admin requests
     Drills drills;                // an operator acts on a copy of the cluster
     ClientSet clients;            // producers and consumers
+    Administrator administrator;  // sends Kafka requests for faults
     FaultEngine faults;           // the plan of faults
     SimulatedSenders senders;     // the producers, as the workload sees them
     Workload workload;            // which message is sent when

@@ -89,7 +89,12 @@ RunChecks::RunChecks(const RunConfig& config, const broker::Topics& topics,
       sends_{{topics, truth_, losses_, logs_, violations_, &recorder.times()}, config.tuning},
       owed_{network, topics, violations_},
       held_{{topics, truth_, losses_, logs_, violations_}, network, config.tuning},
-      records_{config, topics, losses_, logs_, recorder} {}
+      records_{config, topics, losses_, logs_, recorder} {
+    if (enabled_ && std::ranges::any_of(config.plan, sends_requests)) {
+        Evidence const evidence = evidence_of(*this, topics);
+        admin_.emplace(AdminChecks{{evidence, recorder.calls()}, {evidence, config.tuning}});
+    }
+}
 
 void RunChecks::on_start(std::uint32_t node, const Unreadable& damage) {
     if (enabled_) {
@@ -112,6 +117,9 @@ void RunChecks::on_down(std::uint32_t node) {
     tails_.on_down(node);
     leaders_.on_down(node);
     held_.on_down(node);
+    if (admin_) {
+        admin_->moves.on_down(node);
+    }
 }
 
 void RunChecks::on_disk(std::uint32_t node, PartitionId partition) {
@@ -135,6 +143,10 @@ void RunChecks::on_disk(std::uint32_t node, PartitionId partition) {
         leaders_.before_facts(node, state);
         raft_.on_step(node, state, step.clock.wall, step.damage_met);
         leaders_.on_facts(node, state, step.event, raft_.members(), step.clock.monotonic);
+    }
+    if (admin_) {
+        admin_->moves.on_step(node, state, step.event, step.clock,
+                              step.began_in == broker::NodeState::running);
     }
     // This includes the last step of a process, whose messages are still sent.
     if (const auto* const datagram = std::get_if<broker::DatagramReceived>(&step.event)) {
@@ -201,6 +213,9 @@ void RunChecks::on_datagram(std::uint32_t node, broker::BrokerId to, ByteSpan da
     if (enabled_) {
         leaders_.on_datagram(node, to, datagram, clock_.monotonic);
     }
+    if (admin_) {
+        admin_->moves.on_datagram(node, datagram);
+    }
 }
 
 RunChecks::Answer RunChecks::on_response(Time now, std::uint32_t node, RequestTag& tag,
@@ -215,6 +230,12 @@ RunChecks::Answer RunChecks::on_response(Time now, std::uint32_t node, RequestTa
     leaders_.on_answer(node, tag, payload, state, clock_.monotonic);
     answer.stored = static_cast<std::uint32_t>(sends_.successes() - successes);
     held_.on_response(node, state, tag, sends_.last_response(), clock_.monotonic);
+    if (tag.kind == RequestKind::admin) {
+        if (std::optional<Move> const move =
+                admin_->answers.on_response(node, tag, payload, state)) {
+            admin_->moves.on_accepted(*move);
+        }
+    }
     for (RequestTag& part : tag.further) {
         part.answer_epoch = term_at(state, PartitionId{part.partition});
     }
@@ -226,30 +247,6 @@ RunChecks::Answer RunChecks::on_response(Time now, std::uint32_t node, RequestTa
         }
     }
     return answer;
-}
-
-void RunChecks::on_answered(const Connection& connection) {
-    if (enabled_) {
-        owed_.on_answer(connection);
-    }
-}
-
-void RunChecks::on_given_up(const Connection& connection, Time now, Time well_since) {
-    if (enabled_) {
-        owed_.on_given_up(connection, now, well_since);
-    }
-}
-
-void RunChecks::on_given_up_at_idle(const Connection& connection, const broker::Node& state) {
-    if (enabled_) {
-        owed_.on_given_up_at_idle(connection, state);
-    }
-}
-
-void RunChecks::on_removed(std::uint32_t node, std::uint32_t incarnation, PartitionId partition) {
-    if (enabled_) {
-        owed_.on_let_go(node, incarnation, partition);
-    }
 }
 
 void RunChecks::on_settled(std::uint32_t node, const broker::Replica& replica,

@@ -7,6 +7,7 @@
 #pragma once
 
 #include "sim/oracle/disk_truth.h"
+#include "sim/oracle/invariants/admin_checks.h"
 #include "sim/oracle/invariants/beliefs.h"
 #include "sim/oracle/invariants/held_requests.h"
 #include "sim/oracle/invariants/idle_tails.h"
@@ -65,6 +66,8 @@ public:
     void on_request(RequestTag& tag) const { sends_.on_request(tag); }
     /// The rules about requests that wait at brokers; nullptr if the checks are off.
     [[nodiscard]] HeldRequests* held() { return enabled_ ? &held_ : nullptr; }
+    /// nullptr if the checks are off, or the run has no administrator's client.
+    [[nodiscard]] AdminChecks* admin() { return admin_ ? &*admin_ : nullptr; }
     void on_datagram(std::uint32_t node, broker::BrokerId to, ByteSpan datagram);
     struct Answer {
         std::int64_t epoch = -1;   // the broker's term of the first partition; -1: unknown
@@ -75,15 +78,8 @@ public:
     /// recorded in the history. Stores the broker's term for each further partition in `tag`.
     Answer on_response(Time now, std::uint32_t node, RequestTag& tag, ByteSpan payload,
                        const broker::Node& state, bool draining);
-    /// Called after the step in which the broker sent a response on this connection.
-    void on_answered(const Connection& connection);
-    /// A client closes a connection to a healthy broker. No fault has been able to delay a response
-    /// since `well_since`.
-    void on_given_up(const Connection& connection, Time now, Time well_since);
-    /// A client closes a connection to a broker that has no event or disk operation pending.
-    void on_given_up_at_idle(const Connection& connection, const broker::Node& state);
-    /// The broker removed its replica of the partition.
-    void on_removed(std::uint32_t node, std::uint32_t incarnation, broker::PartitionId partition);
+    /// The rules about answers that will not come; nullptr if the checks are off.
+    [[nodiscard]] OwedAnswers* owed() { return enabled_ ? &owed_ : nullptr; }
 
     /// For reporting admin requests, power losses and disk replacements to the Raft invariants.
     [[nodiscard]] RaftInvariants& raft() { return raft_; }
@@ -120,6 +116,7 @@ private:
     OwedAnswers owed_;
     HeldRequests held_;
     NodeRecords records_;
+    std::optional<AdminChecks> admin_;
     broker::Instant clock_;  // the clock of the node whose step is being checked
 };
 

@@ -189,10 +189,13 @@ void Steps::credit_memory(Host& host) {
     if (HeldRequests* const held = checks_.held(); held != nullptr && !node.over()) {
         held->on_step_over(host.number, node, done.event, done.clock.monotonic);
     }
+    if (AdminChecks* const admin = checks_.admin(); admin != nullptr && !node.over()) {
+        admin->moves.on_step_over(host.number, node);
+    }
     if (has_news) [[unlikely]] {
         for (const broker::Fact& fact : node.facts()) {
-            if (fact.kind == broker::FactKind::deleted) {
-                checks_.on_removed(host.number, incarnation, fact.partition);
+            if (fact.kind == broker::FactKind::deleted && checks_.enabled()) {
+                checks_.owed()->on_let_go(host.number, incarnation, fact.partition);
             } else if (fact.kind == broker::FactKind::serving && checks_.enabled()) {
                 check_listed(host, setting_.topics, fact.partition, checks_.violations());
             }
@@ -304,8 +307,7 @@ void Steps::release_effects(Host& host) {
                 respond(host, effect);
                 break;
             case Effect::Kind::close:
-                setting_.network.connections().at(effect.to).known_to_broker = false;
-                setting_.network.connections().close_by_broker(effect.to);
+                close(host, effect.to);
                 break;
             case Effect::Kind::read:
             case Effect::Kind::read_not:
@@ -315,11 +317,11 @@ void Steps::release_effects(Host& host) {
     }
     // Check the answered connections only after a complete step; a planned crash cuts the step
     // short.
-    if (!host.process.planned_crash) {
+    if (!host.process.planned_crash && checks_.enabled()) {
         for (const Effect& effect : effects) {
             if (effect.kind == Effect::Kind::response &&
                 setting_.network.connections().at(effect.to).reaches(host.incarnation)) {
-                checks_.on_answered(setting_.network.connections().at(effect.to));
+                checks_.owed()->on_answer(setting_.network.connections().at(effect.to));
             }
         }
     }
@@ -379,6 +381,15 @@ void Steps::send_response(Host& host, Effect& effect, const RequestTag& tag,
     if (!std::exchange(host.process.replied, true) && host.incarnation > 1) {
         announcements_.tell("first_reply_after_restart", host.index());
     }
+}
+
+void Steps::close(const Host& host, std::uint32_t id) {
+    Connection& connection = setting_.network.connections().at(id);
+    if (AdminChecks* const admin = checks_.admin()) {
+        admin->answers.on_close(host.number, connection, *host.node());
+    }
+    connection.known_to_broker = false;
+    setting_.network.connections().close_by_broker(id);
 }
 
 void Steps::set_reading(std::uint32_t connection, bool reads) const {

@@ -26,6 +26,8 @@ public:
 
     /// Gives the event to the host's node. The process may be gone afterwards.
     void step(Host& host, const broker::Event& event);
+    /// The host closes the connection of a client.
+    void close(const Host& host, std::uint32_t connection);
 
 private:
     /// Passes the datagrams, responses and connection changes of the step to the network.

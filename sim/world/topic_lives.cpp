@@ -186,17 +186,6 @@ bool TopicLives::create_partition(std::uint32_t index, std::uint32_t partition,
            ask(host, broker::AdminRequested{element, id, broker::CreatePartition{}});
 }
 
-bool TopicLives::ask_any(const broker::AdminRequested& request) {
-    std::size_t const hosts = cluster_.hosts().size();
-    for (std::size_t i = 0; i < hosts; ++i) {
-        Host& host = cluster_[static_cast<std::uint32_t>((request.number + i) % hosts)];
-        if (host.up() && !host.inbox.pauses.any()) {
-            return ask(host, request);
-        }
-    }
-    return false;
-}
-
 bool TopicLives::check_self_transfer(Host& host, const broker::AdminRequested& request) {
     broker::AdminRequested senseless = request;
     senseless.what = broker::TransferLeadership{broker::BrokerId{host.number}};
@@ -215,9 +204,6 @@ bool TopicLives::check_self_transfer(Host& host, const broker::AdminRequested& r
 }
 
 bool TopicLives::administrate(const broker::AdminRequested& request) {
-    if (std::holds_alternative<broker::ReassignPartition>(request.what)) {
-        return ask_any(request);
-    }
     std::optional<std::uint32_t> const leader = cluster_.leader_of(request.partition.value());
     if (!leader || cluster_[*leader].inbox.pauses.any()) {
         return false;

@@ -78,8 +78,6 @@ private:
     /// R26: a replica without a leader must obey the order to continue alone. Otherwise its
     /// standstill would be excused as a result of damage.
     void check_forced(const Host& host, broker::PartitionId partition);
-    /// Like ask(), but chooses a host that is up and not paused, rotating by the request's number.
-    bool ask_any(const broker::AdminRequested& request);
     void on_created(broker::PartitionId partition);
     void on_deleted(broker::PartitionId partition);
     void note_revival(const Host& host, broker::PartitionId partition);

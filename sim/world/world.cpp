@@ -306,6 +306,9 @@ void World::heal() {
     for (Producer* const producer : parts_.clients.producers()) {
         producer->end_pauses();
     }
+    if (AdminClient* const admin = parts_.clients.admin()) {
+        admin->stop();
+    }
     parts_.settlement.begin();
 }
 

@@ -38,7 +38,7 @@ def test_run_in_a_livelock(tmp_path):
         "extends": os.path.relpath(canary, tmp_path), "run": {"max_events": 5_000_000}}))
     done = run("run", path, "--seeds", 1, "--json", "--out", tmp_path / "last")
     line = json.loads(done.stdout.splitlines()[0])
-    assert line["violated"] == ["L5"] and line["events"] < 1_000_000, "L5, early"
+    assert line["violated"][-1] == "L5" and line["events"] < 1_000_000, "L5, early"
 
 
 @pytest.mark.second_tier

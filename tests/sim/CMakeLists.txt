@@ -29,6 +29,7 @@ brokersim_test(test_sim SIM_HEADERS
             clients/batch_compression_test.cpp clients/send_history_test.cpp
             clients/retry_queue_test.cpp
             command/slab_arena_test.cpp oracle/offset_lookups_test.cpp
+            oracle/admin_rules_test.cpp
             oracle/in_sync_rule_test.cpp oracle/long_polls_test.cpp oracle/produce_waits_test.cpp
             oracle/watched_cluster.cpp ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp
     LINK brokersim::command broker::compression)
@@ -54,7 +55,7 @@ endif()
 # Whole runs that test the words of the scenario language and the fault engine.
 brokersim_test(test_words SIM_HEADERS
     SOURCES world/budget_verdict_test.cpp faults/fault_engine_test.cpp
-            faults/words_take_effect_test.cpp
+            faults/admin_requests_test.cpp faults/words_take_effect_test.cpp
             faults/interplay_test.cpp world/workload_verdict_test.cpp
             ${PROJECT_SOURCE_DIR}/sim/command/planted.cpp
     LINK brokersim::command)

@@ -135,6 +135,20 @@ constexpr Key<Element> argument_rows[] = {
     key<&Element::reassigns>("reassigns", boolean,
         "changes of voters: whether a client asks any broker for a reassignment; else an operator "
         "orders the change from the leader").or_else("false").omitted(Omit::if_default),
+    key<&Element::then>("then", word,
+        "changes of voters: what the client does once a broker has accepted its reassignment; "
+        "cancel and replace imply `reassigns`")
+        .of("wait cancel replace").or_else("wait").omitted(Omit::if_default),
+    key<&Element::then_after>("then_after", duration,
+        "changes of voters: time until the client cancels or replaces its reassignment")
+        .range(0, hour).or_else("0s").omitted(Omit::if_default),
+    key<&Element::asks>("asks", word, "request: what the client sends; any: drawn for each request")
+        .of("any api_versions metadata describe_configs create_topics delete_topics "
+            "create_partitions list_reassignments cancel_reassignment wrong_reassignment "
+            "unsupported_feature invalid_batch too_long other_version unknown_api malformed")
+        .or_else("any"),
+    key<&Element::requests>("requests", integer, "request: number of requests to each target")
+        .range(1, 1'000).or_else("1"),
     key<&Element::gives_up>("gives_up", boolean,
         "delete_topic: whether the administrator stops asking once a leader has accepted; the "
         "next leader may then keep the partition").or_else("false").omitted(Omit::if_default),

@@ -88,6 +88,8 @@ constexpr std::array faults_of_the_world = {
     FaultRow{"FM-09", "records are deleted, by request or by age"},
     FaultRow{"FM-10", "the remaining brokers are forced to continue alone"},
     FaultRow{"FM-11", "an operator starts or repairs a broker, rightly or wrongly"},
+    FaultRow{"FM-12", "a client sends administrative, unsupported or malformed requests"},
+    FaultRow{"FM-13", "a reassignment is cancelled or replaced"},
 };
 
 }  // namespace

@@ -70,6 +70,12 @@ const PropertyRow properties[] = {
      false,
      "drill",
      "a broker refuses a wrong directory or peer, and a repair loses only what the manual says"},
+    {"requests_sound",
+     {"R30", "R31"},
+     false,
+     "request add_voter remove_voter replace_voter joint_change force_leader",
+     "the newest accepted reassignment wins, and administrative or wrong requests get the "
+     "documented reaction"},
     {"dedup_sound", {"B9", "B10"}, false, "", "the producer table matches the log"},
     {"retention_sound",
      {"B11"},

@@ -109,6 +109,7 @@ struct RunConfig {
     std::uint32_t partitions_per_request = 1;  // maximum partitions in a fetch request
     Duration reread_after;                     // 0: consumers never start over
     Duration lookup_every;                     // 0: no client looks up offsets
+    bool mixed_versions = false;               // each client draws its protocol versions
     /// The bursts of the workload. Never empty: a continuous stream is one step at time 0.
     std::vector<StepConfig> steps;
     std::optional<Target> read_via;

@@ -149,9 +149,10 @@ struct WorkloadSpec {
     Distribution fetch_min_bytes = Distribution::fixed(1);
     Distribution reread_after = Distribution::fixed(0);  // 0: consumers never start over
     Distribution lookup_every = Distribution::fixed(0);  // 0: no client looks up offsets
-    std::optional<Target> read_via;                      // the broker consumers contact first
-    std::optional<std::int64_t> reader_stops_at;         // consumers stop after this many records
-    std::vector<StepSpec> steps;                         // bursts; empty: one continuous stream
+    Distribution mixed_versions = Distribution::fixed(0);
+    std::optional<Target> read_via;               // the broker consumers contact first
+    std::optional<std::int64_t> reader_stops_at;  // consumers stop after this many records
+    std::vector<StepSpec> steps;                  // bursts; empty: one continuous stream
 };
 
 /// Knobs of the broker, each fixed or drawn; all others have their default.

@@ -120,6 +120,9 @@ constexpr Key<WorkloadSpec> workload_rows[] = {
     key<&WorkloadSpec::lookup_every, &RunConfig::lookup_every>("lookup_every", duration,
         "interval at which a client looks up an offset in each partition: the first, the last, or "
         "that of a time; 0s: never").range(0, hour).or_else("0s").omitted(Omit::default_from_hash),
+    key<&WorkloadSpec::mixed_versions, &RunConfig::mixed_versions>("mixed_versions", boolean,
+        "whether each client draws the version of each request from all that the broker serves; "
+        "else clients use those of librdkafka").or_else("false").omitted(Omit::default_from_hash),
     key<&WorkloadSpec::read_via, &RunConfig::read_via>("read_via", target,
         "the broker that consumers contact first, such as n2"),
     key<&WorkloadSpec::reader_stops_at, &RunConfig::reader_stops_at>("reader_stops_at", integer,

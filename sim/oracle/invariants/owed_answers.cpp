@@ -32,7 +32,9 @@ void OwedAnswers::on_given_up_at_idle(const Connection& connection, const broker
         return;
     }
     const RequestTag& tag = connection.expected.front();
-    bool may_wait = tag.kind == RequestKind::produce || tag.kind == RequestKind::fetch;  // B20, B18
+    bool may_wait = tag.kind == RequestKind::produce ||  // B20
+                    tag.kind == RequestKind::fetch ||    // B18
+                    tag.may_wait;
     if (tag.kind == RequestKind::list_offsets) {  // for a quorum to confirm the leader
         for_each_part(tag, [&](const RequestTag& part, std::size_t) {
             const broker::Replica* const replica =

@@ -138,6 +138,15 @@
 //     broker whose leader lacks records that it knows to be committed logs that, and keeps them in
 //     a file. sim/drills/full_disk.cpp: a broker that has kept its reserve starts on a full disk.
 //
+// Administrators, whose client speaks the Kafka protocol: sim/clients/admin_client.h.
+//
+// R30 NewestMoveWins: newest_move.h
+//     A broker ranks a reassignment that it accepts above every one that it knows. A leader pursues
+//     the newest one that it knows, and begins no other move.
+// R31 RequestsAnswered: admin_answers.h
+//     A broker answers an administrative or unsupported request as the manual says. It closes the
+//     connection of a request that it cannot read, and no other connection.
+//
 // The broker, as its clients see it.
 //
 // B1  AckImpliesCommitted: send_invariants.h
@@ -299,18 +308,18 @@ namespace brokersim {
 enum class Rule : std::uint8_t {
     // clang-format off
     r1, r2, r3, r4, r5, r6, r7, r8, r9, r10, r11, r12, r13, r14, r15, r16, r17, r18, r19, r20, r21,
-    r22, r23, r24, r25, r26, r27, r28, r29,
+    r22, r23, r24, r25, r26, r27, r28, r29, r30, r31,
     b1, b2, b3, b5, b6, b7, b9, b10, b11, b12, b13, b14, b15, b16, b17, b18, b19, b20, b21,
     l1, l2, l3, l4, l5, l6, l7, l8, l9, l10, l11,
     // clang-format on
 };
 
-inline constexpr std::array<std::string_view, 59> rule_names = {
-    "R1",  "R2",  "R3",  "R4",  "R5",  "R6",  "R7",  "R8",  "R9",  "R10", "R11", "R12",
-    "R13", "R14", "R15", "R16", "R17", "R18", "R19", "R20", "R21", "R22", "R23", "R24",
-    "R25", "R26", "R27", "R28", "R29", "B1",  "B2",  "B3",  "B5",  "B6",  "B7",  "B9",
-    "B10", "B11", "B12", "B13", "B14", "B15", "B16", "B17", "B18", "B19", "B20", "B21",
-    "L1",  "L2",  "L3",  "L4",  "L5",  "L6",  "L7",  "L8",  "L9",  "L10", "L11"};
+inline constexpr std::array<std::string_view, 61> rule_names = {
+    "R1",  "R2",  "R3",  "R4",  "R5",  "R6",  "R7",  "R8",  "R9",  "R10", "R11", "R12", "R13",
+    "R14", "R15", "R16", "R17", "R18", "R19", "R20", "R21", "R22", "R23", "R24", "R25", "R26",
+    "R27", "R28", "R29", "R30", "R31", "B1",  "B2",  "B3",  "B5",  "B6",  "B7",  "B9",  "B10",
+    "B11", "B12", "B13", "B14", "B15", "B16", "B17", "B18", "B19", "B20", "B21", "L1",  "L2",
+    "L3",  "L4",  "L5",  "L6",  "L7",  "L8",  "L9",  "L10", "L11"};
 static_assert(rule_names.size() == static_cast<std::size_t>(Rule::l11) + 1);
 
 constexpr std::string_view name_of(Rule rule) {

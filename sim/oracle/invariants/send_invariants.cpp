@@ -153,6 +153,7 @@ std::int64_t SendInvariants::on_response(std::uint32_t node, const RequestTag& t
                           on_list_offsets(node, of, part, epoch, broker);
                       });
             break;
+        case RequestKind::admin:  // R31
         case RequestKind::api_versions:
         case RequestKind::metadata:
         case RequestKind::init_producer_id:

@@ -60,7 +60,9 @@ void SendInvariants::on_fetch(std::uint32_t node, const RequestTag& tag,
                                watermark);
         });
     }
-    on_log_start(node, tag, start, epoch);
+    if (tag.version >= 5) {  // earlier responses lack the field
+        on_log_start(node, tag, start, epoch);
+    }
     check_left_out(node, tag, part, epoch);
     // Entries of a history that is over may have been truncated while the answer waited in the
     // queue of its connection.

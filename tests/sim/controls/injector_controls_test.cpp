@@ -120,6 +120,7 @@ constexpr Control controls[] = {
      R"j({"id":"wipe3","at":"1s","do":"wipe","target":"n3"},)j",
      3, R"j({"budget":"beyond"})j"},
     {K::drill, R"j("at":"2s","target":"n1","args":{"action":"wrong_flags"})j"},
+    {K::request, R"j("at":"2s","target":"n1","args":{"requests":20})j"},
     {K::heal, R"j("at":"2s","args":{"fault":"sleep"})j",
      R"j({"id":"sleep","at":"1s","do":"pause","target":"n1","for":"3s"},)j"},
 };
