@@ -7,8 +7,10 @@ namespace broker {
 
 void Reassignments::ask(Time now, Reassignment wish) {
     if (const Reassignment* const before = find(wish.partition)) {
-        // The clock of another broker may be ahead of this one.
-        wish.number = std::max(wish.number, before->number + 1);
+        // The clock of another broker may be ahead of this one. And each rebase raises the number
+        // of the older wish by one, perhaps before this broker hears of it.
+        constexpr std::uint64_t room_for_rebases = 1000;
+        wish.number = std::max(wish.number, before->number + room_for_rebases);
     }
     store(now, std::move(wish)).own = true;
 }

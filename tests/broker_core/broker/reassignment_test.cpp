@@ -370,7 +370,10 @@ TEST_CASE("reassignment: of two wishes the newer one counts", "[broker]") {
     known.ask(Time{3}, older);  // by a client, on a broker whose clock is behind
 
     CHECK(known.find(moved)->to == older.to);
-    CHECK(known.find(moved)->number == 3);
+    Reassignments::Known rebased{.wish = newer, .replaced = older};
+    rebased.rebase(older.to);  // by a leader that has not heard of the client's request yet
+    REQUIRE(rebased.wish != newer);
+    CHECK(known.find(moved)->number > rebased.wish.number);
 }
 
 TEST_CASE("reassignment: brokers agree on one of two wishes of the same time", "[broker]") {
