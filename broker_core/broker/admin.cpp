@@ -245,6 +245,9 @@ protocol::ReassignedPartitionResult Admin::alter_reassignment(
         leaders_.existing_topic(topic, now.monotonic) == nullptr) {
         return refuse(KafkaError::unknown_topic_or_partition, "there is no such partition");
     }
+    if (!env_.running()) {  // it sends no more notices, so the wish would end with this process
+        return refuse(KafkaError::leader_not_available, "this broker stops: ask another one");
+    }
     if (members_.is_catching_up(*partition, now.monotonic)) {
         return refuse(KafkaError::leader_not_available,
                       "this broker is catching up with the partition: ask another one, or later");
