@@ -82,7 +82,7 @@ TEST_CASE("draw: a fixed set of seeds gives a fixed hash, for every compiler", "
         hash = broker::fold64(hash, broker::hash_text(print(draw_run(swarm, seed))));
     }
 
-    CHECK(fmt::format("{:016x}", hash) == "d9a63dd4e1f01d87");
+    CHECK(fmt::format("{:016x}", hash) == "a484e47cf4ff5aad");
 }
 
 TEST_CASE("draw: a comment or an unrelated key changes no other draw", "[scenarios]") {

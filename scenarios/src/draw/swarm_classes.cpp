@@ -112,6 +112,28 @@ void delete_records(Random& random, const FaultPhase&, Element& element) {
     element.percent = static_cast<std::uint32_t>(random.log_uniform(1, 100));
 }
 
+/// Cancels or replaces half of the reassignments, mostly while they are under way.
+void reassignment(Random& random, const FaultPhase& phase, Element& element) {
+    if (coin(random)) {
+        element.then = coin(random) ? AfterMove::cancel : AfterMove::replace;
+        element.then_after =
+            Duration{random.log_uniform(1, phase.timeout.nanoseconds() / ms + 1) * ms - ms};
+    }
+}
+
+/// Clients of brokerd can only reassign, but an order to the leader changes voters at times at
+/// which a reassignment would wait.
+void change_of_voters(Random& random, const FaultPhase& phase, Element& element) {
+    element.reassigns = random.below(3) != 0;
+    if (element.reassigns) {
+        reassignment(random, phase, element);
+    }
+}
+
+void requests(Random& random, const FaultPhase&, Element& element) {
+    element.requests = static_cast<std::uint32_t>(1 + random.below(6));
+}
+
 void disk_error(Random& random, const FaultPhase&, Element& element) {
     element.strikes = static_cast<Strikes>(random.below(2));
 }
@@ -196,12 +218,12 @@ constexpr SwarmClass classes[] = {
     {K::disk_stall, 30, 60, 1, 200},
     {K::slow_disk, 30, 60, 1, 200, false, slow_disk},
     {K::transfer_leader, 40, 60, 0, 0},
-    {K::add_voter, 20, 80, 0, 0},
-    {K::remove_voter, 15, 100, 0, 0},
+    {K::add_voter, 20, 80, 0, 0, false, change_of_voters},
+    {K::remove_voter, 15, 100, 0, 0, false, change_of_voters},
     {K::add_learner, 20, 80, 0, 0},
     {K::promote, 30, 80, 0, 0},
-    {K::replace_voter, 20, 80, 0, 0},
-    {K::joint_change, 20, 80, 0, 0},
+    {K::replace_voter, 20, 80, 0, 0, false, reassignment},
+    {K::joint_change, 20, 80, 0, 0, false, change_of_voters},
     {K::delete_records, 50, 40, 0, 0, false, delete_records},
     {K::sync_error, 20, 100, 1, 50, false, sync_error},
     {K::write_error, 20, 100, 1, 50, false, disk_error},
@@ -228,6 +250,7 @@ constexpr SwarmClass classes[] = {
     {K::lost_file, 15, 150, 0, 0},
     {K::cut_file, 15, 150, 0, 0},
     {K::drill, 50, 60, 0, 0},
+    {K::request, 50, 60, 0, 0, false, requests},
 };
 
 }  // namespace
