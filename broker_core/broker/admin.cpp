@@ -34,7 +34,9 @@ std::string limit_text(std::uint64_t limit) {
 std::vector<Setting> settings_of(const TopicConfig& topic, const BrokerTuning& tuning) {
     constexpr std::uint64_t nanoseconds_per_ms = 1'000'000;
     auto const milliseconds = [](Duration time) {
-        return static_cast<std::uint64_t>(time.nanoseconds()) / nanoseconds_per_ms;
+        // Rounded up, because 0 would stand for no limit.
+        return (static_cast<std::uint64_t>(time.nanoseconds()) + nanoseconds_per_ms - 1) /
+               nanoseconds_per_ms;
     };
     bool const expires = topic.name != groups::offsets_topic;
     bool const own_bytes = topic.retention_bytes != 0;

@@ -74,7 +74,9 @@ Config retention(std::string_view name, std::int64_t own, std::int64_t usual, bo
 
 std::vector<Config> topic_settings(const CallDraw& draw) {
     const broker::TopicConfig& topic = draw.topic();
-    auto const ms = [](Duration time) { return time.nanoseconds() / 1'000'000; };
+    auto const ms = [](Duration time) {
+        return time.nanoseconds() / 1'000'000 + (time.nanoseconds() % 1'000'000 > 0 ? 1 : 0);
+    };
     return {{"cleanup.policy", "delete", true},
             {"compression.type", "producer", true},
             {"max.message.bytes", std::to_string(draw.tuning.message_max_bytes), true},
