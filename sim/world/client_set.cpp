@@ -73,10 +73,12 @@ BrokerMemory memory_of(const ProducerConfig& producer, const Setting& setting) {
     Duration const way = longest_way(setting);
     memory.expires_during_retries =
         expiry <= producer.delivery_timeout + producer.request_timeout + way;
-    memory.expires_during_attempt = expiry <= way;
     if (!memory.keeps_epochs && memory.expires_during_retries) {
         memory.copies = memory.accepts_any_sequence ? Copies::of_any : Copies::of_first;
     }
+    // An abandoned request may also wait in a busy broker, behind others of its connection. A
+    // broker that forgets the producer meanwhile cannot fence it.
+    memory.expires_during_attempt = expiry <= way || memory.copies != Copies::of_none;
     return memory;
 }
 
