@@ -3,8 +3,8 @@
   brokerd_figures.py gaps BROKERD PRODUCER               longest wait of a client while brokers end
   brokerd_figures.py start BROKERD PRODUCER [GB [BATCH]] time and memory until one broker serves a
                                                          long log; BATCH: messages in each batch
-  brokerd_figures.py throughput BROKERD PRODUCER [OTHER] messages per second and processor time;
-                                                         OTHER: another brokerd, measured in turn
+  brokerd_figures.py throughput BROKERD PRODUCER         messages per second and processor time
+  brokerd_figures.py compare BROKERD PRODUCER OTHER      the same, relative to another brokerd
   brokerd_figures.py latency BROKERD PRODUCER            time of one message without others, beside
                                                          that of a write and a sync
 
@@ -12,6 +12,7 @@ PRODUCER is the program rdkafka_producer of tests/clients. It needs kcat, and fo
 minutes. Wall times depend on the other work of the machine, processor times hardly do.
 """
 
+import contextlib
 import os
 import pathlib
 import re
@@ -28,6 +29,8 @@ from cluster import Cluster, wait_for  # noqa: E402
 
 KCAT = programs.Kcat()
 MIB = 1 << 20
+# Brokers, messages, and the bytes of each.
+FLOODS = ((1, 3_000_000, 100), (1, 500_000, 1000), (3, 2_000_000, 100), (3, 300_000, 1000))
 
 
 def all_in_sync(cluster):
@@ -133,36 +136,49 @@ def has_leaders(cluster):
     return len(found) == 3 and all(leader > 0 for leader, _, _ in found)
 
 
-def flood(brokerd, producer, brokers, messages, size):
-    """Messages per second, and microseconds of processor time that the brokers need for each."""
+@contextlib.contextmanager
+def led_cluster(brokerd, brokers):
     with Cluster(brokerd, brokers, ("--topic", "orders:3"), files=()) as cluster:
         for broker in range(1, brokers + 1):
             cluster.start(broker, "--new-cluster")
         wait_for("all leaders", lambda: has_leaders(cluster))
-        before = processor_seconds(cluster)
-        begun = time.monotonic()
-        subprocess.run([producer, cluster.brokers, "orders", "3", str(messages), "0", str(size)],
-                       stdout=subprocess.DEVNULL, check=True)
-        return (messages / (time.monotonic() - begun),
-                (processor_seconds(cluster) - before) / messages * 1e6)
+        yield cluster
 
 
-def throughput(brokerd, producer, other=None, pairs="5"):
-    for brokers, messages, size in ((1, 3_000_000, 100), (1, 500_000, 1000), (3, 2_000_000, 100),
-                                    (3, 300_000, 1000)):
+def flood(cluster, producer, messages, size):
+    """Messages per second, and microseconds of processor time that the brokers need for each."""
+    before = processor_seconds(cluster)
+    begun = time.monotonic()
+    subprocess.run([producer, cluster.brokers, "orders", "3", str(messages), "0", str(size)],
+                   stdout=subprocess.DEVNULL, check=True)
+    return (messages / (time.monotonic() - begun),
+            (processor_seconds(cluster) - before) / messages * 1e6)
+
+
+def throughput(brokerd, producer):
+    for brokers, messages, size in FLOODS:
         rows = []
-        for turn in range(int(pairs)):
-            tried = [brokerd, other] if other else [brokerd]
-            found = {each: flood(each, producer, brokers, messages, size)
-                     for each in (tried if turn % 2 == 0 else reversed(tried))}
-            rows.append([found[each] for each in tried])
-        rate, cost = (statistics.median(row[0][i] for row in rows) for i in (0, 1))
-        line = f"{brokers} brokers, {size} bytes: {rate:,.0f} messages/s, {cost:.2f} us each"
-        if other:
-            faster, cheaper = (statistics.median(row[0][i] / row[1][i] for row in rows)
-                               for i in (0, 1))
-            line += f"; of the other one's rate {faster:.2f}, of its processor time {cheaper:.2f}"
-        print(line, flush=True)
+        for _ in range(5):
+            with led_cluster(brokerd, brokers) as cluster:
+                rows.append(flood(cluster, producer, messages, size))
+        rate, cost = map(statistics.median, zip(*rows))
+        print(f"{brokers} brokers, {size} bytes: {rate:,.0f} messages/s, {cost:.2f} us each",
+              flush=True)
+
+
+def compare(brokerd, producer, other):
+    """A shared machine's speed changes within seconds. So both clusters stay up, and take turns
+    with short floods."""
+    for brokers, messages, size in FLOODS:
+        ratios = []
+        for _ in range(4):
+            with led_cluster(brokerd, brokers) as own, led_cluster(other, brokers) as theirs:
+                for order in [(own, theirs), (theirs, own)] * 6:
+                    found = {each: flood(each, producer, messages // 3, size) for each in order}
+                    ratios.append([a / b for a, b in zip(found[own], found[theirs])])
+        rate, cost = map(statistics.median, zip(*ratios))
+        print(f"{brokers} brokers, {size} bytes: {rate:.2f} of the other one's rate, {cost:.2f} of "
+              "its processor time", flush=True)
 
 
 def sync_times(folder, hundreds=2):
@@ -207,7 +223,8 @@ def latency(brokerd, producer, rounds="10"):
 
 
 if __name__ == "__main__":
-    FIGURES = {"gaps": gaps, "start": start, "throughput": throughput, "latency": latency}
+    FIGURES = {"gaps": gaps, "start": start, "throughput": throughput, "compare": compare,
+               "latency": latency}
     if len(sys.argv) < 4 or sys.argv[1] not in FIGURES:
         sys.exit(__doc__)
     FIGURES[sys.argv[1]](*sys.argv[2:])
