@@ -53,10 +53,9 @@ public:
         for_each_peer(
             [&](DrillHost& peer, const DrillBroker&) { copies.push_back(peer.files().image()); });
         LogEnd const shared = LogEnd::of(replica());
-        broker::Offset const first = replica().offsets().log_end();
         std::vector<std::string> const values = produce(leader());
         auto const is_committed = [&] {
-            return all_agree() && replica().offsets().log_end() == first + std::ssize(values);
+            return all_agree() && batches_after(shared.index) == values.size();
         };
         // After an election that the copies lack, the peers could use its term again.
         if (!wait(is_committed) || replica().raft().term() != shared.term) {
@@ -103,7 +102,18 @@ public:
 private:
     [[nodiscard]] const broker::Replica& replica() const { return *op_.host().serving(partition_); }
 
-    /// The one of the highest term; 0: none.
+    /// The target's record batches after that entry. Offsets cannot tell, since control entries
+    /// occupy one in a log of the first release.
+    [[nodiscard]] std::size_t batches_after(broker::LogIndex index) const {
+        const broker::raft::Log& log = replica().raft().log();
+        std::size_t batches = 0;
+        for (auto at = std::max(index, log.start()).next(); at <= log.last_index(); ++at) {
+            batches += log.at(at).control ? 0U : 1U;
+        }
+        return batches;
+    }
+
+    /// The leader of the highest term; 0: none.
     [[nodiscard]] BrokerId leader() const {
         BrokerId found;
         broker::Term term;
