@@ -38,7 +38,7 @@ public:
     [[nodiscard]] protocol::KafkaError error() const;
     // These require error() == none.
     [[nodiscard]] groups::Coordinator& coordinator();
-    /// Of those of these groups that have offsets, in the table or in the log behind it.
+    /// The partitions for which each named group has an offset, in the table or in a pending batch.
     [[nodiscard]] std::map<std::string_view, std::set<groups::TopicPartition>> partitions_of(
         const std::set<std::string_view>& names) const;
     /// Sends the coordinator's answers to requests that waited.
@@ -49,8 +49,8 @@ public:
     void store_offsets(Instant now, const groups::Caller& caller, const std::vector<Bytes>& batches,
                        Bytes stored, Bytes unknown);
 
-    /// Whether this broker leads, and its table of offsets may still lack what an earlier request
-    /// of this caller's connection commits.
+    /// Whether this broker leads, and its table may still lack the offsets that an earlier request
+    /// on the caller's connection commits.
     [[nodiscard]] bool is_behind(const groups::Caller& caller) const;
     /// Follows the leadership, loads and rewrites the log, and expires members. Call in each step
     /// if there is an offsets partition.

@@ -42,9 +42,9 @@ public:
     [[nodiscard]] std::optional<Offset> pending_start() const {
         return log_starts_.empty() ? std::nullopt : std::optional{log_starts_.back().offset};
     }
-    /// Of the committed batches from log_start() on: retention by size decides by it.
+    /// The size of the committed batches from log_start() on. Retention by size limits it.
     [[nodiscard]] std::uint64_t retained_bytes() const { return retained_bytes_; }
-    /// Of the entries in the log before log_start().
+    /// The size of the entries that the log still holds before log_start().
     [[nodiscard]] std::uint64_t deleted_bytes() const { return deleted_bytes_; }
     /// The first entry that deletes the partition, committed or not.
     [[nodiscard]] const std::optional<LogIndex>& deletion() const { return deletion_; }

@@ -44,8 +44,8 @@ void lose_partition(Operator& op, DiskImage& files, PartitionId partition) {
     }
 }
 
-/// Whether an earlier release's directory reveals the loss of the partition even without its list
-/// of held partitions.
+/// Whether the broker can tell that this partition is lost, even if an earlier release's directory
+/// lacks the file held-partitions.
 bool is_founding_replica(const Operator& op, PartitionId partition) {
     const std::vector<broker::BrokerId>& replicas = op.topics().partition(partition).replicas;
     return replicas.size() > 1 && !op.topics().topic_of(partition).created_later &&
