@@ -136,6 +136,28 @@ void History::assign(std::int64_t time, ProcessId process, OpType type, std::spa
     op.seek = seek == Choice::yes;
 }
 
+void History::group_op(std::int64_t time, ProcessId process, const GroupOp& op) {
+    bool const lists_keys = op.kind == OpKind::assign || op.kind == OpKind::subscribe;
+    Range const range = op.kind == OpKind::handle
+                            ? Range{static_cast<std::uint32_t>(parts_.size()), 0}
+                        : lists_keys ? store_list(op.keys)
+                                     : append_range(key_offsets_, op.offsets);
+    Op& stored = append(op.kind, op.type, time, process);
+    stored.first = range.first;
+    stored.count = range.count;
+    stored.seek = op.seek;
+    Membership const membership{op.generation, op.group, op.member, op.to_latest};
+    if (membership != Membership{}) {
+        if (memberships_.empty() || memberships_.back() != membership) {
+            memberships_.push_back(membership);
+        }
+        stored.details = static_cast<std::uint32_t>(memberships_.size() - 1);
+    }
+    if (op.kind == OpKind::handle && op.key != no_key) {
+        add_part({.key = op.key, .records = op.records, .corrupt = {}}, true);
+    }
+}
+
 void History::drain(std::int64_t time, const Drain& drain) {
     Op& op = append(OpKind::drain, OpType::ok, time, Names::drain);
     op.key = drain.key;
@@ -296,6 +318,8 @@ void History::clear_ops() {
     drains_.clear();
     facts_.clear();
     entries_.clear();
+    key_offsets_.clear();
+    memberships_.clear();
     record_keys_.clear();
     counted_.clear();
 }

@@ -53,6 +53,14 @@ enum class OpKind : std::uint8_t {
     end,           // sampled end offset up to which a reader could read; no rule uses it
     ignored,       // any other observation of the simulator: counted only
     failed_drain,  // the final read of a key did not reach the end of the log
+    // Consumer groups, together with assign and subscribe: see GroupOp.
+    join,          // JoinGroup
+    leave,         // ok: the member closed; info: it crashed
+    handle,        // the application has finished records
+    commit,        // OffsetCommit
+    committed,     // OffsetFetch
+    reset,         // auto.offset.reset moved the member
+    delete_group,  // DeleteGroups
 };
 enum class Acks : std::uint8_t { zero, one, all, unset };
 enum class Choice : std::uint8_t { no, yes, unset };
@@ -185,6 +193,29 @@ struct Replica {
     std::span<const ReplicaEntry> entries;
 };
 
+/// The offset from which a group reads a key next. In a `committed` op, -1 means that it has none.
+struct KeyOffset {
+    KeyId key;
+    std::int64_t offset;
+
+    friend bool operator==(const KeyOffset&, const KeyOffset&) = default;
+};
+
+/// An op of a member or an administrator of a consumer group. Spans are copied when it is recorded.
+struct GroupOp {
+    OpKind kind;
+    OpType type = OpType::ok;
+    TextId group = Texts::missing;  // missing: the group that the process names in other ops
+    std::int64_t generation = absent;
+    TextId member = Texts::missing;        // the member id
+    std::span<const KeyId> keys{};         // subscribe; assign: all that the member owns now
+    std::span<const KeyOffset> offsets{};  // commit, committed, reset
+    KeyId key = no_key;                    // handle
+    std::span<const Record> records{};     // handle
+    bool to_latest = false;                // reset
+    bool seek = false;                     // subscribe, assign: the member drops its positions
+};
+
 /// The data of a run: ops are appended in the order of events, then only read.
 /// Invariant: ids in ops come from this history's own `names`.
 class History {
@@ -198,11 +229,11 @@ public:
         std::int64_t time;  // virtual ns, or absent
         ProcessId process;
         KeyId key = no_key;  // set if the op concerns a single key
-        /// With `count`, the range of the op's messages, poll parts, keys, nodes or replica
-        /// entries.
+        /// With `count`, the range of the op's messages, poll parts, keys, nodes, key offsets
+        /// or replica entries.
         std::uint32_t first = 0;
         std::uint32_t count = 0;
-        /// Index of the op's SendFields, drain or Fact, depending on its kind.
+        /// Index of the op's SendFields, drain, Fact or Membership, depending on its kind.
         std::uint32_t details = none;
         OpKind kind;
         OpType type;
@@ -244,6 +275,16 @@ public:
 
     static constexpr std::uint32_t none = std::numeric_limits<std::uint32_t>::max();
 
+    /// The fields of a GroupOp that are no lists.
+    struct Membership {
+        std::int64_t generation = absent;
+        TextId group = none;
+        TextId member = none;
+        bool to_latest = false;
+
+        friend bool operator==(const Membership&, const Membership&) = default;
+    };
+
     /// The state that append_to() keeps to delta-encode consecutive `hw` or `leo` ops from one
     /// source in one history.
     struct Series {
@@ -266,6 +307,8 @@ public:
                    std::span<const PollPart> parts);
     void assign(std::int64_t time, ProcessId process, OpType type, std::span<const KeyId> keys,
                 Choice seek = Choice::no, OpKind kind = OpKind::assign);
+    /// A handle op stores its records as a part, and add_part() appends those of further keys.
+    void group_op(std::int64_t time, ProcessId process, const GroupOp& op);
     void drain(std::int64_t time, const Drain& drain);
     /// Records a failed final read. The history cannot pass unless another attempt drains the key.
     /// `error` may be empty.
@@ -331,6 +374,14 @@ public:
     }
     /// The keys or brokers that the op lists.
     [[nodiscard]] std::span<const std::uint32_t> listed(const Op& op) const;
+    /// The offsets of a commit, committed or reset op.
+    [[nodiscard]] std::span<const KeyOffset> key_offsets(const Op& op) const {
+        return std::span{key_offsets_}.subspan(op.first, op.count);
+    }
+    /// Requires an op of a kind that GroupOp has.
+    [[nodiscard]] Membership membership_of(const Op& op) const {
+        return op.details == none ? Membership{} : memberships_[op.details];
+    }
     [[nodiscard]] const StoredDrain& drain_of(const Op& op) const { return drains_[op.details]; }
     [[nodiscard]] const Fact& fact_of(const Op& op) const { return facts_[op.details]; }
     /// The broker and offsets that a `hw` or `leo` op reports, decoded if append_to() stored them
@@ -414,6 +465,8 @@ private:
     std::vector<StoredDrain> drains_;
     std::vector<Fact> facts_;
     std::vector<ReplicaEntry> entries_;
+    std::vector<KeyOffset> key_offsets_;
+    std::vector<Membership> memberships_;
     /// Record key of each message in sends_, up to the last message that has one.
     std::vector<TextId> record_keys_;
     std::vector<bool> counted_;      // by value

@@ -20,10 +20,6 @@ Choice optional_choice(const Json& parent, const JsonKey& name) {
     return boolean(*found, name) ? Choice::yes : Choice::no;
 }
 
-constexpr std::array client_kinds{KindName{"send", OpKind::send}, KindName{"poll", OpKind::poll},
-                                  KindName{"assign", OpKind::assign},
-                                  KindName{"subscribe", OpKind::subscribe}};
-
 }  // namespace
 
 tl::expected<History, ReadError> HistoryReader::read(TextInput& in, FastPath fast_path) {
@@ -224,19 +220,12 @@ void HistoryReader::mark_drained(KeyId key) {
 }
 
 void HistoryReader::read_client_op(const Json& json, std::string_view f) {
-    auto const kind = find_kind(client_kinds, f);
-    if (!kind) {
-        refuse(
-            "unknown f \"{}\" of a client, which has send, poll, assign and subscribe; only the "
-            "processes \"sim\" and \"drain\" have others",
-            f);
-    }
-    if (*kind == OpKind::send) {
+    if (f == "send") {
         read_send(json);
-    } else if (*kind == OpKind::poll) {
+    } else if (f == "poll") {
         read_poll(json);
     } else {
-        read_assign(json, *kind);
+        read_group_op(json, f);
     }
 }
 
@@ -375,16 +364,6 @@ void HistoryReader::read_poll_mop(const Json& mop, std::uint32_t number) {
                            .mop = number},
                           part.has_records);
     }
-}
-
-void HistoryReader::read_assign(const Json& json, OpKind kind) {
-    std::vector<KeyId> keys;
-    for (const Json& name : list(required(json, "keys"), "keys")) {
-        keys.push_back(key(name));
-    }
-    const Json* const seek = given(json, "seek");  // a boolean, or the target of the seek
-    bool const seeks = seek != nullptr && (!seek->is_boolean() || seek->boolean());
-    history_.assign(time_, process_, type_, keys, seeks ? Choice::yes : Choice::no, kind);
 }
 
 void HistoryReader::read_drain(const Json& json, std::string_view f) {

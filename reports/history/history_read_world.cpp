@@ -101,6 +101,13 @@ void HistoryReader::read_sim_op(const Json& json, std::string_view f) {
         case OpKind::subscribe:
         case OpKind::drain:
         case OpKind::failed_drain:
+        case OpKind::join:
+        case OpKind::leave:
+        case OpKind::handle:
+        case OpKind::commit:
+        case OpKind::committed:
+        case OpKind::reset:
+        case OpKind::delete_group:
             break;
     }
 }

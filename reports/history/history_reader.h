@@ -1,7 +1,7 @@
 // The reader of brokersim-history/1. history_read.cpp has the lines and the ops of clients,
-// history_read_header.cpp the header, history_read_world.cpp the ops about the cluster, and
-// history_read_plain.cpp the fast path. Only these and their test include this header, so that
-// LineError stays inside them.
+// history_read_header.cpp the header, history_read_groups.cpp the ops of consumer groups,
+// history_read_world.cpp the ops about the cluster, and history_read_plain.cpp the fast path. Only
+// these and their test include this header, so that LineError stays inside them.
 #pragma once
 
 #include "files/text_input.h"
@@ -110,7 +110,9 @@ private:
     };
     void read_poll(const json_fields::Json& json);
     void read_poll_mop(const json_fields::Json& mop, std::uint32_t number);
-    void read_assign(const json_fields::Json& json, OpKind kind);
+    void read_group_op(const json_fields::Json& json, std::string_view f);
+    TextId optional_name(const json_fields::Json& json, const JsonKey& name);
+    std::vector<KeyOffset> key_offsets(const json_fields::Json& json, OpKind kind);
     void read_drain(const json_fields::Json& json, std::string_view f);
     std::uint32_t node(const json_fields::Json& json) const;
     static Disk disk(const json_fields::Json& json);

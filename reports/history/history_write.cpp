@@ -2,6 +2,7 @@
 #include "broker_core/base/append_text.h"
 #include "files/escape.h"
 #include "reports/history/history_json.h"
+#include "reports/history/op_names.h"
 
 #include <fmt/format.h>
 
@@ -25,20 +26,6 @@ std::string_view acks_text(Acks acks) {
     return "all";
 }
 
-std::string_view type_text(OpType type) {
-    switch (type) {
-        case OpType::invoke:
-            return "invoke";
-        case OpType::ok:
-            return "ok";
-        case OpType::fail:
-            return "fail";
-        case OpType::info:
-            break;
-    }
-    return "info";
-}
-
 std::string_view disk_text(Disk disk) {
     switch (disk) {
         case Disk::kept:
@@ -51,47 +38,6 @@ std::string_view disk_text(Disk disk) {
             break;
     }
     return "damaged";
-}
-
-std::string_view kind_text(OpKind kind) {
-    switch (kind) {
-        case OpKind::send:
-            return "send";
-        case OpKind::poll:
-            return "poll";
-        case OpKind::assign:
-            return "assign";
-        case OpKind::subscribe:
-            return "subscribe";
-        case OpKind::drain:
-        case OpKind::failed_drain:
-            return "drain";
-        case OpKind::crash:
-            return "crash";
-        case OpKind::restart:
-            return "restart";
-        case OpKind::leader:
-            return "leader";
-        case OpKind::partition:
-            return "partition";
-        case OpKind::heal:
-            return "heal";
-        case OpKind::hw:
-            return "hw";
-        case OpKind::leo:
-            return "leo";
-        case OpKind::replica:
-            return "replica";
-        case OpKind::budget_exceeded:
-            return "budget_exceeded";
-        case OpKind::deleted:
-            return "deleted";
-        case OpKind::end:
-            return "end";
-        case OpKind::ignored:
-            break;
-    }
-    return "";
 }
 
 class Writer {
@@ -246,10 +192,26 @@ private:
                 break;
             case OpKind::assign:
             case OpKind::subscribe:
+                membership(op);
                 line_ += R"(,"keys":)";
                 joined(history_.listed(op),
                        [&](KeyId id) { line_ += json_quoted(history_.names.key_text(id)); });
                 line_ += op.seek ? R"(,"seek":true)" : "";
+                break;
+            case OpKind::join:
+            case OpKind::leave:
+            case OpKind::delete_group:
+                membership(op);
+                break;
+            case OpKind::handle:
+                membership(op);
+                handled(op);
+                break;
+            case OpKind::commit:
+            case OpKind::committed:
+            case OpKind::reset:
+                membership(op);
+                group_offsets(op);
                 break;
             case OpKind::drain:
                 drain(op);
@@ -371,6 +333,44 @@ private:
             }
         }
         line_ += first ? "" : "}";
+    }
+
+    void membership(const History::Op& op) {
+        History::Membership const stated = history_.membership_of(op);
+        named_text("group", stated.group);
+        number("generation", stated.generation);
+        named_text("member", stated.member);
+    }
+
+    void named_text(const char* name, TextId text) {
+        if (text != History::none) {
+            append(R"(,"{}":{})", name, json_quoted(history_.names.free_text(text)));
+        }
+    }
+
+    /// Writes an object with one member for each element, which has a `key`.
+    template <class List, class Each>
+    void keyed(const char* name, const List& list, Each each) {
+        append(R"(,"{}":{{)", name);
+        for (const auto& element : list) {
+            append("{}{}:", &element == list.data() ? "" : ",",
+                   json_quoted(history_.names.key_text(element.key)));
+            each(element);
+        }
+        line_ += '}';
+    }
+
+    void handled(const History::Op& op) {
+        keyed("records", history_.parts(op),
+              [&](const History::StoredPart& part) { records(part.records); });
+    }
+
+    void group_offsets(const History::Op& op) {
+        keyed("offsets", history_.key_offsets(op),
+              [&](const KeyOffset& entry) { append("{}", entry.offset); });
+        if (op.kind == OpKind::reset) {
+            append(R"(,"to":"{}")", history_.membership_of(op).to_latest ? "latest" : "earliest");
+        }
     }
 
     void drain(const History::Op& op) {

@@ -39,6 +39,13 @@ Evidence evidence_of(const History& history) {
             case OpKind::deleted:
             case OpKind::ignored:
             case OpKind::failed_drain:
+            case OpKind::join:
+            case OpKind::leave:
+            case OpKind::handle:
+            case OpKind::commit:
+            case OpKind::committed:
+            case OpKind::reset:
+            case OpKind::delete_group:
                 break;
         }
     }

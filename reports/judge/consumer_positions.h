@@ -4,7 +4,6 @@
 #include "reports/history/history.h"
 
 #include <algorithm>
-#include <span>
 #include <vector>
 
 namespace brokersim::reports {
@@ -32,12 +31,20 @@ public:
         return place != list.end() && place->key == key ? *place : *list.insert(place, {key});
     }
 
-    /// A completed assign or subscribe keeps only the listed keys, or none if it seeks.
-    void keep_only(ProcessId process, std::span<const KeyId> keys, bool seek) {
-        std::vector<KeyId> kept(keys.begin(), keys.end());
-        std::sort(kept.begin(), kept.end());
-        std::erase_if(of_process_[process], [&](const Position& position) {
-            return seek || !std::binary_search(kept.begin(), kept.end(), position.key);
+    /// Applies an op of Tables::assigns. An assign or subscribe keeps the positions of the listed
+    /// keys, or none if it seeks; a reset keeps those of the other keys, and a leave none.
+    void drop(const History& history, const History::Op& op) {
+        std::vector<KeyId> listed;
+        if (op.kind == OpKind::reset) {
+            for (const KeyOffset& moved : history.key_offsets(op)) {
+                listed.push_back(moved.key);
+            }
+        } else if (op.kind != OpKind::leave && !op.seek) {
+            listed.assign(history.listed(op).begin(), history.listed(op).end());
+        }
+        std::ranges::sort(listed);
+        std::erase_if(of_process_[op.process], [&](const Position& position) {
+            return std::ranges::binary_search(listed, position.key) == (op.kind == OpKind::reset);
         });
     }
 

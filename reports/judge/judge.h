@@ -39,7 +39,7 @@
 //   J12 missing: an ACKED message that the drain lacks although it cannot be below the log start S;
 //       without a drain, one that was never read and whose offset was overtaken.
 //   J13 The position of a consumer in a key is the last offset that it received. An assign or
-//       subscribe without that key, or with a seek, clears it.
+//       subscribe without that key, or with a seek, clears it, as do a reset and a leave.
 //       If rebalances are unknown, a rebalance may have rewound the consumer before any poll; see
 //       Memberships in judge_order.cpp.
 //   J14 removed: a message of a compacted log that the drain lacks, below H, and that a later

@@ -183,9 +183,7 @@ public:
         memberships_.on_assign(op.process, position);
     }
 
-    void on_assign(const History::Op& op) {
-        positions_.keep_only(op.process, tables_.history.listed(op), op.seek);
-    }
+    void on_assign(const History::Op& op) { positions_.drop(tables_.history, op); }
 
 private:
     /// Whether a rebalance may have happened between two records that a consumer received.

@@ -132,6 +132,10 @@ void Tables::scan_poll(const History::Op& op) {
                     keys[key].named = true;
                 }
                 break;
+            case OpKind::reset:
+            case OpKind::leave:
+                assigns.push_back(position);
+                break;
             case OpKind::leader:
                 name_key(op.key);
                 (op.key == no_key ? last_leader_all_ : keys[op.key].last_leader) = position;
@@ -172,6 +176,11 @@ void Tables::scan_poll(const History::Op& op) {
             case OpKind::restart:
             case OpKind::partition:
             case OpKind::heal:
+            case OpKind::join:
+            case OpKind::handle:
+            case OpKind::commit:
+            case OpKind::committed:
+            case OpKind::delete_group:
                 break;
         }
     }

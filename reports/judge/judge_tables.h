@@ -112,7 +112,7 @@ public:
     /// The first Sighting of each offset, indexed by slot, followed by all further ones.
     std::vector<Sighting> sightings;
     std::vector<CompletedPoll> polls;
-    std::vector<std::uint32_t> assigns;  // positions of assign and subscribe ops
+    std::vector<std::uint32_t> assigns;  // positions of assign, subscribe, reset and leave ops
     std::vector<std::uint32_t> corrupt;  // slots listed as corrupt, each once
     std::int64_t ignored = 0;            // ops that no rule uses
     std::uint64_t records_with_hw = 0;   // polled records whose response has a high watermark
@@ -146,7 +146,7 @@ public:
         return send != nullptr && send->status == Status::failed;
     }
 
-    /// Calls on_poll(CompletedPoll) and, for each assign and subscribe that may have taken place,
+    /// Calls on_poll(CompletedPoll) and, for each op of `assigns` that may have taken place,
     /// on_assign(position), in the order of the history, up to the last poll.
     template <class OnPoll, class OnAssign>
     void each_consumer_op(OnPoll on_poll, OnAssign on_assign) const {

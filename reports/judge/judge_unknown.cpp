@@ -1,9 +1,9 @@
 // Tables for histories with missing information: copies from unrecorded retries, and consumers that
 // a rebalance or a seek moved.
+#include "reports/judge/consumer_positions.h"
 #include "reports/judge/judge_tables.h"
 
 #include <algorithm>
-#include <map>
 
 namespace brokersim::reports {
 
@@ -50,15 +50,9 @@ std::uint32_t Tables::copies_allowed(const Message& message) const {
 
 void Tables::find_passed() {
     passed_.resize(keys.size());
-    std::map<std::pair<ProcessId, KeyId>, std::int64_t> positions;
+    ConsumerPositions positions{history.names.process_count()};
     auto const on_assign = [&](std::uint32_t position) {
-        const History::Op& op = history.ops()[position];
-        auto const kept = history.listed(op);
-        std::erase_if(positions, [&](const auto& entry) {
-            return entry.first.first == op.process &&
-                   (op.seek ||
-                    std::find(kept.begin(), kept.end(), entry.first.second) == kept.end());
-        });
+        positions.drop(history, history.ops()[position]);
     };
     auto const on_poll = [&](const CompletedPoll& poll) {
         const History::Op& op = history.ops()[poll.op];
@@ -68,12 +62,11 @@ void Tables::find_passed() {
         for (const History::StoredPart& part : history.parts(op)) {
             // An empty part has no key, and no records.
             for (const Record& record : history.records(part.records)) {
-                auto const [at, first] =
-                    positions.try_emplace({op.process, part.key}, record.offset);
-                if (!first && record.offset > at->second + 1) {
-                    passed_[part.key].push_back({at->second, record.offset});
+                std::int64_t& previous = positions.of(op.process, part.key).offset;
+                if (previous != absent && record.offset > previous + 1) {
+                    passed_[part.key].push_back({previous, record.offset});
                 }
-                at->second = record.offset;
+                previous = record.offset;
             }
             if (history.config.unknown.rebalances != Choice::yes && part.records.count != 0) {
                 auto const last =

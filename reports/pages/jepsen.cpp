@@ -223,6 +223,13 @@ private:
             case OpKind::end:
             case OpKind::ignored:
             case OpKind::failed_drain:
+            case OpKind::join:
+            case OpKind::leave:
+            case OpKind::handle:
+            case OpKind::commit:
+            case OpKind::committed:
+            case OpKind::reset:
+            case OpKind::delete_group:
                 break;  // Jepsen's format has no operation for these
         }
     }

@@ -6,6 +6,8 @@
 
 #include <catch2/catch.hpp>
 
+#include <sstream>
+
 namespace brokersim::reports {
 
 TEST_CASE("history: each send keeps its own fields", "[reports]") {
@@ -63,6 +65,23 @@ TEST_CASE("history: ops in a series are written as those with facts of their own
     }
     CHECK((history_text(shared) == history_text(plain)));
     CHECK(sharing > 1000);
+}
+
+TEST_CASE("history: the ops of groups are written as they were read", "[reports]") {
+    std::string const text =
+        R"({"format":"brokersim-history/1","config":{"acks":"all","idempotent":true},"ops":9}
+{"process":1,"type":"ok","f":"subscribe","group":"g","keys":["t/0","t/1"]}
+{"process":1,"type":"ok","f":"join","generation":3,"member":"m-1","time":5}
+{"process":1,"type":"ok","f":"assign","generation":3,"keys":["t/1"],"seek":true}
+{"process":1,"type":"ok","f":"committed","offsets":{"t/0":4,"t/1":-1}}
+{"process":1,"type":"ok","f":"reset","offsets":{"t/1":7},"to":"latest"}
+{"process":1,"type":"ok","f":"handle","records":{"t/0":[[4,"a"]],"t/1":[[7,1],[8,2]]}}
+{"process":1,"type":"info","f":"commit","group":"g","generation":3,"offsets":{"t/1":9}}
+{"process":1,"type":"info","f":"leave"}
+{"process":2,"type":"invoke","f":"delete_group","group":"h"}
+)";
+    std::istringstream in{text};
+    REQUIRE(history_text(read_history(in, "groups").value()) == text);
 }
 
 }  // namespace brokersim::reports

@@ -1,0 +1,95 @@
+// Parses the ops of consumer groups: subscriptions, assignments, handling and offsets.
+#include "reports/history/history_reader.h"
+#include "reports/history/op_names.h"
+
+namespace brokersim::reports {
+
+using namespace json_fields;
+
+namespace {
+
+constexpr std::array group_kinds{OpKind::assign,    OpKind::subscribe, OpKind::join,
+                                 OpKind::leave,     OpKind::handle,    OpKind::commit,
+                                 OpKind::committed, OpKind::reset,     OpKind::delete_group};
+
+OpKind parse_kind(std::string_view f) {
+    auto const found = std::ranges::find(group_kinds, f, kind_text);
+    if (found == group_kinds.end()) {
+        refuse(
+            "unknown f \"{}\" of a client, which has send, poll, assign, subscribe, join, leave, "
+            "handle, commit, committed, reset and delete_group; only the processes \"sim\" and "
+            "\"drain\" have others",
+            f);
+    }
+    return *found;
+}
+
+bool parse_to_latest(const Json& json) {
+    std::string_view const word = text(json, "to");
+    if (word != "earliest" && word != "latest") {
+        refuse("'to' must be \"earliest\" or \"latest\"");
+    }
+    return word == "latest";
+}
+
+}  // namespace
+
+void HistoryReader::read_group_op(const Json& json, std::string_view f) {
+    GroupOp op{.kind = parse_kind(f),
+               .type = type_,
+               .group = optional_name(json, "group"),
+               .generation = unless_negative(optional_integer(json, "generation")),
+               .member = optional_name(json, "member")};
+    std::vector<KeyId> keys;
+    std::vector<KeyOffset> offsets;
+    if (op.kind == OpKind::assign || op.kind == OpKind::subscribe) {
+        for (const Json& name : list(required(json, "keys"), "keys")) {
+            keys.push_back(key(name));
+        }
+        const Json* const seek = given(json, "seek");  // a boolean, or the target of the seek
+        op.seek = seek != nullptr && (!seek->is_boolean() || seek->boolean());
+    } else if (op.kind == OpKind::commit || op.kind == OpKind::committed ||
+               op.kind == OpKind::reset) {
+        offsets = key_offsets(json, op.kind);
+        op.to_latest = op.kind == OpKind::reset && parse_to_latest(required(json, "to"));
+    }
+    op.keys = keys;
+    op.offsets = offsets;
+    history_.group_op(time_, process_, op);
+    if (op.kind == OpKind::handle && (type_ == OpType::ok || given(json, "records") != nullptr)) {
+        for (const Json& part : object(required(json, "records"), "records")) {
+            history_.add_part(
+                {.key = history_.names.key(part.key()), .records = records(part), .corrupt = {}},
+                true);
+        }
+    }
+}
+
+TextId HistoryReader::optional_name(const Json& json, const JsonKey& name) {
+    const Json* const found = given(json, name);
+    if (found == nullptr) {
+        return History::none;
+    }
+    return found->is_integer() ? history_.names.text(std::to_string(found->integer()))
+                               : history_.names.text(text(*found, name));
+}
+
+/// A commit needs its offsets in only one of its two lines, and an OffsetFetch only in its answer.
+std::vector<KeyOffset> HistoryReader::key_offsets(const Json& json, OpKind kind) {
+    std::vector<KeyOffset> read;
+    bool const is_required = kind != OpKind::commit && type_ == OpType::ok;
+    if (!is_required && given(json, "offsets") == nullptr) {
+        return read;
+    }
+    for (const Json& entry : object(required(json, "offsets"), "offsets")) {
+        bool const may_lack = kind == OpKind::committed;
+        std::int64_t const offset = may_lack && entry.is_null() ? -1 : offset_in(entry, "offset");
+        if (offset < 0 && !may_lack) {
+            refuse("the offset of {} in a {} must not be negative", entry.key(), kind_text(kind));
+        }
+        read.push_back({history_.names.key(entry.key()), std::max<std::int64_t>(offset, -1)});
+    }
+    return read;
+}
+
+}  // namespace brokersim::reports
