@@ -49,6 +49,8 @@ constexpr ErrorRow error_rows[] = {
     {KafkaError::out_of_order_sequence_number, "OUT_OF_ORDER_SEQUENCE_NUMBER", Retry::no},
     {KafkaError::duplicate_sequence_number, "DUPLICATE_SEQUENCE_NUMBER", Retry::no},
     {KafkaError::invalid_producer_epoch, "INVALID_PRODUCER_EPOCH", Retry::no},
+    {KafkaError::transactional_id_authorization_failed, "TRANSACTIONAL_ID_AUTHORIZATION_FAILED",
+     Retry::no},
     {KafkaError::kafka_storage_error, "KAFKA_STORAGE_ERROR", Retry::yes},
     {KafkaError::unknown_producer_id, "UNKNOWN_PRODUCER_ID", Retry::no},
     {KafkaError::reassignment_in_progress, "REASSIGNMENT_IN_PROGRESS", Retry::no},
@@ -58,7 +60,9 @@ constexpr ErrorRow error_rows[] = {
     {KafkaError::fenced_leader_epoch, "FENCED_LEADER_EPOCH", Retry::yes},
     {KafkaError::unknown_leader_epoch, "UNKNOWN_LEADER_EPOCH", Retry::yes},
     {KafkaError::offset_not_available, "OFFSET_NOT_AVAILABLE", Retry::yes},
+    {KafkaError::member_id_required, "MEMBER_ID_REQUIRED", Retry::no},
     {KafkaError::group_max_size_reached, "GROUP_MAX_SIZE_REACHED", Retry::no},
+    {KafkaError::fenced_instance_id, "FENCED_INSTANCE_ID", Retry::no},
     {KafkaError::no_reassignment_in_progress, "NO_REASSIGNMENT_IN_PROGRESS", Retry::no},
     {KafkaError::invalid_record, "INVALID_RECORD", Retry::no},
 };

@@ -43,6 +43,7 @@ enum class KafkaError : std::int16_t {
     out_of_order_sequence_number = 45,
     duplicate_sequence_number = 46,
     invalid_producer_epoch = 47,
+    transactional_id_authorization_failed = 53,
     kafka_storage_error = 56,
     unknown_producer_id = 59,
     reassignment_in_progress = 60,
@@ -52,7 +53,9 @@ enum class KafkaError : std::int16_t {
     fenced_leader_epoch = 74,
     unknown_leader_epoch = 75,
     offset_not_available = 78,
+    member_id_required = 79,
     group_max_size_reached = 81,
+    fenced_instance_id = 82,
     no_reassignment_in_progress = 85,
     invalid_record = 87,
 };

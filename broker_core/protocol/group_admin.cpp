@@ -30,8 +30,11 @@ static void layout(Codec& codec, typename Codec::template Ref<FindCoordinatorRes
 
 template <class Codec>
 static void layout(Codec& codec, typename Codec::template Ref<DescribeGroupsRequest> request,
-                   std::int16_t /*version*/) {
+                   std::int16_t version) {
     codec.array(request.groups, [&](auto& group) { codec.string(group); });
+    if (version >= 3) {
+        codec.field(request.include_authorized_operations);
+    }
 }
 
 template <class Codec>
@@ -48,11 +51,17 @@ static void layout(Codec& codec, typename Codec::template Ref<DescribeGroupsResp
         codec.string(group.protocol);
         codec.array(group.members, [&](auto& member) {
             codec.string(member.id);
+            if (version >= 4) {
+                codec.nullable_string(member.instance);
+            }
             codec.string(member.client_id);
             codec.string(member.client_host);
             codec.records(member.metadata);
             codec.records(member.assignment);
         });
+        if (version >= 3) {
+            codec.field(group.authorized_operations);
+        }
     });
 }
 

@@ -1,4 +1,4 @@
-// FindCoordinator (key 10, versions 0 to 2), DescribeGroups (key 15, versions 0 to 2), ListGroups
+// FindCoordinator (key 10, versions 0 to 2), DescribeGroups (key 15, versions 0 to 4), ListGroups
 // (key 16, versions 0 to 2) and DeleteGroups (key 42, versions 0 and 1): where a group is served,
 // and what administrators ask about groups.
 //
@@ -17,6 +17,7 @@ namespace broker::protocol {
 
 /// What a client looks for in FindCoordinator.
 inline constexpr std::int8_t coordinator_of_group = 0;
+inline constexpr std::int8_t coordinator_of_transactions = 1;
 
 struct FindCoordinatorRequest {
     static constexpr ApiKey api = ApiKey::find_coordinator;
@@ -45,6 +46,7 @@ struct DescribeGroupsRequest {
     static constexpr ApiKey api = ApiKey::describe_groups;
 
     List<std::string_view> groups{};
+    bool include_authorized_operations = false;  // from v3
 
     friend bool operator==(const DescribeGroupsRequest&, const DescribeGroupsRequest&) = default;
 };
@@ -55,11 +57,12 @@ struct DescribedMember {
     std::string_view client_host{};
     ByteSpan metadata{};
     ByteSpan assignment{};
+    std::optional<std::string_view> instance{};  // from v4; group.instance.id
 
     friend bool operator==(const DescribedMember& left, const DescribedMember& right) {
         return left.id == right.id && left.client_id == right.client_id &&
                left.client_host == right.client_host && same_bytes(left.metadata, right.metadata) &&
-               same_bytes(left.assignment, right.assignment);
+               same_bytes(left.assignment, right.assignment) && left.instance == right.instance;
     }
 };
 
@@ -70,6 +73,7 @@ struct DescribedGroup {
     std::string_view protocol_type{};
     std::string_view protocol{};
     List<DescribedMember> members{};
+    std::int32_t authorized_operations = INT32_MIN;  // from v3; INT32_MIN: not stated
 
     friend bool operator==(const DescribedGroup&, const DescribedGroup&) = default;
 };

@@ -12,6 +12,9 @@ static void layout(Codec& codec, typename Codec::template Ref<JoinGroupRequest> 
         codec.field(request.rebalance_timeout_ms);
     }
     codec.string(request.member);
+    if (version >= 5) {
+        codec.nullable_string(request.instance);
+    }
     codec.string(request.protocol_type);
     codec.array(request.protocols, [&](auto& protocol) {
         codec.string(protocol.name);
@@ -32,16 +35,22 @@ static void layout(Codec& codec, typename Codec::template Ref<JoinGroupResponse>
     codec.string(response.member);
     codec.array(response.members, [&](auto& member) {
         codec.string(member.id);
+        if (version >= 5) {
+            codec.nullable_string(member.instance);
+        }
         codec.records(member.metadata);
     });
 }
 
 template <class Codec>
 static void layout(Codec& codec, typename Codec::template Ref<SyncGroupRequest> request,
-                   std::int16_t /*version*/) {
+                   std::int16_t version) {
     codec.string(request.group);
     codec.field(request.generation);
     codec.string(request.member);
+    if (version >= 3) {
+        codec.nullable_string(request.instance);
+    }
     codec.array(request.assignments, [&](auto& member) {
         codec.string(member.id);
         codec.records(member.assignment);
@@ -60,10 +69,13 @@ static void layout(Codec& codec, typename Codec::template Ref<SyncGroupResponse>
 
 template <class Codec>
 static void layout(Codec& codec, typename Codec::template Ref<HeartbeatRequest> request,
-                   std::int16_t /*version*/) {
+                   std::int16_t version) {
     codec.string(request.group);
     codec.field(request.generation);
     codec.string(request.member);
+    if (version >= 3) {
+        codec.nullable_string(request.instance);
+    }
 }
 
 template <class Codec>
@@ -77,9 +89,16 @@ static void layout(Codec& codec, typename Codec::template Ref<HeartbeatResponse>
 
 template <class Codec>
 static void layout(Codec& codec, typename Codec::template Ref<LeaveGroupRequest> request,
-                   std::int16_t /*version*/) {
+                   std::int16_t version) {
     codec.string(request.group);
-    codec.string(request.member);
+    if (version <= 2) {
+        codec.string(request.member);
+        return;
+    }
+    codec.array(request.members, [&](auto& member) {
+        codec.string(member.id);
+        codec.nullable_string(member.instance);
+    });
 }
 
 template <class Codec>
@@ -89,6 +108,13 @@ static void layout(Codec& codec, typename Codec::template Ref<LeaveGroupResponse
         codec.field(response.throttle_time_ms);
     }
     codec.field(response.error);
+    if (version >= 3) {
+        codec.array(response.members, [&](auto& member) {
+            codec.string(member.id);
+            codec.nullable_string(member.instance);
+            codec.field(member.error);
+        });
+    }
 }
 
 Result<JoinGroupRequest> decode_join_group_request(ByteSpan body, std::int16_t version) {

@@ -1,7 +1,8 @@
-// JoinGroup (key 11, versions 0 to 3), SyncGroup (key 14), Heartbeat (key 12) and LeaveGroup (key
-// 13, each versions 0 to 2): how consumers of a group share partitions among themselves.
+// JoinGroup (key 11, versions 0 to 5), SyncGroup (key 14), Heartbeat (key 12) and LeaveGroup (key
+// 13, each versions 0 to 3): how consumers of a group share partitions among themselves.
 //
-// Source: Kafka protocol guide, "JoinGroup API" and the others; KIP-62 (rebalance timeout).
+// Source: Kafka protocol guide, "JoinGroup API" and the others; KIP-62 (rebalance timeout),
+// KIP-345 (static members), KIP-394 (a new member learns its id before it joins).
 #pragma once
 
 #include "broker_core/base/bytes.h"
@@ -9,6 +10,7 @@
 #include "broker_core/protocol/wire.h"
 
 #include <cstdint>
+#include <optional>
 #include <string_view>
 
 namespace broker::protocol {
@@ -23,15 +25,19 @@ struct GroupProtocol {
     }
 };
 
+/// From this version of JoinGroup on, clients understand MEMBER_ID_REQUIRED.
+inline constexpr std::int16_t join_version_with_required_id = 4;
+
 struct JoinGroupRequest {
     static constexpr ApiKey api = ApiKey::join_group;
 
     std::string_view group{};
     std::int32_t session_timeout_ms = 0;
-    std::int32_t rebalance_timeout_ms = -1;  // from v1; -1: the session timeout
-    std::string_view member{};               // empty: a new one
-    std::string_view protocol_type{};        // "consumer"
-    List<GroupProtocol> protocols{};         // the preferred one first
+    std::int32_t rebalance_timeout_ms = -1;      // from v1; -1: the session timeout
+    std::string_view member{};                   // empty: a new one
+    std::string_view protocol_type{};            // "consumer"
+    List<GroupProtocol> protocols{};             // the preferred one first
+    std::optional<std::string_view> instance{};  // from v5; group.instance.id
 
     friend bool operator==(const JoinGroupRequest&, const JoinGroupRequest&) = default;
 };
@@ -39,9 +45,11 @@ struct JoinGroupRequest {
 struct JoinedMember {
     std::string_view id{};
     ByteSpan metadata{};
+    std::optional<std::string_view> instance{};  // from v5; group.instance.id
 
     friend bool operator==(const JoinedMember& left, const JoinedMember& right) {
-        return left.id == right.id && same_bytes(left.metadata, right.metadata);
+        return left.id == right.id && same_bytes(left.metadata, right.metadata) &&
+               left.instance == right.instance;
     }
 };
 
@@ -74,7 +82,8 @@ struct SyncGroupRequest {
     std::string_view group{};
     std::int32_t generation = -1;
     std::string_view member{};
-    List<AssignedMember> assignments{};  // only the leader sends them
+    List<AssignedMember> assignments{};          // only the leader sends them
+    std::optional<std::string_view> instance{};  // from v3; group.instance.id
 
     friend bool operator==(const SyncGroupRequest&, const SyncGroupRequest&) = default;
 };
@@ -98,6 +107,7 @@ struct HeartbeatRequest {
     std::string_view group{};
     std::int32_t generation = -1;
     std::string_view member{};
+    std::optional<std::string_view> instance{};  // from v3; group.instance.id
 
     friend bool operator==(const HeartbeatRequest&, const HeartbeatRequest&) = default;
 };
@@ -111,11 +121,20 @@ struct HeartbeatResponse {
     friend bool operator==(const HeartbeatResponse&, const HeartbeatResponse&) = default;
 };
 
+struct LeavingMember {
+    std::string_view id{};  // may be empty if the instance is named
+    std::optional<std::string_view> instance{};
+    KafkaError error = KafkaError::none;  // only in the response
+
+    friend bool operator==(const LeavingMember&, const LeavingMember&) = default;
+};
+
 struct LeaveGroupRequest {
     static constexpr ApiKey api = ApiKey::leave_group;
 
     std::string_view group{};
-    std::string_view member{};
+    std::string_view member{};      // up to v2
+    List<LeavingMember> members{};  // from v3
 
     friend bool operator==(const LeaveGroupRequest&, const LeaveGroupRequest&) = default;
 };
@@ -125,6 +144,7 @@ struct LeaveGroupResponse {
 
     std::int32_t throttle_time_ms = 0;  // from v1
     KafkaError error = KafkaError::none;
+    List<LeavingMember> members{};  // from v3
 
     friend bool operator==(const LeaveGroupResponse&, const LeaveGroupResponse&) = default;
 };

@@ -9,6 +9,9 @@ static void layout(Codec& codec, typename Codec::template Ref<OffsetCommitReques
     codec.string(request.group);
     codec.field(request.generation);
     codec.string(request.member);
+    if (version >= 7) {
+        codec.nullable_string(request.instance);
+    }
     if (version <= 4) {
         codec.field(request.retention_ms);
     }

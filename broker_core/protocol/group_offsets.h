@@ -1,8 +1,8 @@
-// OffsetCommit (key 8, versions 2 to 6) and OffsetFetch (key 9, versions 1 to 5): the positions up
+// OffsetCommit (key 8, versions 2 to 7) and OffsetFetch (key 9, versions 1 to 5): the positions up
 // to which a group has consumed its partitions.
 //
 // Source: Kafka protocol guide, "OffsetCommit API", "OffsetFetch API"; KIP-88 (all topics),
-// KIP-211 (no retention time from v5 on), KIP-320 (leader epochs).
+// KIP-211 (no retention time from v5 on), KIP-320 (leader epochs), KIP-345 (static members).
 #pragma once
 
 #include "broker_core/base/bytes.h"
@@ -35,6 +35,7 @@ struct OffsetCommitRequest {
     std::string_view member{};
     std::int64_t retention_ms = -1;  // up to v4; ignored: offsets do not expire
     List<CommittedTopic> topics{};
+    std::optional<std::string_view> instance{};  // from v7; group.instance.id
 
     friend bool operator==(const OffsetCommitRequest&, const OffsetCommitRequest&) = default;
 };

@@ -56,6 +56,9 @@ bool definitely_not_appended(KafkaError error) {
         case KafkaError::non_empty_group:
         case KafkaError::group_id_not_found:
         case KafkaError::group_max_size_reached:
+        case KafkaError::member_id_required:
+        case KafkaError::fenced_instance_id:
+        case KafkaError::transactional_id_authorization_failed:
             return false;
     }
     return false;

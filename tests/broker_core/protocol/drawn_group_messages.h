@@ -29,6 +29,7 @@ inline void draw(JoinGroupRequest& message, std::int16_t version) {
     message.session_timeout_ms = drawn<std::int32_t>();
     message.rebalance_timeout_ms = version >= 1 ? drawn<std::int32_t>() : -1;
     message.member = drawn_name();
+    message.instance = version >= 5 ? drawn_nullable_name() : std::nullopt;
     message.protocol_type = drawn_name();
     message.protocols = drawn_list<GroupProtocol>([](auto& protocol) {
         protocol.name = drawn_name();
@@ -43,13 +44,15 @@ inline void draw(JoinGroupResponse& message, std::int16_t version) {
     message.protocol = drawn_name();
     message.leader = drawn_name();
     message.member = drawn_name();
-    message.members = drawn_list<JoinedMember>([](auto& member) {
+    message.members = drawn_list<JoinedMember>([&](auto& member) {
+        member.instance = version >= 5 ? drawn_nullable_name() : std::nullopt;
         member.id = drawn_name();
         member.metadata = drawn_records();
     });
 }
 
-inline void draw(SyncGroupRequest& message, std::int16_t /*version*/) {
+inline void draw(SyncGroupRequest& message, std::int16_t version) {
+    message.instance = version >= 3 ? drawn_nullable_name() : std::nullopt;
     message.group = drawn_name();
     message.generation = drawn<std::int32_t>();
     message.member = drawn_name();
@@ -65,7 +68,8 @@ inline void draw(SyncGroupResponse& message, std::int16_t version) {
     message.assignment = drawn_records();
 }
 
-inline void draw(HeartbeatRequest& message, std::int16_t /*version*/) {
+inline void draw(HeartbeatRequest& message, std::int16_t version) {
+    message.instance = version >= 3 ? drawn_nullable_name() : std::nullopt;
     message.group = drawn_name();
     message.generation = drawn<std::int32_t>();
     message.member = drawn_name();
@@ -76,17 +80,27 @@ inline void draw(HeartbeatResponse& message, std::int16_t version) {
     message.error = drawn_error();
 }
 
-inline void draw(LeaveGroupRequest& message, std::int16_t /*version*/) {
+inline void draw(LeaveGroupRequest& message, std::int16_t version) {
     message.group = drawn_name();
-    message.member = drawn_name();
+    if (version <= 2) {
+        message.member = drawn_name();
+        return;
+    }
+    message.members = drawn_list<LeavingMember>(
+        [](auto& member) { member = {drawn_name(), drawn_nullable_name()}; });
 }
 
 inline void draw(LeaveGroupResponse& message, std::int16_t version) {
     message.throttle_time_ms = version >= 1 ? drawn<std::int32_t>() : 0;
     message.error = drawn_error();
+    if (version >= 3) {
+        message.members = drawn_list<LeavingMember>(
+            [](auto& member) { member = {drawn_name(), drawn_nullable_name(), drawn_error()}; });
+    }
 }
 
 inline void draw(OffsetCommitRequest& message, std::int16_t version) {
+    message.instance = version >= 7 ? drawn_nullable_name() : std::nullopt;
     message.group = drawn_name();
     message.generation = drawn<std::int32_t>();
     message.member = drawn_name();
@@ -138,19 +152,22 @@ inline void draw(OffsetFetchResponse& message, std::int16_t version) {
     message.error = version >= 2 ? drawn_error() : KafkaError::none;
 }
 
-inline void draw(DescribeGroupsRequest& message, std::int16_t /*version*/) {
+inline void draw(DescribeGroupsRequest& message, std::int16_t version) {
+    message.include_authorized_operations = version >= 3 && drawn<bool>();
     message.groups = drawn_list<std::string_view>([](auto& name) { name = drawn_name(); });
 }
 
 inline void draw(DescribeGroupsResponse& message, std::int16_t version) {
     message.throttle_time_ms = version >= 1 ? drawn<std::int32_t>() : 0;
-    message.groups = drawn_list<DescribedGroup>([](auto& group) {
+    message.groups = drawn_list<DescribedGroup>([&](auto& group) {
+        group.authorized_operations = version >= 3 ? drawn<std::int32_t>() : INT32_MIN;
         group.error = drawn_error();
         group.group = drawn_name();
         group.state = drawn_name();
         group.protocol_type = drawn_name();
         group.protocol = drawn_name();
-        group.members = drawn_list<DescribedMember>([](auto& member) {
+        group.members = drawn_list<DescribedMember>([&](auto& member) {
+            member.instance = version >= 4 ? drawn_nullable_name() : std::nullopt;
             member.id = drawn_name();
             member.client_id = drawn_name();
             member.client_host = drawn_name();

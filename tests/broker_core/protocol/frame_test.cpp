@@ -71,8 +71,8 @@ TEST_CASE("protocol: an unknown ApiVersions version is answered with 35 in versi
 TEST_CASE("protocol: ApiVersions offers the whole table and nothing else", "[protocol]") {
     CHECK(body_hex(offered_api_versions(), 0) ==
           golden("0000 00000016  0000 0000 0007  0001 0004 000b  0002 0001 0004  0003 0000 0004"
-                 "               0008 0002 0006  0009 0001 0005  000a 0000 0002  000b 0000 0003"
-                 "               000c 0000 0002  000d 0000 0002  000e 0000 0002  000f 0000 0002"
+                 "               0008 0002 0007  0009 0001 0005  000a 0000 0002  000b 0000 0005"
+                 "               000c 0000 0003  000d 0000 0003  000e 0000 0003  000f 0000 0004"
                  "               0010 0000 0002  0012 0000 0003  0013 0000 0004  0014 0000 0003"
                  "               0016 0000 0001  0020 0000 0002  0025 0000 0001  002a 0000 0001"
                  "               002d 0000 0001  002e 0000 0000"));
