@@ -131,10 +131,29 @@ constexpr std::uint64_t hot_buffer_share(const BrokerTuning& tuning, std::uint64
     return share > tuning.replica_bytes ? share - tuning.replica_bytes : 0;
 }
 
+/// The coordinator of consumer groups, and its log.
+struct GroupTuning {
+    // How long an empty group waits for more members: its consumers often start together.
+    Duration initial_delay = 500_ms;
+    // Kafka's offsets.commit.timeout.ms. The heartbeats of a member wait behind its commit, so this
+    // must be shorter than a session timeout.
+    Duration commit_timeout = 5_s;
+    std::uint64_t rewrite_from_bytes = 1 << 20;       // a shorter log is never rewritten
+    std::uint64_t rewrite_portion_bytes = 256 << 10;  // the least that a rewrite copies at a time
+    std::uint64_t batch_bytes = 64 << 10;             // a batch of this size takes no more records
+    std::uint64_t load_bytes = 1 << 20;               // one read of a new coordinator
+    // The ids and metadata of all members, which the leader gets in one JoinGroup response. The
+    // response stays below the 100,000,000 bytes that librdkafka accepts by default.
+    std::uint64_t member_list_max_bytes = 95 << 20;
+
+    friend bool operator==(const GroupTuning&, const GroupTuning&) = default;
+};
+
 struct Tuning {
     WalTuning wal;
     RaftTuning raft;
     BrokerTuning broker;
+    GroupTuning groups{};
 
     friend bool operator==(const Tuning&, const Tuning&) = default;
 };

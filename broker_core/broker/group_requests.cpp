@@ -163,7 +163,7 @@ void GroupRequests::on_offset_commit(Instant now, const ClientRequest& request,
             }
         }
     }
-    groups::OffsetBatches batches;
+    groups::OffsetBatches batches{env_.tuning.groups};
     for (const auto& [of, committed] : offsets) {
         batches.commit(commit.group, of, committed);
     }
@@ -354,7 +354,7 @@ void GroupRequests::on_delete_groups(Instant now, const ClientRequest& request,
     if (refusal == KafkaError::none) {
         partitions = log_.partitions_of({wanted.groups.begin(), wanted.groups.end()});
     }
-    groups::OffsetBatches batches;
+    groups::OffsetBatches batches{env_.tuning.groups};
     for (std::string_view const name : wanted.groups) {
         protocol::DeletedGroup result{name, refusal};
         if (refusal == KafkaError::none) {

@@ -40,7 +40,7 @@ template <class Act>
 void Coordinator::change(std::string_view group, Act act) {
     auto at = groups_.find(group);
     if (at == groups_.end()) {
-        at = groups_.emplace(group, Group{}).first;
+        at = groups_.emplace(group, Group{tuning_}).first;
     }
     auto& [name, changed] = *at;
     deadlines_.erase({changed.next_deadline(), name});

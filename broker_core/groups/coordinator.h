@@ -21,8 +21,9 @@ class Coordinator {
 public:
     /// seed: of the ids for new members. No two coordinators may have the same one, or a member of
     /// the former would pass for a member of the next.
-    explicit Coordinator(std::uint64_t seed, std::uint64_t generation_max_bytes = UINT64_MAX)
-        : seed_{seed}, generations_{generation_max_bytes} {}
+    explicit Coordinator(std::uint64_t seed, const GroupTuning& tuning = {},
+                         std::uint64_t generation_max_bytes = UINT64_MAX)
+        : tuning_{tuning}, seed_{seed}, generations_{generation_max_bytes} {}
 
     /// Resumes the groups that generations() has loaded. Must precede every request.
     void resume(Time now);
@@ -59,6 +60,7 @@ private:
     template <class Act>
     void change(std::string_view group, Act act);
 
+    GroupTuning tuning_;
     std::uint64_t seed_;
     std::uint64_t named_ = 0;  // members
     std::map<std::string, Group, std::less<>> groups_;

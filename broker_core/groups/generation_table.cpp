@@ -136,8 +136,8 @@ void GenerationTable::change_all() {
     }
 }
 
-std::vector<Bytes> GenerationTable::take_changes(std::int64_t now_ms) {
-    OffsetBatches batches;
+std::vector<Bytes> GenerationTable::take_changes(std::int64_t now_ms, const GroupTuning& tuning) {
+    OffsetBatches batches{tuning};
     for (const std::string& group : std::exchange(changed_, {})) {
         Bytes key;
         append_be(key, generation_key_version);

@@ -44,7 +44,7 @@ public:
     void change_all();
     [[nodiscard]] bool has_changes() const { return !changed_.empty(); }
     /// The batches that bring the log up to date with the table.
-    std::vector<Bytes> take_changes(std::int64_t now_ms);
+    std::vector<Bytes> take_changes(std::int64_t now_ms, const GroupTuning& tuning = {});
 
     /// About the size of the records of all groups.
     [[nodiscard]] std::uint64_t size_bytes() const { return size_bytes_; }

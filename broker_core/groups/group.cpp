@@ -10,9 +10,6 @@
 namespace broker::groups {
 namespace {
 
-/// How long the first generation waits for more members: consumers of a group often start together.
-constexpr Duration settling_time = 500_ms;
-
 void refuse(const Caller& caller, std::string member, KafkaError error, Answers& answers) {
     JoinAnswer answer;
     answer.to = caller;
@@ -139,7 +136,7 @@ void Group::join(Time now, JoinRequest request, std::string new_member, const Ca
     }
     std::size_t const own_bytes =
         listed_bytes(is_new ? new_member : request.member, request.protocols);
-    if (listed_bytes_without(member) + own_bytes > member_list_max_bytes) {
+    if (listed_bytes_without(member) + own_bytes > tuning_.member_list_max_bytes) {
         refuse(caller, std::move(request.member), KafkaError::group_max_size_reached, answers);
         return;
     }
@@ -177,7 +174,7 @@ void Group::prepare(Time now, Answers& answers) {
             member.silent_until = now + member.session_timeout;
         }
     }
-    settles_at_ = state_ == GroupState::empty ? now + settling_time : now;
+    settles_at_ = state_ == GroupState::empty ? now + tuning_.initial_delay : now;
     Duration longest{};
     for (const Member& member : members_) {
         longest = std::max(longest, member.rebalance_timeout);

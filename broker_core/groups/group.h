@@ -19,6 +19,7 @@
 #include "broker_core/base/bytes.h"
 #include "broker_core/base/ids.h"
 #include "broker_core/base/time.h"
+#include "broker_core/base/tuning.h"
 #include "broker_core/protocol/error_code.h"
 
 #include <cstdint>
@@ -30,10 +31,6 @@
 namespace broker::groups {
 
 using protocol::KafkaError;
-
-/// Of the ids and metadata of all members, which the leader gets in one JoinGroup response. The
-/// response stays below the 100,000,000 bytes that librdkafka accepts by default.
-inline constexpr std::size_t member_list_max_bytes = 95 << 20;
 
 /// The request that an answer is for.
 struct Caller {
@@ -121,6 +118,8 @@ enum class GroupState : std::uint8_t { empty, preparing, completing, stable };
 
 class Group {
 public:
+    explicit Group(const GroupTuning& tuning) : tuning_{tuning} {}
+
     /// Makes an empty group stable with this generation. The sessions of its members begin now.
     void resume(Time now, Generation generation);
     /// Requires a stable group.
@@ -129,7 +128,7 @@ public:
     }
 
     /// new_member: the id for the member if the request names none; never used before.
-    /// Refuses a request that would let the group exceed member_list_max_bytes.
+    /// Refuses a request that would let the group exceed groups.member_list_max_bytes.
     void join(Time now, JoinRequest request, std::string new_member, const Caller& caller,
               Answers& answers);
     /// assignments: empty unless the member is the leader.
@@ -170,6 +169,7 @@ private:
     /// Removes these members together, and lets the others join again.
     void remove(Time now, const std::vector<std::string>& ids, Answers& answers);
 
+    GroupTuning tuning_;
     std::vector<Member> members_;  // in order of joining
     GroupState state_ = GroupState::empty;
     std::int32_t generation_ = 0;

@@ -9,7 +9,8 @@
 namespace broker::groups {
 
 std::vector<Bytes> OffsetRewrite::next_portion(const OffsetTable& table,
-                                               const std::deque<PendingBatch>& pending) {
+                                               const std::deque<PendingBatch>& pending,
+                                               const GroupTuning& tuning) {
     CHECK(!complete_);
     std::set<OffsetKey> superseded;
     std::uint64_t pending_bytes = 0;
@@ -18,9 +19,8 @@ std::vector<Bytes> OffsetRewrite::next_portion(const OffsetTable& table,
         pending_bytes += batch.bytes.size();
     }
     // The copy keeps pace with the commits; otherwise the log would outgrow it.
-    constexpr std::uint64_t least_bytes = std::uint64_t{256} << 10U;
-    std::uint64_t left = std::max(least_bytes, pending_bytes);
-    OffsetBatches batches;
+    std::uint64_t left = std::max(tuning.rewrite_portion_bytes, pending_bytes);
+    OffsetBatches batches{tuning};
     for (auto at = table.groups().lower_bound(next_.first); at != table.groups().end(); ++at) {
         const auto& [group, offsets] = *at;
         auto offset = group == next_.first ? offsets.lower_bound(next_.second) : offsets.begin();

@@ -23,7 +23,8 @@ public:
     /// The next batches to append; perhaps none. The caller must keep the log from the first batch
     /// on that was pending at the first call. Requires !is_complete().
     std::vector<Bytes> next_portion(const OffsetTable& table,
-                                    const std::deque<PendingBatch>& pending);
+                                    const std::deque<PendingBatch>& pending,
+                                    const GroupTuning& tuning = {});
     /// Whether every key was copied or left out.
     [[nodiscard]] bool is_complete() const { return complete_; }
 

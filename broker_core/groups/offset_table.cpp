@@ -106,12 +106,11 @@ const OffsetTable::OfGroup* OffsetTable::find(std::string_view group) const {
 }
 
 void OffsetBatches::add(const partition::Record& record) {
-    constexpr std::size_t batch_bytes = std::size_t{64} << 10U;
     if (!open_) {
         open_ = std::make_unique<Open>();
     }
     open_->builder.add(record);
-    if (open_->builder.size_bytes() >= batch_bytes) {
+    if (open_->builder.size_bytes() >= batch_bytes_) {
         open_->builder.finish();
         batches_.push_back(std::move(open_->bytes));
         open_.reset();

@@ -11,6 +11,7 @@
 
 #include "broker_core/base/bytes.h"
 #include "broker_core/base/ids.h"
+#include "broker_core/base/tuning.h"
 #include "broker_core/partition/record_batch.h"
 
 #include <compare>
@@ -81,6 +82,8 @@ private:
 /// however many records there are.
 class OffsetBatches {
 public:
+    explicit OffsetBatches(const GroupTuning& tuning = {}) : batch_bytes_{tuning.batch_bytes} {}
+
     void commit(std::string_view group, const TopicPartition& of, const CommittedOffset& committed);
     void erase(std::string_view group, const TopicPartition& of, std::int64_t now_ms);
     void add(const partition::Record& record);
@@ -93,6 +96,7 @@ private:
         Bytes bytes;
         partition::RecordBatchBuilder builder{bytes, partition::BatchProducer{}};
     };
+    std::uint64_t batch_bytes_;
     std::unique_ptr<Open> open_;  // the builder refers to the bytes, so they must not move
     std::vector<Bytes> batches_;
 };

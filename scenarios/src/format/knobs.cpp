@@ -248,6 +248,36 @@ const KnobRow rows[] = {
          "producers that a partition remembers although they expired; the oldest others are "
          "forgotten"),
      BROKERSIM_KNOB(broker.idle_producers), idle_rare},
+    {key("groups.initial_delay", duration, 0, 600 * s,
+         "time that an empty consumer group waits for more members before its next generation"),
+     BROKERSIM_KNOB(groups.initial_delay),
+     {}},
+    {key("groups.commit_timeout", duration, 1 * ms, 3'600 * s,
+         "longest time that a commit of offsets waits for a quorum; cut to broker.request_timeout"),
+     BROKERSIM_KNOB(groups.commit_timeout),
+     {}},
+    {key("groups.rewrite_from_bytes", size, 1, gib,
+         "the coordinator rewrites the log of offsets once it has this many bytes, and four times "
+         "those of its latest records"),
+     BROKERSIM_KNOB(groups.rewrite_from_bytes),
+     {}},
+    {key("groups.rewrite_portion_bytes", size, 1, gib,
+         "bytes that a rewrite of the log of offsets copies before it waits for their commit"),
+     BROKERSIM_KNOB(groups.rewrite_portion_bytes),
+     {}},
+    {key("groups.batch_bytes", size, 1, 512 * kib,
+         "a batch of the log of offsets takes no further record once it has this many bytes"),
+     BROKERSIM_KNOB(groups.batch_bytes),
+     {}},
+    {key("groups.load_bytes", size, 1, gib,
+         "bytes of the log of offsets that a new coordinator reads from its disk at a time"),
+     BROKERSIM_KNOB(groups.load_bytes),
+     {}},
+    {key("groups.member_list_max_bytes", size, 1, gib,
+         "maximum bytes of the ids and metadata of a group's members; above it, JoinGroup is "
+         "refused"),
+     BROKERSIM_KNOB(groups.member_list_max_bytes),
+     {}},
 };
 #undef BROKERSIM_KNOB
 
