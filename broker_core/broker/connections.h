@@ -25,6 +25,7 @@ struct ClientRequest {
     protocol::RequestHeader header;
     ByteSpan body;
     ByteSpan frame;  // header and body
+    std::string_view client_host{};
 };
 
 template <class Response>

@@ -77,6 +77,9 @@ void GroupRequests::on_join_group(Instant now, const ClientRequest& request,
     groups::JoinRequest wanted;
     wanted.member = join.member;
     wanted.client = request.header.client_id.value_or("member");
+    if (!request.client_host.empty()) {
+        wanted.host = "/" + std::string{request.client_host};  // as Java prints an address
+    }
     wanted.session_timeout = milliseconds(join.session_timeout_ms);
     wanted.rebalance_timeout = milliseconds(
         join.rebalance_timeout_ms < 0 ? join.session_timeout_ms : join.rebalance_timeout_ms);
@@ -335,6 +338,7 @@ void GroupRequests::on_describe_groups(Instant /*now*/, const ClientRequest& req
             protocol::DescribedMember& each = described.members.add();
             each.id = member.id;
             each.client_id = member.client;
+            each.client_host = member.host;
             each.assignment = member.assignment;
             each.metadata = member.metadata_for(group->protocol());
         }

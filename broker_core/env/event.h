@@ -6,6 +6,7 @@
 #include "broker_core/env/disk.h"
 
 #include <cstdint>
+#include <string_view>
 #include <variant>
 #include <vector>
 
@@ -25,6 +26,8 @@ struct DatagramReceived {
 struct RequestReceived {
     ConnectionId connection;
     ByteSpan frame;
+    /// The address of the client, without its port; empty: unknown. Valid as long as the frame.
+    std::string_view client_host{};
 };
 
 /// A client or peer closed the connection, or it broke: nothing sent on it arrives any more.

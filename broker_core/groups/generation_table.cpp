@@ -24,7 +24,7 @@ Bytes encode(const Generation& generation) {
     for (const Member& member : generation.members) {
         append_string(value, member.id);
         append_string(value, member.client);
-        append_string(value, "");
+        append_string(value, member.host);
         for (Duration const timeout : {member.rebalance_timeout, member.session_timeout}) {
             append_be(value, static_cast<std::int32_t>(timeout.nanoseconds() / nanoseconds_per_ms));
         }
@@ -38,7 +38,7 @@ Member read_member(ByteReader& value, const std::string& protocol) {
     Member member;
     member.id = read_string(value);
     member.client = read_string(value);
-    read_string(value);  // the host, which this broker does not keep
+    member.host = read_string(value);
     member.rebalance_timeout = Duration{value.be<std::int32_t>() * nanoseconds_per_ms};
     member.session_timeout = Duration{value.be<std::int32_t>() * nanoseconds_per_ms};
     ByteSpan const subscription = read_field<std::int32_t>(value);

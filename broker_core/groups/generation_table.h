@@ -5,7 +5,7 @@
 //   key    := int16 2, STRING group
 //   value  := int16 1, STRING protocol type, int32 generation, STRING protocol, STRING leader,
 //             int32 count, member...; a null value: the group has no members
-//   member := STRING id, STRING client, STRING host (empty), int32 rebalance timeout in ms,
+//   member := STRING id, STRING client, STRING host, int32 rebalance timeout in ms,
 //             int32 session timeout in ms, BYTES subscription, BYTES assignment
 //
 // This is the format of Kafka (GroupMetadataKey, GroupMetadataValue). BYTES have an int32 length.

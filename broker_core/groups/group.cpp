@@ -149,6 +149,7 @@ void Group::join(Time now, JoinRequest request, std::string new_member, const Ca
         member->id = std::move(new_member);
     }
     member->client = std::move(request.client);
+    member->host = std::move(request.host);
     member->session_timeout = request.session_timeout;
     member->rebalance_timeout = request.rebalance_timeout;
     member->protocols = std::move(request.protocols);

@@ -55,11 +55,13 @@ struct JoinRequest {
     Duration rebalance_timeout;
     std::string protocol_type;
     std::vector<Protocol> protocols;  // the preferred one first
+    std::string host = {};
 };
 
 struct Member {
     std::string id;
     std::string client;
+    std::string host;
     Duration session_timeout;
     Duration rebalance_timeout;
     std::vector<Protocol> protocols;

@@ -1,9 +1,12 @@
 // bind, listen and accept, without blocking.
 #include "broker_core/posix/listener.h"
 
+#include <array>
 #include <cerrno>
+#include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <string_view>
 #include <unistd.h>
 #include <utility>
 
@@ -85,6 +88,23 @@ int Listener::accept() const {
         ::setsockopt(accepted, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
     }
     return accepted;
+}
+
+std::string remote_host(int connection) {
+    sockaddr_storage storage{};
+    auto* const address = reinterpret_cast<sockaddr*>(&storage);
+    socklen_t size_bytes = sizeof storage;
+    std::array<char, NI_MAXHOST> text{};
+    if (::getpeername(connection, address, &size_bytes) != 0 ||
+        ::getnameinfo(address, size_bytes, text.data(), text.size(), nullptr, 0, NI_NUMERICHOST) !=
+            0) {
+        return {};
+    }
+    // A socket for both families shows an IPv4 client with this prefix.
+    constexpr std::string_view mapped = "::ffff:";
+    std::string_view const host = text.data();
+    bool const is_mapped = host.starts_with(mapped) && host.find('.') != std::string_view::npos;
+    return std::string{host.substr(is_mapped ? mapped.size() : 0)};
 }
 
 }  // namespace broker::posix

@@ -7,6 +7,8 @@
 #include "broker_core/base/result.h"
 #include "broker_core/posix/host_lookup.h"
 
+#include <string>
+
 namespace broker::posix {
 
 class Listener {
@@ -36,5 +38,8 @@ private:
     bool listening_ = false;
     bool on_loopback_ = false;
 };
+
+/// The numeric address of the other end of a connection; empty if that has already gone.
+std::string remote_host(int connection);
 
 }  // namespace broker::posix

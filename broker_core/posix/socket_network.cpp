@@ -387,6 +387,7 @@ void SocketNetwork::accept_all() {
                 Connection& connection = connections_[last_connection_];
                 connection.stream.descriptor = accepted;
                 connection.port = open.port;
+                connection.host = remote_host(accepted);
                 changed_.push_back(last_connection_);
                 continue;
             }
@@ -451,7 +452,7 @@ std::optional<Event> SocketNetwork::next_of(std::map<std::uint64_t, Connection>:
     if (connection.long_request) {
         stream.take(connection.long_request->take(stream.unread()));
         if (connection.long_request->complete()) {
-            return RequestReceived{id, connection.long_request->payload()};
+            return RequestReceived{id, connection.long_request->payload(), connection.host};
         }
     }
     Result<std::optional<ByteSpan>> frame{std::nullopt};
@@ -463,7 +464,7 @@ std::optional<Event> SocketNetwork::next_of(std::map<std::uint64_t, Connection>:
         if (connection.peer != BrokerId{}) {
             return DatagramReceived{connection.peer, **frame, id};
         }
-        return RequestReceived{id, **frame};
+        return RequestReceived{id, **frame, connection.host};
     }
     if (known && frame && !stream.ended) {
         return std::nullopt;

@@ -96,6 +96,7 @@ private:
         Stream stream;
         Poller::Interest interest;
         Port port = Port::shared;
+        std::string host;      // the address of the other end
         bool greeted = false;  // whether the greeting was checked: client or peer
         BrokerId peer;         // 0: a client
         bool reading = true;
